@@ -22,7 +22,7 @@ const CODE = [
   'tests',
 ];
 
-/** Takes a fifth of the time of the version that lint still needs. */
+/** Takes a fifth of the time of the version that the build and other tools use as a library. */
 const TSC = join('..', 'typescript-7', 'bin', 'tsc');
 
 interface Step {
@@ -57,9 +57,9 @@ async function schemaIsCurrent(say: (text: string) => void): Promise<boolean> {
 
 /** The longest first: the others run beside it. */
 const STEPS: readonly Step[] = [
-  tool('lint', 'eslint', '.'),
+  tool('lint', 'oxlint', '.'),
   tool('types', TSC, '-p', '.'),
-  tool('format', 'prettier', '--check', '--log-level', 'warn', '.'),
+  tool('format', 'oxfmt', '--check', '.'),
   tool('types of the console', TSC, '-p', 'console'),
   tool('boundaries', 'depcruise', '--config', '.dependency-cruiser.cjs', ...CODE),
   tool('unused code', 'knip'),

@@ -12,7 +12,7 @@ export const statisticsQuerySchema = z
     zone: z.string().optional(),
     device: z.string().optional(),
   })
-  .refine(({ from, to }) => Date.parse(from) < Date.parse(to), { path: ['to'], message: 'must be later than from' });
+  .refine(({ from, to }) => Date.parse(from) < Date.parse(to), { path: ['to'], error: 'must be later than from' });
 
 const countsBySeverity = z.partialRecord(severitySchema, z.int());
 

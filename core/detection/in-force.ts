@@ -19,7 +19,7 @@ export const scheduleSchema = z.strictObject({
         .strictObject({ days: z.array(z.enum(DAYS)).min(1).max(7), from: timeOfDay, to: timeOfDay })
         .refine(({ from, to }) => from !== to && from !== '24:00', {
           path: ['from'],
-          message: 'a window ends at another time than it begins; 00:00 to 24:00 is a whole day',
+          error: 'a window ends at another time than it begins; 00:00 to 24:00 is a whole day',
         }),
     )
     .min(1)
@@ -36,7 +36,7 @@ export const muteSchema = z
   })
   .refine(({ from, until }) => from === undefined || Date.parse(from) < Date.parse(until), {
     path: ['until'],
-    message: 'it must end after it has begun',
+    error: 'it must end after it has begun',
   });
 export type Mute = z.infer<typeof muteSchema>;
 

@@ -58,19 +58,19 @@ const deviationRuleSchema = withFittingLimits(
 )
   .refine(({ measure, short_s: shortS }) => (measure === 'sta_lta') === (shortS !== undefined), {
     path: ['short_s'],
-    message: 'sta_lta has a short window, z_score has none',
+    error: 'sta_lta has a short window, z_score has none',
   })
   .refine(({ short_s: shortS, long_s: longS }) => shortS === undefined || shortS < longS, {
     path: ['long_s'],
-    message: 'the long window must be longer than the short one',
+    error: 'the long window must be longer than the short one',
   })
   .refine(({ spike_s: spikeS, short_s: shortS = 0 }) => spikeS === 0 || spikeS < shortS, {
     path: ['spike_s'],
-    message: 'a spike must be shorter than the short window',
+    error: 'a spike must be shorter than the short window',
   })
   .refine(({ measure, when }) => measure !== 'sta_lta' || when === 'above', {
     path: ['when'],
-    message: 'a ratio of energies is above its limit or not',
+    error: 'a ratio of energies is above its limit or not',
   });
 export type DeviationRule = z.infer<typeof deviationRuleSchema>;
 
@@ -112,7 +112,7 @@ const waveSchema = z
   })
   .refine(({ fast_m_s: fast, slow_m_s: slow }) => slow <= fast, {
     path: ['slow_m_s'],
-    message: 'the slow wave must not be faster than the fast one',
+    error: 'the slow wave must not be faster than the fast one',
   });
 
 /**

@@ -2,7 +2,7 @@ import { explainNumberText, isNoNumber } from './number-text.ts';
 
 /** Sticky: they match at `lastIndex` or not at all. */
 const SPACE = /[ \t\r\n]*/y;
-// eslint-disable-next-line no-control-regex -- JSON allows none in a string.
+// oxlint-disable-next-line no-control-regex -- JSON allows none in a string.
 const STRING = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y;
 const VALUE = /-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?|true|false|null/y;
 /** What somebody meant to be one value. */

@@ -33,7 +33,7 @@ export const RELATIVE_BELOW_S = 2 ** 28;
 const PLAIN_VERSION = 10;
 const VERSION_WITH_SECONDARY_UNITS = PLAIN_VERSION + 2 ** 4;
 const SENML_NAME = /^[A-Za-z0-9][A-Za-z0-9\-:./_]*$/;
-// eslint-disable-next-line no-control-regex -- NUL is exactly what it looks for: PostgreSQL text cannot hold it.
+// oxlint-disable-next-line no-control-regex -- NUL is exactly what it looks for: PostgreSQL text cannot hold it.
 const UNSTORABLE = /\u0000|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/;
 const KNOWN_LABELS: ReadonlySet<string> = new Set('bver bn bt bu bv bs n u v vs vb vd s t ut'.split(' '));
 

@@ -81,19 +81,19 @@ export const runOptionsSchema = z
   })
   .refine((options) => options.speed === undefined || options.replay !== undefined, {
     path: ['speed'],
-    message: 'is only for a recording: add --replay <file>, or use --rate',
+    error: 'is only for a recording: add --replay <file>, or use --rate',
   })
   .refine((options) => options.skip === undefined || options.replay !== undefined, {
     path: ['skip'],
-    message: 'is only for a recording: add --replay <file>',
+    error: 'is only for a recording: add --replay <file>',
   })
   .refine(({ transport, encoding }) => transport === 'http' || encoding !== 'http-signature', {
     path: ['encoding'],
-    message: 'must be jws or cose with --transport mqtt or both: an MQTT message has no header fields to sign',
+    error: 'must be jws or cose with --transport mqtt or both: an MQTT message has no header fields to sign',
   })
   .refine(({ attack, url: target }) => attack === 'none' || canBindLocalAddress(target, process.platform), {
     path: ['attack'],
-    message: 'needs an ingest at 127.0.0.1 on Linux, where attackers can have addresses of their own',
+    error: 'needs an ingest at 127.0.0.1 on Linux, where attackers can have addresses of their own',
   });
 export type RunOptions = z.infer<typeof runOptionsSchema>;
 

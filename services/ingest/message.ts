@@ -4,7 +4,8 @@ import type { Result } from '../../core/result.ts';
 
 /** Who says that it sends: the holder of an API key, or whoever the broker let publish on a device's topic. */
 export type Sender =
-  { readonly kind: 'api-key'; readonly text: string } | { readonly kind: 'topic'; readonly deviceId: DeviceId };
+  | { readonly kind: 'api-key'; readonly text: string }
+  | { readonly kind: 'topic'; readonly deviceId: DeviceId };
 
 /** Something signed as it came in, by whatever way: framed and complete, nothing about it believed. */
 export interface Message<Claim extends StatedOrigin = EnvelopeClaim> {

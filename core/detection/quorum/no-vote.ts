@@ -25,7 +25,15 @@ export interface Voted {
 
 export interface NoVote {
   readonly reason:
-    'silent' | 'disabled' | 'late' | 'clock' | 'too-far' | 'not-felt' | 'quarantined' | 'same-site' | 'same-owner';
+    | 'silent'
+    | 'disabled'
+    | 'late'
+    | 'clock'
+    | 'too-far'
+    | 'not-felt'
+    | 'quarantined'
+    | 'same-site'
+    | 'same-owner';
   readonly sinceUs?: number | undefined;
   readonly behindMs?: number | undefined;
 }

@@ -12,7 +12,17 @@ export const POSTGIS = { type: 'grafana-postgresql-datasource', uid: 'telltale-p
 
 /** Of Grafana, https://github.com/grafana/grafana/blob/main/packages/grafana-data/src/valueFormats/categories.ts */
 export type Unit =
-  'none' | 'short' | 's' | 'ms' | 'bytes' | 'percentunit' | 'reqps' | 'cps' | 'ops' | 'dateTimeFromNow' | 'bool_yes_no';
+  | 'none'
+  | 'short'
+  | 's'
+  | 'ms'
+  | 'bytes'
+  | 'percentunit'
+  | 'reqps'
+  | 'cps'
+  | 'ops'
+  | 'dateTimeFromNow'
+  | 'bool_yes_no';
 
 interface PanelText {
   readonly title: string;

@@ -168,7 +168,8 @@ export const cose = createTarget('cose', coseMessages, (message) => {
   if (!parsed.ok) return;
   const claim = parsed.value;
   const read = readReferenceCbor(message, { floats: false, loose: false, tags: [18] });
-  const { tag, value } = read?.value as {
+  assert.ok(read !== undefined, 'the reference cannot read it');
+  const { tag, value } = read.value as {
     tag: number;
     value: [Uint8Array, Map<unknown, unknown>, Uint8Array, Uint8Array];
   };

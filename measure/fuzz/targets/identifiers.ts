@@ -43,7 +43,7 @@ export const mqttTopic = createTarget(
     const deviceId = parseTelemetryTopic(topic);
     if (deviceId === undefined) return;
     assert.equal(mqttTopics.telemetry(deviceId), topic, 'another topic than that of the device');
-    // eslint-disable-next-line no-control-regex -- none of these may be in a topic that we publish to.
+    // oxlint-disable-next-line no-control-regex -- none of these may be in a topic that we publish to.
     assert.doesNotMatch(deviceId, /[+#/$\u0000-\u0020\u007f-\uffff]/);
   },
 );

@@ -84,7 +84,7 @@ export class Provider {
 
   async #discover(): Promise<Configuration> {
     const { issuer, clientId, clientSecret } = this.#options;
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- It is marked so to stand out: settings allow http:// on this machine alone.
+    // oxlint-disable-next-line typescript/no-deprecated -- It is marked so to stand out: settings allow http:// on this machine alone.
     const execute = issuer.protocol === 'http:' ? [allowInsecureRequests] : [];
     this.#configuration ??= discovery(issuer, clientId, clientSecret, undefined, { execute, timeout: TIMEOUT_S });
     try {

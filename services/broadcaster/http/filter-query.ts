@@ -38,7 +38,8 @@ const setSchema = z
   .transform(({ filters }) => filters);
 
 export type FilterQuery =
-  { readonly ok: true; readonly filters: AlertFilters } | { readonly ok: false; readonly detail: string };
+  | { readonly ok: true; readonly filters: AlertFilters }
+  | { readonly ok: false; readonly detail: string };
 
 /** The filters that a query string asks for: `filters` with all of them in JSON, or the members of one. */
 export function parseFilterQuery(query: string | undefined): FilterQuery {

@@ -14,7 +14,8 @@ import type { RequestHeaders } from '../http-request.ts';
 
 /** How a request carries its proof: in header fields over a pack, or inside a self-contained body. */
 export type EnvelopeForm =
-  { readonly kind: 'http-signature'; readonly mediaType: PackMediaType } | { readonly kind: 'jws' | 'cose' };
+  | { readonly kind: 'http-signature'; readonly mediaType: PackMediaType }
+  | { readonly kind: 'jws' | 'cose' };
 
 const COSE_SIGN1 = /^application\/cose *; *cose-type=(?:"cose-sign1"|cose-sign1)$/i;
 export const ACCEPTED_MEDIA_TYPES = `${SENML_JSON}, ${SENML_CBOR}, ${JWS_MEDIA_TYPE}, application/cose; cose-type="cose-sign1"`;

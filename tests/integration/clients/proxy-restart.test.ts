@@ -83,7 +83,7 @@ async function runSample(host: string, tell: (headline: string) => void): Promis
       opened.add(this);
     }
   }
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- a page runs it like this
+  // oxlint-disable-next-line typescript/no-implied-eval -- a page runs it like this
   const run = new Function('EventSource', 'console', sample.replace('127.0.0.1:8081', host)) as (
     source: typeof KeptSource,
     console: { log: typeof tell },

@@ -111,7 +111,7 @@ test('the tree holds what production runs and nothing else, and is small', async
   const files = await readdir(folder, { recursive: true });
   assert.deepEqual(
     files.filter((file) =>
-      /\.([cm]?ts|map)$|^dist\/tests|\/dev-stack\/stack|@electric-sql|node_modules\/(typescript|eslint)$/.test(file),
+      /\.([cm]?ts|map)$|^dist\/tests|\/dev-stack\/stack|@electric-sql|node_modules\/(typescript|oxlint)$/.test(file),
     ),
     [],
   );

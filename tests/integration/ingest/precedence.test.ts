@@ -19,7 +19,17 @@ type DeviceState = 'good' | 'disabled' | 'revoked' | 'unbegun';
 interface Fault {
   readonly name: string;
   readonly place:
-    'target' | 'method' | 'fields' | 'length' | 'type' | 'api-key' | 'device' | 'created' | 'proof' | 'body' | 'nonce';
+    | 'target'
+    | 'method'
+    | 'fields'
+    | 'length'
+    | 'type'
+    | 'api-key'
+    | 'device'
+    | 'created'
+    | 'proof'
+    | 'body'
+    | 'nonce';
   readonly status: number;
   readonly code: string;
   readonly device?: DeviceState;
