@@ -21,7 +21,7 @@ export type RefreshDecision =
 
 export function decideRefresh(state: RefreshState, used: number, nowMs: number): RefreshDecision {
   if (used === state.generation) {
-    const replacedAtMs = [nowMs, ...state.replacedAtMs.filter((at) => at > nowMs - REFRESH_GRACE_MS)];
+    const replacedAtMs = [nowMs, ...state.replacedAtMs.filter((at) => at >= nowMs - REFRESH_GRACE_MS)];
     return {
       kind: 'rotated',
       state: { generation: state.generation + 1, replacedAtMs: replacedAtMs.slice(0, MOST_KEPT) },

@@ -49,3 +49,14 @@ test("a clock that is set back takes nobody's session", () => {
   const state = rotate(start, 3_600_000);
   assert.equal(decideRefresh(state, 0, 1000).kind, 'repeated');
 });
+
+test('a rotation in the last moment of the 30 s does not cut them short', () => {
+  const state = rotate(rotate(start, 0), 30_000);
+  assert.equal(decideRefresh(state, 0, 30_000).kind, 'repeated');
+});
+
+test('a session that is refreshed without a pause does not grow without end', () => {
+  let state = start;
+  for (let at = 0; at < 100; at += 1) state = rotate(state, at);
+  assert.equal(state.replacedAtMs.length, 64);
+});
