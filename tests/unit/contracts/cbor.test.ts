@@ -82,3 +82,12 @@ test('a tag that is known holds one item, which is no key', () => {
   );
   assert.equal(parseCbor(Buffer.from('a1d20102', 'hex'), { ...LOOSE, tags }), undefined, 'a tag as a key');
 });
+
+test('a break is no value of a key, in a map of any length', () => {
+  for (const hex of ['a101ff', 'bf01ffff']) assert.equal(read(hex), undefined, hex);
+});
+
+test('a key is known for one behind arrays that end together', () => {
+  assert.notEqual(read('81a2018181020202'), undefined);
+  assert.equal(read('81a201818102f9400002'), undefined, 'the key 2.0');
+});

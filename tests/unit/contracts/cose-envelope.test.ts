@@ -102,6 +102,7 @@ for (const [fault, label, value] of [
       [4, 1],
     ]),
   ],
+  ['claims that are no map', 15, 1734567891],
   ['created as a float', 15, new Map([[6, 1.5]])],
   ['a negative created', 15, new Map([[6, -1]])],
   ['another type', 16, 'JWT'],
@@ -169,4 +170,22 @@ test('any bytes, and any damage to an envelope, are read or refused, never throw
       if (parsed.ok) assert.equal(parsed.value.signature.length, 64);
     }),
   );
+});
+
+test('the refusal of a header that breaks a rule has the key and the time that it states', () => {
+  const parsed = parseCoseEnvelope(sign1(withMember(1, -35)));
+  assert.ok(!parsed.ok);
+  assert.deepEqual(parsed.error.origin, { keyName: { deviceId: 'dev-1', keyId: 'k1' }, createdS: 1734567891 });
+});
+
+test('a protected header of more than 512 bytes is not read', () => {
+  const parsed = parseCoseEnvelope(sign1(withMember(99, new Uint8Array(512))));
+  assert.ok(!parsed.ok);
+  assert.equal(parsed.error.origin?.keyName, undefined);
+});
+
+test('a length that is spelt longer than it need be is refused, in the envelope and in its header', () => {
+  const good = encode(header());
+  assert.equal(codeOf(Buffer.concat([fromHex('d29804'), sign1(good).subarray(2)])), 'malformed-body');
+  assert.equal(codeOf(sign1(Buffer.concat([fromHex('b806'), good.subarray(1)]))), 'signature-invalid');
 });

@@ -210,7 +210,39 @@ test('Content-Digest must be one sha-256 of 32 bytes', () => {
     `${good.contentDigest}, sha-512=:AAAA:`,
     'sha-256=:AAAA:',
     'sha-256',
+    good.contentDigest.replace('sha-256', 'sha3-256'),
   ]) {
     assert.match(reasonFor({ contentDigest }), /sha-256/);
   }
+});
+
+test('a signature without created is refused', () => {
+  assert.match(
+    input((text) => text.replace(/;created=\d+/, '')),
+    /^created must/,
+  );
+});
+
+test('a device whose clock is not set states the time 0, which is read', () => {
+  const signatureInput = good.signatureInput.replace(/created=\d+/, 'created=0');
+  assert.ok(parseGeneralClaim({ ...good, signatureInput }).ok);
+});
+
+test('components that are no list are refused, with the list that is due', () => {
+  assert.equal(
+    input((text) => text.replace(/\(.*?\)/, '"@method"')),
+    'the signature must cover exactly ("@method" "@path" "content-type" "content-digest")',
+  );
+});
+
+test('a keyid that fits the template but is too long is refused', () => {
+  assert.match(
+    input((text) => text.replace(/keyid="[^"]*"/, `keyid="dev/${'k'.repeat(33)}"`)),
+    /^keyid must/,
+  );
+});
+
+test('the signature of a proxy is passed over, even when its key is named telemetry', () => {
+  const signatureInput = `proxy=("@method");keyid="telemetry", ${good.signatureInput}`;
+  assert.ok(parseSignatureClaim({ ...good, signatureInput }).ok);
 });

@@ -162,3 +162,15 @@ test('any bytes are read or refused, never thrown', () => {
   );
   fc.assert(fc.property(arbitrary, (message) => assert.notEqual(codeOf(message), 'accepted')));
 });
+
+test('a header or a signature of a length that base64 cannot have is malformed', () => {
+  const parts = Buffer.from(envelope(JSON.stringify(header)))
+    .toString()
+    .split('.');
+  for (const at of [0, 2]) assert.equal(codeOf(Buffer.from(parts.with(at, 'AAAAA').join('.'))), 'malformed-body');
+});
+
+test('a header has at most 1024 characters, which are 768 bytes', () => {
+  assert.equal(codeOf(envelope(JSON.stringify(header).padEnd(768))), 'accepted');
+  assert.equal(codeOf(envelope(JSON.stringify(header).padEnd(769))), 'malformed-body');
+});

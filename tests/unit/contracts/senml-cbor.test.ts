@@ -154,3 +154,8 @@ test('what is written is read back', () => {
 test('any bytes are read or refused, never thrown', () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => void parseSenmlCbor(bytes)));
 });
+
+test('what is no list of records is handed on as it is, so that the refusal can say what it is', () => {
+  assert.deepEqual(parseSenmlCbor(encode({ n: 'level' })), { json: { n: 'level' } });
+  assert.deepEqual(parseSenmlCbor(encode([7])), { json: [7] });
+});

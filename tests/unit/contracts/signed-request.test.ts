@@ -74,3 +74,10 @@ test('of a claim that breaks a rule, key and times are known as far as they are 
     nothing,
   );
 });
+
+test('the signature of a proxy does not hide whose request was refused', () => {
+  assert.deepEqual(
+    originAfter((text) => `proxy=("@method");created=1;tag="proxy", ${text};extra`),
+    { keyName: KEY, createdS: CREATED_S, expiresS: undefined },
+  );
+});

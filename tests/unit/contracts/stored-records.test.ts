@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAdmittedPack } from '../../../contracts/admitted-pack.ts';
+import { parseAdmittedPack, parseLogEntry } from '../../../contracts/admitted-pack.ts';
 import { parseAlertRecord } from '../../../contracts/alert-record.ts';
-import { parseAlertState } from '../../../contracts/alert-state.ts';
+import { formatAlertState, parseAlertState } from '../../../contracts/alert-state.ts';
 import { parseTransition } from '../../../contracts/alert-transition.ts';
 import { HeardReader } from '../../../contracts/heard.ts';
 import {
@@ -12,7 +12,12 @@ import {
   parseIpBlockRecord,
   parseZoneRecord,
 } from '../../../contracts/registry.ts';
-import { parseRegistryRequest, parseRequestState } from '../../../contracts/registry-request.ts';
+import {
+  parseRegistryRequest,
+  parseRequestOutcome,
+  parseRequestState,
+  stateOf,
+} from '../../../contracts/registry-request.ts';
 import { parseSecurityEvent } from '../../../contracts/security-event.ts';
 import { parseBlockChange, parseBlockRecord } from '../../../contracts/source-block.ts';
 import { formatTrigger, parseTrigger } from '../../../contracts/trigger.ts';
@@ -224,4 +229,28 @@ test('a trigger is read as it was written, under the id of its entry', () => {
   };
   const logged = { news: { kind: 'updated', trigger }, receivedUs: US + 1 } as const;
   assert.deepEqual(parseTrigger('1-0', formatTrigger(logged)), logged);
+});
+
+test('a damaged entry of a stream is unreadable, and does not stop its reader', () => {
+  assert.equal(parseTrigger('1-0', '{}'), undefined);
+  assert.equal(parseLogEntry(['pack', '{}', 'own_times', '1 all']), undefined);
+});
+
+test('an alert that was cancelled is still cancelled when its state is read', () => {
+  const cause = { entryMs: MS, entrySeq: 0, index: 7 };
+  const state = { alertId: 'a', version: 3, active: false, cancelled: true, cause } as const;
+  assert.deepEqual(parseAlertState(formatAlertState(state)), state);
+});
+
+test('the state of a request names its device, its key and what became of it', () => {
+  const entry = { kind: 'key', ...request, signed_by: 'k0', not_before_ms: null, not_after_ms: null };
+  const parsed = parseRegistryRequest(JSON.stringify(entry));
+  assert.ok(parsed !== undefined);
+  const outcome = { state: 'done', version: '17' };
+  assert.deepEqual(stateOf(parsed, parseRequestOutcome(outcome)), {
+    kind: 'key',
+    device: 'gauge-1',
+    key: 'k1',
+    outcome,
+  });
 });

@@ -138,3 +138,7 @@ test('bytes are base64 of a length that base64 has, padded or not', () => {
     assert.equal(parseDictionary(`a=:${base64}:`), undefined, base64);
   }
 });
+
+test('members need a comma between them, and the items of a list a space', () => {
+  for (const text of ['a=1 bc=2', 'a=("x""y")']) assert.equal(parseDictionary(text), undefined, text);
+});

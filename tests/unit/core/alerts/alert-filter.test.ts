@@ -282,3 +282,11 @@ test('the boxes of a filter have every place that it lets through', () => {
     { numRuns: 4000 },
   );
 });
+
+test('the box of a circle has the places on its very edge', () => {
+  const centre = { lat: 0, lon: 0 };
+  const [filter] = parse({ near: { ...centre, radius_m: distanceM(centre, { lat: 1, lon: 0 }) } });
+  assert.ok(filter !== undefined);
+  const [box] = boxesOf(filter) ?? [];
+  assert.ok(box !== undefined && box.north >= 1 && box.east >= 1);
+});

@@ -77,3 +77,16 @@ test('of more samples than anybody can see the strongest of each step is left', 
   assert.deepEqual([drawn?.stepMs, drawn?.traces[0]?.values.length], [2, 1501]);
   assert.deepEqual(drawn?.traces[0]?.values.slice(0, 4), [0, -5, -7, 0]);
 });
+
+test('readings that came twice do not change the rate, and a trace that ends early is as long as the others', () => {
+  const samples = Array.from({ length: 13 }, (_, at) => ({ metric: 'x', ms: at * 10, value: 1 }));
+  const drawn = drawTraces([...samples, ...samples, { metric: 'y', ms: 0, value: 1 }], new Map());
+  assert.equal(drawn?.stepMs, 10);
+  assert.deepEqual(
+    drawn.traces.map(({ metric, values }) => [metric, values.length]),
+    [
+      ['x', 13],
+      ['y', 13],
+    ],
+  );
+});
