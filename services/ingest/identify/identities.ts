@@ -9,7 +9,7 @@ import {
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ProjectionCache } from '../../../platform/redis/projection-cache.ts';
-import { CallBatcher } from '../call-batcher.ts';
+import { CallBatcher } from '../../../platform/redis/call-batcher.ts';
 import type { Sender } from '../message.ts';
 
 interface KnownApiKey {
