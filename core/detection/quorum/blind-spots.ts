@@ -65,6 +65,9 @@ export class NoticeMap {
   }
 }
 
+const voterOf = ({ device, site, owner }: PossibleVoter): string => owner ?? site ?? device;
+
+/** No more than SPARE of one owner or site, so that they leave room for other votes. */
 function nearest(place: Position, devices: readonly PossibleVoter[], { k, within_m: withinM }: Rule) {
   const most = k * SPARE;
   const found: { readonly device: PossibleVoter; readonly awayM: number }[] = [];
@@ -72,6 +75,12 @@ function nearest(place: Position, devices: readonly PossibleVoter[], { k, within
     const awayM = distanceM(place, device.position);
     const last = found.at(-1);
     if (awayM > withinM || (found.length === most && last !== undefined && awayM >= last.awayM)) continue;
+    const voter = voterOf(device);
+    const spare = found.filter((each) => voterOf(each.device) === voter)[SPARE - 1];
+    if (spare !== undefined) {
+      if (awayM >= spare.awayM) continue;
+      found.splice(found.indexOf(spare), 1);
+    }
     const at = found.findIndex((each) => each.awayM > awayM);
     found.splice(at === -1 ? found.length : at, 0, { device, awayM });
     if (found.length > most) found.pop();

@@ -25,3 +25,24 @@ test('one more device wins where it is the one that was missing, and alone it wi
   const beside = new NoticeMap(RULE, cells, [device(0), device(20), device(290)], 10);
   assert.deepEqual(beside.gainOf(device(310)), { soon: 10, noticed: 10 });
 });
+
+const firstCellS = (devices: readonly PossibleVoter[]) =>
+  Math.round(new NoticeMap(RULE, cells, devices, 10).times[0] ?? NaN);
+
+test('of many devices the nearest ones decide, in whichever order they are listed', () => {
+  const many = Array.from({ length: 18 }, (_, index) => device(5 + 5 * index));
+  const mixed = [device(5), ...many.slice(2), device(10)];
+  assert.deepEqual([many, many.toReversed(), mixed].map(firstCellS), [2, 2, 2]);
+});
+
+test('many devices with one vote together do not hide the next vote', () => {
+  for (const shared of [{ site: 'school' }, { owner: 'ana' }]) {
+    const all = [...Array.from({ length: 10 }, (_, km) => ({ ...device(km), ...shared })), device(20)];
+    assert.deepEqual([all, all.toReversed()].map(firstCellS), [4, 4]);
+  }
+});
+
+test('what is noticed late is not counted as never noticed', () => {
+  const map = new NoticeMap(RULE, cells, [device(0), device(20)], 1);
+  assert.deepEqual(map.areas, { soon: 0, late: 20, never: 10 });
+});
