@@ -41,12 +41,14 @@ const LONGEST_ONSET = 4;
 /** What grows by this factor is told again. */
 const TOLD_AGAIN_AT = 1.5;
 
+/** @param reachedUs a sample that is gathered for a later time is ahead, and gives way to the reading */
 export function evaluateDeviation(
   rule: DeviationRule,
   before: DeviationState,
   reading: NumericReading,
+  reachedUs: number,
 ): Evaluation<DeviationState> {
-  const gathered = gather(before, reading);
+  const gathered = gather(before, reading, reachedUs);
   if (gathered === undefined) return { state: before };
   if (!rule.scope.metrics.every((metric) => Object.hasOwn(gathered.values, metric))) {
     return { state: { ...before, gathered } };
@@ -55,11 +57,17 @@ export function evaluateDeviation(
 }
 
 /** Undefined when the reading is no news. */
-function gather(before: DeviationState, { metric, timeUs, value: given }: NumericReading): Gathered | undefined {
+function gather(
+  before: DeviationState,
+  { metric, timeUs, value: given }: NumericReading,
+  reachedUs: number,
+): Gathered | undefined {
   const value = Math.max(-LARGEST_VALUE, Math.min(LARGEST_VALUE, given));
   if (!isNews(before, { metric: MEASURE, timeUs }) || timeUs === before.baseline?.atUs) return undefined;
   const { gathered } = before;
-  if (gathered === undefined || timeUs > gathered.timeUs) return { timeUs, values: { [metric]: value } };
+  if (gathered === undefined || timeUs > gathered.timeUs || gathered.timeUs > Math.max(timeUs, reachedUs)) {
+    return { timeUs, values: { [metric]: value } };
+  }
   if (timeUs < gathered.timeUs || Object.hasOwn(gathered.values, metric)) return undefined;
   return { timeUs, values: { ...gathered.values, [metric]: value } };
 }

@@ -200,7 +200,7 @@ function evaluateInOrder(
   rule: HoldingRule,
   before: FollowedState,
   readings: readonly NumericReading[],
-  { areaOf, arrivedUs }: Surroundings,
+  { areaOf, arrivedUs, reachedUs = Infinity }: Surroundings,
   countsAfterUs?: number,
 ): { readonly state: FollowedState; readonly transitions: readonly PlacedTransition[] } {
   let state = before;
@@ -216,7 +216,8 @@ function evaluateInOrder(
       if (until.transitions.length > 0) (transitions ??= []).push(...until.transitions);
       known = state = until.state;
     }
-    const after = evaluateKind(rule, known, reading, areaOf);
+    // Readings that have waited are in order: time has reached each of them, and no later one.
+    const after = evaluateKind(rule, known, reading, areaOf, countsAfterUs === undefined ? reachedUs : reading.timeUs);
     if (after.state === known) continue;
     if (after.measured === undefined) {
       state = { ...known, ...after.state };
@@ -319,11 +320,14 @@ function evaluateKind(
   before: HoldingState & AlertMemory,
   reading: NumericReading,
   areaOf: Surroundings['areaOf'],
+  reachedUs: number,
 ): Evaluation<HoldingState> {
   const rule = given.flapping === undefined ? given : { ...given, clear_after_s: clearAfterS(given, before) };
   if (rule.kind === 'threshold' && before.kind === 'threshold') return evaluateThreshold(rule, before, reading);
   if (rule.kind === 'rate' && before.kind === 'rate') return evaluateRate(rule, before, reading);
-  if (rule.kind === 'deviation' && before.kind === 'deviation') return evaluateDeviation(rule, before, reading);
+  if (rule.kind === 'deviation' && before.kind === 'deviation') {
+    return evaluateDeviation(rule, before, reading, reachedUs);
+  }
   if (rule.kind === 'geofence' && before.kind === 'geofence') {
     return evaluateGeofence(rule, before, reading, areaOf(rule.zone));
   }
