@@ -41,9 +41,8 @@ export function hearReading(
   const isKnown = arrivedUs <= (before.heardUs ?? -Infinity) && timeUs <= (before.last?.timeUs ?? -Infinity);
   if (isKnown) return { state: before };
   const heardUs = Math.max(arrivedUs, before.heardUs ?? -Infinity);
-  // Their order is not that of times: the clock of a device may be set back.
-  const isLast = arrivedUs > (before.heardUs ?? -Infinity) || timeUs > (before.last?.timeUs ?? -Infinity);
-  const last = isLast ? { metric, timeUs, value } : before.last;
+  // The last one need not have the latest time: the clock of a device may be set back.
+  const last = { metric, timeUs, value };
   const state: AbsenceState = { kind: 'absence', raised: false, heardUs, last };
   if (!before.raised || before.held === true) return { state };
   return { state, transition: describe(rule, device, 'cleared', state, before.heardUs, arrivedUs) };

@@ -100,3 +100,21 @@ test('who was heard and has felt nothing speaks against it', () => {
   };
   assert.deepEqual([tellLast(false).length, tellLast(true).length], [2, 1]);
 });
+
+test('each alert of a quorum has a subject of its own', () => {
+  const devices = [0, 1, 100, 101].map((index) => deviceOf(index));
+  const run = new DetectionRun([high({ emits: 'trigger' }), together()], devices);
+  const subjects = devices
+    .flatMap(({ device }) =>
+      run.receive({ device, arrivedUs: us(0), readings: [{ device, metric: 'x', timeUs: us(0), value: 11 }] }),
+    )
+    .flatMap((told) => (told.of === 'quorum' ? [told.transition.subject] : []));
+  assert.equal(new Set(subjects).size, 2);
+});
+
+test('a device that has missed three of its intervals speaks against nothing', () => {
+  const run = new DetectionRun([high({ emits: 'trigger' }), together({ fraction: 0.9 })], DEVICES);
+  send(run, 'dev-1', 0, 11);
+  for (const timeS of [1, 2, 3, 4]) send(run, 'dev-2', timeS, 0);
+  assert.equal(send(run, 'dev-3', 2, 11, 10).at(-1), 'all together raised@0 at 10');
+});

@@ -104,3 +104,15 @@ test('a device is heard by the rules that emit triggers, until its newest readin
   assert.equal(hearingOf(TARGET, rules, packAt(100, [[99, 1, 'z']])), undefined);
   assert.equal(hearingOf(TARGET, rules, packAt(100, [[30, 1]])), undefined);
 });
+
+test('a pack from before the clock was set back hides no reading after that', () => {
+  const [detector, rules] = [new Detector(new RuleStates()), index({})];
+  detector.receive(TARGET, rules, packAt(0, [[0, 1]], { clock: clock(2, 0) }));
+  detector.receive(TARGET, rules, packAt(1, [[20, 1]], { clock: clock(1, 20), createdUs: us(20) }));
+  assert.equal(detector.receive(TARGET, rules, packAt(5, [[5, 11]], { clock: clock(3, 5) })).caused.length, 1);
+});
+
+test('readings of a clock that is two minutes behind count', () => {
+  const pack = packAt(120, [[-1, 11]], { createdUs: us(0) });
+  assert.equal(new Detector(new RuleStates()).receive(TARGET, index({}), pack).caused.length, 1);
+});

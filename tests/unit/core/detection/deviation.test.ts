@@ -246,3 +246,21 @@ for (const [name, changes, path] of [
     assert.throws(() => shakingRule(changes), new RegExp(path));
   });
 }
+
+/** One metric, ten times a second, as the averages get it. */
+function onsetS(valueAt: (second: number) => number): number {
+  const rule = shakingRule({ scope: { metrics: ['x'] }, highpass_hz: undefined, spike_s: 0, noise_floor: 1 });
+  const samples = Array.from({ length: 160 }, (_, index): Sample => [index / 10, valueAt(index / 10), 'x']);
+  return (replay(rule, samples).transitions[0]?.burst?.onsetUs ?? NaN) / 1e6;
+}
+
+test('a burst begins when the measure leaves the clear limit, and at most four short windows before the limit', () => {
+  assert.equal(
+    onsetS((second) => (second < 11 ? 0 : second < 11.2 ? 5 : 100)),
+    11,
+  );
+  assert.equal(
+    onsetS((second) => (second < 11 ? 0 : second < 15 ? 2 : 100)),
+    12.9,
+  );
+});

@@ -29,6 +29,8 @@ const cases: readonly (readonly [changes: Record<string, unknown>, expected: str
   [{ limit: '30 °C' }, 'limit is "30 °C": write 30, a number without quotes'],
   [{ limit: '−5,5' }, 'limit is "−5,5": write -5.5, a number without quotes'],
   [{ duration_s: '10s' }, 'duration_s is "10s": write 10, a number without quotes'],
+  [{ duration_s: ' 10' }, 'duration_s is " 10": write 10, a number without quotes'],
+  [{ enabled: '1' }, 'enabled is "1": it must be true or false, without quotes'],
   [{ lateness_s: '1h' }, 'lateness_s is "1h": write 3600, a number without quotes'],
   [{ repeat_every_s: '1,5 Min' }, 'repeat_every_s is "1,5 Min": write 90, a number without quotes'],
   [{ clear_after_s: '2 weeks' }, 'clear_after_s is "2 weeks": it must be a number of seconds'],

@@ -62,3 +62,13 @@ test('a mute that ends before it begins, or at a time of no zone, is none', () =
   assert.ok(!muteSchema.safeParse({ from: '2026-11-22T10:00:00Z', until: '2026-11-22T09:00:00Z' }).success);
   assert.ok(!muteSchema.safeParse({ until: '2026-11-22T09:00:00' }).success);
 });
+
+test('each window of a schedule holds, until the minute at which it ends', () => {
+  const windows = [
+    { days: ['sun'], from: '08:00', to: '12:00' },
+    { days: ['sun'], from: '13:00', to: '17:00' },
+  ];
+  const times = { schedule: scheduleSchema.parse({ time_zone: 'UTC', windows }), mutes: [] };
+  const holds = (time: string) => isInForce(times, 'dev-1', Date.parse(`2026-11-22T${time}Z`) * 1000);
+  assert.deepEqual(['11:59', '12:00', '13:00', '18:00'].map(holds), [true, false, true, false]);
+});

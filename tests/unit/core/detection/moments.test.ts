@@ -131,3 +131,14 @@ test('a fence tells where the device was', () => {
     ],
   );
 });
+
+test('of two durations the one that arrived first is next, and where readings wait the one that began first', () => {
+  const delayed = { ...beyond(95), lasting: { ...last(95, 11), countsUs: 110e6 + HOUR_US } };
+  for (const metrics of [
+    { x: beyond(100), y: delayed },
+    { x: delayed, y: beyond(100) },
+  ]) {
+    const nextUs = (rule: LastingRule) => nextMoment(rule, 'dev-1', { raised: false, metrics })?.atUs;
+    assert.deepEqual([nextUs(ruleWith()), nextUs(ruleWith({ lateness_s: 20 }))], [130e6, 125e6]);
+  }
+});

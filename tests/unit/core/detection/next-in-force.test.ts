@@ -96,3 +96,14 @@ test('closed hours end at the first minute that is in force, wherever and whenev
     { numRuns: 60 },
   );
 });
+
+test('a window opens an hour sooner by UTC once summer time has begun', () => {
+  assert.equal(nextInForceUs(hours('08:00', '17:00'), 'dev-1', us('2026-03-28T20:00Z')), us('2026-03-29T06:00Z'));
+});
+
+test('each night has its own end, in whichever order they are asked for', () => {
+  const times = hours('08:00', '17:00', 'UTC');
+  for (const day of ['2026-11-21', '2026-11-22', '2026-11-20']) {
+    assert.equal(nextInForceUs(times, 'dev-1', us(`${day}T03:00Z`)), us(`${day}T08:00Z`));
+  }
+});

@@ -117,3 +117,63 @@ test('what is ahead of its envelope, or old, is left to be evaluated by itself',
   const aged = next.map((reading, index) => (index === 5 ? { ...reading, age } : reading));
   assert.equal(passQuietSamples(rule, before, aged, Infinity)?.readings, 4);
 });
+
+/** Both axes, ten times a second. */
+function measure(fromS: number, untilS: number, amplitude = 0.01, unit = 'm/s'): NumericReading[] {
+  return Array.from({ length: Math.round((untilS - fromS) * 10) }, (_, index) => index).flatMap((index) => {
+    const timeUs = Math.round((fromS + index / 10) * SECOND_US);
+    const value = index % 2 === 0 ? amplitude : -amplitude;
+    return [
+      { device: TARGET.device, metric: 'x', timeUs, value, unit },
+      { device: TARGET.device, metric: 'y', timeUs, value: value / 2, unit },
+    ];
+  });
+}
+
+const only = (name: string, readings: readonly NumericReading[]) => readings.filter(({ metric }) => metric === name);
+const LEVELS = { levels: [{ severity: 'Severe', limit: 20, clear_limit: 10 }] };
+const FLAPPING = { flapping: { raises: 2, within_s: 60 } };
+
+const afterQuiet: readonly {
+  name: string;
+  packs: readonly (readonly NumericReading[])[];
+  /** Of the rule, during the first four seconds and after them. */
+  before?: Record<string, unknown>;
+  after?: Record<string, unknown>;
+}[] = [
+  { name: 'shaking begins in its middle', packs: [[...measure(4, 5), ...measure(5, 6, 1)]] },
+  { name: 'shaking begins with it', packs: [measure(4, 5, 1)], after: { spike_s: 0 } },
+  { name: 'it comes twice', packs: [measure(3, 4), measure(3.9, 5, 0.012)] },
+  { name: 'it follows a long gap', packs: [measure(10, 11)] },
+  { name: 'its axes have another order', packs: [measure(4, 4.1).toReversed()] },
+  { name: 'its axes have different times', packs: [[...only('x', measure(4, 4.1)), ...only('y', measure(4.1, 4.2))]] },
+  { name: 'it ends within a sample', packs: [measure(4, 5).slice(0, -1), measure(4.9, 5, 0.012)] },
+  { name: 'its values have to be converted', packs: [measure(4, 5)], before: { unit: 'km/h' } },
+  { name: 'the rule has got a unit', packs: [measure(4, 5)], after: { unit: 'm/s' } },
+  { name: 'the rule has got another axis', packs: [measure(4, 5)], before: { scope: { metrics: ['x'] } }, after: {} },
+  { name: 'the rule waits for late readings', packs: [measure(4, 5)], after: { lateness_s: 1 } },
+  { name: 'the rule waits no more', packs: [measure(4, 5), measure(5, 6)], before: { lateness_s: 1 }, after: {} },
+  { name: 'the rule has levels', packs: [measure(4, 5)], before: LEVELS },
+  {
+    name: 'the rule counts its alerts',
+    packs: [measure(4, 5, 1), measure(5, 9), measure(9, 10)],
+    before: { ...FLAPPING, spike_s: 0 },
+  },
+];
+
+for (const { name, packs, before = {}, after = before } of afterQuiet) {
+  test(`a pack of a quiet device comes to the same as its single readings when ${name}`, () => {
+    const states = new RuleStates();
+    let expected = initialState(shakingRule(before), false);
+    for (const [index, pack] of [measure(0, 4), ...packs].entries()) {
+      const rule = shakingRule(index === 0 ? before : after);
+      assert.ok(rule.kind === 'deviation');
+      states.evaluate(TARGET, new RuleIndex([rule]), pack, 0);
+      for (const reading of pack.filter(({ metric }) => rule.scope.metrics.includes(metric))) {
+        expected = evaluateRule(rule, expected, reading, { arrivedUs: 0, areaOf: () => undefined }).state;
+      }
+    }
+    const kept = states.takeChanged().get('shaking|dev-1');
+    assert.deepEqual(JSON.parse(JSON.stringify(kept)), JSON.parse(JSON.stringify(expected)));
+  });
+}

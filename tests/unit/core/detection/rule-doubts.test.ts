@@ -110,3 +110,17 @@ test('limits without a unit are doubted where devices send another one than is s
   });
   assert.deepEqual(doubtsOf(silent, [inPascal], known).doubts, []);
 });
+
+test('a rule without limits fits any unit, and a mute for all names no device', () => {
+  const silent = ruleSchema.parse({
+    ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
+    ...{ scope: { metrics: ['temperature'] }, absent_s: 60, mutes: [{ until: '2100-01-01T00:00:00Z' }] },
+  });
+  assert.deepEqual(doubtsOf(silent, [inCelsius], KNOWN), { misfits: [], doubts: [] });
+});
+
+test('the unit that is suggested fits the metric, also where some devices name none', () => {
+  const known = { ...KNOWN, sentUnits: new Map([['temperature', ['hPa', 'degF']]]) };
+  const { doubts } = doubtsOf(rule(), [{ ...inCelsius, unit: null }, inCelsius], known);
+  assert.match(doubts.join(), /limits are in Cel: give it "unit": "degF"/);
+});

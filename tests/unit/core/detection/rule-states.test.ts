@@ -156,3 +156,105 @@ test('a device that stays in a zone is told of with where it is', () => {
     [['raised', position]],
   );
 });
+
+test('a state is given to each checkpoint before which it has changed, and to no other', () => {
+  const states = new RuleStates();
+  const sizes = [0, 1, 1].map((timeS) => {
+    send(states, timeS, 1);
+    return states.takeChanged().size;
+  });
+  assert.deepEqual(sizes, [1, 1, 0]);
+});
+
+test('what a pack causes is told in the order of its readings, and of one reading in that of the rules', () => {
+  const on = (id: string, metrics: readonly string[]) => high({ id, scope: { metrics }, duration_s: 0 });
+  const rules = new RuleIndex([on('second', ['y']), on('third', ['x', 'y']), on('first', ['z'])]);
+  const readings = Object.entries({ x: 1, z: 11, y: 11 }).map(([metric, value]) => ({
+    device: 'dev-1',
+    metric,
+    timeUs: us(0),
+    value,
+  }));
+  const caused = new RuleStates().evaluate(TARGET, rules, readings, us(0));
+  assert.deepEqual(
+    caused.map(({ rule }) => rule.id),
+    ['first', 'second', 'third'],
+  );
+});
+
+test('an alert that nobody was told of is not cancelled, unless it turns out to be active', () => {
+  const muted = new RuleIndex([high({ duration_s: 0, mutes: [{ until: '2100-01-01T00:00:00Z' }] })]);
+  const [held, active] = [new RuleStates(), new RuleStates()];
+  for (const states of [held, active]) send(states, 0, 11, muted);
+  active.assumeRaised('high|dev-1', muted);
+  assert.deepEqual(
+    [held, active].map((states) => kindsOf(states.follow(OFF, us(1)))),
+    [[], ['cancelled']],
+  );
+});
+
+test('a device that loses its tag has each alert cancelled that is still active', () => {
+  const limits = [6, 7, 20];
+  const rules = new RuleIndex(
+    limits.map((limit) => high({ id: `over-${limit}`, limit, clear_limit: limit, duration_s: 0 })),
+  );
+  const states = new RuleStates();
+  send(states, 0, 30, rules);
+  send(states, 1, 11, rules);
+  assert.deepEqual(
+    states.leave({ ...TARGET, tags: [] }, rules, us(2)).map(({ rule }) => rule.id),
+    ['over-6', 'over-7'],
+  );
+});
+
+test('what is known of a rule that is gone tells nothing, and keeps no timer', () => {
+  const none = new RuleIndex([]);
+  const [states, overdue] = [new RuleStates(), new RuleStates()];
+  for (const each of [states, overdue]) send(each, 0, 11);
+  assert.deepEqual(overdue.due(none, us(100)), []);
+  states.assumeRaised('high|dev-1', none);
+  assert.deepEqual([states.follow(none, us(1)), states.leave(TARGET, none, us(1))], [[], []]);
+  assert.equal(states.mayChange(none), false);
+});
+
+test('an active alert without a state goes on through new rules and a clock that is set back', () => {
+  const states = new RuleStates();
+  const rules = new RuleIndex([high(), high({ id: 'other' })]);
+  states.assumeRaised('high|dev-1', rules);
+  assert.deepEqual([states.follow(rules, us(0)), states.beginAnew('dev-1', rules, us(0), us(0))], [[], []]);
+  assert.deepEqual(send(states, 1, 1, rules), ['cleared']);
+});
+
+test('a rule that has only ignored readings of a device has nothing to cancel', () => {
+  const states = new RuleStates();
+  const reading = { device: 'dev-1', metric: 'x', timeUs: us(0), value: 11, unit: 'Pa' };
+  states.evaluate(TARGET, new RuleIndex([high({ unit: 'm' })]), [reading], us(0));
+  assert.deepEqual(states.follow(OFF, us(1)), []);
+});
+
+test('a position that waits is evaluated when the clock is set back', () => {
+  const fence = ruleSchema.parse({
+    ...{ kind: 'geofence', id: 'fence', version: 1, severity: 'Minor', headline: 'Away' },
+    ...{ zone: 'harbour', when: 'outside', lateness_s: 10 },
+  });
+  const [states, rules] = [new RuleStates(), new RuleIndex([fence], new Map([['harbour', HARBOUR]]))];
+  const reading = { device: 'dev-1', metric: POSITION, timeUs: us(20), value: 0, position: { lat: 0, lon: 0 } };
+  states.evaluate(TARGET, rules, [reading], us(0));
+  assert.deepEqual(kindsOf(states.beginAnew('dev-1', rules, us(1), us(1))), ['raised']);
+});
+
+test('what time causes has the same time and place, however late it is found', () => {
+  const silent = ruleSchema.parse({
+    ...{ kind: 'absence', id: 'silent', version: 1, severity: 'Minor', headline: 'Silent' },
+    ...{ scope: { metrics: ['x'] }, absent_s: 60, repeat_every_s: 60 },
+  });
+  const [states, rules] = [new RuleStates(), new RuleIndex([silent])];
+  send(states, 0, 1, rules);
+  assert.deepEqual(
+    pass(states, 200, rules).map(({ dueUs, place }) => ({ dueUs, place })),
+    [
+      { dueUs: us(60), place: 0 },
+      { dueUs: us(180), place: 0 },
+    ],
+  );
+});

@@ -30,3 +30,12 @@ test('those that would have come later, or whose owner has voted, have delayed n
   const votes = [vote('a', 10, 'ana'), vote('b', 60), vote('c', 100)];
   assert.equal(findCostOfSilence({ ...quorum, votes }, [device('d', 20, 'ana')]), undefined);
 });
+
+test('a silent device is thought to trigger as late as the median vote', () => {
+  const votes = [vote('a', 10), { ...vote('b', 60), onsetUs: 12e6 }, vote('c', 100)];
+  assert.deepEqual(findCostOfSilence({ ...quorum, votes }, [device('d', 80)]), { devices: ['d'], s: 4 });
+});
+
+test('nothing is estimated when fewer votes are known than were needed', () => {
+  assert.equal(findCostOfSilence({ ...quorum, needed: 4 }, [device('d', 20)]), undefined);
+});

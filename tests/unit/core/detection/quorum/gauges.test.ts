@@ -268,3 +268,29 @@ test('of one owner no more than eight votes wait, the newest', () => {
   const names = state.open.map(({ device }) => device);
   assert.deepEqual([names.length, names[0]], [18, 'at-200']);
 });
+
+test('a device that goes into quarantine loses its waiting vote, and the others keep theirs', () => {
+  const rule = flood({ k: 3, quarantine: { triggers: 1, within_s: 600 } });
+  assert.deepEqual(
+    follow(rule, [...TWO, [5, 2]]).state.open.map(({ device }) => device),
+    ['at-0'],
+  );
+});
+
+test('an alert clears by its last vote, not by the one that raised it', () => {
+  const { state } = follow(flood(), [...TWO, [5, 30]]);
+  const endsAt = (timeS: number) =>
+    advance(flood(), state, networkOf([], 0), START_US + timeS * 1e6).transitions.length;
+  assert.deepEqual([endsAt(89), endsAt(90)], [0, 1]);
+});
+
+test('a vote of an alert that comes again changes nothing', () => {
+  const { state } = follow(flood(), TWO);
+  assert.equal(follow(flood(), TWO, state).state, state);
+});
+
+test('time forgets false triggers also while nothing else happens', () => {
+  const state = { ...EMPTY_QUORUM, falseTriggers: { 'at-0': [START_US] } };
+  assert.deepEqual(advance(flood(), state, networkOf([], 0), START_US + 601e6).state, EMPTY_QUORUM);
+  assert.equal(advance(flood(), state, networkOf([], 0), START_US + 1e6).state, state);
+});

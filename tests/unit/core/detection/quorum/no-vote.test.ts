@@ -35,6 +35,7 @@ const CASES: readonly (readonly [Partial<Bystander>, ReturnType<typeof explainNo
   [{ device: 'once' }, { reason: 'not-felt' }],
   [{ site: 'roof', owner: 'ana' }, { reason: 'same-site' }],
   [{ site: 'cellar', owner: 'ana' }, { reason: 'same-owner' }],
+  [{ site: 'cellar', owner: 'ben' }, { reason: 'not-felt' }],
 ];
 for (const [facts, expected] of CASES) {
   test(`a device with ${JSON.stringify(facts)} has no vote: ${expected.reason}`, () => {

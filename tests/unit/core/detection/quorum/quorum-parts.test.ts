@@ -190,3 +190,20 @@ test('an alert tells what convinced it: who, where, when, and how sure that is',
   assert.deepEqual([nowhere.atUs, nowhere.position, nowhere.status], [START_US + 1, { lat: 0, lon: 19.1 }, 'Test']);
   assert.equal('origin' in nowhere.evidence, false);
 });
+
+test('an alert counts all of its votes, and lists the first 64', () => {
+  const members = Array.from({ length: 70 }, (_, index) => triggerOf(device(`dev-${index}`), START_US));
+  const { evidence } = describe(quakeRule(), { subject: '1-0', members }, 'raised', 1);
+  assert.deepEqual([evidence.measure, evidence.readings.length], [70, 64]);
+});
+
+test('the vote of a single reading has its metric', () => {
+  const evidence = { rule_version: 1, readings: [{ device: 'a', metric: 'smoke', time_us: 1, value: 1 }] };
+  const vote = voteOf('1-0', 'smoke', triggerOf(device('a'), 1), {
+    kind: 'raised',
+    atUs: 1,
+    severity: 'Minor',
+    evidence,
+  });
+  assert.equal(vote.metric, 'smoke');
+});

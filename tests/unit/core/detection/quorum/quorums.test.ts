@@ -96,3 +96,13 @@ test('devices that are there and silent count from when they are known', () => {
   knowing.listenTo(new Map([['shaking', new Map([A, B].map(heard))]]));
   assert.equal(knowing.take(half, news(at('f', 19.005), 1), START_US + 1e6).length, 1);
 });
+
+test('a device that is added to the known ones counts from then on', () => {
+  const [quorums, all, heard] = [new Quorums(), [rule({ fraction: 1 })], new Map<string, Heard>()];
+  const byRule = new Map([['shaking', heard]]);
+  quorums.listenTo(byRule);
+  quorums.advance(all, START_US);
+  heard.set('c', { ...at('c', 19.005), untilUs: START_US + 5e6, atUs: START_US });
+  quorums.listenTo(byRule);
+  assert.deepEqual(quorumsWith(all, quorums).told, []);
+});
