@@ -213,3 +213,34 @@ test('an area across the antimeridian may count its longitudes on past 180', () 
   const parsed = parseZoneCollection(feature({}, [ring]));
   assert.deepEqual(parsed.ok && parsed.value[0]?.area.coordinates, [[ring]]);
 });
+
+test('another coordinate system is refused on a feature and on its geometry too', () => {
+  const crs = { type: 'name', properties: { name: 'urn:ogc:def:crs:EPSG:6.6:3857' } };
+  for (const changes of [{ crs }, { geometry: { type: 'Polygon', coordinates: [RING], crs } }]) {
+    assert.match(problemsOf([feature(changes)]).join(), /another system, EPSG:3857:/);
+  }
+});
+
+test('WGS 84 is known by its code alone, as older servers write it', () => {
+  const problemsWith = (code: unknown) => problemsOf(feature({ crs: { type: 'EPSG', properties: { code } } }));
+  for (const code of [4326, '4326']) assert.deepEqual(problemsWith(code), []);
+  for (const code of [3857, 14326]) assert.match(problemsWith(code).join(), /another system/);
+});
+
+test('a single area without a name is called as its collection is', () => {
+  const features = [feature({ id: undefined, properties: {} })];
+  const parsed = parseZoneCollection({ type: 'FeatureCollection', name: 'Old town', features });
+  assert.ok(parsed.ok);
+  assert.equal(parsed.value[0]?.id, 'old-town');
+});
+
+test('an id that is good stays as it is', () => {
+  const parsed = parseZoneCollection(feature({ id: 'pier--2' }));
+  assert.ok(parsed.ok);
+  assert.equal(parsed.value[0]?.id, 'pier--2');
+});
+
+test('metres near the equator and a bare geometry of ArcGIS are told for what they are', () => {
+  assert.match(problemsOf(feature({}, [RING.with(1, [500_000, 0])])).join(), /position 2: .* metres or feet/);
+  assert.match(problemsOf({ rings: [RING], spatialReference: { wkid: 4326 } }).join(), /ArcGIS/);
+});
