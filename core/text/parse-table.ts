@@ -11,14 +11,7 @@ const LINE_END = /\r\n|\n|\r/;
 /** Cells (RFC 4180) between commas, semicolons or tabs, whichever the first line has most of; rows without any text are left out. */
 export function parseTable(text: string): readonly TableRow[] {
   const [told = '', given] = TOLD_SEPARATOR.exec(text) ?? [];
-  const separator =
-    given ??
-    mostOf(
-      text
-        .slice(told.length)
-        .split(LINE_END)
-        .find((line) => line.trim() !== '') ?? '',
-    );
+  const separator = given ?? mostOf(text.split(LINE_END).find((line) => line.trim() !== '') ?? '');
   const pattern = cellPattern(separator);
   const rows: TableRow[] = [];
   let line = told === '' ? 1 : 2;

@@ -2,9 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   activeAlertsSchema,
+  BEARER_SUBPROTOCOL_PREFIX,
+  CLIENT_MESSAGE_TYPES,
   clientMessageSchema,
   closeCodes,
   serverMessageSchema,
+  SUBPROTOCOL,
 } from '../../../contracts/alert-stream.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 
@@ -72,4 +75,12 @@ test('words of the protocol are the same in every release', () => {
   assert.deepEqual(Object.values(closeCodes), [1007, 1008, 1009, 1011, 1012, 1013]);
   assert.deepEqual(activeAlertsSchema.parse({ ...place, alerts: [] }), { ...place, alerts: [] });
   assert.equal(activeAlertsSchema.safeParse({ ...place, alerts: [{}] }).success, false);
+});
+
+test('the names that clients are built with stay as they are', () => {
+  assert.deepEqual([SUBPROTOCOL, BEARER_SUBPROTOCOL_PREFIX], ['telltale.v1', 'bearer.']);
+  assert.deepEqual(
+    CLIENT_MESSAGE_TYPES,
+    clientMessageSchema.options.map(({ shape }) => shape.type.value),
+  );
 });

@@ -117,3 +117,14 @@ test('what a quorum knows is read as it was written, and is named when it is dam
   const noMembers = { ...QUORUM, events: [{ ...QUORUM.events[0], members: [] }] };
   assert.deepEqual(parseQuorumCheckpoint({ 'state:bad': JSON.stringify(noMembers) }).unreadable, ['bad']);
 });
+
+test('a kept trigger without a status is actual, and one of a change stays one', () => {
+  const state = { ...QUORUM, open: [{ ...TRIGGER, status: undefined, isChange: true }] };
+  const { states } = parseQuorumCheckpoint({ 'state:quake': JSON.stringify(state) });
+  assert.deepEqual(states.get('quake')?.open, [{ ...TRIGGER, status: 'Actual', isChange: true }]);
+});
+
+test('the clock of a device is found where it has been stored', () => {
+  const { clocks } = parseDetectCheckpoint({ 'clock:gauge-1': `["print",7,${US}]` });
+  assert.deepEqual(clocks, new Map([['gauge-1', { key: 'print', nonce: 7, createdUs: US }]]));
+});

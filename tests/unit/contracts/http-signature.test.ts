@@ -246,3 +246,13 @@ test('the signature of a proxy is passed over, even when its key is named teleme
   const signatureInput = `proxy=("@method");keyid="telemetry", ${good.signatureInput}`;
   assert.ok(parseSignatureClaim({ ...good, signatureInput }).ok);
 });
+
+test('a signature or a digest that is too long is refused, and so is anything before a label', () => {
+  assert.match(reasonFor({ signature: good.signature.replace('=:', '=:AAAA') }), /64 bytes/);
+  assert.match(reasonFor({ contentDigest: good.contentDigest.replace('=:', '=:AAAA') }), /sha-256/);
+  assert.match(reasonFor({ contentDigest: `x${good.contentDigest}` }), /sha-256/);
+  assert.match(
+    input((text) => `!${text}`),
+    /not a structured dictionary/,
+  );
+});

@@ -174,3 +174,7 @@ test('a header has at most 1024 characters, which are 768 bytes', () => {
   assert.equal(codeOf(envelope(JSON.stringify(header).padEnd(768))), 'accepted');
   assert.equal(codeOf(envelope(JSON.stringify(header).padEnd(769))), 'malformed-body');
 });
+
+test('a header may have spaces around its colons', () => {
+  assert.equal(codeOf(envelope(JSON.stringify(header).replaceAll(':', ' : '))), 'accepted');
+});

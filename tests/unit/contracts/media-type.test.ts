@@ -17,6 +17,8 @@ test('a content type is the same with and without UTF-8', () => {
     'application/json; charset=iso-8859-1',
     'application/json, text/plain',
     'application/json;',
+    'application/json; charset=utf-8x',
+    'text/plain;application/json;charset=utf-8',
   ]) {
     assert.equal(plainTypeOf(text), text);
   }

@@ -296,3 +296,33 @@ testSchemas({
     ],
   },
 });
+
+testSchemas({
+  'a choice of a channel': {
+    schema: channelChangeSchema,
+    taken: [
+      [{ security: 'starttls' }],
+      [{ security: 'none' }],
+      [{ preset: 'standard' }],
+      [{ preset: 'home-assistant' }],
+    ],
+    refused: [{ url: 'httpx://example.org' }, { url: 'shttp://example.org' }, { contact: `${push.contact} or Ben` }],
+  },
+  'the address of a push service': {
+    schema: newPushTargetSchema.shape.endpoint,
+    taken: [['http://push.example.org/x']],
+    refused: ['httpx://example.org', 'shttp://example.org'],
+  },
+  'the id of a route': { schema: newRouteSchema.shape.id, taken: [['night']], refused: NO_SLUGS },
+  'the name of a route': { schema: newRouteSchema.shape.name, taken: [[' Night ', 'Night']], refused: ['a\nb'] },
+  'the time of a drill': {
+    schema: newDrillSchema.shape.at,
+    taken: [['2026-03-02T11:00']],
+    refused: ['2026-03-02T11:00Z'],
+  },
+  'the language of a subscription': {
+    schema: newSubscriptionSchema.shape.language,
+    taken: [['en'], ['es']],
+    refused: ['de'],
+  },
+});

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { parseAdmittedPack, parseLogEntry } from '../../../contracts/admitted-pack.ts';
 import { parseAlertRecord } from '../../../contracts/alert-record.ts';
 import { formatAlertState, parseAlertState } from '../../../contracts/alert-state.ts';
+import { alertMessageSchema } from '../../../contracts/alert-stream.ts';
 import { parseTransition } from '../../../contracts/alert-transition.ts';
 import { HeardReader } from '../../../contracts/heard.ts';
 import {
@@ -229,6 +230,10 @@ test('a trigger is read as it was written, under the id of its entry', () => {
   };
   const logged = { news: { kind: 'updated', trigger }, receivedUs: US + 1 } as const;
   assert.deepEqual(parseTrigger('1-0', formatTrigger(logged)), logged);
+  const withoutStatus = formatTrigger(logged).replace('"status":"Test",', '');
+  assert.equal(parseTrigger('1-0', withoutStatus)?.news.trigger.status, 'Actual');
+  const cleared = { ...logged, news: { kind: 'cleared', trigger } } as const;
+  assert.deepEqual(parseTrigger('1-0', formatTrigger(cleared)), cleared);
 });
 
 test('a damaged entry of a stream is unreadable, and does not stop its reader', () => {
@@ -253,4 +258,29 @@ test('the state of a request names its device, its key and what became of it', (
     key: 'k1',
     outcome,
   });
+});
+
+test('a device that was stored without tags and status has no tags, and its alerts are actual', () => {
+  const device = { id: 'gauge-1', class: 'fixed', disabled: false, site: null, owner: null, position: null, zones: [] };
+  assert.deepEqual(parseDeviceRecord(JSON.stringify({ ...device, keys: {}, metrics: { level: 'm' } })), {
+    ...device,
+    tags: [],
+    status: 'Actual',
+    keys: new Map(),
+    metrics: new Map([['level', 'm']]),
+  });
+});
+
+test('a security event may be about an operator or a token', () => {
+  const event = { id: transition.alert_id, at_ms: MS, kind: 'replay', device: null, address: null, code: null };
+  const whoOf = (who: string) => parseSecurityEvent(JSON.stringify({ ...event, actor: 'api', detail: {}, who }))?.who;
+  for (const who of ['operator:ana', 'token:ci-1']) assert.equal(whoOf(who), who);
+  for (const who of ['cooperator:ana', 'operator:ana b']) assert.equal(whoOf(who), undefined, who);
+});
+
+test('an alert on the stream may say that it enters or leaves a filter', () => {
+  for (const filter of ['enter', 'leave']) {
+    const message = { ...transition, type: 'alert', epoch: 'e', cursor: `${MS}-0`, filter };
+    assert.deepEqual(alertMessageSchema.parse(message), message);
+  }
 });

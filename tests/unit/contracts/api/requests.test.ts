@@ -15,7 +15,7 @@ import {
   correctUnitSchema,
   renewApiKeySchema,
 } from '../../../../contracts/api/credentials.ts';
-import { exportQuerySchema, startImportSchema } from '../../../../contracts/api/device-files.ts';
+import { exportQuerySchema, LARGEST_IMPORT_BYTES, startImportSchema } from '../../../../contracts/api/device-files.ts';
 import {
   activityQuerySchema,
   addDeviceSchema,
@@ -425,4 +425,22 @@ test('a line has neither breaks nor spaces around it, and a member may be given 
   const several = severalOf(capStatusSchema, 2);
   assert.deepEqual([several.parse('Test'), several.parse(['Test', 'Actual'])], [['Test'], ['Test', 'Actual']]);
   assert.equal(several.safeParse(['Test', 'Test', 'Test']).success, false);
+});
+
+test('requests are taken with values as long as real ones', () => {
+  for (const [schema, request] of [
+    [signInSchema, { method: 'code', challenge: 'c'.repeat(80), code: '123456' }],
+    [joinSchema, { code: 'c'.repeat(43), handle: 'ana', password: 'correct horse battery' }],
+    [addInvitationSchema, { zones: ['harbour'] }],
+    [addEnrolmentTokenSchema, { class: 'fixed' }],
+    [sendPackSchema, { api_key: 'key', envelope: 'header.payload.signature' }],
+    [statisticsQuerySchema, { from: AT, to: LATER, time_zone: 'Europe/Budapest' }],
+    [importZonesSchema, { name: 'zones.geojson', content: 'e30=' }],
+  ] as const) {
+    assert.ok(schema.safeParse(request).success, JSON.stringify(request));
+  }
+});
+
+test('an import has room for a file of 8 MiB in base64', () => {
+  assert.ok(LARGEST_IMPORT_BYTES > (8 * 2 ** 20 * 4) / 3);
 });

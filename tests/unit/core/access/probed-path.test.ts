@@ -75,3 +75,21 @@ test('text that means to be run has a name wherever it stands', () => {
   ] as const)
     assert.equal(judgeAddress(url, true), name, url);
 });
+
+test('a probe has its name in its shortest spelling too', () => {
+  for (const [url, name] of [
+    ['/.git', '/.git'],
+    ['/admin', '/admin'],
+    ['/actuator', '/actuator'],
+    ['/index.asp', '*.php'],
+    ["/?text='or+1", 'sql'],
+    ['/?text=x+onload=y', 'script'],
+    ['/?file=../x', 'traversal'],
+  ] as const)
+    assert.equal(judgeAddress(url, false), name, url);
+});
+
+test('what only resembles a probe is none', () => {
+  for (const url of ['/gauge.oldtown', '/?text=1+or+2', '/?text=1..5'])
+    assert.equal(judgeAddress(url, false), undefined, url);
+});

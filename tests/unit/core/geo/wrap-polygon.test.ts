@@ -47,3 +47,17 @@ test('one around a pole goes along it, or is none', () => {
     undefined,
   );
 });
+
+test('an edge of exactly half a turn goes the way it is drawn', () => {
+  assert.deepEqual(unwrapPolygon([box(-90, 90)]), [box(-90, 90)]);
+});
+
+test('holes at both ends of the world stay where they are', () => {
+  const polygon = [box(-180, 180), box(-170, -160), box(160, 170)];
+  assert.deepEqual(unwrapPolygon(polygon), polygon);
+});
+
+test('a hole around a pole is refused, not left out', () => {
+  const hole = [-120, 0, 120, -120].map((lon): Corner => [lon, 5]);
+  assert.equal(unwrapPolygon([box(-180, 180), hole]), undefined);
+});

@@ -258,3 +258,10 @@ test('an allowance is much used once more than an eighth of a policy is, and no 
   assert.equal(allowance.isMuchUsed(NOW_US), true);
   assert.equal(allowance.isMuchUsed(NOW_US + 1e6), false);
 });
+
+test('an allowance is whole only when all of its policies are', () => {
+  const allowance = allowanceOf(BURST, SUSTAINED);
+  allowance.count(NOW_US);
+  assert.equal(allowance.isWhole(NOW_US + intervalUsOf(BURST)), false);
+  assert.equal(allowance.isWhole(NOW_US + intervalUsOf(SUSTAINED)), true);
+});

@@ -138,3 +138,37 @@ test('while nothing gets done nobody has a share, and right after a start nobody
   young.adjust(1000, true, sendSteadily(young, 1000, 1.9));
   assert.equal(young.share, Infinity);
 });
+
+test('what is refused does not count as done', () => {
+  const shares = new LoadShares();
+  const fromMs = sendSteadily(shares, 1000);
+  for (let nowMs = fromMs + 100; nowMs <= fromMs + 3000; nowMs += 100) {
+    shares.ask('large', 100, nowMs);
+    shares.adjust(1000, true, nowMs);
+  }
+  assert.ok(shares.share < 300, `the share is ${shares.share}`);
+});
+
+test('what is let through and still waits does not count as done', () => {
+  const shares = new LoadShares();
+  const fromMs = sendSteadily(shares, 0);
+  for (let lagMs = 100; lagMs <= 1500; lagMs += 100) {
+    shares.ask('large', 100, fromMs + lagMs);
+    shares.adjust(lagMs, lagMs === 1500, fromMs + lagMs);
+  }
+  assert.equal(shares.share, 0);
+});
+
+test('shares after a start are the same wherever the clock began', () => {
+  const sharesFrom = (startMs: number): readonly number[] => {
+    const shares = new LoadShares();
+    return Array.from({ length: 25 }, (_, turn) => {
+      const nowMs = startMs + turn * 100;
+      shares.ask('large', 100, nowMs);
+      shares.ask('small', 10, nowMs);
+      shares.adjust(500, true, nowMs);
+      return Math.round(shares.share);
+    });
+  };
+  assert.deepEqual(sharesFrom(60_000), sharesFrom(0));
+});

@@ -33,6 +33,19 @@ describe('a steady cache', () => {
     assert.equal(cache.size, 100);
   });
 
+  test('finds room behind an oldest one that is still in use', () => {
+    const cache = new SteadyCache<number>(2);
+    takeTurns(cache, 1, 3);
+    for (let turn = 0; turn < 20; turn += 1) takeTurns(cache, 0, 2);
+    assert.equal(takeTurns(cache, 0, 2), 2);
+  });
+
+  test('holds nothing when it has no room at all', () => {
+    const cache = new SteadyCache<number>(0);
+    cache.offer('a', 1);
+    assert.equal(cache.size, 0);
+  });
+
   test('holds what comes after it was emptied', () => {
     const cache = new SteadyCache<number>(10);
     takeTurns(cache, 0, 30);

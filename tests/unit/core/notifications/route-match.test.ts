@@ -51,3 +51,7 @@ test('people hear that something began, became worse or was false', () => {
   assert.equal(isNewsForPeople(by('cancelled', 'Severe'), undefined), false, 'nobody was told of it');
   assert.equal(isNewsForPeople(by('cancelled', 'Severe'), 'Severe'), true);
 });
+
+test('an alert that begins is news, whatever people have heard before', () => {
+  assert.equal(isNewsForPeople({ kind: 'raised', severity: 'Minor', actor: 'detection' }, 'Severe'), true);
+});

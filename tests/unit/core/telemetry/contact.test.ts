@@ -52,3 +52,7 @@ test('what was kept and comes in a burst leaves the period as it is', () => {
   assert.equal(contact.periodUs, 60 * SECOND_US);
   assert.deepEqual([contact.packs, contact.readings], [60, 80]);
 });
+
+test('one longer gap moves the period by an eighth of the difference', () => {
+  assert.equal(hearEvery(140, 1, 0, hearEvery(60, 10)).periodUs, 70 * SECOND_US);
+});

@@ -78,3 +78,22 @@ test('every text that is no JSON is explained, in a few words', () => {
     { numRuns: 1500 },
   );
 });
+
+test('a mistake in the punctuation is told with its place, and only a short word is repeated', () => {
+  for (const [text, advice] of [
+    [' \n', 'it is empty'],
+    ['{"v"=1}', 'it is no JSON from character 5 on'],
+    ['{"v" "a"}', 'it is no JSON from character 6 on'],
+    ['[1:2]', 'it is no JSON from character 3 on'],
+    ['[}', 'it is no JSON from character 2 on'],
+    ['{"v":1, }', 'there is a comma too many'],
+    ['{"v":4,5}', '4,5 is no number: write 4.5'],
+    ['[True ]', 'True is no value: write true'],
+    ['{"v":untrue}', 'it is no JSON from character 6 on, at untrue'],
+    [`[${'x'.repeat(25)}]`, 'it is no JSON from character 2 on'],
+    ['{"n":"a","vs":"b', 'the record of a: a text has no end, or a line break or a single \\ in it'],
+    ['[{"v":True},{"n":"b"}]', 'True is no value: write true'],
+  ] as const) {
+    assert.equal(explainJsonMistake(text), advice, text);
+  }
+});

@@ -79,3 +79,9 @@ test('a text may look like a number, unless it has a unit of its own', () => {
   assert.equal(explainText('temp', 'nan', 'Cel'), 'temp has no value (nan): leave the record out until there is one');
   assert.equal(explainText('mode', 'auto', 'Cel'), undefined);
 });
+
+test('spaces, a point at the end and a sign that only looks like degrees do not hide a number', () => {
+  assert.deepEqual(readNumberText(' 21. ° C '), { numbers: ['21'], unit: 'Cel', mayBeText: false });
+  assert.deepEqual(readNumberText('90º'), { numbers: ['90'], unit: 'deg', mayBeText: false });
+  assert.deepEqual(readNumberText('50%'), { numbers: ['50'], unit: '%', mayBeText: false });
+});

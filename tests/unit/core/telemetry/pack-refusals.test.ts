@@ -105,3 +105,34 @@ test('a reading says in which unit the device sent it, where that is not the one
     ['km', undefined],
   );
 });
+
+test('the base name of another device is refused', () => {
+  assert.match(refusalsOf([{ bn: 'dev-2:', n: 'a', v: 1 }]).join(), /dev-2:a is no metric of this device/);
+  for (const n of ['a/b', 'a: b']) assert.match(refusalsOf([{ n, v: 1 }]).join(), /is no name/, n);
+});
+
+test('an empty record is refused, not passed over', () => {
+  assert.match(refusalsOf([{ n: 'a', v: 1 }, {}]).join(), /^\/1\/n: the record has no name/);
+});
+
+test('the version with secondary units is known, and each record may repeat it', () => {
+  assert.deepEqual(refusalsOf(['a', 'b'].map((n) => ({ bver: 26, n, v: 1 }))), []);
+});
+
+test('a refusal names at most 16 members of a wrong type', () => {
+  assert.equal(refusalsOf(Array(20).fill({ n: 'a', v: '1' })).length, 16);
+});
+
+test('an unknown base unit is refused once, where it stands', () => {
+  const refusals = refusalsOf([
+    { n: 'a', u: 'm', v: 1 },
+    { n: 'a', bu: 'furlong', v: 1, t: 1 },
+  ]);
+  assert.equal(refusals.length, 1);
+  assert.match(refusals.join(), /^\/1\/bu: /);
+});
+
+test('a text is refused only when it has a unit and stands for a number', () => {
+  assert.deepEqual(refusalsOf([{ n: 'a', u: 'm', vs: 'dry' }]), []);
+  assert.match(refusalsOf([{ n: 'a', u: 'm', vs: 'none' }]).join(), /^\/0\/vs: a has no value/);
+});

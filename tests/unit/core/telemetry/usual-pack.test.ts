@@ -178,3 +178,40 @@ test('what is unusual is left to the long way', () => {
   assert.equal(parseUsual(`[${first}${many.slice(0, 999).join('')}]`)?.count, 1000);
   assert.equal(parseUsual(`[${first}${many.slice(0, 1000).join('')}]`), undefined);
 });
+
+const SMALL = `[{"bn":"dev-1:","bt":${CREATED_S},"bu":"m","n":"x","v":1.5,"t":-2},{"n":"x","v":2}]`;
+
+test('a time before the base time is usual', () => {
+  const { usual, long } = admit(SMALL);
+  assert.ok(usual !== undefined);
+  assert.deepEqual(usual, long);
+});
+
+test('a pack that is cut off or damaged at any place is not usual', () => {
+  for (let at = 0; at < SMALL.length; at += 1) {
+    const start = SMALL.slice(0, at);
+    for (const text of [start, `${start}?${SMALL.slice(at + 1)}`]) assert.equal(parseUsual(text), undefined, text);
+  }
+});
+
+test('a pack with a member twice is not usual', () => {
+  for (const member of ['"bn":"dev-1:"', `"bt":${CREATED_S}`, '"bu":"m"', '"n":"x"', '"v":1.5', '"t":-2']) {
+    assert.equal(parseUsual(SMALL.replace(member, `${member},${member}`)), undefined, member);
+  }
+});
+
+test('a value that is missing, half written or infinite is not usual', () => {
+  for (const rest of ['"t":0', '"v":2.', `"v":${'9'.repeat(400)}`, '"v":2,"t":', '"v":2,"s":']) {
+    assert.equal(parseUsual(SMALL.replace('"v":2', rest)), undefined, rest);
+  }
+  for (const rest of ['"bu":', '"bv":']) assert.equal(parseUsual(SMALL.replace('"bu":"m"', rest)), undefined, rest);
+});
+
+test('a base unit of a later record is not given to those before it', () => {
+  assert.equal(parseUsual(`[{"bt":${CREATED_S},"n":"x","v":1},{"bu":"m","n":"y","v":2}]`), undefined);
+});
+
+test('a relative time is not taken for one of 1970, however old readings may be', () => {
+  const text = '[{"n":"x","v":1,"t":5}]';
+  assert.equal(parseUsualPack(Buffer.from(text), text, { ...context, maxAgeUs: Infinity }), undefined);
+});

@@ -26,3 +26,9 @@ test('of several like it the one that differs least is meant, and the first of t
   assert.equal(closestWord('zone-1', ['zone-2', 'zone-3']), 'zone-2');
   assert.equal(closestWord('zone-3a', ['zone-2', 'zone-3']), 'zone-3');
 });
+
+test('two letters that have changed places are one mistake, and each that is missing at the start is one', () => {
+  assert.equal(closestWord('ste', ['set']), 'set');
+  assert.equal(closestWord('etx', ['set']), undefined);
+  assert.equal(closestWord('stx', ['set']), undefined);
+});

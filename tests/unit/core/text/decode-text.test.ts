@@ -17,6 +17,8 @@ test('anything else is refused by name, with what to do', () => {
     [Buffer.from('first\nKühlhaus', 'latin1'), /^not UTF-8: save it as UTF-8 \(line 2 is/],
     [Buffer.from('ff41', 'hex'), /^not UTF-8/],
     [Buffer.from('fe41', 'hex'), /^not UTF-8/],
+    [Buffer.from('41fe', 'hex'), /^not UTF-8/],
+    [Buffer.from('Pécs', 'latin1'), /^not UTF-8: save it/],
     [Buffer.from('41ff', 'hex'), /^not UTF-8/],
     [Buffer.from('{"a": 1}', 'utf16le'), /^not UTF-8: it has zero bytes; save it as UTF-8$/],
     [utf16(TEXT).subarray(0, -1), /^damaged UTF-16: save it as UTF-8$/],

@@ -19,3 +19,17 @@ test('what is no JSON is refused with its place, what is there, and what is need
   }
   assert.deepEqual(parseJsonText('{"a": [1, "NaN"]}'), { ok: true, value: { a: [1, 'NaN'] } });
 });
+
+test('advice is about the place of the mistake, not about what stands near it', () => {
+  for (const [text, why] of [
+    [' \n', 'it is empty'],
+    ['[1,]', 'line 1, column 4: not JSON from "]" on; remove the comma before it'],
+    ['[1,x2]', 'line 1, column 4: not JSON from "x2]" on'],
+    ['[1,2 3]', 'line 1, column 6: not JSON from "3]" on'],
+    ['[1,2}', 'line 1, column 5: not JSON from "}" on'],
+    ["[x'#NaN]", `line 1, column 2: not JSON from "x'#NaN]" on`],
+    ['[10] x', 'line 1, column 6: not JSON from "x" on'],
+  ] as const) {
+    assert.deepEqual(parseJsonText(text), { ok: false, error: why });
+  }
+});

@@ -23,3 +23,7 @@ test('an id reads as a name does', () => {
     assert.equal(idFromName(name), id);
   }
 });
+
+test('several signs in a row are one hyphen in an id', () => {
+  assert.equal(idFromName('Sirens, north & south'), 'sirens-north-south');
+});

@@ -93,3 +93,7 @@ test('a comma is the decimal point of a whole table or of none of it', () => {
   for (const text of ['1 000', '1.000.000', '1,2,3']) assert.equal(read(['1,5'], text), 'unclear');
   for (const text of ['', 'warm', 'a1', '1a', '1.5 m']) assert.equal(read(['1,5'], text), undefined, text);
 });
+
+test('a first line of spaces does not decide what stands between cells', () => {
+  assert.deepEqual(cellsOf('  \na;b'), [['a', 'b']]);
+});
