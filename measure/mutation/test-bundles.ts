@@ -6,15 +6,16 @@ import { compileFunction } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
 import fastCheck, { type IAsyncProperty, type IProperty, type Parameters } from 'fast-check';
 import * as recorder from './recorded-tests.ts';
-import { isInSample, type Sample } from './sample.ts';
+import type { Sample } from './sample.ts';
+import { PROBES, withProbes, type Probes, type Purpose } from './probes.ts';
 
-const BUNDLE = 'bundled-tests.js';
+const pathOf = (purpose: Purpose): string => `bundled-tests-${purpose}.js`;
 /** Of the inputs of a property: what no test notices has to pass all of them, and the first ones find nearly everything. */
 const MOST_RUNS = 100;
 
 const requirePackage = createRequire(import.meta.url);
 
-function loadPackage(name: string): unknown {
+function findPackage(name: string): unknown {
   try {
     return requirePackage(name);
   } catch {
@@ -32,26 +33,18 @@ const fewInputs = {
   },
 };
 
-const replaced = new Map<string, unknown>([
+/** By their names: those that are replaced, and those that were found. */
+const packages = new Map<string, unknown>([
   ['node:test', recorder],
   ['fast-check', fewInputs],
 ]);
 
-/** How Stryker asks whether it is a change's turn, and counts that its place was reached. */
-const ASKED = /\b(stryMutAct_\w+)\("(\d+)"\)/g;
-const COUNTED = /\b(stryCov_\w+)\(("\d+"(?:,\s*"\d+")*)\)/g;
-
-/** Without the changes that are not tried: to ask for all of them in each line makes what computes much many times slower. */
-function withSampleAlone(source: string, sample: Sample): string {
-  return source
-    .replace(ASKED, (call, _, id: string) => (isInSample(sample, { id }) ? call : 'false'))
-    .replace(COUNTED, (_, count: string, ids: string) => {
-      const tried = (ids.match(/\d+/g) ?? []).filter((id) => isInSample(sample, { id }));
-      return tried.length === 0 ? '0' : `${count}(${tried.join()})`;
-    });
+function loadPackage(name: string): unknown {
+  if (!packages.has(name)) packages.set(name, findPackage(name));
+  return packages.get(name);
 }
 
-function adaptSources(sample: Sample): Plugin {
+function adaptSources(purpose: Purpose, sample: Sample): Plugin {
   return {
     name: 'adapt-sources',
     setup(bundler) {
@@ -59,25 +52,25 @@ function adaptSources(sample: Sample): Plugin {
         const source = await readFile(path, 'utf8');
         // Files are found beside the source that reads them, not beside the bundle.
         const place = JSON.stringify(pathToFileURL(path).href);
-        return { contents: withSampleAlone(source.replaceAll('import.meta.url', place), sample), loader: 'ts' };
+        return { contents: withProbes(source.replaceAll('import.meta.url', place), purpose, sample), loader: 'ts' };
       });
     },
   };
 }
 
 /** Puts all test files together with all of the product that they import; each of them runs when it is asked for. */
-export async function bundleTests(files: readonly string[], sample: Sample): Promise<void> {
+export async function bundleTests(files: readonly string[], purpose: Purpose, sample: Sample): Promise<void> {
   const loaders = files.map((file) => `${JSON.stringify(file)}: () => require(${JSON.stringify(`./${file}`)})`);
   await build({
     stdin: { contents: `module.exports = {\n${loaders.join(',\n')}\n};`, resolveDir: process.cwd() },
     absWorkingDir: process.cwd(),
-    outfile: BUNDLE,
+    outfile: pathOf(purpose),
     bundle: true,
     packages: 'external',
     platform: 'node',
     format: 'cjs',
     minifySyntax: true,
-    plugins: [adaptSources(sample)],
+    plugins: [adaptSources(purpose, sample)],
     logLevel: 'error',
   });
 }
@@ -86,14 +79,23 @@ type Loaders = Readonly<Record<string, () => unknown>>;
 
 /** Loads test files anew, and their sources with them: all of it is compiled once, and packages are loaded once. */
 export class TestBundle {
-  readonly #run = compileFunction(readFileSync(BUNDLE, 'utf8'), ['require', 'module'], { filename: BUNDLE });
+  readonly #run: ReturnType<typeof compileFunction>;
+  readonly #probes: Probes;
 
-  load(file: string): readonly recorder.RecordedTest[] {
-    recorder.takeRecordedTests(file);
+  constructor(purpose: Purpose, probes: Probes) {
+    // Without the name of its file: Node would read and parse that to word each assertion that fails.
+    this.#run = compileFunction(readFileSync(pathOf(purpose), 'utf8'), ['require', 'module', PROBES]);
+    this.#probes = probes;
+  }
+
+  /** Nothing is loaded yet. The files that the answer loads share their sources. */
+  open(): (file: string) => readonly recorder.RecordedTest[] {
     const module: { exports: Loaders } = { exports: {} };
-    const requireFrom = (name: string): unknown => replaced.get(name) ?? loadPackage(name);
-    Reflect.apply(this.#run, undefined, [requireFrom, module]);
-    module.exports[file]?.();
-    return recorder.takeRecordedTests(file);
+    Reflect.apply(this.#run, undefined, [loadPackage, module, this.#probes]);
+    return (file) => {
+      recorder.takeRecordedTests(file);
+      module.exports[file]?.();
+      return recorder.takeRecordedTests(file);
+    };
   }
 }

@@ -17,6 +17,7 @@ import {
 } from '@stryker-mutator/api/test-runner';
 import { z } from 'zod';
 import { findTestFiles } from './find-test-files.ts';
+import { Probes } from './probes.ts';
 import { fileOf, type RecordedTest } from './recorded-tests.ts';
 import { sampleOf, type Sample } from './sample.ts';
 import { bundleTests, TestBundle } from './test-bundles.ts';
@@ -46,6 +47,7 @@ class InProcessTestRunner implements TestRunner {
   /** The changed modules keep this very object. */
   readonly #context: InstrumenterContext = (globalThis.__stryker__ ??= {});
   readonly #loaded = new Map<string, readonly RecordedTest[]>();
+  readonly #probes = new Probes();
   #bundle: TestBundle | undefined;
   #notes: Notes | undefined;
 
@@ -62,25 +64,25 @@ class InProcessTestRunner implements TestRunner {
   }
 
   async dryRun({ files = [] }: DryRunOptions): Promise<DryRunResult> {
-    const coverage = (this.#context.mutantCoverage ??= { static: {}, perTest: {} });
+    const perTest: Record<string, Record<string, number>> = {};
     const whileLoading: Record<string, number> = {};
     const notes: Notes = { loadedBy: {}, durationsMs: {} };
     const results: TestResult[] = [];
     const testFiles = findTestFiles(files);
-    await bundleTests(testFiles, this.#sample);
+    await bundleTests(testFiles, 'counting', this.#sample);
+    await bundleTests(testFiles, 'trying', this.#sample);
+    const counting = new TestBundle('counting', this.#probes);
     for (const file of testFiles) {
-      const tests = this.#load(file);
-      for (const [mutant, hits] of Object.entries(coverage.static)) {
+      const tests = counting.open()(file);
+      for (const [mutant, hits] of Object.entries(this.#probes.takeHits())) {
         (notes.loadedBy[mutant] ??= []).push(file);
         whileLoading[mutant] = (whileLoading[mutant] ?? 0) + hits;
-        Reflect.deleteProperty(coverage.static, mutant);
       }
       for (const test of tests) {
-        this.#context.currentTestId = test.id;
         const startedMs = performance.now();
         const failureMessage = await findFailure(test);
         const timeSpentMs = performance.now() - startedMs;
-        delete this.#context.currentTestId;
+        perTest[test.id] = { ...perTest[test.id], ...this.#probes.takeHits() };
         notes.durationsMs[test.id] = timeSpentMs;
         const result = { id: test.id, name: test.name, fileName: resolve(file), timeSpentMs };
         results.push(
@@ -90,12 +92,12 @@ class InProcessTestRunner implements TestRunner {
         );
       }
     }
-    addFilesOfTests(notes.loadedBy, coverage.perTest);
+    addFilesOfTests(notes.loadedBy, perTest);
     writeFileSync(NOTES, JSON.stringify(notes));
     return {
       status: DryRunStatus.Complete,
       tests: results,
-      mutantCoverage: { static: whileLoading, perTest: coverage.perTest },
+      mutantCoverage: { static: whileLoading, perTest },
     };
   }
 
@@ -110,10 +112,11 @@ class InProcessTestRunner implements TestRunner {
     }
     return this.#withMutant(activeMutant.id, hitLimit, async () => {
       let nrOfTests = 0;
+      const load = this.#open();
       for (const file of ownTestFiles(activeMutant.fileName, loadedBy[activeMutant.id] ?? [])) {
         let tests: readonly RecordedTest[];
         try {
-          tests = this.#loadAnew(file);
+          tests = load(file);
         } catch (error) {
           return { status: MutantRunStatus.Killed, killedBy: [], failureMessage: describe(error), nrOfTests };
         }
@@ -131,9 +134,11 @@ class InProcessTestRunner implements TestRunner {
     run: () => Promise<MutantRunResult>,
   ): Promise<MutantRunResult> {
     Object.assign(this.#context, { activeMutant: id, ...(hitLimit !== undefined && { hitCount: 0, hitLimit }) });
+    this.#probes.activate(id);
     try {
       return await run();
     } finally {
+      this.#probes.activate(undefined);
       delete this.#context.activeMutant;
       delete this.#context.hitCount;
       delete this.#context.hitLimit;
@@ -155,13 +160,13 @@ class InProcessTestRunner implements TestRunner {
   }
 
   #load(file: string): readonly RecordedTest[] {
-    const loaded = this.#loaded.get(file) ?? this.#loadAnew(file);
+    const loaded = this.#loaded.get(file) ?? this.#open()(file);
     this.#loaded.set(file, loaded);
     return loaded;
   }
 
-  #loadAnew(file: string): readonly RecordedTest[] {
-    return (this.#bundle ??= new TestBundle()).load(file);
+  #open(): ReturnType<TestBundle['open']> {
+    return (this.#bundle ??= new TestBundle('trying', this.#probes)).open();
   }
 }
 
