@@ -1,4 +1,4 @@
-import { ADMITTED_PACK_FIELD, parseLogEntry } from '../../../contracts/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
 import { PROVER } from '../../../contracts/prover.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
@@ -13,6 +13,7 @@ import { HeldDetections, type DetectCollaborators, type Detection } from './held
 import type { DetectPlace } from './lag-reports.ts';
 import { readLogTime } from './log-time.ts';
 import { ShortTurns } from '../short-turns.ts';
+import { readPacks, type LoggedPack } from './read-packs.ts';
 import type { RegistryView } from './registry-view.ts';
 import type { RuleTimes } from './rule-times.ts';
 import { isWatched, NOTHING_CAUSED, type ShardDetector } from './shard-detector.ts';
@@ -186,15 +187,15 @@ export class DetectLoop {
     const turns = new ShortTurns();
     let isWhole = entries.length < READ_COUNT;
     let workedMs = 0;
-    for (const [index, entry] of entries.entries()) {
+    for (const logged of readPacks(entries, this.#registry)) {
       // By its own work, not by the clock: where there is little to do all of it is done, however long others take.
-      if (stop?.aborted === true || (index > 0 && workedMs > TURN_MS)) {
+      if (stop?.aborted === true || workedMs > TURN_MS) {
         isWhole = false;
         break;
       }
       const turn = turns.next();
       if (turn !== undefined) await turn;
-      const { zones, tookMs } = await this.#evaluate(work, entry);
+      const { zones, tookMs } = await this.#evaluate(work, logged);
       workedMs += tookMs;
       for (const zone of zones) packs.set(zone, (packs.get(zone) ?? 0) + 1);
     }
@@ -209,10 +210,9 @@ export class DetectLoop {
   }
 
   /** Awaits nothing that is there already: that would take a turn each time, thousands of times a second. */
-  async #evaluate(work: ShardWork, { id, fields }: StreamEntry): Promise<Evaluated> {
+  async #evaluate(work: ShardWork, { id, pack }: LoggedPack): Promise<Evaluated> {
     const { shard, telling } = work;
     const { detector, intake, token } = work.detection;
-    const pack = parseLogEntry(fields);
     const found = pack && this.#registry.device(pack.device);
     const device = found instanceof Promise ? await found : found;
     // Whatever the entry is: what time changes has its place behind the one before.

@@ -4,10 +4,13 @@ import { readAreas, RuleIndex } from '../../../core/detection/rule-index.ts';
 import type { Rule } from '../../../core/detection/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
+import { CallBatcher } from '../../../platform/redis/call-batcher.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ProjectionCache } from '../../../platform/redis/projection-cache.ts';
 
 const MAX_DEVICES = 100_000;
+/** Records in one question. Larger ones hold Redis up. */
+const MAX_BATCH = 64;
 
 /** Devices and rules as detection sees them: from the projection in Redis, never from the database. */
 export class RegistryView {
@@ -23,7 +26,16 @@ export class RegistryView {
   constructor(redis: Redis, log: Logger) {
     this.#redis = redis;
     this.#log = log;
-    this.#devices = new ProjectionCache({ read: (id) => this.#readDevice(id), maxKnown: MAX_DEVICES });
+    const records = new CallBatcher<string, string | null>({
+      redis,
+      maxBatch: MAX_BATCH,
+      run: (ids) => this.#readRecords(ids),
+    });
+    const read = async (id: string): Promise<DeviceRecord | undefined> => {
+      const json = await records.run(0, id);
+      return json === null ? undefined : parseDeviceRecord(json);
+    };
+    this.#devices = new ProjectionCache({ read, maxKnown: MAX_DEVICES });
   }
 
   /** Another number when something may have changed since. */
@@ -33,6 +45,14 @@ export class RegistryView {
 
   device(id: string): DeviceRecord | undefined | Promise<DeviceRecord | undefined> {
     return this.#devices.find(id);
+  }
+
+  /** It is needed soon: devices that are asked for together cost one question to Redis. Whoever needs it then meets a failure. */
+  expect(id: string): 'known' | 'asked' {
+    const found = this.#devices.find(id);
+    if (!(found instanceof Promise)) return 'known';
+    found.catch(() => undefined);
+    return 'asked';
   }
 
   /** Answers at once when they are known. */
@@ -70,14 +90,12 @@ export class RegistryView {
     }
   }
 
-  async #readDevice(id: string): Promise<DeviceRecord | undefined> {
-    const read = (): Promise<string | null> => this.#redis.hget(redisKeys.devices, id);
-    let json = await read();
-    if (json === null) {
-      await this.#requireProjection();
-      json = await read();
-    }
-    return json === null ? undefined : parseDeviceRecord(json);
+  async #readRecords(ids: readonly string[]): Promise<readonly (string | null)[]> {
+    const read = () => this.#redis.hmget(redisKeys.devices, ...ids);
+    const records = await read();
+    if (!records.includes(null)) return records;
+    await this.#requireProjection();
+    return await read();
   }
 
   /** Where the projection is lost, every device is unknown: its readings have to wait, and its alerts have to stay. */

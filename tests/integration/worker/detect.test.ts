@@ -330,3 +330,26 @@ test('a changed rule, a changed device and a new device take effect while detect
     watch.close();
   }
 });
+
+test('after a change of the registry rules wait for Redis a few times, not once for each device', async (t) => {
+  await using stores = await openWorkerStores();
+  await projectRule(stores.redis, thresholdRule());
+  const devices = Array.from({ length: 200 }, (_, index) => `dev-${index}`);
+  // The first is not registered, and the last raises.
+  await Promise.all(devices.slice(1).map((device) => projectDevice(stores.redis, device)));
+  const { loop, view } = startDetecting(stores);
+  await Promise.all(
+    devices.map((device, index) =>
+      appendPack(stores.redis, { device, readings: [numberReading('x', nowUs(), index % 199 === 0 ? 11 : 1)] }),
+    ),
+  );
+  const sent = t.mock.method(stores.redis, 'sendCommand');
+  view.clear();
+  await eventually(async () => {
+    await loop.pass(EVERY_SHARD);
+    assert.deepEqual(await describeTransitions(stores.redis), ['raised dev-199 1']);
+  });
+  await loop.untilWritten();
+  const questions = sent.mock.calls.filter((call) => call.arguments[0].args[0] === redisKeys.devices).length;
+  assert.ok(questions > 0 && questions <= 12, `${questions} questions`);
+});
