@@ -6,6 +6,9 @@ import { brokerAddress } from '../../../platform/mqtt/broker-address.ts';
 const MQTT_5 = { protocolVersion: 5 };
 const KEEP_ALIVE_S = 600;
 const PORT = 1883;
+const PUBACK = 0x40;
+/** Far more than are under way. */
+const IDS = 65_535;
 
 export interface LoadConnectionOptions {
   readonly url: string;
@@ -14,10 +17,17 @@ export interface LoadConnectionOptions {
   readonly onMessage: (payload: string) => void;
 }
 
+/** Before the load begins, as the requests over HTTP are. */
+export function encodePublish(topic: string, payload: Buffer, index: number): Buffer {
+  return generate(
+    { cmd: 'publish', topic, payload, qos: 1, messageId: (index % IDS) + 1, dup: false, retain: false },
+    MQTT_5,
+  );
+}
+
 /** Next to nothing between a load and its socket, as with the load over HTTP. */
 export class LoadConnection {
   readonly #socket: Socket;
-  #lastId = 0;
 
   private constructor(socket: Socket) {
     this.#socket = socket;
@@ -35,12 +45,17 @@ export class LoadConnection {
         if (packet.cmd === 'connack') connection.#subscribe(topics);
         else if (packet.cmd === 'suback') resolve();
         else if (packet.cmd === 'publish') {
-          if (packet.messageId !== undefined) connection.#send({ cmd: 'puback', messageId: packet.messageId });
+          if (packet.messageId !== undefined)
+            socket.write(Buffer.from([PUBACK, 2, packet.messageId >> 8, packet.messageId & 0xff]));
           onMessage(packet.payload.toString());
         } else if (packet.cmd === 'disconnect') reject(new Error('the broker ended a connection'));
       });
       incoming.on('error', reject);
-      socket.on('data', (chunk) => incoming.parse(chunk));
+      socket.on('data', (chunk) => {
+        socket.cork();
+        incoming.parse(chunk);
+        socket.uncork();
+      });
       socket.on('error', reject);
       connection.#send({
         ...{ cmd: 'connect', protocolId: 'MQTT', protocolVersion: 5, clean: true, clientId, keepalive: KEEP_ALIVE_S },
@@ -51,8 +66,9 @@ export class LoadConnection {
     return connection;
   }
 
-  publish(topic: string, payload: Buffer): void {
-    this.#send({ cmd: 'publish', topic, payload, qos: 1, messageId: this.#nextId(), dup: false, retain: false });
+  /** @param packet by `encodePublish` */
+  publish(packet: Buffer): void {
+    this.#socket.write(packet);
   }
 
   end(): void {
@@ -62,13 +78,7 @@ export class LoadConnection {
 
   #subscribe(topics: readonly string[]): void {
     const subscriptions = topics.map((topic) => ({ topic, qos: 1 as const }));
-    this.#send({ cmd: 'subscribe', messageId: this.#nextId(), subscriptions });
-  }
-
-  /** Far more than are under way. */
-  #nextId(): number {
-    this.#lastId = (this.#lastId % 65_535) + 1;
-    return this.#lastId;
+    this.#send({ cmd: 'subscribe', messageId: IDS, subscriptions });
   }
 
   #send(packet: Packet): void {

@@ -1,12 +1,15 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { mqttTopics } from '../../../contracts/mqtt-topics.ts';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { JwsSigner } from '../../../firmware-sim/envelope/jws-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { startMosquitto } from '../../../scripts/dev-stack/start-mosquitto.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { beginCost, describeCost, type CostByPart } from '../cost-by-part.ts';
+import { readCost } from '../ingest/message-cost.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
 import { ClosedLoop, type LoadResult } from '../load/closed-loop.ts';
 import { beginLogs, countEntries, projectFleet } from '../load/prepare-log.ts';
@@ -14,6 +17,9 @@ import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
 import { openPrivateRedis } from '../private-redis.ts';
+import { readCpuMs } from '../process-cost.ts';
+import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
+import { encodePublish } from './load-connection.ts';
 import { ReceiptLoad, type MqttEnvelope } from './receipt-load.ts';
 
 const DEVICES = 1000;
@@ -41,7 +47,8 @@ async function signForMqtt(devices: readonly FleetDevice[], perClient: number): 
         const pack = { deviceId: id, unit: BENCH_UNIT, metrics: [BENCH_METRIC], readings: [[0, timeUs, 9.8]] } as const;
         // After the nonces of the HTTP load, which uses the same keys.
         const nonce = firstNonceAfterBoot(createdS) + 2 ** 19 + round;
-        envelopes.push({ deviceId: id, payload: Buffer.from(signer.sign(pack, createdS, nonce).content) });
+        const payload = Buffer.from(signer.sign(pack, createdS, nonce).content);
+        envelopes.push({ deviceId: id, packet: encodePublish(mqttTopics.telemetry(id), payload, envelopes.length) });
       }
     }
     byClient.push(envelopes);
@@ -54,8 +61,9 @@ async function signForMqtt(devices: readonly FleetDevice[], perClient: number): 
 async function loadHttp(
   devices: readonly FleetDevice[],
   port: number,
+  readMs: () => Readonly<Record<string, number>>,
   { say, stop }: Pick<BenchContext, 'say' | 'stop'>,
-): Promise<LoadResult> {
+): Promise<LoadResult & { readonly cost: CostByPart }> {
   say('signing requests for HTTP');
   const requests = await signRequests(devices, {
     connections: HTTP_CONNECTIONS,
@@ -64,7 +72,9 @@ async function loadHttp(
     stop,
   });
   say(`HTTP: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
-  return new ClosedLoop({ port, requests, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop }).run();
+  const costOf = beginCost(readMs);
+  const result = await new ClosedLoop({ port, requests, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop }).run();
+  return { ...result, cost: costOf(result.accepted) };
 }
 
 async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise<BenchReport> {
@@ -83,16 +93,19 @@ async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise
   };
   await using ingest = await startPrivateIngest(redis.url, own, guard, broker.url);
   const seconds = (WARM_UP_MS + WINDOW_MS) / 1000;
+  const pids = { ingest: ingest.pid, redis: await readRedisInfo(redis.client, 'process_id') };
 
-  const http = await loadHttp(devices, ingest.port, { say, stop });
+  const http = await loadHttp(devices, ingest.port, () => readCost(pids), { say, stop });
   const entriesOfHttp = await countEntries(redis.client, config.shardCount);
 
   say('signing packs for MQTT');
   const envelopes = await signForMqtt(devices, Math.ceil((MOST_PER_S.mqtt * seconds) / CLIENTS));
   say(`MQTT: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
+  const costOf = beginCost(() => ({ ...readCost(pids), broker: readCpuMs(broker.process.pid) }));
   const mqtt = await new ReceiptLoad({
     ...{ url: broker.url, envelopes, underWay: UNDER_WAY, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop },
   }).run();
+  const cost = costOf(mqtt.accepted);
   const entries = (await countEntries(redis.client, config.shardCount)) - entriesOfHttp;
 
   const ratio = mqtt.acceptedPerS / http.acceptedPerS;
@@ -101,10 +114,14 @@ async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise
       messages_per_s: Math.round(mqtt.acceptedPerS),
       http_per_s: Math.round(http.acceptedPerS),
       ratio: Number(ratio.toFixed(3)),
+      us_per_message: cost,
+      us_per_message_http: http.cost,
     },
     lines: [
       `MQTT   ${Math.round(mqtt.acceptedPerS)} packs/s from publish to receipt (bar ${BARS.perS})`,
       `HTTP   ${Math.round(http.acceptedPerS)} packs/s; MQTT reaches ${ratio.toFixed(2)} of it (bar ${BARS.ratio})`,
+      `processor time of a message, us: ${describeCost(cost)}`,
+      `the same over HTTP: ${describeCost(http.cost)}`,
     ],
     problems: [
       ...(mqtt.acceptedPerS >= BARS.perS ? [] : [`${Math.round(mqtt.acceptedPerS)} a second are below ${BARS.perS}`]),

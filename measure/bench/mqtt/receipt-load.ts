@@ -4,7 +4,8 @@ import { LoadConnection } from './load-connection.ts';
 
 export interface MqttEnvelope {
   readonly deviceId: string;
-  readonly payload: Buffer;
+  /** By `encodePublish`. */
+  readonly packet: Buffer;
 }
 
 export interface ReceiptLoadOptions {
@@ -84,7 +85,7 @@ export class ReceiptLoad {
         return;
       }
       this.#underWay += 1;
-      connection.publish(mqttTopics.telemetry(envelope.deviceId), envelope.payload);
+      connection.publish(envelope.packet);
     };
     const connection = await LoadConnection.open({
       url: this.#options.url,

@@ -5,12 +5,16 @@ import pg from 'pg';
 import { readMetrics, sumMetric } from '../../../scripts/dev-stack/read-metrics.ts';
 import type { PrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../bench.ts';
+import { beginCost, type CostByPart } from '../cost-by-part.ts';
+import { findPostgresServer } from '../load/find-postgres-server.ts';
 import { fillLogs, type LogPlan } from '../load/fill-logs.ts';
 import { beginLogs } from '../load/prepare-log.ts';
 import { median } from '../median.ts';
 import { createBenchDatabase, dropBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
+import { readCpuMs, readEventLoopMs, readFamilyMs } from '../process-cost.ts';
+import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
 
 export interface DrainMeasurement {
   readonly rows: number;
@@ -18,11 +22,16 @@ export interface DrainMeasurement {
   readonly stored: number;
   readonly rolledUp: number;
   readonly rowsPerS: number;
+  /** Of a row. */
+  readonly cost: CostByPart;
   /** COPY of the same rows by the server from a file into a table without an index. */
   readonly copyPerS: number;
 }
 
+type Drain = Pick<DrainMeasurement, 'rowsPerS' | 'cost'>;
+
 const POLL_MS = 50;
+const LONGEST_PAUSE_MS = 1000;
 /** So many rows a second are the least that is worth waiting for. */
 const LEAST_PER_S = 500;
 /** One alone differs by a third from the next. */
@@ -43,7 +52,10 @@ export async function measureDrain(
   say(`${plan.readingsPerEntry} readings an entry: filling the log with ${rows}`);
   await fillLogs(redis.client, plan);
   stop.throwIfAborted();
-  let rowsPerS: number;
+  const pool = new pg.Pool({ connectionString: databaseUrl });
+  const postgresPid = await findPostgresServer(pool).finally(() => pool.end());
+  const redisPid = await readRedisInfo(redis.client, 'process_id');
+  let drain: Drain;
   {
     await using worker = await startPrivateService({
       name: 'worker',
@@ -51,25 +63,44 @@ export async function measureDrain(
       folder: own,
       guard,
     });
-    rowsPerS = await timeDrain(rows, worker.adminPort, stop);
+    drain = await timeDrain(rows, worker.adminPort, stop, () => ({
+      postgres: readFamilyMs(postgresPid),
+      storing: readCpuMs(worker.pid) - readEventLoopMs(worker.pid),
+      rules: readEventLoopMs(worker.pid),
+      redis: readCpuMs(redisPid),
+      bench: readCpuMs(process.pid),
+    }));
   }
   say(`${plan.readingsPerEntry} readings an entry: copying the same rows`);
   const copied = await copySame(databaseUrl);
   await dropBenchDatabase(cluster, name);
-  return { rows, rowsPerS, ...copied };
+  return { rows, ...drain, ...copied };
 }
 
 /** From the first rows to the last: the start of the process is not measured. */
-async function timeDrain(rows: number, adminPort: number, stop: AbortSignal): Promise<number> {
+async function timeDrain(
+  rows: number,
+  adminPort: number,
+  stop: AbortSignal,
+  readMs: () => Readonly<Record<string, number>>,
+): Promise<Drain> {
   const deadlineMs = performance.now() + (rows * 1000) / LEAST_PER_S;
-  let first: { readonly rows: number; readonly atMs: number } | undefined;
+  let first:
+    | { readonly rows: number; readonly atMs: number; readonly costOf: (rows: number) => CostByPart }
+    | undefined;
+  let pauseMs = POLL_MS;
   while (performance.now() < deadlineMs) {
     stop.throwIfAborted();
-    await delay(POLL_MS);
+    await delay(pauseMs);
     const stored = sumMetric(await readMetrics(adminPort).catch(() => ''), 'persist_rows_total');
     const atMs = performance.now();
-    if (first === undefined && stored > 0) first = { rows: stored, atMs };
-    if (first !== undefined && stored >= rows) return ((rows - first.rows) * 1000) / (atMs - first.atMs);
+    if (first === undefined && stored > 0) first = { rows: stored, atMs, costOf: beginCost(readMs) };
+    if (first === undefined || stored === first.rows) continue;
+    const rowsPerS = ((stored - first.rows) * 1000) / (atMs - first.atMs);
+    if (stored >= rows) return { rowsPerS, cost: first.costOf(stored - first.rows) };
+    // Each look takes the worker some milliseconds, so there are many only near the end.
+    const leftMs = ((rows - stored) * 1000) / rowsPerS;
+    pauseMs = Math.max(POLL_MS, Math.min(LONGEST_PAUSE_MS, leftMs / 4));
   }
   throw new Error(`the worker stores less than ${LEAST_PER_S} rows a second`);
 }

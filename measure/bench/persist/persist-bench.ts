@@ -2,6 +2,7 @@ import { DEFAULT_SHARD_COUNT } from '../../../contracts/shard.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { describeCost } from '../cost-by-part.ts';
 import { measureDrain, type DrainMeasurement } from './measure-drain.ts';
 
 const DEVICES = 1000;
@@ -28,12 +29,16 @@ async function runPersistBench(context: BenchContext): Promise<BenchReport> {
       ratio: Number(ratio.toFixed(3)),
       rows_per_s_single: Math.round(single.rowsPerS),
       ratio_single: Number(ratioSingle.toFixed(3)),
+      us_per_row: packed.cost,
+      us_per_row_single: single.cost,
     },
     lines: [
       `10 readings an entry   ${Math.round(packed.rowsPerS)} rows/s, ${ratio.toFixed(2)} of COPY (bar ${BAR})`,
       `round by round: ${rounds.map((round) => ratioOf(round).toFixed(3)).join(', ')}`,
       `1 reading an entry     ${Math.round(single.rowsPerS)} rows/s, ${ratioSingle.toFixed(2)} of COPY`,
       `COPY                   ${Math.round(packed.copyPerS)} rows/s into a table without an index`,
+      `processor time of a row, us: ${describeCost(packed.cost)}`,
+      `the same with 1 an entry: ${describeCost(single.cost)}`,
     ],
     problems: [
       ...rounds.flatMap((round) => problemsOf('10 readings an entry', round)),
