@@ -14,12 +14,12 @@ import { describeSlowest } from './test/slowest-files.ts';
 import { createTemplate } from './test/template-database.ts';
 import { writePrograms } from './test/write-programs.ts';
 
-/** A file that takes longer hangs: it fails by name. The longest take one minute. */
-const FILE_DEADLINE_MS = 240_000;
+/** A file that takes longer hangs: it fails by name. The longest take one minute, and four on a slow machine that is busy. */
+const FILE_DEADLINE_MS = 480_000;
 /** For a process whose event loop hangs, which does not see the deadline of its file. Each runs to the end of all tests. */
 const PROCESS_TIMEOUT_MS = 3_600_000;
-/** Processes beside each other. They wait two thirds of their time. */
-const CONCURRENCY = 3 * availableParallelism();
+/** They wait two thirds of their time on a quick machine. On a slow or busy one, more of them only keep each other from working. */
+const PROCESSES = { steady: availableParallelism() + 1, spare: 2 * availableParallelism() - 1 };
 
 /** Nobody tidies up databases that live for seconds: there are a hundred of them. */
 const UNATTENDED = { autovacuum: 'off' };
@@ -39,7 +39,7 @@ await runMain(async () => {
   const args = [
     '--enable-source-maps',
     '--test',
-    `--test-concurrency=${CONCURRENCY}`,
+    `--test-concurrency=${PROCESSES.steady + PROCESSES.spare}`,
     `--test-timeout=${PROCESS_TIMEOUT_MS}`,
     '--test-reporter=spec',
   ];
@@ -54,7 +54,7 @@ await runMain(async () => {
     TELLTALE_TEST_TEMPLATE: template,
   };
   try {
-    const programs = await writePrograms(folder, files, CONCURRENCY);
+    const programs = await writePrograms(folder, files, PROCESSES);
     const code = await runAttached(process.execPath, [...args, ...options, ...programs], env, stop);
     console.log(describeSlowest(await readAccounts(folder)));
     return code;

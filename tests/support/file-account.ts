@@ -31,7 +31,8 @@ export function openFileAccount(file: string): () => void {
       file,
       tookMs: performance.now() - beganMs,
       ownCpuMs: (user + system) / 1000,
-      startedCpuMs: lastStartedCpuMs - startedCpuMs,
+      // The time of a browser's children is gone when it has ended.
+      startedCpuMs: Math.max(0, lastStartedCpuMs - startedCpuMs),
       starts,
     };
     appendFileSync(accountsPath(requireVariable('TELLTALE_TEST_FOLDER')), `${JSON.stringify(account)}\n`);
