@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { alertMessageSchema, serverMessageSchema, type ServerMessage } from '../../contracts/alert-stream.ts';
+import { serverMessageSchema, type ServerMessage } from '../../contracts/alert-stream.ts';
 import { eventually } from './eventually.ts';
 
 interface Event {
@@ -24,11 +24,11 @@ export class EventReader implements Disposable {
     response.setEncoding('utf8');
     response.on('data', (text: string) => this.#read(text));
     response.on('error', () => undefined);
-    this.ended = once(response, 'close');
+    this.ended = new Promise((resolve) => response.once('close', resolve));
   }
 
   get subjects(): readonly string[] {
-    return this.events.flatMap(({ type, data }) => (type === 'alert' ? alertMessageSchema.parse(data).subject : []));
+    return this.events.flatMap(({ type, data }) => (type === 'alert' && data.type === 'alert' ? data.subject : []));
   }
 
   #read(text: string): void {

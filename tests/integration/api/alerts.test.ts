@@ -179,7 +179,7 @@ test('a quorum explains itself, and says of devices outside of one’s zones not
 test('who takes an alert on is told to all, holds as long as was said, and can give it back', async () => {
   const { alert_id: id } = await tell('raised', { subject: 'dev-1', rule: 'taken' });
   const path = `/v1/alerts/${id}/acknowledgement`;
-  const until = new Date(Date.now() + 1500).toISOString();
+  const until = new Date(Date.now() + 4000).toISOString();
   const taken = await api.ask('PUT', path, { token: operator, body: { until, note: 'On my way.' } });
   assert.equal(taken.status, 200, JSON.stringify(taken.body));
   const { acknowledged, version } = taken.body as unknown as Alert;

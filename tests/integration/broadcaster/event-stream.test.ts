@@ -62,10 +62,13 @@ for (const id of ['another/5-0', 'nonsense', '/', 'x/y/z', '9'.repeat(300)]) {
   });
 }
 
-/** More than the kernel takes for a client that does not read. */
-async function raiseMuch(): Promise<void> {
+/** More than the kernel takes for a client that does not read. Whoever does read gets the time for it, in this same process. */
+async function raiseMuch(reader?: EventReader): Promise<void> {
   const headline = 'x'.repeat(8000);
-  for (let round = 0; round < 10; round += 1) await log.raise(200, { zones: ['much'], headline });
+  for (let round = 1; round <= 10; round += 1) {
+    await log.raise(200, { zones: ['much'], headline });
+    if (reader !== undefined) await eventually(() => assert.equal(reader.subjects.length, 200 * round));
+  }
 }
 
 test('a client that reads slowly gets everything in its order, each once', async () => {
@@ -101,8 +104,7 @@ test('a client that never reads is closed and counted, and the others get everyt
   deaf.response.pause();
   using reader = await listen('?status=Test');
   await reader.told('live');
-  await raiseMuch();
-  await eventually(() => assert.equal(reader.subjects.length, 2000));
+  await raiseMuch(reader);
   await eventually(async () =>
     assert.ok((await broadcaster.metric('ws_slow_consumer_closed_total')) >= 1, 'not counted'),
   );

@@ -36,7 +36,12 @@ after(async () => {
 });
 
 test('a platform to which nothing is wrong is well, one line a check, and the exit code says so', async () => {
-  const { ok, checks } = await diagnose(healthy);
+  const { ok, checks } = await eventually(async () => {
+    const diagnosis = await diagnose(healthy);
+    const isDetecting = diagnosis.checks.some(({ check, level }) => check === 'detection' && level === 'ok');
+    assert.ok(isDetecting, 'the worker has not begun');
+    return diagnosis;
+  });
   assert.ok(ok, JSON.stringify(checks));
   assert.deepEqual(
     checks.map(({ level }) => level),

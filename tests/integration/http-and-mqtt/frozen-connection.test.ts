@@ -98,8 +98,9 @@ async function logged(): Promise<readonly string[]> {
 
 test('one of four connections to the broker is frozen for 6 s: nothing is lost, doubled or refused for good', async () => {
   const publishers: Publisher[] = [];
+  // Not every other one: the broker deals messages out in turn, and a connection could get those of one kind alone.
   for (let index = 0; index < DEVICES; index += 1) {
-    publishers.push(new Publisher(await platform.addDevice(), index % 2 === 1));
+    publishers.push(new Publisher(await platform.addDevice(), index >= DEVICES / 2));
   }
   assert.equal(between.accepted, 4);
   const freezing = (async () => {
@@ -111,16 +112,16 @@ test('one of four connections to the broker is frozen for 6 s: nothing is lost, 
   await Promise.all([freezing, ...publishers.flatMap((publisher) => [publisher.run(), publisher.untilAnswered()])]);
   assert.equal(between.accepted, 4, 'a connection was given up');
 
-  const [patient, impatient] = [0, 1].map((kind) => publishers.filter((_, index) => index % 2 === kind));
-  const longestMs = Math.max(...patient!.flatMap(({ sent }) => sent.map(({ longestWaitMs }) => longestWaitMs)));
+  const [patient, impatient] = [publishers.slice(0, DEVICES / 2), publishers.slice(DEVICES / 2)];
+  const longestMs = Math.max(...patient.flatMap(({ sent }) => sent.map(({ longestWaitMs }) => longestWaitMs)));
   // A slow machine looks rarely, and a pack that comes late finds less of it.
   assert.ok(longestMs > FROZEN_MS / 2, `nothing waited for the connection: ${longestMs} ms`);
   // What was sent again went another way, and the first one is a replay when it gets through; that takes until it does.
   await eventually(() => {
-    const codes = new Set(impatient!.flatMap((publisher) => publisher.receipts().map(({ code }) => code)));
+    const codes = new Set(impatient.flatMap((publisher) => publisher.receipts().map(({ code }) => code)));
     assert.deepEqual(codes, new Set([undefined, 'replay-detected']));
   });
-  for (const publisher of patient!) {
+  for (const publisher of patient) {
     assert.deepEqual(new Set(publisher.receipts().map(({ status }) => status)), new Set([202]));
   }
   const expected = publishers.flatMap(({ device, sent }) => sent.map(({ nonce }) => `${device.id} ${nonce}`));

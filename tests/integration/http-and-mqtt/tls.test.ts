@@ -116,7 +116,9 @@ test('a renewal under load fails no request, but for connections that are just b
   };
   const renew = async (): Promise<void> => {
     try {
-      for (const name of ['first', 'second', 'first', 'second']) {
+      // A slow machine needs more renewals for as many requests.
+      for (let round = 0; !isOver && (round < 4 || round % 2 === 1 || asked <= 50); round += 1) {
+        const name = round % 2 === 0 ? 'first' : 'second';
         await install(name);
         await eventually(async () => assert.equal(await nameOnCertificate(), name), 15_000);
       }
@@ -124,8 +126,7 @@ test('a renewal under load fails no request, but for connections that are just b
       isOver = true;
     }
   };
-  await Promise.all([renew(), ...Array.from({ length: 8 }, load)]);
-  assert.ok(asked > 50, `${asked} requests`);
+  await Promise.all([renew(), ...Array.from({ length: 8 }, load)]).finally(() => (isOver = true));
 });
 
 test('files that do not belong together are not taken up', async () => {

@@ -28,11 +28,14 @@ async function importText(text: string, token = admin): Promise<ImportResult> {
   const started = await api.ask('POST', '/v1/devices/imports', { token, body });
   assert.equal(started.status, 202, JSON.stringify(started.body));
   const path = `/v1/jobs/${String(started.body['id'])}`;
-  const { state, problem, result } = await eventually(async () => {
-    const job = (await api.ask('GET', path, { token })).body as unknown as JobDetails;
-    assert.ok(job.ended_at !== null, JSON.stringify(job));
-    return job;
+  const ended = await eventually(async () => {
+    const answer = await api.ask('GET', path, { token });
+    // The job shares this process with the API, which may say meanwhile that it is busy.
+    assert.ok(![429, 503].includes(answer.status) && answer.body['ended_at'] !== null, JSON.stringify(answer.body));
+    return answer;
   }, MOST_MS);
+  assert.equal(ended.status, 200, JSON.stringify(ended.body));
+  const { state, problem, result } = ended.body as unknown as JobDetails;
   assert.deepEqual([state, problem], ['done', null]);
   assert.ok(result?.kind === 'device-import');
   return result;
