@@ -74,3 +74,10 @@ test('of many places around the world those that are near are found, and hardly 
   const around = places.filter(([, place]) => distanceM(besideThePole, place) <= 200_000);
   assert.equal([...index.within(besideThePole, 200_000)].length, around.length);
 });
+
+test('a radius of several small cells finds everything, up to its very edge', () => {
+  const places = Array.from({ length: 401 }, (_, at) => [{ lat: 0, lon: (at - 200) / 100 }, at] as const);
+  const centre = { lat: 0, lon: 0 };
+  const found = new SpatialIndex(places, 1000).within(centre, distanceM(centre, { lat: 0, lon: 0.04 }));
+  assert.equal([...found].length, 9);
+});
