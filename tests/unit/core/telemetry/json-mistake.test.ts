@@ -97,3 +97,7 @@ test('a mistake in the punctuation is told with its place, and only a short word
     assert.equal(explainJsonMistake(text), advice, text);
   }
 });
+
+test('good escapes, numbers and spaces before a mistake are not blamed for it', () => {
+  assert.equal(explainJsonMistake('["\\n\\u00e9",  1.25e10, 1e-3, {"v":4,25}]'), '4,25 is no number: write 4.25');
+});

@@ -85,3 +85,27 @@ test('spaces, a point at the end and a sign that only looks like degrees do not 
   assert.deepEqual(readNumberText('90º'), { numbers: ['90'], unit: 'deg', mayBeText: false });
   assert.deepEqual(readNumberText('50%'), { numbers: ['50'], unit: '%', mayBeText: false });
 });
+
+test('long numbers are read with their signs, groups and exponents, and not out of a longer text', () => {
+  for (const text of ['-12 345 678,25', '-12,345,678.25', '-12.345.678,25']) {
+    assert.deepEqual(readNumberText(text)?.numbers, ['-12345678.25'], text);
+  }
+  for (const [text, number] of [
+    ['12,345,678', '12345678'],
+    ['1,5e10', '1.5e10'],
+    ['1,5e-3', '1.5e-3'],
+    ['1e-3', '1e-3'],
+  ] as const) {
+    assert.deepEqual(readNumberText(text)?.numbers, [number], text);
+  }
+  for (const number of ['1 234', '1,234.5', '1.234,5', '1,234,567']) {
+    for (const text of [`#${number}`, `${number}#`]) assert.equal(readNumberText(text), undefined, text);
+  }
+});
+
+test('a unit may stand right behind its number', () => {
+  assert.deepEqual(
+    ['12V', '3m3', '300°K'].map((text) => readNumberText(text)?.unit),
+    ['V', 'm3', 'K'],
+  );
+});
