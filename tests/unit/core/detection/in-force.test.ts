@@ -72,3 +72,16 @@ test('each window of a schedule holds, until the minute at which it ends', () =>
   const holds = (time: string) => isInForce(times, 'dev-1', Date.parse(`2026-11-22T${time}Z`) * 1000);
   assert.deepEqual(['11:59', '12:00', '13:00', '18:00'].map(holds), [true, false, true, false]);
 });
+
+test('a window is refused that begins at 24:00, or at more than a time of day', () => {
+  for (const from of ['24:00', '107:30', '07:30 pm', '124:00', '24:00:00']) {
+    const { error } = scheduleSchema.safeParse({ time_zone: 'UTC', windows: [{ days: ['sun'], from, to: '12:00' }] });
+    assert.deepEqual(error?.issues[0]?.path, ['windows', 0, 'from'], from);
+  }
+});
+
+test('a mute may name several devices, and has to last some time', () => {
+  const until = '2026-11-22T11:00:00Z';
+  assert.ok(muteSchema.safeParse({ until, devices: ['dev-1', 'dev-2'] }).success);
+  assert.deepEqual(muteSchema.safeParse({ from: until, until }).error?.issues[0]?.path, ['until']);
+});

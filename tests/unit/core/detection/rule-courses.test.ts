@@ -225,3 +225,17 @@ test('a counter that stands still has a rate of 0, and one whose restart took mo
   assert.deepEqual(new Course(COUNTER).send(32, x(0, 0), x(16, 320), x(32, 320)).told, ['raised@16', 'cleared@32']);
   assert.deepEqual(new Course(COUNTER).send(16, x(0, 100), x(15, 0), x(16, 50)).told, []);
 });
+
+test('a first reading just below a level does not have its severity', () => {
+  const course = new Course({ ...HIGH, levels: [{ severity: 'Severe', limit: 20, clear_limit: 15 }] });
+  assert.equal(course.send(0, x(0, 18)).transitions[0]?.severity, 'Minor');
+});
+
+test('a minor level is worse than an unknown severity', () => {
+  const course = new Course({
+    ...HIGH,
+    severity: 'Unknown',
+    levels: [{ severity: 'Minor', limit: 20, clear_limit: 15 }],
+  });
+  assert.equal(course.send(0, x(0, 21)).transitions[0]?.severity, 'Minor');
+});

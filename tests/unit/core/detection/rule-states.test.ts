@@ -258,3 +258,7 @@ test('what time causes has the same time and place, however late it is found', (
     ],
   );
 });
+
+test('a rule that is switched off raises nothing', () => {
+  assert.deepEqual(send(new RuleStates(), 0, 11, new RuleIndex([high({ duration_s: 0, enabled: false })])), []);
+});

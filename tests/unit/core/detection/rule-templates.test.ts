@@ -25,3 +25,7 @@ for (const id of ['earthquake-sparse', 'earthquake-dense']) {
     assert.deepEqual(rulesOf(template?.rules ?? []), rulesOf(measured));
   });
 }
+
+test('each template has an id, a name and a rule', () => {
+  for (const { id, name, rules } of RULE_TEMPLATES) assert.ok(id !== '' && name !== '' && rules.length > 0, id);
+});
