@@ -16,7 +16,7 @@ export class SteadyCache<V> {
   readonly #max: number;
   readonly #entries = new Map<string, Entry<V>>();
   /** Goes round and round, and looks at one entry for each that finds no room. */
-  #round = this.#entries.entries();
+  #round: Iterator<[string, Entry<V>]> | undefined;
   #questions = 0;
 
   constructor(max: number) {
@@ -43,11 +43,13 @@ export class SteadyCache<V> {
 
   clear(): void {
     this.#entries.clear();
+    // An iterator that rests keeps alive all that its map has held since.
+    this.#round = undefined;
   }
 
   #makeRoom(): boolean {
-    let next = this.#round.next();
-    if (next.done === true) {
+    let next = this.#round?.next();
+    if (next === undefined || next.done === true) {
       this.#round = this.#entries.entries();
       next = this.#round.next();
     }

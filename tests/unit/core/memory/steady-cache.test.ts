@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { SteadyCache } from '../../../../core/memory/steady-cache.ts';
 
 /** Asks for each in turn, offers what is not there, and counts what was. */
@@ -44,6 +47,20 @@ describe('a steady cache', () => {
     const cache = new SteadyCache<number>(0);
     cache.offer('a', 1);
     assert.equal(cache.size, 0);
+  });
+
+  test('leaves nothing in memory when it is emptied', async () => {
+    const cache = new SteadyCache<object>(10);
+    const offered = Array.from({ length: 20 }, (_, index) => {
+      const value = { index };
+      cache.offer(String(index), value);
+      return new WeakRef(value);
+    });
+    cache.clear();
+    await nextTurn();
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc()');
+    assert.deepEqual([offered.filter((each) => each.deref() !== undefined).length, cache.size], [0, 0]);
   });
 
   test('holds what comes after it was emptied', () => {
