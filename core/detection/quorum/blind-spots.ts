@@ -1,6 +1,7 @@
 import { distanceM, type Position } from '../../geo/position.ts';
 import type { QuorumRule } from '../rule.ts';
 import { noticeTimeS, type PossibleVoter } from './notice-time.ts';
+import { votersAmong } from './trigger.ts';
 
 /** A part of the land or sea that somebody cares for. */
 export interface Cell {
@@ -38,7 +39,7 @@ export class NoticeMap {
     this.#rule = rule;
     this.#soonS = soonS;
     this.#cells = cells.map((cell) => {
-      const near = nearest(cell.position, devices, rule);
+      const near = nearestVotes(cell.position, devices, rule, rule.k);
       return { ...cell, near, s: noticeTimeS(rule, cell.position, near) ?? Infinity };
     });
   }
@@ -65,9 +66,24 @@ export class NoticeMap {
   }
 }
 
-const voterOf = ({ device, site, owner }: PossibleVoter): string => owner ?? site ?? device;
+/** The nearest devices, and where they have too few votes together, the nearest of those that have others. */
+function nearestVotes(
+  place: Position,
+  devices: readonly PossibleVoter[],
+  rule: Rule,
+  needed: number,
+): readonly PossibleVoter[] {
+  const near = nearest(place, devices, rule);
+  const voters = votersAmong(near);
+  if (voters.length >= needed || near.length < rule.k * SPARE) return near;
+  const others = devices.filter((device) => !voters.some((voter) => haveOneVote(voter, device)));
+  return [...near, ...nearestVotes(place, others, rule, needed - voters.length)];
+}
 
-/** No more than SPARE of one owner or site, so that they leave room for other votes. */
+function haveOneVote(a: PossibleVoter, b: PossibleVoter): boolean {
+  return a.device === b.device || (a.site !== null && a.site === b.site) || (a.owner !== null && a.owner === b.owner);
+}
+
 function nearest(place: Position, devices: readonly PossibleVoter[], { k, within_m: withinM }: Rule) {
   const most = k * SPARE;
   const found: { readonly device: PossibleVoter; readonly awayM: number }[] = [];
@@ -75,12 +91,6 @@ function nearest(place: Position, devices: readonly PossibleVoter[], { k, within
     const awayM = distanceM(place, device.position);
     const last = found.at(-1);
     if (awayM > withinM || (found.length === most && last !== undefined && awayM >= last.awayM)) continue;
-    const voter = voterOf(device);
-    const spare = found.filter((each) => voterOf(each.device) === voter)[SPARE - 1];
-    if (spare !== undefined) {
-      if (awayM >= spare.awayM) continue;
-      found.splice(found.indexOf(spare), 1);
-    }
     const at = found.findIndex((each) => each.awayM > awayM);
     found.splice(at === -1 ? found.length : at, 0, { device, awayM });
     if (found.length > most) found.pop();

@@ -72,12 +72,11 @@ function votesNeeded({ k, within_m: withinM }: QuorumRule, events: readonly Quor
   return events.some(isAround) ? Math.ceil(k * SECOND_NEEDS) : k;
 }
 
+/** So many, and those of so many votes: a crowd at one site hides nobody behind it. */
 function nearest(triggers: readonly Trigger[], to: Trigger, most: number): readonly Trigger[] {
   const byDistance = triggers.map((trigger) => ({ trigger, apartM: distanceM(trigger.position, to.position) }));
-  return byDistance
-    .sort((a, b) => a.apartM - b.apartM)
-    .slice(0, most)
-    .map(({ trigger }) => trigger);
+  const sorted = byDistance.sort((a, b) => a.apartM - b.apartM).map(({ trigger }) => trigger);
+  return [...new Set([...sorted.slice(0, most), ...votersAmong(sorted).slice(0, most)])];
 }
 
 function isCompatible(rule: QuorumRule, a: Trigger, b: Trigger): boolean {

@@ -46,3 +46,10 @@ test('what is noticed late is not counted as never noticed', () => {
   const map = new NoticeMap(RULE, cells, [device(0), device(20)], 1);
   assert.deepEqual(map.areas, { soon: 0, late: 20, never: 10 });
 });
+
+test('the next vote is found where sites and owners cross', () => {
+  const school = (ownerAt: (km: number) => string) =>
+    Array.from({ length: 10 }, (_, km) => ({ ...device(km), site: 'school', owner: ownerAt(km) }));
+  assert.equal(firstCellS([...school(String), device(20)]), 4);
+  assert.equal(firstCellS([...school((km) => (km === 0 ? 'bo' : 'ana')), { ...device(20), owner: 'ana' }]), 4);
+});

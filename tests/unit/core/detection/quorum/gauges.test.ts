@@ -294,3 +294,20 @@ test('time forgets false triggers also while nothing else happens', () => {
   assert.deepEqual(advance(flood(), state, networkOf([], 0), START_US + 601e6).state, EMPTY_QUORUM);
   assert.equal(advance(flood(), state, networkOf([], 0), START_US + 1e6).state, state);
 });
+
+test('many devices with one vote together do not hide the votes behind them', () => {
+  const school = Array.from({ length: 30 }, (_, index) => gauge(index / 1000, { site: 'school' }));
+  const owned = Array.from({ length: 24 }, (_, index) => gauge(index / 1000, { owner: `owner-${index % 3}` }));
+  for (const [crowd, k] of [
+    [school, 3],
+    [owned, 5],
+  ] as const) {
+    let state = EMPTY_QUORUM;
+    for (const [index, device] of [...crowd, gauge(5), gauge(-5)].entries()) {
+      assert.equal(state.events.length, 0);
+      const nowUs = START_US + index * 1000;
+      ({ state } = associate(flood({ k }), state, raised(device, nowUs), networkOf([], nowUs), nowUs));
+    }
+    assert.equal(state.events.length, 1, `k = ${k}`);
+  }
+});
