@@ -28,6 +28,8 @@ interface Score {
 export interface MutationReport extends Score {
   /** By the first folder of their path. */
   readonly folders: Readonly<Record<string, Score>>;
+  /** Of those that are noticed, the tests did not end. A busy machine makes them more. */
+  readonly endless: number;
   readonly unnoticed: readonly Unnoticed[];
 }
 
@@ -45,6 +47,7 @@ export function reportMutation(results: readonly MutantResult[]): MutationReport
     folders: Object.fromEntries(
       folders.map((folder) => [folder, scoreOf(changes.filter((change) => folderOf(change) === folder))]),
     ),
+    endless: results.filter(({ status }) => status === 'Timeout').length,
     unnoticed: changes
       .filter(({ isNoticed }) => !isNoticed)
       .map(({ file, line, column, from, to, untested }) => ({ file, line, column, from, to, untested }))

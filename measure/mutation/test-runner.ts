@@ -92,6 +92,11 @@ class InProcessTestRunner implements TestRunner {
         );
       }
     }
+    // As changes are tried, but without one: a test that fails so would seem to notice them all.
+    for (const test of testFiles.flatMap(this.#open())) {
+      const failure = await findFailure(test);
+      if (failure !== undefined) return { status: DryRunStatus.Error, errorMessage: `${test.id}: ${failure}` };
+    }
     addFilesOfTests(notes.loadedBy, perTest);
     writeFileSync(NOTES, JSON.stringify(notes));
     return {
@@ -104,11 +109,15 @@ class InProcessTestRunner implements TestRunner {
   async mutantRun({ activeMutant, testFilter, hitLimit }: MutantRunOptions): Promise<MutantRunResult> {
     const { loadedBy } = (this.#notes ??= readNotes());
     if (testFilter !== undefined) {
-      const wanted = new Set(testFilter);
-      const files = new Set(testFilter.map(fileOf));
-      const tests: RecordedTest[] = [];
-      for (const file of files) tests.push(...this.#load(file).filter(({ id }) => wanted.has(id)));
-      return this.#withMutant(activeMutant.id, hitLimit, () => this.#findKiller(tests));
+      const tryIt = (tests: readonly RecordedTest[]) =>
+        this.#withMutant(activeMutant.id, hitLimit, () => this.#findKiller(tests));
+      const result = await tryIt(this.#loadTests(testFilter));
+      if (result.status !== MutantRunStatus.Killed) return result;
+      const control = await this.#findKiller(this.#loadTests(result.killedBy));
+      if (control.status === MutantRunStatus.Survived) return result;
+      // It fails without the change too: this one or an earlier one has left something in a module.
+      this.#loaded.clear();
+      return await tryIt(this.#loadTests(testFilter)).finally(() => this.#loaded.clear());
     }
     return this.#withMutant(activeMutant.id, hitLimit, async () => {
       let nrOfTests = 0;
@@ -157,6 +166,11 @@ class InProcessTestRunner implements TestRunner {
         return { status: MutantRunStatus.Killed, killedBy: [test.id], failureMessage, nrOfTests: index + 1 };
     }
     return { status: MutantRunStatus.Survived, nrOfTests: ordered.length };
+  }
+
+  #loadTests(ids: readonly string[]): readonly RecordedTest[] {
+    const wanted = new Set(ids);
+    return [...new Set(ids.map(fileOf))].flatMap((file) => this.#load(file).filter(({ id }) => wanted.has(id)));
   }
 
   #load(file: string): readonly RecordedTest[] {
