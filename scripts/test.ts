@@ -56,8 +56,14 @@ await runMain(async () => {
   try {
     const programs = await writePrograms(folder, files, PROCESSES);
     const code = await runAttached(process.execPath, [...args, ...options, ...programs], env, stop);
-    console.log(describeSlowest(await readAccounts(folder)));
-    return code;
+    const accounts = await readAccounts(folder);
+    console.log(describeSlowest(accounts));
+    // Options may choose tests.
+    if (code !== 0 || options.length > 0) return code;
+    const unfinished = files.filter((file) => !accounts.some((account) => account.file === file));
+    if (unfinished.length > 0)
+      throw new CommandFailure(`These files did not run to their end: ${unfinished.join(', ')}`);
+    return 0;
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

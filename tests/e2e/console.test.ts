@@ -77,7 +77,7 @@ test('whoever uses the keyboard alone takes an earthquake on as it happens, whic
   await says(other, 'Hearing');
   alert = String(await other.evaluate(`document.querySelector('.alarm h2 a').pathname`));
 
-  // The machine may pause once.
+  // The best of three: a busy machine may keep any of four processes waiting.
   const seconds: number[] = [];
   while (seconds.length < 3 && Math.min(...seconds) >= 1) {
     await pressByKeyboard(page, 'I’m on it');
