@@ -76,10 +76,10 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
 
 /** What comes by itself: connections that broke, servers that start or that are full. */
 const PASSING = /^(ECONN|EPIPE|ETIMEDOUT|ENOTFOUND|57P0|53300|08|25006)/;
+/** The same where there are only words, as in all errors of Redis. */
+const SAID_PASSING =
+  /timeout|timed out|Connection (terminated|is closed)|Stream isn't writeable|max retries per request|^(LOADING|READONLY|CLUSTERDOWN) /i;
 
 function isStoreAway(error: Error & { readonly code?: string }): boolean {
-  return (
-    PASSING.test(error.code ?? '') ||
-    /timeout|Connection terminated|Connection is closed|Stream isn't writeable/i.test(error.message)
-  );
+  return PASSING.test(error.code ?? '') || SAID_PASSING.test(error.message);
 }
