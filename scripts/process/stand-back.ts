@@ -8,7 +8,13 @@ const NICENESS = 5;
  * of its own, and where sessions are scheduled as groups, that of the group counts between them.
  */
 export async function standBack(pid: number): Promise<void> {
-  const threads = await readdir(`/proc/${pid}/task`).catch(() => [String(pid)]);
+  // First the one that starts others, which inherit it.
+  lower([String(pid)]);
+  lower(await readdir(`/proc/${pid}/task`).catch(() => []));
+  await writeFile(`/proc/${pid}/autogroup`, String(NICENESS)).catch(() => undefined);
+}
+
+function lower(threads: readonly string[]): void {
   for (const thread of threads) {
     try {
       setPriority(Number(thread), NICENESS);
@@ -16,5 +22,4 @@ export async function standBack(pid: number): Promise<void> {
       // It has ended meanwhile.
     }
   }
-  await writeFile(`/proc/${pid}/autogroup`, String(NICENESS)).catch(() => undefined);
 }

@@ -4,15 +4,17 @@ import { getPriority } from 'node:os';
 import { test } from 'node:test';
 import { startProcess } from '../../../scripts/process/running-process.ts';
 import { standBack } from '../../../scripts/process/stand-back.ts';
+import { eventually } from '../../support/eventually.ts';
 
 test('a process that stands back does so with each of its threads', async () => {
   const running = await startProcess({
     name: 'idle',
     command: process.execPath,
-    args: ['-e', 'setInterval(() => {}, 1000)'],
+    args: ['-e', 'console.log(1); setInterval(() => {}, 1000)'],
     env: {},
   });
   try {
+    await eventually(() => assert.ok(running.lastLines().length > 0, 'its threads have not begun'));
     await standBack(running.pid);
     const threads = await readdir(`/proc/${running.pid}/task`).catch(() => [String(running.pid)]);
     assert.deepEqual(new Set(threads.map((thread) => getPriority(Number(thread)))), new Set([5]));
