@@ -8,7 +8,6 @@ import {
   openConsoleBrowser,
   pressByKeyboard,
   says,
-  untilLoaded,
   type ConsoleBrowser,
 } from '../support/console-browser.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
@@ -58,11 +57,16 @@ test('the link signs in to a map with all devices, which the list beside it has 
   assert.ok((await countColoursOfMap(page)) > 1, 'the map is empty');
 });
 
+test('the wave of an earthquake runs over the map', async () => {
+  // Before what takes long: it leaves the map after two minutes.
+  other = await browser.open(await platform.createWelcomeLink());
+  await says(other, 'Exercise: Earthquake near');
+  await other.waitForSelector('.map path[fill="url(#wave)"]');
+  await assertWaveRuns(other);
+});
+
 test('pages are for everybody: in both themes, on a phone, with a screen reader', async () => {
-  // While the earthquake is on its way.
-  const welcome = new URL(await platform.createWelcomeLink());
-  other = await browser.open(`/devices${welcome.hash}`);
-  await untilLoaded(other);
+  await browser.load(other, '/devices');
   await assertForEverybody(other);
   for (const path of ['/devices#add', '/devices/sim-0001', '/statistics', '/settings/people']) {
     await browser.go(other, path);
@@ -88,7 +92,6 @@ test('whoever uses the keyboard alone takes an earthquake on as it happens, whic
     await Promise.all([says(page, 'I’m on it'), says(other, 'I’m on it')]);
   }
   assert.ok(Math.min(...seconds) < 1, `it took ${seconds.join(', ')} s`);
-  await assertWaveRuns(other);
   await other.close();
 });
 
