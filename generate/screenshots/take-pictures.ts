@@ -43,7 +43,8 @@ async function take(page: Page, name: string, folder: string): Promise<void> {
     // A phone is one from the beginning.
     if (look === 'phone') await page.reload();
     await untilLoaded(page);
-    await page.waitForNetworkIdle({ idleTime: 300, concurrency: 1 });
+    // For the tiles of a map. A live page may never come to rest.
+    await page.waitForNetworkIdle({ idleTime: 300, concurrency: 1, timeout: 5000 }).catch(() => undefined);
     await page.screenshot({ path: join(folder, `${name}-${look}.png`), fullPage: name !== 'now' });
   }
 }

@@ -97,8 +97,8 @@ test('whoever uses the keyboard alone takes an earthquake on as it happens, whic
 
 /** Smoothly: whoever asks for less motion sees a step a second. A machine that draws few frames gets more time. */
 async function assertWaveRuns(from: Page): Promise<void> {
-  // So far out that it is on the map for some minutes.
-  for (let times = 0; times < 3; times += 1) await from.click('.zoom button:last-child');
+  // So far out that it stays on the map, and so near that it moves by several dots a second.
+  await from.click('.zoom button:last-child');
   await from.emulateMediaFeatures([]);
   const steps = await from.evaluate(`new Promise((resolve) => {
     const steps = new Set();

@@ -70,6 +70,7 @@ async function subscribers(): Promise<number> {
 
 interface Reply {
   readonly sentMs: number;
+  readonly answeredMs: number;
   /** `accepted`, or the code of the problem. */
   readonly code: string;
 }
@@ -96,7 +97,16 @@ class Load implements Disposable {
   async #send(): Promise<Reply> {
     const sentMs = Date.now();
     const { status, body } = await send(port, packOf(this.#device));
-    return { sentMs, code: status === 202 ? 'accepted' : (JSON.parse(body) as { code: string }).code };
+    return {
+      sentMs,
+      answeredMs: Date.now(),
+      code: status === 202 ? 'accepted' : (JSON.parse(body) as { code: string }).code,
+    };
+  }
+
+  /** What was sent so far. */
+  async untilAnswered(): Promise<void> {
+    await Promise.all(this.#replies);
   }
 
   async stop(): Promise<readonly Reply[]> {
@@ -139,13 +149,15 @@ for (const { what, code, revoke } of [
     using load = new Load(device);
     using beside = new Load(bystander);
     await delay(LOAD_BEFORE_MS);
+    await load.untilAnswered();
+    const askedMs = Date.now();
     await revoke(new Registry(stores.database), device);
     const committedMs = Date.now();
     await delay(LOAD_AFTER_MS);
     assert.equal(await subscribers(), 0);
     const [replies, others] = await Promise.all([load.stop(), beside.stop()]);
 
-    const early = replies.filter(({ sentMs }) => sentMs < committedMs - 100);
+    const early = replies.filter(({ answeredMs }) => answeredMs <= askedMs);
     const late = replies.filter(({ sentMs }) => sentMs > committedMs + EFFECTIVE_WITHIN_MS);
     assert.deepEqual(codes(early), ['accepted']);
     assert.deepEqual(codes(late), [code]);
