@@ -6,25 +6,43 @@ import pg from 'pg';
 import { grantReader } from './grant-reader.ts';
 import { isRefusalOfOptions, withSessionOptions } from './session-pool.ts';
 
+const DEADLOCK = '40P01';
+const ATTEMPTS = 5;
+
 /** Applies the migrations in sql/migrations that the database does not have yet. Safe to run at every start. */
 export async function migrate(databaseUrl: string, log: (line: string) => void): Promise<void> {
   await using lock = (await isBehindPooler(databaseUrl)) ? await lockByTransaction(databaseUrl) : undefined;
-  await runner({
-    databaseUrl,
-    noLock: lock !== undefined,
-    dir: migrationsDirectory(),
-    direction: 'up',
-    migrationsTable: 'schema_migrations',
-    checkOrder: true,
-    verbose: false,
-    logger: { debug: () => undefined, info: log, warn: log, error: log },
-  });
+  await despiteDeadlocks(log, () =>
+    runner({
+      databaseUrl,
+      noLock: lock !== undefined,
+      dir: migrationsDirectory(),
+      direction: 'up',
+      migrationsTable: 'schema_migrations',
+      checkOrder: true,
+      verbose: false,
+      logger: { debug: () => undefined, info: log, warn: log, error: log },
+    }),
+  );
   const client = new pg.Client({ connectionString: databaseUrl });
   await client.connect();
   try {
     await grantReader(client);
   } finally {
     await client.end();
+  }
+}
+
+/** Services go on working during an upgrade, and may lock tables in another order. The migration that PostgreSQL ends is rolled back. */
+async function despiteDeadlocks(log: (line: string) => void, run: () => Promise<unknown>): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      await run();
+      return;
+    } catch (error) {
+      if (attempt === ATTEMPTS || !(error instanceof pg.DatabaseError) || error.code !== DEADLOCK) throw error;
+      log('A migration and a service waited for each other; trying again.');
+    }
   }
 }
 
