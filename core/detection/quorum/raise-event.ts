@@ -36,12 +36,11 @@ export function raise(
   const compatible = before.open.filter((trigger) => isCompatible(rule, trigger, newest));
   const needed = votesNeeded(rule, before.events, newest);
   const around = inOrder(nearest(compatible, newest, needed + MORE_AROUND));
-  const found = explain(rule, around, needed, network);
-  if (found === undefined || !found.members.includes(newest)) return undefined;
-  const { members, origin } = found;
+  const groups = rule.wave === undefined ? nearFirst(rule, around, needed) : ofOneWave(rule, around, needed, network);
+  const found = firstHeard(rule, groups, newest, network);
+  if (found === undefined) return undefined;
+  const { members, origin, fraction } = found;
   const voters = votersAmong(members);
-  const fraction = heardBy(rule, voters, origin, network);
-  if (fraction < rule.fraction) return undefined;
   if (isPartOfKnown(rule, before.events, voters, network)) return undefined;
   const [first] = members;
   if (first === undefined || !isInForce(rule, undefined, first.onsetUs)) return undefined;
@@ -89,32 +88,52 @@ interface Explained {
   readonly origin: Origin | undefined;
 }
 
-/** A part of the triggers that began in one place, and where there is a wave at one time; at least as many votes as are needed. */
-function explain(
+/** The first group with the newest trigger that enough of the devices around have noticed. */
+function firstHeard(
+  rule: QuorumRule,
+  groups: Iterable<Explained>,
+  newest: Trigger,
+  network: Network,
+): (Explained & { readonly fraction: number }) | undefined {
+  for (const { members, origin } of groups) {
+    if (!members.includes(newest)) continue;
+    const fraction = heardBy(rule, votersAmong(members), origin, network);
+    if (fraction >= rule.fraction) return { members, origin, fraction };
+  }
+  return undefined;
+}
+
+/** Each trigger with the later ones around it, where they are enough votes: an earlier one may have nothing to do with them. */
+function* nearFirst(rule: QuorumRule, triggers: readonly Trigger[], needed: number): Iterable<Explained> {
+  for (const [index, first] of triggers.entries()) {
+    if (triggers.length - index < needed) return;
+    const members = triggers
+      .slice(index)
+      .filter(({ position }) => distanceM(position, first.position) <= rule.within_m);
+    if (votersAmong(members).length >= needed) yield { members, origin: undefined };
+  }
+}
+
+/** The part of the triggers that began in one place and at one time, if it has as many votes as are needed. */
+function ofOneWave(
   rule: QuorumRule,
   triggers: readonly Trigger[],
   needed: number,
   network: Network,
-): Explained | undefined {
-  const [first] = triggers;
-  if (first === undefined) return undefined;
-  if (rule.wave === undefined) {
-    const members = triggers.filter(({ position }) => distanceM(position, first.position) <= rule.within_m);
-    return votersAmong(members).length >= needed ? { members, origin: undefined } : undefined;
-  }
+): Iterable<Explained> {
   let members = triggers;
   for (;;) {
     const voters = votersAmong(members);
-    if (voters.length < needed) return undefined;
+    if (voters.length < needed) return [];
     const origin = locate(rule, voters, network);
-    if (origin === undefined) return undefined;
+    if (origin === undefined) return [];
     const offS = (trigger: Trigger): number => {
       const { fastS, slowS } = delaysS(rule, origin, trigger);
       const isNear = distanceM(origin.position, trigger.position) <= rule.within_m;
       return isNear ? Math.min(Math.abs(fastS), Math.abs(slowS)) : Infinity;
     };
     const worst = members.reduce((most, trigger) => (offS(trigger) > offS(most) ? trigger : most));
-    if (offS(worst) <= toleranceS(rule)) return { members, origin };
+    if (offS(worst) <= toleranceS(rule)) return [{ members, origin }];
     members = members.filter((trigger) => trigger !== worst);
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
 import { advance, associate } from '../../../../../core/detection/quorum/associate.ts';
 import { EMPTY_QUORUM, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
@@ -310,4 +311,41 @@ test('many devices with one vote together do not hide the votes behind them', ()
     }
     assert.equal(state.events.length, 1, `k = ${k}`);
   }
+});
+
+test('an earlier trigger that is alone keeps no quorum from alerting', () => {
+  const { told, state } = follow(flood(), [[-12, -1], ...TWO]);
+  assert.deepEqual([told, state.open.map(({ device }) => device)], [['raised 2'], ['at--12']]);
+});
+
+test('nor does one that is near enough, but among silent devices', () => {
+  const silent = [-10, -11, -12, -13, -14].map((km) => gauge(km));
+  let state = EMPTY_QUORUM;
+  for (const [second, km] of [-9, 0, 0.5].entries()) {
+    const nowUs = START_US + second * 1e6;
+    const network = networkOf(silent, nowUs + 60e6);
+    ({ state } = associate(flood({ fraction: 0.6 }), state, raised(gauge(km), nowUs), network, nowUs));
+  }
+  assert.deepEqual(
+    state.events.map(({ members }) => members.map(({ device }) => device)),
+    [['at-0', 'at-0.5']],
+  );
+});
+
+test('votes alert exactly when k of them are near the first of those k, whoever else has triggered', () => {
+  // Never 10 km apart to the metre.
+  const places = fc.uniqueArray(
+    fc.integer({ min: -10, max: 10 }).map((step) => 3 * step),
+    { maxLength: 7 },
+  );
+  fc.assert(
+    fc.property(places, fc.integer({ min: 2, max: 4 }), (kms, k) => {
+      const agree = kms.some((first, at) => kms.slice(at).filter((km) => Math.abs(km - first) < 10).length >= k);
+      const { told } = follow(
+        flood({ k }),
+        kms.map((km, second) => [km, second]),
+      );
+      assert.equal(told.length > 0, agree);
+    }),
+  );
 });
