@@ -7,6 +7,8 @@ export interface BenchContext {
   readonly stop: AbortSignal;
   /** Progress, for a person. */
   readonly say: (line: string) => void;
+  /** All servers wait for the disk, as those of an installation do. */
+  readonly durable?: boolean | undefined;
   /** A folder of recordings, for a bench that needs one. */
   readonly data?: string | undefined;
   /** Stored readings, for the bench that goes up to them. */

@@ -1,6 +1,18 @@
 import pg from 'pg';
 import { migrate } from '../../platform/postgres/migrate.ts';
-import type { PrivateCluster } from '../../scripts/postgres/private-cluster.ts';
+import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
+import { openPrivateCluster, type PrivateCluster } from '../../scripts/postgres/private-cluster.ts';
+import type { BenchContext } from './bench.ts';
+
+const DURABLE = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
+
+/** Unless it is to be durable, it does not wait for the disk: a shared disk would hide what the code costs. */
+export function openBenchCluster(
+  { guard, durable = false }: Pick<BenchContext, 'guard' | 'durable'>,
+  settings: Readonly<Record<string, string>> = {},
+): Promise<PrivateCluster> {
+  return openPrivateCluster(choosePostgres(), guard, { ...(durable && DURABLE), ...settings });
+}
 
 /** An empty database with the schema; answers its URL. */
 export async function createBenchDatabase(cluster: PrivateCluster, name: string): Promise<string> {

@@ -12,13 +12,11 @@ import { Registry } from '../../../tests/support/registry.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { parseManifest } from '../../../cli/fleet/parse-manifest.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
 import { startPrivateIngest } from '../load/private-ingest.ts';
 import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { AlertLoad, LIMIT, READINGS_PER_PACK, type Cause } from './alert-load.ts';
@@ -38,12 +36,12 @@ interface Stretch {
   readonly refused: ReadonlyMap<number, number>;
 }
 
-async function runAlertLatency({ guard, folder, stop, say }: BenchContext): Promise<BenchReport> {
+async function runAlertLatency({ guard, folder, stop, say, durable }: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'alert-latency');
   await mkdir(own);
   const fleet = createBenchFleet(DEVICES);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  const cluster = await openPrivateCluster(choosePostgres(), guard);
+  const cluster = await openBenchCluster({ guard, durable });
   let isClusterUp = true;
   const endCluster = async (): Promise<void> => {
     if (isClusterUp) await cluster[Symbol.asyncDispose]();

@@ -3,13 +3,11 @@ import { join } from 'node:path';
 import type { Histogram } from 'hdr-histogram-js';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { startPrivateApi } from '../private-api.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { askAtOnce, type Answers } from './closed-requests.ts';
 import { measureEmbeddedDemo, type EmbeddedMeasurement } from './embedded-demo.ts';
@@ -33,11 +31,11 @@ const BARS = {
 
 async function runApiBench(context: BenchContext): Promise<BenchReport> {
   const embedded = await measureEmbeddedDemo(context);
-  const { guard, folder, stop, say } = context;
+  const { guard, folder, stop, say, durable } = context;
   const own = join(folder, 'api');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'everysec', guard);
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
+  await using cluster = await openBenchCluster({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'api') };
   const database = openPostgres(
     { url: stores.databaseUrl, name: 'bench', maxConnections: 1 },

@@ -8,12 +8,10 @@ import { endPostgres, openPostgres } from '../../../platform/postgres/open-postg
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { makeWelcomeLink } from '../../../scripts/dev-stack/welcome-link.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { openConsoleBrowser, says } from '../../../tests/support/console-browser.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { AlertStorm, registerWatchedFleet } from './watched-fleet.ts';
@@ -27,11 +25,11 @@ const PAINT_BAR_MS = 2000;
 const FRAME_BAR_MS = 200;
 const TIMES = 3;
 
-async function runConsole({ guard, folder, say, stop }: BenchContext): Promise<BenchReport> {
+async function runConsole({ guard, folder, say, stop, durable }: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'console');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using cluster = await openBenchCluster({ guard, durable });
   const people = { keyRing: KeyRing.createKey('bench'), tokensFolder: join(own, 'tokens'), hasOwnDatabase: true };
   await openSigningKeys(people.tokensFolder, false);
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'console'), people };

@@ -13,15 +13,13 @@ import type { AlertMessage } from '../../../contracts/alert-stream.ts';
 import { AlertListener } from '../../../scripts/dev-stack/alert-listener.ts';
 import { compiledProgram } from '../../../scripts/dev-stack/compiled.ts';
 import { plainEnvironment } from '../../../scripts/dev-stack/environment.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import { CommandFailure } from '../../../scripts/process/failure.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { runProcess, startProcess } from '../../../scripts/process/running-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { startPrivateIngest } from '../load/private-ingest.ts';
 import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readNetworkFolder, type RecordedQuake } from './network-folder.ts';
@@ -43,7 +41,7 @@ const summarySchema = z.object({
 });
 type Summary = z.infer<typeof summarySchema>;
 
-async function runDetectionLive({ data, guard, folder, say, stop }: BenchContext): Promise<BenchReport> {
+async function runDetectionLive({ data, guard, folder, say, stop, durable }: BenchContext): Promise<BenchReport> {
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
   const network = readNetworkFolder(data);
   const rules = readRules(RULES);
@@ -74,7 +72,7 @@ async function runDetectionLive({ data, guard, folder, say, stop }: BenchContext
     guard,
   );
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using cluster = await openBenchCluster({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'live') };
   const database = openPostgres(
     { url: stores.databaseUrl, name: 'bench', maxConnections: 1 },

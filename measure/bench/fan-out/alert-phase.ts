@@ -42,21 +42,13 @@ export async function runPhase(
     asked.push(...raised.map(({ askedAtMs }) => askedAtMs));
   }
   const expected = sockets * groups * size;
-  await delay(everyMs);
-  const first = await crowd.take();
-  let { delivered } = first;
-  const all = [...first.alerts];
   const deadline = performance.now() + DELIVERED_WITHIN_MS;
-  // What comes late belongs to the last alerts; a server that is that slow has missed its bar by far.
-  while (delivered < expected && performance.now() < deadline) {
-    await delay(everyMs, undefined, { signal: stop });
-    const more = await crowd.take();
-    delivered += more.delivered;
-    all.push(...more.alerts);
-  }
+  do await delay(everyMs, undefined, { signal: stop });
+  while ((await crowd.delivered()) < expected && performance.now() < deadline);
+  const { delivered, alerts } = await crowd.take();
   const cpuMs = readCpuMs(pid) - cpuBeforeMs;
   const kernelShare = (readKernelMs(pid) - kernelBeforeMs) / cpuMs;
-  const withinMs = asked.map((askedAtMs, index) => (all[index]?.lastAtMs ?? Infinity) - askedAtMs);
+  const withinMs = asked.map((askedAtMs, index) => (alerts[index]?.lastAtMs ?? Infinity) - askedAtMs);
   return {
     ...{ delivered, expected, kernelShare },
     cpuUs: (cpuMs * 1000) / Math.max(1, delivered),

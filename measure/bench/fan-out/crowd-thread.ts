@@ -11,6 +11,7 @@ const crowd = new SubscriberCrowd({ ...options, message });
 port.on('message', (question: unknown) => {
   if (question === 'take') port.postMessage(crowd.take());
   else if (question === 'lives') port.postMessage(crowd.lives);
+  else if (question === 'delivered') port.postMessage(crowd.delivered);
   else void crowd.close().then(() => port.close());
 });
 await crowd.open();

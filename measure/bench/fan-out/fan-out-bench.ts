@@ -55,10 +55,10 @@ async function measure(server: Server, source: AlertSource, stop: AbortSignal): 
   return { bytesPerSocket, burst, single };
 }
 
-async function runFanOut({ guard, folder, stop, say }: BenchContext): Promise<BenchReport> {
+async function runFanOut({ guard, folder, stop, say, durable }: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'fan-out');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'everysec', guard);
+  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   const client = openRedis({ url: redis.url, name: 'bench', manner: 'patient' }, createLogger('bench', 'silent'));
   try {
     const port = await findFreePort();

@@ -39,6 +39,11 @@ export class RunningCrowd implements AsyncDisposable {
     }
   }
 
+  /** Alerts that have not been taken, over all sockets. */
+  async delivered(): Promise<number> {
+    return z.number().parse(await this.#ask('delivered'));
+  }
+
   /** What came since the last call. */
   async take(): Promise<CrowdResult> {
     return resultSchema.parse(await this.#ask('take'));

@@ -48,6 +48,10 @@ export class SubscriberCrowd {
     return this.#lives;
   }
 
+  get delivered(): number {
+    return this.#alerts.reduce((sum, { sockets }) => sum + sockets, 0);
+  }
+
   async open(): Promise<void> {
     const { sockets } = this.#options;
     for (let first = 0; first < sockets; first += TOGETHER) {
@@ -58,10 +62,10 @@ export class SubscriberCrowd {
 
   /** What came since the last call. */
   take(): CrowdResult {
-    const alerts = this.#alerts;
+    const result = { delivered: this.delivered, alerts: this.#alerts, closed: this.#closed };
     this.#alerts = [];
     this.#counts = new Uint32Array(this.#options.sockets);
-    return { delivered: alerts.reduce((sum, { sockets }) => sum + sockets, 0), alerts, closed: this.#closed };
+    return result;
   }
 
   async close(): Promise<void> {

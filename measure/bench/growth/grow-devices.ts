@@ -5,15 +5,13 @@ import { ruleSchema } from '../../../core/detection/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../bench.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
 import { findPostgresServer } from '../load/find-postgres-server.ts';
 import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { FleetRounds } from '../unit-cost/fleet-rounds.ts';
@@ -42,11 +40,11 @@ const RULE = ruleSchema.parse({
 });
 
 /** Processor time of a message from the front door to its rows and rules, in a fleet that grows. */
-export async function growDevices({ folder, guard, stop, say }: BenchContext): Promise<Curve> {
+export async function growDevices({ folder, guard, stop, say, durable }: BenchContext): Promise<Curve> {
   const own = join(folder, 'devices');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using cluster = await openBenchCluster({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'devices') };
   const database = openPostgres(
     { url: stores.databaseUrl, name: 'bench', maxConnections: 1 },

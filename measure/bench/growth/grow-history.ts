@@ -6,8 +6,6 @@ import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { askAtOnce } from '../api/closed-requests.ts';
@@ -17,7 +15,7 @@ import { createBenchFleet } from '../load/bench-fleet.ts';
 import { findPostgresServer } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { startPrivateApi, type PrivateApi } from '../private-api.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { readCpuMs, readFamilyMs } from '../process-cost.ts';
 import type { Curve, CurvePoint } from './curve.ts';
@@ -36,11 +34,11 @@ const SPACING_MS = 2000;
 
 /** What it takes to read a day of a device, and to store a reading, among ever more rows. */
 export async function growHistory(mostRows: number, context: BenchContext): Promise<readonly Curve[]> {
-  const { folder, guard, stop, say } = context;
+  const { folder, guard, stop, say, durable } = context;
   const own = join(folder, 'history');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'everysec', guard);
-  await using cluster = await openPrivateCluster(choosePostgres(), guard, { autovacuum: 'off' });
+  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
+  await using cluster = await openBenchCluster({ guard, durable }, { autovacuum: 'off' });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'history') };
   const database = openPostgres(
     { url: stores.databaseUrl, name: 'bench', maxConnections: 1, statementTimeoutMs: 600_000 },

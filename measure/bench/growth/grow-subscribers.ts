@@ -22,10 +22,10 @@ const MOST = Math.max(...PLANS.map(({ sockets }) => sockets));
 const LIVE_WITHIN_MS = 60_000;
 const SETTLE_MS = 1000;
 
-export async function growSubscribers({ folder, guard, stop, say }: BenchContext): Promise<Curve> {
+export async function growSubscribers({ folder, guard, stop, say, durable }: BenchContext): Promise<Curve> {
   const own = join(folder, 'subscribers');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'everysec', guard);
+  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   const client = openRedis({ url: redis.url, name: 'bench', manner: 'patient' }, createLogger('bench', 'silent'));
   try {
     const port = await findFreePort();

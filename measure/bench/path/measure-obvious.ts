@@ -4,12 +4,11 @@ import pg from 'pg';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { compiledProgram } from '../../../scripts/dev-stack/compiled.ts';
 import { plainEnvironment } from '../../../scripts/dev-stack/environment.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { startProcess } from '../../../scripts/process/running-process.ts';
 import { waitUntilReady } from '../../../scripts/process/wait-until-ready.ts';
 import type { BenchContext } from '../bench.ts';
+import { openBenchCluster } from '../private-database.ts';
 import { SensorLoad } from './sensor-load.ts';
 import { MOST_NETWORKS, type PlacedSensor } from './sensor-networks.ts';
 
@@ -23,9 +22,9 @@ const STOP_WITHIN_MS = 10_000;
 /** Readings a second that the obvious implementation stores, with the same sensors, when there is always more to do. */
 export async function measureObvious(
   sensors: readonly PlacedSensor[],
-  { folder, guard, stop }: BenchContext,
+  { folder, guard, stop, durable }: BenchContext,
 ): Promise<number> {
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using cluster = await openBenchCluster({ guard, durable });
   const databaseUrl = cluster.url('postgres');
   const database = new pg.Client({ connectionString: databaseUrl });
   await database.connect();

@@ -2,14 +2,12 @@ import { join } from 'node:path';
 import { readRules } from '../../../cli/rules-file.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../bench.ts';
 import { findPostgresServer } from '../load/find-postgres-server.ts';
 import { startPrivateIngest } from '../load/private-ingest.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis, type PrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
@@ -30,11 +28,11 @@ export interface PathPlatform {
 /** Ends all of it when `use` has ended. */
 export async function withPathPlatform<T>(
   sensors: readonly PlacedSensor[],
-  { folder, guard, stop }: BenchContext,
+  { folder, guard, stop, durable }: BenchContext,
   use: (platform: PathPlatform) => Promise<T>,
 ): Promise<T> {
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using cluster = await openBenchCluster({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'path') };
   const database = openPostgres(
     { url: stores.databaseUrl, name: 'bench', maxConnections: 1 },

@@ -41,13 +41,13 @@ const COPIES = 5;
 export async function measureDrain(
   plan: LogPlan,
   cluster: PrivateCluster,
-  { folder, guard, stop, say }: BenchContext,
+  { folder, guard, stop, say, durable }: BenchContext,
 ): Promise<DrainMeasurement> {
   const name = 'drain';
   const own = await mkdtemp(join(folder, `${name}-`));
   const databaseUrl = await createBenchDatabase(cluster, name);
   const rows = plan.devices * plan.entriesPerDevice * plan.readingsPerEntry;
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'everysec', guard);
+  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   await beginLogs(redis.client, plan.shardCount);
   say(`${plan.readingsPerEntry} readings an entry: filling the log with ${rows}`);
   await fillLogs(redis.client, plan);

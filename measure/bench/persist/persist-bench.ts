@@ -1,7 +1,6 @@
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/shard.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { openBenchCluster } from '../private-database.ts';
 import { describeCost } from '../cost-by-part.ts';
 import { measureDrain, type DrainMeasurement } from './measure-drain.ts';
 
@@ -11,15 +10,19 @@ const BAR = 0.3;
 const ROUNDS = 3;
 
 async function runPersistBench(context: BenchContext): Promise<BenchReport> {
-  await using cluster = await openPrivateCluster(choosePostgres(), context.guard);
-  const common = { devices: DEVICES, shardCount: DEFAULT_SHARD_COUNT };
-  const rounds: DrainMeasurement[] = [];
-  while (rounds.length < ROUNDS) {
-    context.say(`round ${rounds.length + 1} of ${ROUNDS}`);
-    rounds.push(await measureDrain({ ...common, readingsPerEntry: 10, entriesPerDevice: 200 }, cluster, context));
-  }
-  const packed = middleOf(rounds);
-  const single = await measureDrain({ ...common, readingsPerEntry: 1, entriesPerDevice: 400 }, cluster, context);
+  await using cluster = await openBenchCluster(context);
+  const drain = async (readingsPerEntry: number, entriesPerDevice: number): Promise<DrainMeasurement[]> => {
+    const plan = { devices: DEVICES, shardCount: DEFAULT_SHARD_COUNT, readingsPerEntry, entriesPerDevice };
+    const drains: DrainMeasurement[] = [];
+    while (drains.length < ROUNDS) {
+      context.say(`round ${drains.length + 1} of ${ROUNDS}`);
+      drains.push(await measureDrain(plan, cluster, context));
+    }
+    return drains;
+  };
+  const rounds = await drain(10, 200);
+  const singleRounds = await drain(1, 400);
+  const [packed, single] = [middleOf(rounds), middleOf(singleRounds)];
   const ratio = ratioOf(packed);
   const ratioSingle = ratioOf(single);
   return {
@@ -42,7 +45,7 @@ async function runPersistBench(context: BenchContext): Promise<BenchReport> {
     ],
     problems: [
       ...rounds.flatMap((round) => problemsOf('10 readings an entry', round)),
-      ...problemsOf('1 reading an entry', single),
+      ...singleRounds.flatMap((round) => problemsOf('1 reading an entry', round)),
       ...(ratio >= BAR ? [] : [`ratio ${ratio.toFixed(3)} is below ${BAR}`]),
     ],
   };

@@ -9,10 +9,8 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { dropPartition, listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { storeRequests } from '../../../platform/postgres/request-store.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { writeRequests } from './write-requests.ts';
 
 const REQUESTS = 10_000_000;
@@ -39,8 +37,8 @@ const SEARCHES: Readonly<Record<string, RequestChoice>> = {
   'an account and a rare route': { who: 'operator:person-7', route: '/v1/rare' },
 };
 
-async function runRequestsBench({ guard, stop, say }: BenchContext): Promise<BenchReport> {
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+async function runRequestsBench({ guard, stop, say, durable }: BenchContext): Promise<BenchReport> {
+  await using cluster = await openBenchCluster({ guard, durable });
   const url = await createBenchDatabase(cluster, 'requests');
   const database = openPostgres({ url, name: 'bench', maxConnections: 3 }, createLogger('bench', 'silent'));
   try {

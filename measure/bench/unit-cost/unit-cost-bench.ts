@@ -9,15 +9,13 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HeardDevices } from '../../../services/worker/associate/heard-devices.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
 import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { findPostgresServer } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { VerifyRate } from '../ingest/verify-rate.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
@@ -38,13 +36,13 @@ const REFERENCE_MS = 2000;
 const RULES = 'deploy/rules/earthquake-dense.json';
 
 async function runUnitCost(context: BenchContext): Promise<BenchReport> {
-  const { guard, folder, stop, say } = context;
+  const { guard, folder, stop, say, durable } = context;
   const own = join(folder, 'unit-cost');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
   // A rewrite would hide how much is appended.
   await redis.client.config('SET', 'auto-aof-rewrite-percentage', 0);
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using cluster = await openBenchCluster({ guard, durable });
   const databaseUrl = await createBenchDatabase(cluster, 'unitcost');
   const log = createLogger('bench', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
