@@ -2,8 +2,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 
 const UNIT_TESTS = join('tests', 'unit');
-/** What rules find is tested where the worker evaluates them. */
 const TESTED_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
+  [join('contracts', 'operations')]: [join(UNIT_TESTS, 'contracts', 'operations.test.ts')],
+  // What rules find is tested where the worker evaluates them.
   [join('core', 'detection')]: [join(UNIT_TESTS, 'services', 'worker', 'rule-kinds.test.ts')],
 };
 const IMPORT = /(?:from|import) '(\.[^']+)'/g;

@@ -47,7 +47,7 @@ export function reportMutation(results: readonly MutantResult[]): MutationReport
     folders: Object.fromEntries(
       folders.map((folder) => [folder, scoreOf(changes.filter((change) => folderOf(change) === folder))]),
     ),
-    endless: results.filter(({ status }) => status === 'Timeout').length,
+    endless: results.filter((result) => result.status === 'Timeout' && describeChange(result) !== undefined).length,
     unnoticed: changes
       .filter(({ isNoticed }) => !isNoticed)
       .map(({ file, line, column, from, to, untested }) => ({ file, line, column, from, to, untested }))

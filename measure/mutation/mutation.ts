@@ -58,6 +58,6 @@ await runMain(async () => {
     if (json) console.error(summary);
     else console.log(summary);
   }
-  if (json) console.log(JSON.stringify(report));
+  console.log(json ? JSON.stringify(report) : `${report.endless} were noticed because their tests did not end.`);
   return Object.values(report.folders).every(({ score }) => score >= least) ? 0 : 1;
 });
