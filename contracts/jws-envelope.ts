@@ -48,7 +48,7 @@ export function parseJwsEnvelope(message: Uint8Array): Result<EnvelopeClaim, Env
   if (input === undefined) return malformed('the protected header is not JSON with each member once');
 
   const parsed = headerSchema.safeParse(input.json);
-  const { kid, created } = statedSchema.safeParse(input.json).data ?? {};
+  const { kid, created } = parsed.data ?? statedSchema.safeParse(input.json).data ?? {};
   const origin = statedOriginOf(kid, CREATED_AS_INTEGER.test(headerText) ? created : undefined);
   const invalid = (detail: string) => reject({ code: 'signature-invalid' as const, detail, origin });
   if (!parsed.success || origin.createdS === undefined) {
