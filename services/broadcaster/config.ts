@@ -91,7 +91,7 @@ export const broadcasterSettings = {
     .stringbool()
     .default(false)
     .describe(
-      'compress alerts for clients that support it (RFC 7692): less traffic for [much more processor time](benchmarks.md#fanout)',
+      'compress alerts for clients that support it (RFC 7692): less traffic for [much more processor time](benchmarks.md#tried-and-given-up)',
     ),
   TELLTALE_BROADCASTER_CAP_SENDER: z
     .string()
