@@ -25,6 +25,22 @@ export function findTestFiles(sources: readonly string[]): readonly string[] {
     .sort();
 }
 
+/**
+ * To load all that come by a change takes seconds, and most have nothing to do with it: the test of its source tries it, then those
+ * of its folder, and all of them where its folder has none.
+ *
+ * @param source in the project, while tests run in a copy of it
+ */
+export function ownTestFiles(source: string, files: readonly string[]): readonly string[] {
+  const rankOf = (file: string): number => {
+    const tested = file.slice(UNIT_TESTS.length).replace(/\.test\.ts$/, '.ts');
+    if (source.endsWith(tested)) return 0;
+    return dirname(source).endsWith(dirname(tested)) ? 1 : 2;
+  };
+  const own = [0, 1].flatMap((rank) => files.filter((file) => rankOf(file) === rank));
+  return own.length === 0 ? files : own;
+}
+
 function filesBelow(folder: string): readonly string[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path));

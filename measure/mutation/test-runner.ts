@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { InstrumenterContext, StrykerOptions } from '@stryker-mutator/api/core';
 import { commonTokens, declareClassPlugin, PluginKind, tokens } from '@stryker-mutator/api/plugin';
 import {
@@ -16,7 +16,7 @@ import {
   type TestRunnerCapabilities,
 } from '@stryker-mutator/api/test-runner';
 import { z } from 'zod';
-import { findTestFiles } from './find-test-files.ts';
+import { findTestFiles, ownTestFiles } from './find-test-files.ts';
 import { Probes } from './probes.ts';
 import { fileOf, type RecordedTest } from './recorded-tests.ts';
 import { sampleOf, type Sample } from './sample.ts';
@@ -196,17 +196,6 @@ function addFilesOfTests(
       if (files !== undefined && !files.includes(file)) files.push(file);
     }
   }
-}
-
-/**
- * To load all that come by a change takes seconds, and most have nothing to do with it: those of its folder try it, and all of
- * them where its folder has none.
- */
-function ownTestFiles(source: string, files: readonly string[]): readonly string[] {
-  const folder = join('tests/unit', dirname(relative(process.cwd(), source)));
-  const own = files.filter((file) => dirname(file) === folder);
-  const name = join(folder, `${basename(source, '.ts')}.test.ts`);
-  return own.length === 0 ? files : [...own.filter((file) => file === name), ...own.filter((file) => file !== name)];
 }
 
 function readNotes(): Notes {
