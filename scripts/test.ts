@@ -21,6 +21,8 @@ const PROCESS_TIMEOUT_MS = 3_600_000;
 /** They wait two thirds of their time on a quick machine. On a slow or busy one, more of them only keep each other from working. */
 const PROCESSES = { steady: availableParallelism() + 1, spare: 2 * availableParallelism() - 1 };
 
+const CHOOSES_TESTS = /^--test-(name-pattern|skip-pattern|only|shard)\b/;
+
 /** Nobody tidies up databases that live for seconds: there are a hundred of them. */
 const UNATTENDED = { autovacuum: 'off' };
 
@@ -58,8 +60,7 @@ await runMain(async () => {
     const code = await runAttached(process.execPath, [...args, ...options, ...programs], env, stop);
     const accounts = await readAccounts(folder);
     console.log(describeSlowest(accounts));
-    // Options may choose tests.
-    if (code !== 0 || options.length > 0) return code;
+    if (code !== 0 || options.some((option) => CHOOSES_TESTS.test(option))) return code;
     const unfinished = files.filter((file) => !accounts.some((account) => account.file === file));
     if (unfinished.length > 0)
       throw new CommandFailure(`These files did not run to their end: ${unfinished.join(', ')}`);

@@ -100,19 +100,23 @@ async function assertWaveRuns(from: Page): Promise<void> {
   // So far out that it stays on the map, and so near that it moves by several dots a second.
   await from.click('.zoom button:last-child');
   await from.emulateMediaFeatures([]);
-  const steps = await from.evaluate(`new Promise((resolve) => {
+  const isSmooth = await from.evaluate(`new Promise((resolve) => {
     const steps = new Set();
-    const end = performance.now() + 10_000;
+    const times = [];
     let frames = 0;
-    const look = () => {
+    const look = (nowMs) => {
       frames += 1;
-      steps.add(document.querySelector('.map path[fill="url(#wave)"]')?.getAttribute('d'));
-      if (steps.size > 12 || (performance.now() > end && frames > 100)) resolve(steps.size);
+      const step = document.querySelector('.map path[fill="url(#wave)"]')?.getAttribute('d');
+      if (!steps.has(step)) times.push(nowMs);
+      steps.add(step);
+      // In some stretch, more steps than one a second can make.
+      if (times.some((atMs, index) => times.length - index > 5 + (nowMs - atMs) / 1000)) resolve(true);
+      else if (nowMs - times[0] > 10_000 && frames > 100) resolve(false);
       else requestAnimationFrame(look);
     };
-    look();
+    requestAnimationFrame(look);
   })`);
-  assert.ok(Number(steps) > 12, `the wave has taken ${String(steps)} steps in 10 s`);
+  assert.equal(isSmooth, true, 'the wave takes no more than a step a second');
 }
 
 test('so are those with an earthquake on them', async () => {

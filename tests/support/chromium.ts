@@ -20,8 +20,10 @@ function findChromium(): string {
 }
 
 const ARGUMENTS = [
-  // Containers have no user namespaces for its sandbox, and little shared memory.
-  ...['--no-sandbox', '--disable-dev-shm-usage'],
+  // As root it does not start with its sandbox.
+  ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
+  // Containers have little shared memory.
+  '--disable-dev-shm-usage',
   // Without a graphics card it draws maps only when it is told that it may.
   '--enable-unsafe-swiftshader',
   // Processes for pages to which nobody goes, and of those that were left.

@@ -15,7 +15,9 @@ test('a process that stands back does so with each of its threads', async () => 
   });
   try {
     await eventually(() => assert.ok(running.lastLines().length > 0, 'its threads have not begun'));
-    await standBack(running.pid);
+    const standing = standBack(running.pid);
+    assert.equal(getPriority(running.pid), 5, 'threads that begin while the others are listed inherit it');
+    await standing;
     const threads = await readdir(`/proc/${running.pid}/task`).catch(() => [String(running.pid)]);
     assert.deepEqual(new Set(threads.map((thread) => getPriority(Number(thread)))), new Set([5]));
   } finally {
