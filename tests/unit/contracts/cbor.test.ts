@@ -91,3 +91,8 @@ test('a key is known for one behind arrays that end together', () => {
   assert.notEqual(read('81a2018181020202'), undefined);
   assert.equal(read('81a201818102f9400002'), undefined, 'the key 2.0');
 });
+
+test('a break does not stand for the value of a key, whether or not the map has a length', () => {
+  assert.deepEqual(read('bf0102ff'), new Map([[1, 2]]));
+  for (const hex of ['a101ff', 'bf01ffff', '9fbf01ffffff']) assert.equal(read(hex), undefined, hex);
+});

@@ -90,3 +90,9 @@ test('an entry without the field is read as it is, and one whose field means not
     assert.equal(parseLogEntry([pack, json, OWN_TIMES_FIELD, field]), undefined, field);
   }
 });
+
+test('a relative time is moved also when it is the first one far into a long pack', () => {
+  const absolute = Array.from({ length: 100 }, (_, index) => ({ n: `m${index}`, v: 1, t: CREATED_US / 1e6 }));
+  const pack = parseLogEntry(entryOf(resolve([...absolute, { n: 'door', v: 1 }]), 17));
+  assert.deepEqual(pack?.time_us.slice(99), [CREATED_US, CREATED_US + 17]);
+});

@@ -42,3 +42,9 @@ test('a coordinate system is taken for degrees when it is WGS 84 or next to it',
   assert.match(explain({ name: 'Local grid' }) ?? '', /another system, "Local grid": /);
   assert.match(explain({}) ?? '', /another system, \{"type":"name","properties":\{\}\}: /);
 });
+
+test('minutes and seconds may have decimals, and a space before their signs', () => {
+  for (const text of ["47° 29.85' N", "47° 29,85 ' N", '47°29\'51.00"N', '47° 29\' 51,00 " N']) {
+    assert.equal(explainCoordinate(text), 'write 47.4975', text);
+  }
+});

@@ -109,3 +109,13 @@ test('a unit may stand right behind its number', () => {
     ['V', 'm3', 'K'],
   );
 });
+
+test('a comma can be read in two ways only between up to three digits and exactly three', () => {
+  assert.deepEqual(readNumberText('-123,456')?.numbers, ['-123.456', '-123456']);
+  assert.deepEqual(readNumberText('1013,250')?.numbers, ['1013.250']);
+  assert.deepEqual(readNumberText('47,4979')?.numbers, ['47.4979']);
+});
+
+test('a text that only ends like a missing value is not taken for one', () => {
+  for (const text of ['Henan', 'errors: none']) assert.equal(isNoNumber(text), false, text);
+});

@@ -105,3 +105,11 @@ test('units of people are what they are in others', () => {
     assert.equal(converterBetween(from, to)?.convert(value), expected, `${from} in ${to}`);
   }
 });
+
+test('a change stays as it is in its own unit', () => {
+  assert.equal(converterBetween('Cel', 'Cel')?.scale(2.5), 2.5);
+});
+
+test('a very small value keeps its digits in another unit', () => {
+  assert.equal(converterBetween('ug/m3', 'kg/m3')?.convert(0.25), 2.5e-10);
+});

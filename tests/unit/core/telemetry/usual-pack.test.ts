@@ -215,3 +215,11 @@ test('a relative time is not taken for one of 1970, however old readings may be'
   const text = '[{"n":"x","v":1,"t":5}]';
   assert.equal(parseUsualPack(Buffer.from(text), text, { ...context, maxAgeUs: Infinity }), undefined);
 });
+
+test('a record that is broken behind its name and value is admitted in neither way', () => {
+  const begin = `[{"bt":${CREATED_S},"bu":"Cel","n":"air","v":1`;
+  assert.notEqual(parseUsual(`${begin}}]`), undefined);
+  for (const end of [']', ',]', ',}]', ',"t":]', ',"bu":}]']) {
+    assert.deepEqual(admit(begin + end), { usual: undefined, long: undefined }, end);
+  }
+});

@@ -97,3 +97,14 @@ test('a comma is the decimal point of a whole table or of none of it', () => {
 test('a first line of spaces does not decide what stands between cells', () => {
   assert.deepEqual(cellsOf('  \na;b'), [['a', 'b']]);
 });
+
+test('numbers of a table may have several digits in each of their parts', () => {
+  for (const [text, value] of [
+    ['47.4979', 47.4979],
+    ['47,4979', 47.4979],
+    ['.25', 0.25],
+    ['1.5E-10', 1.5e-10],
+  ] as const) {
+    assert.deepEqual(new DecimalComma([text]).parse(text), { ok: true, value }, text);
+  }
+});

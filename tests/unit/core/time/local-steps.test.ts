@@ -43,3 +43,7 @@ test('a week is told by hours, also one in which clocks are set back, and what i
   assert.equal(stepLengthOf(0, 8 * day), 'day');
   assert.equal(openTimeZone('Mars/Olympus'), undefined);
 });
+
+test('the first day of a range that begins late in the evening ends at midnight', () => {
+  assert.deepEqual(lengthsOf('UTC', '2026-06-01T23:00:00Z', '2026-06-03T00:00:00Z', 'day'), [1, 24]);
+});

@@ -28,3 +28,8 @@ test('clocks that are set back show no time of day by that', () => {
 test('a time that clocks leave out is the first one after it', () => {
   assert.equal(next('2026-03-28T12:00:00Z', '02:30', 'Europe/Budapest'), '2026-03-29T01:00:00.000Z');
 });
+
+test('a time that has just passed is next due tomorrow, also when clocks are about to be set back', () => {
+  assert.equal(next('2026-10-24T20:00:00Z', '02:30', 'Europe/Budapest'), '2026-10-25T00:30:00.000Z');
+  assert.equal(next('2026-10-25T00:45:00Z', '02:30', 'Europe/Budapest'), '2026-10-26T01:30:00.000Z');
+});

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { REQUEST_MEDIA_TYPE } from '../../../contracts/enrolment.ts';
+import { JWS_MEDIA_TYPE } from '../../../contracts/jws-envelope.ts';
+import { proofPath } from '../../../contracts/prover.ts';
+import { REGISTRY_REQUEST_FIELD } from '../../../contracts/registry-request.ts';
+import { SECURITY_EVENT_FIELD } from '../../../contracts/security-event.ts';
+import { BLOCK_CHANGE_FIELD } from '../../../contracts/source-block.ts';
+import { TRIGGER_FIELD } from '../../../contracts/trigger.ts';
+
+test('media types stay those that devices in the field send', () => {
+  assert.equal(JWS_MEDIA_TYPE, 'application/jose');
+  assert.equal(REQUEST_MEDIA_TYPE, 'application/json');
+});
+
+test('services of two versions find the entries and proofs of each other under the same names', () => {
+  assert.equal(REGISTRY_REQUEST_FIELD, 'request');
+  assert.equal(SECURITY_EVENT_FIELD, 'event');
+  assert.equal(BLOCK_CHANGE_FIELD, 'block');
+  assert.equal(TRIGGER_FIELD, 'trigger');
+  assert.equal(proofPath('7'), '/v1/proofs/7');
+});
