@@ -66,7 +66,8 @@ function changeOf(rule: LastingRule, condition: HysteresisState, state: LastingS
     }
     return next;
   }
-  const quietS = clearAfterS(rule, state);
+  // Flapping holds back the end of the alert, not that of a level.
+  const quietS = condition === state ? clearAfterS(rule, state) : rule.clear_after_s;
   let alarmed = false;
   for (const name of namesOf(rule)) alarmed ||= hasAlarmed(ownOf(condition.metrics, name));
   // Of an alert of which nothing is known any quiet metric is enough; else all that alarmed have to be quiet.
