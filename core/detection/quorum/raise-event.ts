@@ -43,7 +43,11 @@ export function raise(
   const voters = votersAmong(members);
   if (isPartOfKnown(rule, before.events, voters, network)) return undefined;
   const [first] = members;
-  if (first === undefined || !isInForce(rule, undefined, first.onsetUs)) return undefined;
+  if (first === undefined) return undefined;
+  // Left open, an earlier trigger that was passed over would join, and become the centre of the alert.
+  const passedOver = (origin === undefined ? around.slice(0, around.indexOf(first)) : []).filter(
+    ({ position }) => distanceM(position, first.position) <= rule.within_m,
+  );
   const severity = severityOf(rule, voters);
   const event: QuorumEvent = {
     subject: first.id,
@@ -57,7 +61,7 @@ export function raise(
   const devices = new Set(members.map(({ device }) => device));
   return {
     state: {
-      open: before.open.filter((trigger) => !members.includes(trigger)),
+      open: before.open.filter((trigger) => !members.includes(trigger) && !passedOver.includes(trigger)),
       events: [...before.events, event],
       falseTriggers: withoutNewest(before.falseTriggers, devices),
     },
@@ -88,7 +92,7 @@ interface Explained {
   readonly origin: Origin | undefined;
 }
 
-/** The first group with the newest trigger that enough of the devices around have noticed. */
+/** The first group with the newest trigger that began while the rule was in force, and that enough of the devices around have noticed. */
 function firstHeard(
   rule: QuorumRule,
   groups: Iterable<Explained>,
@@ -96,7 +100,8 @@ function firstHeard(
   network: Network,
 ): (Explained & { readonly fraction: number }) | undefined {
   for (const { members, origin } of groups) {
-    if (!members.includes(newest)) continue;
+    const [first = newest] = members;
+    if (!members.includes(newest) || !isInForce(rule, undefined, first.onsetUs)) continue;
     const fraction = heardBy(rule, votersAmong(members), origin, network);
     if (fraction >= rule.fraction) return { members, origin, fraction };
   }
