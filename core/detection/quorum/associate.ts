@@ -46,7 +46,10 @@ export function associate(
   const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
   const open = withOpen(before.open, trigger);
   const state = { ...before, open, falseTriggers };
-  return join(rule, state, healthy) ?? raise(rule, state, trigger, healthy, nowUs) ?? { state, transitions: [] };
+  const joined = join(rule, state, healthy) ?? { state, transitions: [] };
+  // Those that have joined may all be older ones.
+  const raised = joined.state.open.includes(trigger) ? raise(rule, joined.state, trigger, healthy, nowUs) : undefined;
+  return raised === undefined ? joined : { ...raised, transitions: [...joined.transitions, ...raised.transitions] };
 }
 
 /** One trigger of each device, the newest. */

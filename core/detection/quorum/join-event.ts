@@ -106,7 +106,11 @@ function withMembers(rule: QuorumRule, before: QuorumEvent, joined: readonly Tri
   });
   const added = joined.filter(({ device }) => !before.members.some((member) => member.device === device));
   const shookUs = Math.max(before.shookUs, ...joined.map(({ onsetUs }) => onsetUs));
-  const event = { ...before, shookUs, members: added.length === 0 ? known : inOrder([...known, ...added]) };
+  // Without an origin the first member is the centre, and stays it.
+  const fixed = before.origin === undefined ? 1 : 0;
+  const members =
+    added.length === 0 ? known : [...known.slice(0, fixed), ...inOrder([...known.slice(fixed), ...added])];
+  const event = { ...before, shookUs, members };
   const { origin, locatedFrom } = event;
   if (origin === undefined || added.length === 0) return event;
   // What shakes on behind the wave says nothing about where it began.

@@ -9,7 +9,7 @@ import { votersAmong, Votes, type Listener, type Network, type Trigger } from '.
 export interface QuorumEvent {
   /** Id of its first trigger. */
   readonly subject: string;
-  /** One of each device, by onset. */
+  /** One of each device, by onset; without an origin, the one that was first when it was raised stays first. */
   readonly members: readonly Trigger[];
   readonly origin?: Origin | undefined;
   /** Arrivals that the origin was estimated from. */
