@@ -14,6 +14,12 @@ export class ApiError extends Error {
   }
 }
 
+/** When an API that could not answer now wants to be asked again; Infinity for all other failures. */
+export function retryAfterMs(error: unknown): number {
+  const seconds = error instanceof ApiError && error.status === 503 ? error.problem?.retry_after_s : undefined;
+  return 1000 * (seconds ?? Infinity);
+}
+
 /** Whoever asked has gone to another page. */
 export function isGone(error: unknown): boolean {
   return error instanceof DOMException && error.name === 'AbortError';

@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import { signal, type ReadonlySignal } from '@preact/signals';
-import { isGone } from './api-error.ts';
+import { isGone, retryAfterMs } from './api-error.ts';
 
 export interface Resource<T> {
   /** The last answer; undefined before the first one. */
@@ -61,11 +61,12 @@ export function createLoader<T>(): Loader<T> {
       if (mine.signal.aborted || isGone(failure)) return;
       error.value = failure;
     }
-    plan();
+    plan(retryAfterMs(error.peek()));
   };
-  const plan = (): void => {
+  const plan = (latestMs = Infinity): void => {
     clearTimeout(timer);
-    if (every !== undefined) timer = setTimeout(again, typeof every === 'number' ? every : every(data.peek()));
+    const afterMs = Math.min(latestMs, typeof every === 'function' ? every(data.peek()) : (every ?? Infinity));
+    if (afterMs !== Infinity) timer = setTimeout(again, afterMs);
   };
   const again = (): void => {
     if (document.visibilityState === 'visible') void run();

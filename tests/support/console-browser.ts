@@ -22,8 +22,9 @@ const CHECKS: readonly (readonly ['light' | 'dark', RunOptions])[] = [
 
 /** Chromium with the console of a platform. Each page has a browser context of its own, as if it were somebody else's machine. */
 export class ConsoleBrowser implements AsyncDisposable {
-  /** What no page may do: errors, requests that leave the origin, reports of the policy. */
-  readonly faults: string[] = [];
+  readonly #faults: string[] = [];
+  /** Paths for which a busy API had no time, and which it has not answered since. */
+  readonly #unanswered = new Set<string>();
   readonly #chromium: Awaited<ReturnType<typeof openChromium>>;
   readonly #origin: string;
   readonly #isDraft: boolean;
@@ -34,6 +35,11 @@ export class ConsoleBrowser implements AsyncDisposable {
     this.#isDraft = isDraft;
   }
 
+  /** What no page may do: errors, requests that leave the origin, reports of the policy. */
+  get faults(): readonly string[] {
+    return [...this.#faults, ...[...this.#unanswered].map((path) => `${path}: 503, and no answer since`)];
+  }
+
   /** @param address a path, or a link that signs in */
   async open(address: string): Promise<Page> {
     const context = await this.#chromium.browser.createBrowserContext();
@@ -41,10 +47,15 @@ export class ConsoleBrowser implements AsyncDisposable {
     page.setDefaultTimeout(DEADLINE_MS);
     await page.setViewport(this.#isDraft ? DRAFT : WIDE);
     if (this.#isDraft) await wear(page, 'light');
-    const note = (fault: string): void => void this.faults.push(`${page.url()}: ${fault}`);
+    const note = (fault: string): void => void this.#faults.push(`${page.url()}: ${fault}`);
     page.on('pageerror', (error) => note(String(error)));
     page.on('console', (message) => {
-      if (message.type() === 'error') note(message.text());
+      if (message.type() === 'error' && !message.text().includes('status of 503')) note(message.text());
+    });
+    page.on('response', (response) => {
+      const { pathname } = new URL(response.url());
+      if (response.status() === 503) this.#unanswered.add(pathname);
+      else this.#unanswered.delete(pathname);
     });
     page.on('request', (request) => {
       const url = request.url();

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { ApiError } from '../../../console/api/api-error.ts';
 import { createLoader } from '../../../console/api/use-resource.ts';
 import { eventually } from '../../support/eventually.ts';
 
@@ -28,4 +29,25 @@ test('what a person changes while a page loads does not end its loading again an
   loader.change((count) => count + 1);
   await new Promise((resolve) => setTimeout(resolve, 30));
   assert.equal(asked, 3, 'nobody looks any more');
+});
+
+test('what the API has no time for is asked again when it says, also where a page loads once or seldom', async () => {
+  const busy = {
+    type: 'about:blank',
+    title: 'busy',
+    status: 503,
+    code: 'temporary-reduced-capacity',
+    retry_after_s: 0.005,
+  };
+  for (const everyMs of [undefined, 3_600_000]) {
+    const loader = createLoader<number>();
+    let asked = 0;
+    loader.load = () => ((asked += 1) < 3 ? Promise.reject(new ApiError(busy)) : Promise.resolve(asked));
+    loader.start(everyMs);
+    try {
+      await eventually(() => assert.deepEqual([loader.data.value, loader.error.value], [3, undefined]), 5000);
+    } finally {
+      loader.stop();
+    }
+  }
 });
