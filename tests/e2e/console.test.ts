@@ -104,13 +104,15 @@ async function assertWaveRuns(from: Page): Promise<void> {
     const steps = new Set();
     const times = [];
     let frames = 0;
+    let inARow = 0;
     const look = (nowMs) => {
       frames += 1;
       const step = document.querySelector('.map path[fill="url(#wave)"]')?.getAttribute('d');
-      if (!steps.has(step)) times.push(nowMs);
+      inARow = steps.has(step) ? 0 : inARow + 1;
+      if (inARow > 0) times.push(nowMs);
       steps.add(step);
-      // In some stretch, more steps than one a second can make.
-      if (times.some((atMs, index) => times.length - index > 5 + (nowMs - atMs) / 1000)) resolve(true);
+      // A step in each frame, or in some stretch more than one a second can make.
+      if (inARow > 6 || times.some((atMs, index) => times.length - index > 5 + (nowMs - atMs) / 1000)) resolve(true);
       else if (nowMs - times[0] > 10_000 && frames > 100) resolve(false);
       else requestAnimationFrame(look);
     };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { p256 } from '@noble/curves/nist.js';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
@@ -12,8 +13,9 @@ import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/
 
 const STOP_WITHIN_MS = 5000;
 const CLIENTS = 100;
-/** So many signatures take noble a third of a second, which is longer than to ask the process to end, and on a busy machine less than it has. */
-const SLOW_BATCH = 120;
+/** Longer than to ask the process to end, and much less than it has for that. */
+const SLOW_BATCH_MS = 300;
+const SLOW_BATCH = { least: 40, most: 120 };
 
 let stores: WorkerStores;
 const device = new SignedDevice('dev-1');
@@ -95,10 +97,21 @@ test('SIGTERM with content on its way: it is waited for a little', async () => {
   await stopped;
 });
 
+/** How many signatures noble verifies in that time, on this machine as busy as it is. */
+function countSlowBatch(): number {
+  const { secretKey, publicKey } = p256.keygen();
+  const signature = p256.sign(publicKey, secretKey);
+  const endMs = performance.now() + SLOW_BATCH_MS;
+  let count = 0;
+  while (count < SLOW_BATCH.most && performance.now() < endMs)
+    count += Number(p256.verify(signature, publicKey, publicKey));
+  return Math.max(SLOW_BATCH.least, count);
+}
+
 test('SIGTERM after clients have gone: what they sent is finished, and nothing is logged about it', async () => {
   await using ingest = await start('noble');
-  const requests = Array.from({ length: SLOW_BATCH }, () => device.request());
-  const connections = await openConnections(ingest.port, SLOW_BATCH);
+  const requests = Array.from({ length: countSlowBatch() }, () => device.request());
+  const connections = await openConnections(ingest.port, requests.length);
   await Promise.all(connections.map((connection, index) => connection.write(encodeRequest(requests[index]!))));
   await eventually(async () => assert.ok((await inFlight(ingest)) > 0, 'nothing is in flight'));
   for (const connection of connections) connection.abort();
