@@ -77,21 +77,28 @@ export class LoadShares {
     // What is older than is remembered has not moved on since.
     const done = lagMs > LONGEST_LAG_MS ? (this.#done.at(-1)?.[1] ?? 0) : this.#admitted.at(nowMs - lagMs);
     this.#done.push([nowMs, done]);
-    while ((this.#done[1]?.[0] ?? Infinity) <= nowMs - MEASURE_MS) this.#done.shift();
+    while ((this.#done[1]?.[0] ?? Infinity) <= nowMs - MEMORY_MS) this.#done.shift();
     if (!mayRefuse) {
       if (this.#share !== Infinity) for (const sender of this.#senders.values()) sender.credit = undefined;
       this.#share = Infinity;
       this.#forget(nowMs);
       return;
     }
-    const [sinceMs, before] = this.#done[0] ?? [nowMs, done];
     // Right after a start there is nothing to measure by.
-    if (nowMs - this.#beganAtMs < LEARN_MS || nowMs <= sinceMs) return;
-    const donePerS = ((done - before) * 1000) / (nowMs - sinceMs);
+    if (nowMs - this.#beganAtMs < LEARN_MS) return;
     const part = Math.max(LEAST_PART, MOST_PART * (1 - lagMs / NO_PART_AT_MS));
+    // Rules may be busy in other shards for a second: that leaves nobody without a share.
+    const allowed = Math.max(part * this.#donePerS(MEASURE_MS), LEAST_PART * this.#donePerS(MEMORY_MS));
     const rates = this.#ratesAt(nowMs);
     const isOverload = rates.reduce((sum, rate) => sum + rate, 0) > this.#mostHarmless;
-    this.#share = isOverload ? fairShare(rates, donePerS * part) : Infinity;
+    this.#share = isOverload ? fairShare(rates, allowed) : Infinity;
+  }
+
+  /** In so long up to the last look, or since the first one. */
+  #donePerS(overMs: number): number {
+    const [nowMs, done] = this.#done.at(-1) ?? [0, 0];
+    const [sinceMs, before] = this.#done.findLast(([atMs], index) => index === 0 || atMs <= nowMs - overMs) ?? [0, 0];
+    return ((done - before) * 1000) / (nowMs - sinceMs);
   }
 
   #take(sender: Sender, weight: number, nowMs: number): boolean {

@@ -132,7 +132,7 @@ test('who has more than a share is let through now and then, and each begins at 
 test('while nothing gets done nobody has a share, and right after a start nobody knows it', () => {
   const shares = new LoadShares();
   const nowMs = sendSteadily(shares, 0);
-  for (const afterMs of [0, 600, 1200]) shares.adjust(10_001, true, nowMs + afterMs);
+  for (const afterMs of [0, 2100, 4200]) shares.adjust(10_001, true, nowMs + afterMs);
   assert.equal(shares.share, 0);
   const young = new LoadShares();
   young.adjust(1000, true, sendSteadily(young, 1000, 1.9));
@@ -152,9 +152,9 @@ test('what is refused does not count as done', () => {
 test('what is let through and still waits does not count as done', () => {
   const shares = new LoadShares();
   const fromMs = sendSteadily(shares, 0);
-  for (let lagMs = 100; lagMs <= 1500; lagMs += 100) {
+  for (let lagMs = 100; lagMs <= 4500; lagMs += 100) {
     shares.ask('large', 100, fromMs + lagMs);
-    shares.adjust(lagMs, lagMs === 1500, fromMs + lagMs);
+    shares.adjust(lagMs, lagMs === 4500, fromMs + lagMs);
   }
   assert.equal(shares.share, 0);
 });
@@ -171,4 +171,15 @@ test('shares after a start are the same wherever the clock began', () => {
     });
   };
   assert.deepEqual(sharesFrom(60_000), sharesFrom(0));
+});
+
+test('the small keep their share while the work stands still for a moment', () => {
+  const shares = new LoadShares();
+  const stoodMs = sendSteadily(shares, 500);
+  for (let forMs = 100; forMs <= 2000; forMs += 100) {
+    shares.adjust(500 + forMs, true, stoodMs + forMs);
+    shares.ask('large', 100, stoodMs + forMs);
+    assert.ok(shares.ask('small', 1, stoodMs + forMs), `refused after ${forMs} ms`);
+  }
+  assert.ok(shares.share < 100, `the large still have ${shares.share}`);
 });
