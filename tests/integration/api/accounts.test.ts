@@ -79,7 +79,7 @@ test('bad input is refused by the member that is wrong', async () => {
 });
 
 test('nobody joins without an invitation unless sign-up was opened', async () => {
-  const body = { handle: 'stranger', email: 'stranger@example.org', password: 'a long walk by the sea' };
+  const body = { handle: 'stranger', password: 'a long walk by the sea' };
   const answer = await api.ask('POST', '/v1/accounts/join', { body });
   assert.deepEqual([answer.status, answer.body['detail']], [403, 'you need an invitation: ask an admin for one']);
   assert.equal((await api.ask('GET', '/v1/accounts/stranger', { token: admin })).status, 404);
