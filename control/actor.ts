@@ -34,6 +34,12 @@ export function refuseBelow(role: Role, actor: Actor): Refusal | undefined {
   return refuse('forbidden', `this needs the role ${role}, and ${actor.name} is ${actor.role}`).error;
 }
 
+/** Undefined when the actor has access to all zones. */
+export function refuseZoneLimited({ name, zones }: Actor): Refusal | undefined {
+  if (zones === null) return undefined;
+  return refuse('forbidden', `this needs access to all zones, which ${name} does not have: ask a global admin`).error;
+}
+
 /**
  * SQL that holds for devices that an actor may see.
  *

@@ -36,6 +36,7 @@ export function addAccountRoutes(
     summary: 'Get your own account',
     tag: TAG,
     needs: 'viewer',
+    scope: 'self',
     reply: meSchema,
     handle: async (caller, { reply }) => withVersion(reply, await findOwn(stores, caller), toMe),
   });
@@ -46,6 +47,7 @@ export function addAccountRoutes(
     summary: 'Change your name or the language of the console',
     tag: TAG,
     needs: 'viewer',
+    scope: 'self',
     body: changeMeSchema,
     reply: meSchema,
     handle: async (caller, { body, request, reply }) => {
@@ -62,6 +64,7 @@ export function addAccountRoutes(
     summary: 'Set your password; your other sessions end',
     tag: TAG,
     needs: 'viewer',
+    scope: 'self',
     body: changePasswordSchema,
     reply: z.null(),
     status: 204,
@@ -84,6 +87,7 @@ export function addAccountRoutes(
     summary: 'List accounts',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     query: pageQuerySchema,
     reply: accountsSchema,
     handle: async ({ actor }, { query }) => {
@@ -101,6 +105,7 @@ export function addAccountRoutes(
     summary: 'Add an account; POST /v1/accounts/{handle}/links makes the link that signs the person in',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     body: newAccountSchema,
     reply: accountSchema,
     status: 201,
@@ -114,6 +119,7 @@ export function addAccountRoutes(
     summary: 'Get an account',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     params,
     reply: accountSchema,
     handle: async ({ actor }, { params: { handle }, reply }) =>
@@ -126,6 +132,7 @@ export function addAccountRoutes(
     summary: 'Make a link that signs somebody in once, within an hour',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     params,
     reply: signInLinkSchema,
     status: 201,
@@ -141,6 +148,7 @@ export function addAccountRoutes(
     summary: 'Change the role or zones of an account, or disable it',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     params,
     body: accountChangeSchema,
     reply: accountSchema,

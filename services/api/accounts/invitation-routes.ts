@@ -7,7 +7,7 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Operations } from '../http/operation.ts';
 import type { Replays } from '../http/replays.ts';
 
-const ruling = { tag: 'Accounts', needs: 'admin' } as const;
+const ruling = { tag: 'Accounts', needs: 'admin', scope: 'zone' } as const;
 
 export function addInvitationRoutes(operations: Operations, stores: DatabaseStore, replays: Replays): void {
   operations.add({

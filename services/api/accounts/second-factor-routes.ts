@@ -13,7 +13,7 @@ import type { Attempts } from '../access/attempts.ts';
 import type { RightsCache } from '../access/rights-cache.ts';
 import type { Operations } from '../http/operation.ts';
 
-const own = { tag: 'Accounts', needs: 'viewer' } as const;
+const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 
 /** The codes that signing in asks for beside a password. */
 export function addSecondFactorRoutes(

@@ -16,6 +16,7 @@ export function addAuditRoutes(operations: Operations, stores: DatabaseStore): v
     summary: 'Read the audit log, newest first; reading it is logged too',
     tag: 'Security',
     needs: 'admin',
+    scope: 'global',
     query: auditQuerySchema.extend({ action: z.enum(AUDIT_ACTIONS, 'is no action of the audit').optional() }),
     reply: auditSchema,
     handle: async ({ actor }, { query: { limit, after, ...choice } }) => {

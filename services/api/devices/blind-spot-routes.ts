@@ -9,6 +9,7 @@ export function addBlindSpotRoutes(operations: Operations, desk: BlindSpotDesk):
     summary: 'Find places where too few devices work to raise an alert, and the repair that helps most',
     tag: 'Devices',
     needs: 'viewer',
+    scope: 'zone',
     reply: blindSpotsSchema,
     handle: async ({ actor }) => ({ ok: true, value: await desk.find(actor) }),
   });

@@ -24,7 +24,7 @@ import type { Operations } from '../http/operation.ts';
 import { PROJECTED_WITHIN_MS, type ChangeStores } from './device-changes.ts';
 import { deviceParams, withVersion } from './device-routes.ts';
 
-const changing = { tag: 'Devices', needs: 'operator' } as const;
+const changing = { tag: 'Devices', needs: 'operator', scope: 'zone' } as const;
 
 /** Keys, API keys and tokens of devices, and the end of a device. */
 export function addCredentialRoutes(operations: Operations, stores: ChangeStores): void {

@@ -31,7 +31,7 @@ const TAG = 'Devices';
 export const deviceParams = z.object({ id: deviceIdSchema });
 
 export function addDeviceRoutes(operations: Operations, stores: DetailStores): void {
-  const reading = { method: 'GET', tag: TAG, needs: 'viewer' } as const;
+  const reading = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
 
   operations.add({
     ...reading,

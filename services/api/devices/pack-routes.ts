@@ -25,6 +25,7 @@ export function addPackRoutes(operations: Operations, { ingest, addressOf }: Pac
     summary: 'Send readings of a phone that measures in a page of the console',
     tag: 'Devices',
     needs: 'operator',
+    scope: 'zone',
     body: sendPackSchema,
     reply: sentPackSchema,
     handle: async (_caller, { body: { api_key: apiKey, envelope }, request }) => {

@@ -1,9 +1,9 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { apiProblemSchema } from '../../../contracts/api/problems.ts';
-import type { Actor, Role } from '../../../control/actor.ts';
-import { refuseBelow } from '../../../control/actor.ts';
+import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
+import { describeAccess, refuseAccess, type Access } from './access.ts';
 import { sendRefusal } from './problem-reply.ts';
 
 /** Who asks, and in which session. */
@@ -42,9 +42,9 @@ interface Described<Params, Query, Body, Reply extends z.ZodType> {
   readonly largestBodyBytes?: number;
 }
 
-/** What somebody may ask who has signed in with at least this role. */
-export interface Operation<Params, Query, Body, Reply extends z.ZodType> extends Described<Params, Query, Body, Reply> {
-  readonly needs: Role;
+/** An operation for authenticated callers. */
+export interface Operation<Params, Query, Body, Reply extends z.ZodType>
+  extends Described<Params, Query, Body, Reply>, Access {
   readonly handle: (caller: Caller, asked: Asked<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
 }
 
@@ -73,8 +73,8 @@ export class Operations {
   add<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
     operation: Operation<Params, Query, Body, Reply>,
   ): void {
-    const { needs, handle } = operation;
-    this.#route(operation, needs, async (asked) => {
+    const { needs, scope, handle } = operation;
+    this.#route(operation, { needs, scope }, async (asked) => {
       const caller = callerOf(asked.request);
       return await handle(caller, asked);
     });
@@ -83,12 +83,12 @@ export class Operations {
   addOpen<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
     operation: OpenOperation<Params, Query, Body, Reply>,
   ): void {
-    this.#route(operation, undefined, operation.handle);
+    this.#route(operation, 'public', operation.handle);
   }
 
   #route<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
     described: Described<Params, Query, Body, Reply>,
-    needs: Role | undefined,
+    access: Access | 'public',
     handle: (asked: Asked<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>,
   ): void {
     const { method, path, summary, tag, params, query, body, reply: replySchema, status = 200, type } = described;
@@ -97,11 +97,11 @@ export class Operations {
       url: path,
       ...(described.largestBodyBytes !== undefined && { bodyLimit: described.largestBodyBytes }),
       // Before anything is read that was sent: whoever may not ask learns nothing of how to.
-      ...(needs !== undefined && {
+      ...(access !== 'public' && {
         onRequest: async (request, reply) => {
           const caller = await this.#authenticate(request);
           if (!caller.ok) return await sendRefusal(reply, caller.error);
-          const forbidden = refuseBelow(needs, caller.value.actor);
+          const forbidden = refuseAccess(access, caller.value.actor);
           if (forbidden !== undefined) return await sendRefusal(reply, forbidden);
           callers.set(request, caller.value);
         },
@@ -109,7 +109,7 @@ export class Operations {
       schema: {
         summary,
         tags: [tag],
-        ...(needs !== undefined && { security: [{ bearer: [] }], description: `Needs the role \`${needs}\`.` }),
+        ...describeAccess(access),
         ...(params !== undefined && { params }),
         ...(query !== undefined && { querystring: query }),
         ...(body !== undefined && { body }),

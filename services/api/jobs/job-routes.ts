@@ -13,6 +13,7 @@ export function addJobRoutes(operations: Operations, desk: JobDesk): void {
     summary: 'List your jobs, newest first; admins see all jobs',
     tag: TAG,
     needs: 'viewer',
+    scope: 'self',
     reply: jobsSchema,
     handle: async ({ actor }) => ({ ok: true, value: { items: [...(await desk.list(actor))], next: null } }),
   });
@@ -23,6 +24,7 @@ export function addJobRoutes(operations: Operations, desk: JobDesk): void {
     summary: 'Get a job with its result, which is kept for a day',
     tag: TAG,
     needs: 'viewer',
+    scope: 'self',
     params,
     reply: jobDetailsSchema,
     handle: async ({ actor }, { params: { id } }) => await desk.find(actor, id),
@@ -34,6 +36,7 @@ export function addJobRoutes(operations: Operations, desk: JobDesk): void {
     summary: 'Stop a job',
     tag: TAG,
     needs: 'viewer',
+    scope: 'self',
     params,
     reply: jobSchema,
     handle: async ({ actor }, { params: { id } }) => await desk.stop(actor, id),

@@ -17,6 +17,7 @@ export function addQueueRoutes(operations: Operations, tokens: AccessTokens, coo
     summary: 'Get a cookie for the queues at /admin/jobs, valid for ten minutes',
     tag: 'Jobs',
     needs: 'admin',
+    scope: 'global',
     reply: z.null(),
     status: 204,
     handle: async ({ actor, session }, { reply }) => {

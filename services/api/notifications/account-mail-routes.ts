@@ -13,6 +13,7 @@ export function addAccountMailRoutes(operations: Operations, stores: AccountStor
     summary: 'Mail somebody a link that signs them in once',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     params: z.object({ handle: z.string().max(64) }),
     reply: triedChannelSchema,
     status: 202,

@@ -12,6 +12,7 @@ export function addPlaceRoutes(operations: Operations, stores: DatabaseStore): v
     summary: 'List towns around your devices, largest first',
     tag: 'Places',
     needs: 'viewer',
+    scope: 'zone',
     query: pageQuerySchema,
     reply: placesSchema,
     handle: async ({ actor }, { query }) => {

@@ -10,6 +10,7 @@ export function addDemoRoutes(operations: Operations, stores: Pick<Stores, 'redi
     summary: 'Start a simulated earthquake now',
     tag: 'Platform',
     needs: 'operator',
+    scope: 'global',
     reply: demoQuakeSchema,
     status: 202,
     handle: async ({ actor }) => {

@@ -19,6 +19,7 @@ export function addPlatformRoutes(
     summary: 'Get the state of the platform in a few numbers',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     reply: platformSchema,
     handle: async ({ actor }) => {
       const [devices, needsToken, demo] = await Promise.all([
@@ -45,6 +46,7 @@ export function addPlatformRoutes(
     summary: 'List problems that need somebody, worst first',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     reply: troublesSchema,
     handle: async ({ actor }) => ({ ok: true, value: { items: [...(await troubles.list(actor))] } }),
   });

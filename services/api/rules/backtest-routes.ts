@@ -10,6 +10,7 @@ export function addBacktestRoutes(operations: Operations, desk: JobDesk): void {
     summary: 'Back-test a rule against the version in force; nobody is alerted',
     tag: 'Rules',
     needs: 'operator',
+    scope: 'zone',
     body: startBacktestSchema,
     reply: jobSchema,
     status: 202,

@@ -38,6 +38,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     summary: 'Add a rule',
     tag: TAG,
     needs: 'operator',
+    scope: 'zone',
     body: ruleDefinitionSchema,
     reply: savedRuleSchema,
     status: 201,
@@ -56,6 +57,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     summary: 'Change a rule',
     tag: TAG,
     needs: 'operator',
+    scope: 'zone',
     params: namedParams,
     body: ruleDefinitionSchema,
     reply: savedRuleSchema,
@@ -78,6 +80,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     summary: 'Switch a rule on or off; switching it off cancels its alerts',
     tag: TAG,
     needs: 'operator',
+    scope: 'zone',
     params: namedParams,
     body: switchRuleSchema,
     reply: ruleResourceSchema,
@@ -96,6 +99,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     summary: 'Delete a rule and cancel its alerts',
     tag: TAG,
     needs: 'operator',
+    scope: 'zone',
     params: namedParams,
     reply: deletedRuleSchema,
     handle: async ({ actor }, { params: { id }, request }) => {
@@ -110,6 +114,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     summary: 'Check a rule without saving it',
     tag: TAG,
     needs: 'operator',
+    scope: 'zone',
     body: ruleDefinitionSchema,
     reply: ruleCheckSchema,
     handle: async (_caller, { body }) => {
@@ -124,7 +129,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
 }
 
 function addMuteRoutes(operations: Operations, stores: Stores): void {
-  const shared = { tag: TAG, needs: 'operator', params: namedParams, reply: mutedRuleSchema } as const;
+  const shared = { tag: TAG, needs: 'operator', scope: 'zone', params: namedParams, reply: mutedRuleSchema } as const;
   const path = '/v1/rules/:id/mutes';
   const tell = (muted: Awaited<ReturnType<typeof muteRule>>): Outcome<z.input<typeof mutedRuleSchema>> => {
     if (!muted.ok) return muted;

@@ -16,6 +16,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     summary: 'List rules',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     query: pageQuerySchema,
     reply: rulesSchema,
     handle: async ({ actor }, { query }) => {
@@ -30,6 +31,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     summary: 'Get a rule',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     params: namedParams,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
@@ -45,6 +47,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     summary: 'List all versions of a rule, newest first',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     params: namedParams,
     query: pageQuerySchema,
     reply: rulesSchema,
@@ -60,6 +63,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     summary: 'List templates for new rules',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     reply: ruleTemplatesSchema,
     handle: () => {
       const items = RULE_TEMPLATES.map(({ rules, ...template }) => ({ ...template, rules: [...rules] }));

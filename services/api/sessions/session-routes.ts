@@ -138,6 +138,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     summary: 'List your sessions, newest first',
     tag: TAG,
     needs: 'viewer',
+    scope: 'self',
     reply: sessionsSchema,
     handle: async ({ actor, session }) => await listSessions(stores, actor, session),
   });
@@ -148,6 +149,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     summary: 'End one of your sessions',
     tag: TAG,
     needs: 'viewer',
+    scope: 'self',
     params: z.object({ id: z.uuid() }),
     reply: nothingSchema,
     status: 204,
@@ -189,6 +191,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     summary: 'Get a token for /ws/alerts, valid for a minute',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     reply: alertsTokenSchema,
     handle: async ({ actor, session }, { reply }) => {
       if (session === undefined)
@@ -210,6 +213,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       summary,
       tag: TAG,
       needs: 'viewer',
+      scope: 'zone',
       reply: nothingSchema,
       status: 204,
       handle: async ({ actor, session }, { reply }) => {

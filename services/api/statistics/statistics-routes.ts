@@ -10,6 +10,7 @@ export function addStatisticsRoutes(operations: Operations, stores: StatisticsSt
     summary: 'Get figures by hour or day: readings, silent devices, alerts',
     tag: 'Statistics',
     needs: 'viewer',
+    scope: 'zone',
     query: statisticsQuerySchema,
     reply: statisticsSchema,
     handle: async ({ actor }, { query }) => await desk.load(actor, query),

@@ -44,6 +44,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'The last 24 hours at a glance: who came, who was refused, what needs a look',
     tag: TAG,
     needs: 'admin',
+    scope: 'global',
     reply: securitySchema,
     handle: async ({ actor }) => {
       const described = await describeSecurity(stores, actor);
@@ -59,6 +60,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'What the API was asked, the newest first; never what was asked with it',
     tag: TAG,
     needs: 'admin',
+    scope: 'global',
     query: requestQuerySchema,
     reply: loggedRequestsSchema,
     handle: async ({ actor }, { query }) => {
@@ -73,6 +75,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'The same as CSV, at most 100,000 lines',
     tag: TAG,
     needs: 'admin',
+    scope: 'global',
     query: requestExportQuerySchema,
     type: 'text/csv',
     reply: z.string(),
@@ -91,6 +94,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'What has happened to the safety of the platform, of devices and of people, the newest first',
     tag: TAG,
     needs: 'admin',
+    scope: 'global',
     query: securityEventQuerySchema,
     reply: listedEventsSchema,
     handle: async ({ actor }, { query }) => {
@@ -105,6 +109,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'Everybody who is signed in',
     tag: TAG,
     needs: 'admin',
+    scope: 'global',
     reply: openSessionsSchema,
     handle: async ({ actor }) => {
       const listed = await listOpenSessions(stores, actor);
@@ -119,6 +124,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'Sign somebody out everywhere',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     params: z.object({ handle: z.string().max(64) }),
     reply: endedSessionsSchema,
     handle: async ({ actor }, { params: { handle } }) => {
@@ -135,6 +141,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'Whom the API refuses now; devices are heard whatever is in this list',
     tag: TAG,
     needs: 'admin',
+    scope: 'global',
     reply: visitorBlocksSchema,
     handle: async ({ actor }) => {
       const listed = await listVisitorBlocks(stores, actor);
@@ -148,6 +155,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'Refuse an address, a network or a country',
     tag: TAG,
     needs: 'admin',
+    scope: 'global',
     body: newVisitorBlockSchema,
     reply: visitorBlockSchema,
     status: 201,
@@ -160,6 +168,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     summary: 'Let somebody in again',
     tag: TAG,
     needs: 'admin',
+    scope: 'global',
     params: z.object({ id: z.uuid() }),
     reply: z.null(),
     status: 204,

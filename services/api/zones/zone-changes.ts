@@ -28,6 +28,7 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
     summary: 'Add or replace a zone',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     largestBodyBytes: LARGEST_FILE_BYTES,
     params: namedParams,
     body: drawZoneSchema,
@@ -59,6 +60,7 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
     summary: 'Delete a zone that no rule uses',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     params: namedParams,
     reply: deletedZoneSchema,
     handle: async ({ actor }, { params: { id }, request }) => {
@@ -73,6 +75,7 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
     summary: 'Import zones from GeoJSON: all of them or none. Zones with the same id are replaced',
     tag: TAG,
     needs: 'admin',
+    scope: 'zone',
     largestBodyBytes: LARGEST_FILE_BYTES,
     body: importZonesSchema,
     reply: importedZonesSchema,

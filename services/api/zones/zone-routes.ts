@@ -18,6 +18,7 @@ export function addZoneRoutes(operations: Operations, stores: DatabaseStore): vo
     summary: 'List zones',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     query: pageQuerySchema,
     reply: zonesSchema,
     handle: async ({ actor }, { query }) => {
@@ -32,6 +33,7 @@ export function addZoneRoutes(operations: Operations, stores: DatabaseStore): vo
     summary: 'Get a zone with its area',
     tag: TAG,
     needs: 'viewer',
+    scope: 'zone',
     params: namedParams,
     reply: zoneWithAreaSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
