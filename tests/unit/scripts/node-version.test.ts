@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { minVersion, satisfies } from 'semver';
+import { z } from 'zod';
 import { explainUnsupportedNode } from '../../../scripts/bootstrap/node-version.mjs';
 
 test('Node 20.19 and newer may run', () => {
@@ -14,4 +17,22 @@ test('an older Node is told what to install, in one line', () => {
     assert.match(advice, /Node 20\.19 or newer/);
     assert.doesNotMatch(advice, /\n/);
   }
+});
+
+const lockSchema = z.object({
+  packages: z.record(
+    z.string(),
+    // npm ignores the legacy array form of `engines`.
+    z.object({ dev: z.boolean().optional(), engines: z.object({ node: z.string() }).catch({ node: '*' }) }),
+  ),
+});
+
+test('every runtime dependency supports the oldest Node version that Telltale supports', () => {
+  const { packages } = lockSchema.parse(JSON.parse(readFileSync('package-lock.json', 'utf8')));
+  const oldest = minVersion(packages['']?.engines.node ?? '')?.version ?? '';
+  assert.equal(explainUnsupportedNode(oldest), undefined);
+  const unsupported = Object.entries(packages)
+    .filter(([, { dev, engines }]) => dev !== true && !satisfies(oldest, engines.node))
+    .map(([path]) => path);
+  assert.deepEqual(unsupported, []);
 });
