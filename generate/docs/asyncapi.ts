@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { clientMessageSchema, serverMessageSchema, SUBPROTOCOL } from '../../contracts/alert-stream.ts';
+import { allowUnknownFields } from '../../contracts/open-schema.ts';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
@@ -37,7 +38,8 @@ export function createAsyncApi(): JsonSchema {
   ].map(([{ type, summary }, io, union]) => {
     const option = union.options.find(({ shape }) => shape.type.value === type);
     if (option === undefined) throw new Error(`the contract has no message ${type}`);
-    const { $schema: _draft, ...payload } = z.toJSONSchema(option, { io });
+    const { $schema: _draft, ...schema } = z.toJSONSchema(option, { io });
+    const payload = io === 'output' ? allowUnknownFields(schema) : schema;
     return [type, { name: type, title: type, summary, contentType: 'application/json', payload }] as const;
   });
   const known = new Set(

@@ -2,6 +2,7 @@ import swagger from '@fastify/swagger';
 import swaggerUi from '@fastify/swagger-ui';
 import type { FastifyInstance } from 'fastify';
 import { jsonSchemaTransform, jsonSchemaTransformObject } from 'fastify-type-provider-zod';
+import { allowUnknownFields } from '../../../contracts/open-schema.ts';
 
 /** Pages of the manual that explain what a group of routes is about; `console/build/manual-pages.ts` makes them. */
 const MANUAL = {
@@ -15,6 +16,12 @@ const MANUAL = {
   Security: 'people.html#who-changed-what',
   Tokens: 'people.html#programs',
   Zones: 'rules.html#zones',
+};
+
+const describeRoute: typeof jsonSchemaTransform = (route) => {
+  const described = jsonSchemaTransform(route);
+  if (route.route.schema?.response === undefined) return described;
+  return { ...described, schema: { ...described.schema, response: allowUnknownFields(described.schema.response) } };
 };
 
 /** OpenAPI 3.1 of all routes that are added afterwards, as JSON at `/docs/json` and as pages at `/docs`. */
@@ -36,7 +43,7 @@ export async function describeApi(server: FastifyInstance): Promise<void> {
       })),
       components: { securitySchemes: { bearer: { type: 'http', scheme: 'bearer' } } },
     },
-    transform: jsonSchemaTransform,
+    transform: describeRoute,
     transformObject: jsonSchemaTransformObject,
   });
   await server.register(swaggerUi, { routePrefix: '/docs', staticCSP: true });
