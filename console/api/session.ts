@@ -56,10 +56,15 @@ export function dropAccess(): void {
 }
 
 async function refresh(): Promise<void> {
-  refreshing ??= navigator.locks.request(LOCK, renew).finally(() => {
+  refreshing ??= renewInTurn().finally(() => {
     refreshing = undefined;
   });
   await refreshing;
+}
+
+/** Web Locks need a secure context. Over plain HTTP, concurrent tabs rely on the server's refresh grace period. */
+async function renewInTurn(): Promise<void> {
+  await ('locks' in navigator ? navigator.locks.request(LOCK, renew) : renew());
 }
 
 async function renew(): Promise<void> {

@@ -1,21 +1,32 @@
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { texts } from '../texts/texts.ts';
 import { Icon } from './icon.tsx';
 
 const SHOWN_MS = 2000;
 
+/** The Clipboard API needs a secure context. The fallback leaves the text selected, so it can also be copied manually. */
+async function copyContents(element: HTMLElement): Promise<boolean> {
+  if (isSecureContext) {
+    await navigator.clipboard.writeText(element.textContent);
+    return true;
+  }
+  getSelection()?.selectAllChildren(element);
+  // oxlint-disable-next-line typescript/no-deprecated -- the only way to copy over plain HTTP
+  return document.execCommand('copy');
+}
+
 /** A command to copy. */
 export function Command({ text }: { readonly text: string }) {
   const t = texts.value.devices;
   const [isCopied, setCopied] = useState(false);
+  const code = useRef<HTMLElement>(null);
   const copy = async (): Promise<void> => {
-    await navigator.clipboard.writeText(text);
-    setCopied(true);
+    setCopied(code.current !== null && (await copyContents(code.current)));
     setTimeout(() => setCopied(false), SHOWN_MS);
   };
   return (
     <div class="command">
-      <code>{text}</code>
+      <code ref={code}>{text}</code>
       <button
         type="button"
         class="btn bare square"
