@@ -33,6 +33,9 @@ const ANSWER_WITHIN_MS = 10_000;
 const LOOK_EVERY_MS = 1000;
 /** What others wrote about where the request comes from, or who sends it. */
 const FORWARDING = new Set([
+  // A service mesh routes by Host, so it must name the broadcaster. The request guard has already checked Origin.
+  'host',
+  'origin',
   SERVICE_FIELD,
   'x-forwarded-for',
   'x-forwarded-host',
@@ -91,6 +94,7 @@ export class AlertRelay {
     const { broadcaster, certificate, addressOf, sign, log } = this.#options;
     const forwardedFor = addressOf(request) ?? 'unknown';
     const headers = [
+      ...['Host', broadcaster.host],
       ...withoutForwarding(request.rawHeaders),
       ...['X-Forwarded-For', forwardedFor],
       ...(sign === undefined ? [] : [SERVICE_FIELD, sign(forwardedFor)]),
