@@ -1,6 +1,6 @@
 import { systemPackages } from './system-packages.mjs';
 
-const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus } =
+const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx } =
   systemPackages;
 
 /** What each command needs; `script` is relative to the compiled tree, or to the source tree without `built`. */
@@ -31,7 +31,7 @@ export const COMMANDS = {
     built: true,
     script: 'scripts/test.js',
     packages: [
-      ...[redis, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus],
+      ...[redis, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
       // One test does without it where it would have to be asked for.
       ...(process.getuid?.() === 0 ? [pgbouncer] : []),
     ],

@@ -44,6 +44,7 @@ export const systemPackages = {
     debian: 'chromium',
     isPresent: () => ['chromium', 'chromium-browser', 'google-chrome'].some(hasProgram),
   },
+  nginx: { title: 'nginx', debian: 'nginx', isPresent: () => hasProgram('nginx') },
   pgbouncer: { title: 'PgBouncer', debian: 'pgbouncer', isPresent: () => hasProgram('pgbouncer') },
   prometheus: { title: 'Prometheus', debian: 'prometheus', isPresent: () => hasProgram('promtool') },
   mbedtls: {

@@ -28,6 +28,9 @@ const ARGUMENTS = [
   '--enable-unsafe-swiftshader',
   // Processes for pages to which nobody goes, and of those that were left.
   '--disable-features=SpareRendererForSitePerProcess,BackForwardCache',
+  // LAN names: unlike localhost, they are not secure contexts over plain HTTP.
+  '--host-resolver-rules=MAP *.test 127.0.0.1',
+  '--no-proxy-server',
 ];
 
 async function launchChromium(): Promise<Browser> {
