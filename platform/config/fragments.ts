@@ -84,10 +84,21 @@ export const serviceTrustSettings = {
     ),
 };
 
+/** Text that is not an HTTP URL passes: the URL check reports it. */
+function isOrigin(text: string): boolean {
+  if (!/^https?:/i.test(text) || !URL.canParse(text)) return true;
+  const { href, origin } = new URL(text);
+  return href.replace(/\/+$/, '') === origin;
+}
+
 /** Of what writes links for people. */
 export const publicUrlSettings = {
   TELLTALE_API_PUBLIC_URL: z
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
+    .refine(
+      isOrigin,
+      'must have no path, query or login: give the console a host name or port of its own, such as https://telltale.example.org',
+    )
     .optional()
     .meta({
       description: 'address at which people reach the console, such as https://telltale.example.org',

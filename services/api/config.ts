@@ -83,7 +83,7 @@ export const apiSettings = {
   TELLTALE_API_ADMINS_NEED_TWO_FACTORS: z
     .stringbool()
     .default(true)
-    .describe('whether admins need a second factor if `TELLTALE_API_PUBLIC_URL` is set'),
+    .describe('whether admins need a second factor if `TELLTALE_API_PUBLIC_URL` is set and is not a loopback address'),
   TELLTALE_API_GEOIP_PATH: z
     .string()
     .min(1)

@@ -23,8 +23,9 @@ import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { AccessTokens } from './access/access-tokens.ts';
 import { Attempts } from './access/attempts.ts';
 import { createAuthentication, createQueuesAuthentication, type AuthenticationOptions } from './access/authenticate.ts';
-import { RequestGuard } from './access/request-guard.ts';
+import { isExposed, RequestGuard } from './access/request-guard.ts';
 import { RightsCache } from './access/rights-cache.ts';
+import { sendDenial } from './access/send-denial.ts';
 import { addAccountRoutes } from './accounts/account-routes.ts';
 import { addSecondFactorRoutes } from './accounts/second-factor-routes.ts';
 import { addAlertRoutes } from './alerts/alert-routes.ts';
@@ -36,7 +37,6 @@ import { describeApi } from './http/api-document.ts';
 import { createServer } from './http/create-server.ts';
 import { answerHealthChecks } from './http/health-checks.ts';
 import { Operations } from './http/operation.ts';
-import { problemOf, sendProblem } from './http/problem-reply.ts';
 import { tellBrowsers } from './http/security-headers.ts';
 import { AlertAccess } from './platform/alert-access.ts';
 import { openQueuesCookie, serveQueues } from './jobs/queue-pages.ts';
@@ -120,14 +120,13 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   visitors.watch(server);
   server.addHook('onRequest', async (request, reply) => {
     const denial = explainDenial(request.raw);
-    if (denial !== undefined)
-      await sendProblem(reply, problemOf(denial.status, denial.code, { detail: denial.detail }));
+    if (denial !== undefined) await sendDenial(reply, denial);
   });
   observeRequests(server, metrics);
   await describeApi(server);
   const access: AuthenticationOptions = {
     ...{ stores, tokens, rights, addressOf: ({ raw }) => addressOf(raw) },
-    adminsNeedTwoFactors: publicUrl !== undefined && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
+    adminsNeedTwoFactors: isExposed(publicUrl) && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
   };
   const operations = new Operations(server, visitors.guard.limited(createAuthentication(access)));
   const attempts = new Attempts({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
