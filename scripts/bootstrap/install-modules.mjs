@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { BootstrapFailure } from './failure.mjs';
 import { runCommand } from './run-command.mjs';
 
+/** npm exports its flags to scripts, so those of `npm pack --dry-run` and `npm install --global` must be reset. */
+const NPM_CI = ['ci', '--no-fund', '--no-audit', '--include=dev', '--dry-run=false', '--global=false'];
+
 /** What npm itself noted as installed holds every package that the lock file requires: somebody ran `npm install`. */
 function isInstalledByHand(lockText, modules) {
   const notePath = join(modules, '.package-lock.json');
@@ -26,7 +29,7 @@ export async function installModules(root) {
   if (existsSync(marker) && readFileSync(marker, 'utf8') === lockHash) return;
   if (!isInstalledByHand(lockText, modules)) {
     console.error('Installing npm packages (npm ci)...');
-    const code = await runCommand('npm', ['ci', '--no-fund', '--no-audit', '--include=dev'], { cwd: root });
+    const code = await runCommand('npm', NPM_CI, { cwd: root });
     if (code !== 0) throw new BootstrapFailure('npm ci failed: see its messages above.');
   }
   writeFileSync(marker, lockHash);

@@ -1,6 +1,8 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from '../bootstrap/build.mjs';
+import { BootstrapFailure } from '../bootstrap/failure.mjs';
+import { installModules } from '../bootstrap/install-modules.mjs';
 import { buildClient } from './build-client.mjs';
 
 /**
@@ -11,6 +13,13 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const { npm_command: command, INIT_CWD: calledIn = root } = process.env;
 const isInstalledHere = ['ci', 'install'].includes(command) && !relative(root, calledIn).startsWith('..');
 if (!isInstalledHere) {
-  await build(root);
-  await buildClient(root);
+  try {
+    await installModules(root);
+    await build(root);
+    await buildClient(root);
+  } catch (error) {
+    if (!(error instanceof BootstrapFailure)) throw error;
+    console.error(error.message);
+    process.exitCode = 1;
+  }
 }

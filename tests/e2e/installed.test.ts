@@ -41,7 +41,7 @@ async function assertHelpsSoon({ folder: cwd }: InstalledPackage): Promise<void>
   assert.ok(Math.min(...help) < MOST_OF_NODE * Math.max(10, Math.min(...bare)), times);
 }
 
-test('a Git URL makes the package, with all that it needs and nothing else', async () => {
+test('npm pack in a fresh clone makes the package, with all that it needs and nothing else', async () => {
   const needless = /\.test\.|\.map$|(?<!\.d)\.ts$|^(dist\/)?(tests|measure|generate)\//;
   const files = await app.listFiles();
   assert.deepEqual(

@@ -92,16 +92,25 @@ async function cloneRepository(clone: string): Promise<void> {
   await run('cp', ['--archive', 'dist', clone]);
   await rm(join(clone, 'dist/bundles'), { recursive: true });
   await utimes(join(clone, 'scripts/start.ts'), new Date(), new Date());
-  // Npm would install them anew, for a minute of a processor.
-  await symlink(resolve('node_modules'), join(clone, 'node_modules'));
 }
 
-/** As npm does with a Git URL: a clone of its own, what `prepare` makes there, and the package of that. Answers the file. */
+/**
+ * Makes `npm ci` in package scripts below this folder link our packages, since installing them takes a minute of CPU. npm puts the
+ * `node_modules/.bin` of every parent folder on a script's PATH.
+ */
+async function linkModulesOnInstall(folder: string): Promise<void> {
+  const bin = join(folder, 'node_modules', '.bin');
+  await mkdir(bin, { recursive: true });
+  await symlink(resolve('node_modules'), join(folder, 'installed'));
+  await writeFile(join(bin, 'npm'), '#!/bin/sh\n[ "$1" = ci ] && ln -s ../installed node_modules\n', { mode: 0o755 });
+}
+
+/** Runs `npm pack` in a clone without node_modules, and returns the path of the tarball. */
 export async function packRepository(into: string): Promise<string> {
-  const clone = join(into, 'clone');
+  const clone = join(into, 'source', 'clone');
+  await linkModulesOnInstall(dirname(clone));
   await cloneRepository(clone);
-  await run('npm', ['run', 'prepare'], { cwd: clone, env: { ...outsideEnvironment(), INIT_CWD: into } });
-  const args = ['pack', '--json', '--pack-destination', into, '--ignore-scripts'];
+  const args = ['pack', '--json', '--pack-destination', into];
   const { stdout } = await run('npm', args, { cwd: clone, env: outsideEnvironment() });
   return join(into, packedSchema.parse(JSON.parse(stdout))[0].filename);
 }

@@ -82,7 +82,8 @@ test(
         const isThere = await unpackProgram({ debian: 'told', program: 'told' });
         const isUnknown = await unpackProgram({ debian: 'untold', program: 'untold' });
         console.log(JSON.stringify([isThere, isUnknown, execFileSync('told').toString()]));`;
-      const { stdout } = await run(process.execPath, ['--input-type=module', '--eval', code], { env });
+      const { stdout, stderr } = await run(process.execPath, ['--input-type=module', '--eval', code], { env });
+      assert.equal(stderr, '', 'the output of apt is shown only on failure');
       assert.deepEqual(JSON.parse(stdout.trim().split('\n').at(-1) ?? ''), [true, false, 'it has its library\n']);
     } finally {
       await rm(folder, { recursive: true });
