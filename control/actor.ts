@@ -29,13 +29,13 @@ export const mayDo = ({ role }: Pick<Actor, 'role'>, needed: Role): boolean =>
   ROLES.indexOf(role) >= ROLES.indexOf(needed);
 
 /** Undefined when the actor's role allows it. */
-export function refuseBelow(role: Role, actor: Actor): Refusal | undefined {
+export function refuseBelow(role: Role, actor: Pick<Actor, 'name' | 'role'>): Refusal | undefined {
   if (mayDo(actor, role)) return undefined;
   return refuse('forbidden', `this needs the role ${role}, and ${actor.name} is ${actor.role}`).error;
 }
 
 /** Undefined when the actor has access to all zones. */
-export function refuseZoneLimited({ name, zones }: Actor): Refusal | undefined {
+export function refuseZoneLimited({ name, zones }: Pick<Actor, 'name' | 'zones'>): Refusal | undefined {
   if (zones === null) return undefined;
   return refuse('forbidden', `this needs access to all zones, which ${name} does not have: ask a global admin`).error;
 }

@@ -18,7 +18,8 @@ import { addVisitorRoutes } from '../../services/api/visitors/visitor-routes.ts'
 const operationSchema = z.looseObject({
   summary: z.string(),
   tags: z.array(z.string()).min(1),
-  description: z.string().optional(),
+  'x-role': z.string().optional(),
+  'x-scope': z.string(),
 });
 const documentSchema = z.looseObject({ paths: z.record(z.string(), z.record(z.string(), operationSchema)) });
 

@@ -27,6 +27,8 @@ A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rig
 - **Concurrent changes**: a reply has an \`ETag\`. Send it back as \`If-Match\` with a change; if somebody else was faster, you get \`version-mismatch\`.
 - **Safe retries**: send an \`Idempotency-Key\` with a \`POST\` that creates something. The same key and request get the same reply again.
 - **Zones**: you see only what lies in your zones. Everything else answers \`not-found\`, as if it did not exist.
+- **Role and scope** of each request are listed below, and in OpenAPI as \`x-role\` and \`x-scope\`. \`global\` needs access to all zones, \`zone\` is
+  [limited to yours](people.md#zones), \`self\` concerns your own account, sessions or jobs, and \`public\` needs no token.
 - **Errors** are \`application/problem+json\` (RFC 9457) with a stable \`code\`, a \`detail\` for people, and \`errors\` that name each wrong member.
 - **Live alerts** come over \`/ws/alerts\`, as the [alert stream](alerts.md) describes. Get a token for it from \`POST /v1/sessions/alerts-token\`.
 `;
@@ -76,9 +78,10 @@ function describeCodes(): readonly string[] {
 export async function createApiPage(): Promise<string> {
   const { paths } = await createApiDocument();
   const requests = Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, { tags, summary, description = '' }]) => ({
+    Object.entries(methods).map(([method, { tags, summary, 'x-role': role = 'anybody', 'x-scope': scope }]) => ({
       tag: tags[0] ?? '',
-      role: /`(\w+)`/.exec(description)?.[1] ?? 'anybody',
+      role,
+      scope,
       row: `\`${method.toUpperCase()} ${path}\``,
       summary,
     })),
@@ -87,11 +90,11 @@ export async function createApiPage(): Promise<string> {
   const sections = tags.flatMap((tag) => [
     `### ${tag}`,
     '',
-    '| request | role | |',
-    '| --- | --- | --- |',
+    '| request | role | scope | |',
+    '| --- | --- | --- | --- |',
     ...requests
       .filter((request) => request.tag === tag)
-      .map(({ row, role, summary }) => `| ${row} | ${role} | ${summary.replaceAll('<', '&lt;')} |`),
+      .map(({ row, role, scope, summary }) => `| ${row} | ${role} | ${scope} | ${summary.replaceAll('<', '&lt;')} |`),
     '',
   ]);
   return [HEAD, '## Requests', '', ...sections, ...describeCodes()].join('\n');

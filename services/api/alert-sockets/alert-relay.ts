@@ -9,8 +9,11 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { AccessTokens, AlertsBearer } from '../access/access-tokens.ts';
 import type { Denial } from '../access/request-guard.ts';
 import { RelayedSocket } from './relayed-socket.ts';
+import { refuseAccess, type Access } from '../http/access.ts';
 
 export const ALERTS_PATH = '/ws/alerts';
+/** Upgrades bypass Fastify's hooks. The broadcaster filters by the zones in the token. */
+const ACCESS: Access = { needs: 'viewer', scope: 'zone' };
 
 /** With the rights that it was let in with. */
 type Admitted = AlertsBearer & Pick<Rights, 'role'>;
@@ -87,6 +90,8 @@ export class AlertRelay {
     const rights = bearer.ok ? await findRights(bearer.value) : bearer;
     if (!bearer.ok || !rights.ok)
       return refuse(client, 401, 'sign in: the token comes as the subprotocol bearer.<token>');
+    const forbidden = refuseAccess(ACCESS, rights.value);
+    if (forbidden !== undefined) return refuse(client, 403, forbidden.detail);
     this.#connect(request, client, head, { ...bearer.value, role: rights.value.role });
   }
 

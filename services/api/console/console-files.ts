@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
+import { registerWithAccess } from '../http/access.ts';
 
 /** Names of built files change with what is in them. */
 const FOR_EVER = 'public, max-age=31536000, immutable';
@@ -25,6 +26,11 @@ const SECTIONS = ['alerts', 'devices', 'drills', 'leave', 'public', 'rules', 'se
  */
 export async function serveConsole(server: FastifyInstance, folder: string, mayBeEmbedded: boolean): Promise<boolean> {
   if (!existsSync(join(folder, 'index.html'))) return false;
+  await registerWithAccess(server, 'public', async (scope) => await addConsoleRoutes(scope, folder, mayBeEmbedded));
+  return true;
+}
+
+async function addConsoleRoutes(server: FastifyInstance, folder: string, mayBeEmbedded: boolean): Promise<void> {
   await server.register(fastifyStatic, {
     root: folder,
     preCompressed: true,
@@ -64,5 +70,4 @@ export async function serveConsole(server: FastifyInstance, folder: string, mayB
       .headers({ 'cache-control': 'no-cache', 'content-security-policy': policy })
       .sendFile('index.html');
   });
-  return true;
 }

@@ -1,5 +1,7 @@
+import type { FastifyInstance } from 'fastify';
 import { refuseBelow, refuseZoneLimited, type Actor, type Role } from '../../../control/actor.ts';
 import type { Refusal } from '../../../control/outcome.ts';
+import { problemOf, sendProblem } from './problem-reply.ts';
 
 const SCOPES = {
   global: 'refused for accounts and tokens that are limited to zones',
@@ -15,7 +17,39 @@ export interface Access {
   readonly scope: keyof typeof SCOPES;
 }
 
-export function refuseAccess({ needs, scope }: Access, actor: Actor): Refusal | undefined {
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Required: see `refuseUndeclaredRoutes`. */
+    access?: Access | 'public';
+  }
+}
+
+/** Default deny: a route that does not declare who may call it is refused for everybody. */
+export function refuseUndeclaredRoutes(server: FastifyInstance): void {
+  server.addHook('onRequest', async (request, reply) => {
+    if (request.is404 || request.routeOptions.config.access !== undefined) return;
+    await sendProblem(reply, problemOf(403, 'forbidden', { detail: 'this route declares no role and scope' }));
+  });
+}
+
+/** Declares the access of all routes that `register` adds, such as those of a plugin. Unless it is public, `register` must enforce it. */
+export async function registerWithAccess(
+  server: FastifyInstance,
+  access: Access | 'public',
+  register: (scope: FastifyInstance) => Promise<void>,
+): Promise<void> {
+  await server.register(async (scope) => {
+    scope.addHook('onRoute', (route) => {
+      route.config = { ...route.config, access };
+    });
+    await register(scope);
+  });
+}
+
+export function refuseAccess(
+  { needs, scope }: Access,
+  actor: Pick<Actor, 'name' | 'role' | 'zones'>,
+): Refusal | undefined {
   return refuseBelow(needs, actor) ?? (scope === 'global' ? refuseZoneLimited(actor) : undefined);
 }
 

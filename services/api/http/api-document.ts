@@ -3,6 +3,7 @@ import swaggerUi from '@fastify/swagger-ui';
 import type { FastifyInstance } from 'fastify';
 import { jsonSchemaTransform, jsonSchemaTransformObject } from 'fastify-type-provider-zod';
 import { allowUnknownFields } from '../../../contracts/open-schema.ts';
+import { registerWithAccess } from './access.ts';
 
 /** Pages of the manual that explain what a group of routes is about; `console/build/manual-pages.ts` makes them. */
 const MANUAL = {
@@ -46,5 +47,7 @@ export async function describeApi(server: FastifyInstance): Promise<void> {
     transform: describeRoute,
     transformObject: jsonSchemaTransformObject,
   });
-  await server.register(swaggerUi, { routePrefix: '/docs', staticCSP: true });
+  await registerWithAccess(server, 'public', async (scope) => {
+    await scope.register(swaggerUi, { routePrefix: '/docs', staticCSP: true });
+  });
 }

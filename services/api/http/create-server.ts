@@ -4,6 +4,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { answerNotModified } from './not-modified.ts';
 import { problemOf, sendProblem, sendRefusal } from './problem-reply.ts';
 import { InvalidInput, serializeByZod, validateByZod } from './validation.ts';
+import { refuseUndeclaredRoutes } from './access.ts';
 
 const LARGEST_BODY_BYTES = 1024 * 1024;
 const REQUEST_TIMEOUT_MS = 30_000;
@@ -47,6 +48,7 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
     strictTransportSecurity: false,
     referrerPolicy: { policy: 'no-referrer' },
   });
+  refuseUndeclaredRoutes(server);
   answerNotModified(server);
   server.setNotFoundHandler(async (_request, reply) => {
     await sendProblem(reply, problemOf(404, 'not-found', { detail: 'there is nothing at this address' }));

@@ -11,5 +11,5 @@ export function answerHealthChecks(server: FastifyInstance): void {
     if (isHealthCheck(request)) await reply.header('cache-control', 'no-store').type('text/plain').send('ok\n');
   });
   // The answer is above.
-  for (const path of PATHS) server.get(path, { schema: { hide: true } }, () => undefined);
+  for (const path of PATHS) server.get(path, { schema: { hide: true }, config: { access: 'public' } }, () => undefined);
 }

@@ -95,6 +95,7 @@ export class Operations {
     this.#server.route({
       method,
       url: path,
+      config: { access },
       ...(described.largestBodyBytes !== undefined && { bodyLimit: described.largestBodyBytes }),
       // Before anything is read that was sent: whoever may not ask learns nothing of how to.
       ...(access !== 'public' && {

@@ -8,7 +8,8 @@ import type { Queue } from '../../../platform/jobs/job-queues.ts';
 import { QUEUES_GOOD_FOR_S } from '../access/access-tokens.ts';
 import type { Authenticate } from '../http/operation.ts';
 import { PrivateCookie, type PrivateCookieOptions } from '../http/private-cookie.ts';
-import { maySeeQueues } from './queue-routes.ts';
+import { QUEUES_ACCESS } from './queue-routes.ts';
+import { refuseAccess, registerWithAccess } from '../http/access.ts';
 
 const require = createRequire(import.meta.url);
 
@@ -70,7 +71,7 @@ export async function serveQueues(
       },
     },
   });
-  await server.register(async (scope) => {
+  await registerWithAccess(server, QUEUES_ACCESS, async (scope) => {
     scope.addHook('onRequest', async (request, reply) => {
       const caller = await authenticate(request);
       void reply.headers({
@@ -80,7 +81,7 @@ export async function serveQueues(
         refresh: `${QUEUES_GOOD_FOR_S}; url=${JOBS_PAGE}`,
       });
       // No refusal: a page goes on asking when its cookie has ended, and would have its reader blocked.
-      if (!caller.ok || !maySeeQueues(caller.value.actor)) await reply.redirect(JOBS_PAGE);
+      if (!caller.ok || refuseAccess(QUEUES_ACCESS, caller.value.actor) !== undefined) await reply.redirect(JOBS_PAGE);
     });
     scope.addHook('onSend', (_request, reply, payload, done) => {
       const isPage = String(reply.getHeader('content-type')).startsWith('text/html');

@@ -37,7 +37,7 @@ export function addProviderRoutes(server: FastifyInstance, options: ProviderRout
   };
   const refuse = async (reply: FastifyReply, why: string): Promise<FastifyReply> =>
     await reply.redirect(`/sign-in?refused=${why}`);
-  const hidden = { schema: { hide: true } };
+  const hidden = { schema: { hide: true }, config: { access: 'public' } } as const;
 
   server.get(BEGIN, hidden, async (request, reply) => {
     try {
