@@ -22,8 +22,8 @@ export async function checkRules(database: Pool, redisUrl: string | undefined): 
     else rules.push(parsed.data);
   }
   const looks = await (redisUrl === undefined
-    ? lookAtRules(rules, { database })
-    : withRedis(redisUrl, (redis) => lookAtRules(rules, { database, redis })));
+    ? lookAtRules(rules, { database }, null)
+    : withRedis(redisUrl, (redis) => lookAtRules(rules, { database, redis }, null)));
   for (const rule of rules) {
     for (const { member, detail } of mistakesOf(rule)) doubt(rule.id, `${member}: ${detail}`);
     const { misfits = [], doubts = [] } = looks.get(rule.id) ?? {};

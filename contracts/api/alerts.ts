@@ -167,6 +167,8 @@ export const alertDetailsSchema = alertSchema.extend({
   transitions: z.array(alertTransitionSchema),
   witnesses: z.array(witnessSchema),
   comments: z.array(commentSchema),
+  /** Present when the alert also concerns zones that the caller does not hold, so that the caller cannot cancel it. */
+  spans_other_zones: z.literal(true).optional(),
   /** By how much sooner it would have come with those that were silent; null when nobody can tell. */
   delay: z.object({ devices: z.array(namedSchema), s: z.number() }).nullable(),
 });

@@ -53,6 +53,8 @@ export const placesSchema = pageOf(placeSchema);
 export const ruleResourceSchema = z.object({
   id: z.string(),
   version: z.int(),
+  /** Present when it is shared with zones that the caller does not hold. */
+  read_only: z.literal(true).optional(),
   kind: z.string(),
   headline: z.string(),
   enabled: z.boolean(),

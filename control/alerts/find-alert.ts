@@ -12,6 +12,7 @@ import { findStoredAlert, msOf, noSuchAlert, type StoredAlert } from './stored-a
 import { untilAlertsStored } from './until-stored.ts';
 import { toMoment } from './wire.ts';
 import { describeDelay, loadWitnesses } from './witnesses.ts';
+import { spansOtherZones } from './spans-other-zones.ts';
 
 /** All that is known of one alert. */
 export async function findAlert(stores: Stores, actor: Actor, id: string): Promise<Outcome<AlertDetails>> {
@@ -28,6 +29,7 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
     witnesses: await loadWitnesses(database, actor, alert),
     comments: await loadComments(database, id),
     delay: await describeDelay(database, actor, alert),
+    ...((await spansOtherZones(database, actor, alert)) && { spans_other_zones: true as const }),
   });
 }
 

@@ -9,6 +9,8 @@ import type { Stores } from '../stores.ts';
 import { activeAmong, loadAlertRecords } from './alert-records.ts';
 import { findStoredAlert, handleOf, noSuchAlert } from './stored-alert.ts';
 import { untilAlertsStored } from './until-stored.ts';
+import { coversZones } from '../zone-scope.ts';
+import { spansOtherZones } from './spans-other-zones.ts';
 
 /** With a database an actor may do something to each alert that it sees; without one, to those whose newest transition is in its zones. */
 type AlertStores = Pick<Stores, 'redis'> & Partial<Stores>;
@@ -73,6 +75,12 @@ async function act(
   const found = await findRecord(stores, actor, alertId);
   if (!found.ok) return found;
   const [field, record] = found.value;
+  if (action.kind === 'cancelled' && !(await mayCancel(stores, actor, record.transition))) {
+    return refuse(
+      'forbidden',
+      'this alert also concerns other zones: only an operator who has all of them can cancel it',
+    );
+  }
   const { version } = record.transition;
   if (seen !== undefined && seen !== version) {
     return refuse('version-mismatch', `${alertId} has changed: version ${seen} was seen, and it is ${version}`);
@@ -87,6 +95,14 @@ async function act(
   const asked = { via, from, role };
   const transition = await new AlertLog(stores.redis).appendByOperator({ ...action, field, alertId, name, asked });
   return transition === undefined ? isOverAlready(alertId) : accept(transition);
+}
+
+/** A cancellation tells every recipient that the alarm was false. */
+async function mayCancel({ database }: AlertStores, actor: Actor, transition: Transition): Promise<boolean> {
+  if (actor.zones === null || transition.rule_kind !== 'quorum') return true;
+  if (database === undefined) return coversZones(actor.zones, transition.zones);
+  const alert = await findStoredAlert(database, actor, transition.alert_id);
+  return alert !== undefined && !(await spansOtherZones(database, actor, alert));
 }
 
 const isOverAlready = (alertId: string) => refuse('alert-over', `${alertId} has already ended`);

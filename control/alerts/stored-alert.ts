@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { Alert } from '../../contracts/api/alerts.ts';
 import type { Named } from '../../contracts/api/parts.ts';
 import type { Evidence } from '../../core/alerts/alert.ts';
-import type { Actor } from '../actor.ts';
+import { isSeenBy, type Actor } from '../actor.ts';
 import { refuse, type Refusal } from '../outcome.ts';
 
 /** Times are Unix milliseconds. */
@@ -14,6 +14,8 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly subject: string;
   readonly lat: number | null;
   readonly lon: number | null;
+  /** The position is that of a device in another zone, rounded to 0.1°. */
+  readonly is_coarse: boolean;
   readonly zones: readonly Named[];
   readonly began_ms: number;
   /** The same in microseconds, for the order of lists. */
@@ -51,11 +53,17 @@ export const isAlertSeenBy = (parameter: string): string =>
 export const IS_ACKNOWLEDGED = `(a.acknowledged_by IS NOT NULL
   AND (a.state <> 'active' OR a.acknowledged_until IS NULL OR a.acknowledged_until > now()))`;
 
+/** A quorum without an estimated origin has the position of its first voter. */
+const IS_COARSE = `((a.rule_kind = 'quorum' AND first.evidence->'origin' IS NULL AND NOT ${isSeenBy('$1', 'a')}) IS TRUE)`;
+
+const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
+  `CASE WHEN ${IS_COARSE} THEN round(${axis}(a.position::geometry)::numeric, 1)::float8 ELSE ${axis}(a.position::geometry) END`;
+
 /** $1 are the zones of the actor, who hears of no others. */
 export const SELECT_ALERT = `
   SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject,
     coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, coalesce(a.rule, r.definition) AS rule,
-    ST_Y(a.position::geometry) AS lat, ST_X(a.position::geometry) AS lon,
+    ${coordinate('ST_Y')} AS lat, ${coordinate('ST_X')} AS lon, ${IS_COARSE} AS is_coarse,
     (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name) ORDER BY z.id), '[]') FROM zones z
      WHERE z.id = ANY(${ZONES}) AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones,
     ${msOf('a.raised_at')} AS began_ms, (extract(epoch FROM a.raised_at) * 1000000)::bigint::text AS began_us,

@@ -47,7 +47,8 @@ export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredA
       id: device?.id ?? null,
       name: device?.name ?? null,
       position: device === undefined || lat === null || lon === null ? null : toPoint({ lat, lon }),
-      distance_m,
+      // Three exact distances would locate the device.
+      distance_m: alert.is_coarse ? null : distance_m,
       vote:
         voted === undefined
           ? null

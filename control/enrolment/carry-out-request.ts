@@ -79,9 +79,12 @@ async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Chang
   const [described] = rows;
   if (described === undefined) return 'enrolment-token-invalid';
   const { rows: known } = await client.query<{ is_awaited: boolean }>(
-    // One that an operator has added without a key waits for the token that names it.
+    // One that an operator has added without a key waits for the token that names it. A token that is older than the device
+    // must be from the device's zones, or an operator could claim the ids that another zone is about to use.
     `SELECT NOT disabled AND NOT EXISTS (SELECT FROM device_keys WHERE device_id = d.id)
-       AND EXISTS (SELECT FROM enrolment_tokens WHERE hash = $2 AND device_id = d.id) AS is_awaited FROM devices d WHERE id = $1`,
+       AND EXISTS (SELECT FROM enrolment_tokens t WHERE hash = $2 AND device_id = d.id AND (t.created_at >= d.created_at OR NOT EXISTS (
+         SELECT FROM zones z WHERE ST_Covers(z.area, t.position::geometry) AND ST_Covers(z.area, d.position::geometry) IS NOT TRUE))
+       ) AS is_awaited FROM devices d WHERE id = $1`,
     [request.device, token],
   );
   if (known[0]?.is_awaited === false) return 'device-exists';

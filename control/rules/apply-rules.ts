@@ -28,7 +28,7 @@ export async function applyRules(
 ): Promise<Outcome<Written<AppliedRules>>> {
   const forbidden = refuseBelow('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const found = [...(await lookAtRules(rules, stores))];
+  const found = [...(await lookAtRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.misfits.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
   if (misfits.length > 0) {
     return refuse(

@@ -3,18 +3,20 @@ import { doubtsOf, type KnownNames, type RuleDoubts } from '../../core/detection
 import type { Rule } from '../../core/detection/rule.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../stores.ts';
+import type { Zones } from '../zone-scope.ts';
 import { readKnownNames, readMetricsInScope } from './rule-surroundings.ts';
 
 /** What each rule looks for and does not find. Rules that are looked at together know each other. */
 export async function lookAtRules(
   rules: readonly Rule[],
   { database, redis }: DatabaseStore & { readonly redis?: Redis | undefined },
+  held: Zones,
 ): Promise<ReadonlyMap<string, RuleDoubts>> {
-  const known = await readKnownNames(database);
+  const known = await readKnownNames(database, held);
   const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);
   const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
   const found = new Map<string, RuleDoubts>();
-  for (const rule of rules) found.set(rule.id, doubtsOf(rule, await readMetricsInScope(database, rule), names));
+  for (const rule of rules) found.set(rule.id, doubtsOf(rule, await readMetricsInScope(database, rule, held), names));
   return found;
 }
 

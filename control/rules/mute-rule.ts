@@ -4,7 +4,7 @@ import type { MuteRequest } from '../../contracts/operations/rules.ts';
 import { muteSchema, type Mute } from '../../core/detection/in-force.ts';
 import { ruleSchema } from '../../core/detection/rule.ts';
 import { accept } from '../../core/result.ts';
-import type { Actor } from '../actor.ts';
+import { isSeenBy, type Actor } from '../actor.ts';
 import { changeRegistry, type Written } from '../change-registry.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
@@ -33,8 +33,9 @@ export async function muteRule(
   const mute: Mute = { from: new Date(now).toISOString(), until, ...(devices !== undefined && { devices }) };
   return await changeMutes(stores, actor, id, async (client, mutes) => {
     const { rows } = await client.query<{ id: string }>(
-      'SELECT DISTINCT id FROM unnest($1::text[]) AS given (id) WHERE id NOT IN (SELECT id FROM devices)',
-      [devices ?? []],
+      `SELECT DISTINCT id FROM unnest($1::text[]) AS given (id)
+       WHERE NOT EXISTS (SELECT FROM devices d WHERE d.id = given.id AND ${isSeenBy('$2')})`,
+      [devices ?? [], actor.zones],
     );
     return {
       mutes: [...mutes.filter((each) => Date.parse(each.until) > now), mute],

@@ -32,8 +32,8 @@ export interface RuleCheck {
 }
 
 /** What `saveRule` would say of it, without saving it. */
-export async function checkRule(stores: RuleStores, rule: Rule): Promise<RuleCheck> {
-  const { misfits = [], doubts = [] } = (await lookAtRules([rule], stores)).get(rule.id) ?? {};
+export async function checkRule(stores: RuleStores, actor: Actor, rule: Rule): Promise<RuleCheck> {
+  const { misfits = [], doubts = [] } = (await lookAtRules([rule], stores, actor.zones)).get(rule.id) ?? {};
   return { errors: misfits.map((detail) => ofUnit({ detail })), warnings: doubts };
 }
 

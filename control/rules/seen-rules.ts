@@ -6,23 +6,34 @@ import { isSeenBy, type Actor } from '../actor.ts';
 import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../cursor.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { isRuleWithin } from './stored-rule.ts';
 
 interface RuleRow {
   readonly id: string;
   readonly version: number;
   readonly kind: string;
   readonly enabled: boolean;
+  readonly is_within: boolean;
   readonly created_at: Date;
   readonly definition: Readonly<Record<string, unknown>>;
 }
+
+/** The mutes of the rule `r`, without devices that the actor ($1) may not see. */
+const SEEN_MUTES = `CASE WHEN jsonb_typeof(r.definition->'mutes') = 'array' THEN (
+  SELECT coalesce(jsonb_agg(mute || jsonb_build_object('devices', muted.devices) ORDER BY place), '[]')
+  FROM jsonb_array_elements(r.definition->'mutes') WITH ORDINALITY AS mutes (mute, place) CROSS JOIN LATERAL (
+    SELECT jsonb_agg(device) AS devices FROM jsonb_array_elements_text(mute->'devices') device LEFT JOIN devices d ON d.id = device
+    WHERE ${isSeenBy('$1')} OR (d.id IS NULL AND ${isRuleWithin('$1')})) muted
+  WHERE mute->'devices' IS NULL OR muted.devices IS NOT NULL) END`;
 
 /**
  * The newest version of each rule that an actor ($1) may see: those that name no zone and no device, and those that name one of
  * theirs. What else is named is taken out of the scope.
  */
 const seenAmong = (rules: string): string => `
-  SELECT r.id, r.version, r.kind, r.enabled, r.created_at, CASE WHEN $1::text[] IS NULL THEN r.definition ELSE
-      r.definition || jsonb_strip_nulls(jsonb_build_object('scope', r.definition->'scope'
+  SELECT r.id, r.version, r.kind, r.enabled, r.created_at, ${isRuleWithin('$1')} AS is_within,
+    CASE WHEN $1::text[] IS NULL THEN r.definition ELSE
+      r.definition || jsonb_strip_nulls(jsonb_build_object('mutes', ${SEEN_MUTES}, 'scope', r.definition->'scope'
         || jsonb_strip_nulls(jsonb_build_object('zones', named.zones, 'devices', named.devices)))) END AS definition
   FROM (${rules}) r CROSS JOIN LATERAL (
     SELECT
@@ -30,7 +41,7 @@ const seenAmong = (rules: string): string => `
       (SELECT jsonb_agg(d.id) FROM jsonb_array_elements_text(r.definition->'scope'->'devices') device
        JOIN devices d ON d.id = device WHERE ${isSeenBy('$1')}) AS devices) named
   WHERE $1::text[] IS NULL
-    OR ((r.definition->'scope'->'zones' IS NULL OR named.zones IS NOT NULL)
+    OR (cardinality($1) > 0 AND (r.definition->'scope'->'zones' IS NULL OR named.zones IS NOT NULL)
       AND (r.definition->'scope'->'devices' IS NULL OR named.devices IS NOT NULL)
       AND (r.definition->>'zone' IS NULL OR r.definition->>'zone' = ANY($1)))`;
 
@@ -82,7 +93,26 @@ export async function listSeenVersions(
 const versionPlaceSchema = z.tuple([z.int()]);
 
 /** Rules are stored as they were checked, with all that they leave out. */
-function toResource({ id, version, kind, enabled, created_at: changedAt, definition }: RuleRow): RuleResource {
+function toResource({
+  id,
+  version,
+  kind,
+  enabled,
+  created_at: changedAt,
+  definition,
+  is_within: isWithin,
+}: RuleRow): RuleResource {
   const { headline, severity, status } = definition as Pick<RuleResource, 'headline' | 'severity' | 'status'>;
-  return { id, version, kind, headline, enabled, severity, status, changed_at: changedAt.toISOString(), definition };
+  return {
+    id,
+    version,
+    kind,
+    headline,
+    enabled,
+    severity,
+    status,
+    changed_at: changedAt.toISOString(),
+    definition,
+    ...(!isWithin && { read_only: true }),
+  };
 }

@@ -1,5 +1,4 @@
 import type { PoolClient } from 'pg';
-import { z } from 'zod';
 import { isSeenBy, type Actor } from '../actor.ts';
 import { refuse, type Outcome, type Refusal } from '../outcome.ts';
 import { accept } from '../../core/result.ts';
@@ -55,9 +54,12 @@ export function refuseVersion(id: string, version: number, seen: number | undefi
   return refuse('version-mismatch', detail).error;
 }
 
-const scopeSchema = z.looseObject({
-  scope: z.looseObject({ zones: z.array(z.string()).optional(), devices: z.array(z.string()).optional() }).optional(),
-});
+/** SQL condition: the rule `r` watches only the actor's zones, or only devices in them. @param zones parameter, such as `$1` */
+export const isRuleWithin = (zones: string): string => `(${zones}::text[] IS NULL OR (
+  (r.definition->>'zone' IS NULL OR r.definition->>'zone' = ANY(${zones}))
+  AND ((SELECT bool_and(zone = ANY(${zones})) FROM jsonb_array_elements_text(r.definition->'scope'->'zones') zone)
+    OR (SELECT bool_and(${isSeenBy(zones)}) FROM jsonb_array_elements_text(r.definition->'scope'->'devices') device
+        LEFT JOIN devices d ON d.id = device))) IS TRUE)`;
 
 /** Whoever has some zones writes rules for them, or for devices in them, alone. */
 export async function refuseForeign(
@@ -67,12 +69,10 @@ export async function refuseForeign(
   definition: unknown,
 ): Promise<Refusal | undefined> {
   if (own === null) return undefined;
-  const { zones = [], devices = [] } = scopeSchema.safeParse(definition).data?.scope ?? {};
-  if (zones.length > 0 && zones.every((zone) => own.includes(zone))) return undefined;
-  const { rowCount } = await client.query(`SELECT FROM devices d WHERE d.id = ANY($1) AND ${isSeenBy('$2')}`, [
-    devices,
-    own,
-  ]);
-  if (devices.length > 0 && rowCount === new Set(devices).size) return undefined;
+  const { rowCount } = await client.query(
+    `SELECT FROM (SELECT $2::jsonb AS definition) r WHERE ${isRuleWithin('$1')}`,
+    [own, JSON.stringify(definition)],
+  );
+  if (rowCount === 1) return undefined;
   return refuse('forbidden', `the rule ${id} looks at more than the zones of ${name}`).error;
 }

@@ -4,6 +4,7 @@ import { inTransaction } from '../../platform/postgres/transaction.ts';
 import type { Actor, Role } from '../actor.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { intersectZones } from '../zone-scope.ts';
 
 /** What somebody who has signed in may do now. */
 export interface Rights extends Pick<Actor, 'name' | 'role' | 'zones'> {
@@ -85,7 +86,7 @@ export async function findTokenRights(
 
 /** Never more than the account has. */
 function rightsOf({ scopes, zones, role, account_zones: accountZones }: Omit<TokenRow, 'secret_hash'>) {
-  return { role: lowerOf(role, roleOfScopes(scopes)), zones: withinBoth(zones, accountZones) };
+  return { role: lowerOf(role, roleOfScopes(scopes)), zones: intersectZones(zones, accountZones) };
 }
 
 /** When it was used last, to the minute. */
@@ -105,9 +106,4 @@ const lowerOf = (a: Role, b: Role): Role => ROLES[Math.min(ROLES.indexOf(a), ROL
 
 export function roleOfScopes(scopes: readonly string[]): Role {
   return ROLES[Math.max(0, ...scopes.map((scope) => ROLES.indexOf(SCOPES[scope] ?? 'viewer')))] ?? 'viewer';
-}
-
-function withinBoth(a: readonly string[] | null, b: readonly string[] | null): readonly string[] | null {
-  if (a === null) return b;
-  return b === null ? a : a.filter((zone) => b.includes(zone));
 }

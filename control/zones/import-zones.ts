@@ -44,6 +44,12 @@ const DRAWN = `
       SELECT CASE WHEN ST_IsValid(drawn) THEN drawn
                   ELSE ST_CollectionExtract(ST_MakeValid(drawn, 'method=structure'), 3) END AS mended) valid`;
 
+/** Area of the actor's zones ($4); null for a global actor. */
+const HELD_AREA = '(SELECT ST_Union(area) AS area FROM zones WHERE id = ANY($4::text[])) held';
+
+/** Degrees, about 1 m. An outline that was exported with rounded coordinates is clipped to the held area instead of refused. */
+const ROUNDING_TOLERANCE = 0.000_01;
+
 /**
  * Adds them, or puts them in the place of those with their ids: all of them, or none.
  *
@@ -72,6 +78,13 @@ export async function importZones(
     );
     const crossed = rows.filter((row) => row.reason !== null && !isHarmless(row)).map(explain);
     if (crossed.length > 0) return refuse('schema-invalid', crossed.map(({ detail }) => detail).join('; '), crossed);
+    const enlarged = await findEnlarged(client, actor, drawn);
+    if (enlarged !== undefined) {
+      return refuse(
+        'forbidden',
+        `the zone ${enlarged} would extend beyond the zones of ${actor.name}: ask a global admin`,
+      );
+    }
     const moved = await client.query<MovedZone>(
       `SELECT id, known.name AS before, given.name AS now
        FROM (${DRAWN}) given JOIN zones known USING (id)
@@ -87,16 +100,34 @@ export async function importZones(
     }
     await client.query(
       `INSERT INTO zones (id, name, area, registry_version)
-       SELECT id, name, ST_Multi(ST_CollectionExtract(kept, 3)), $4 FROM (${DRAWN}) given
+       SELECT id, name, ST_Multi(ST_CollectionExtract(
+         CASE WHEN NOT ST_Covers(held.area, kept) THEN ST_Intersection(held.area, kept) ELSE kept END, 3)), $5
+       FROM (${DRAWN}) given, ${HELD_AREA}
        ON CONFLICT (id) DO UPDATE SET name = excluded.name, area = excluded.area, version = zones.version + 1,
          registry_version = excluded.registry_version`,
-      [...drawn, registryVersion],
+      [...drawn, actor.zones, registryVersion],
     );
     const after = await loadFacts(client, drawn[0] ?? []);
     const changes = [...rows.flatMap(describeChanges), ...moved.rows.map(describeMove)];
     const facts = [...after].flatMap(([id, zone]) => factOf(id, before.get(id), zone));
     return accept({ result: { imported: zones.map(({ id }) => id), changes }, facts });
   });
+}
+
+/** Id of a drawn zone that would give the actor access to a larger area. */
+async function findEnlarged(
+  client: PoolClient,
+  { zones }: Actor,
+  drawn: readonly string[][],
+): Promise<string | undefined> {
+  if (zones === null) return undefined;
+  const { rows } = await client.query<{ id: string }>(
+    `SELECT id FROM (${DRAWN}) given, ${HELD_AREA}
+     WHERE ST_Covers(ST_Buffer(held.area, ${ROUNDING_TOLERANCE}), kept) IS NOT TRUE OR NOT ST_Relate(held.area, kept, 'T********')
+     ORDER BY id LIMIT 1`,
+    [...drawn, zones],
+  );
+  return rows[0]?.id;
 }
 
 /** What the audit keeps of a zone: an outline may have thousands of corners. */

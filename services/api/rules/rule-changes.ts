@@ -117,10 +117,10 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     scope: 'zone',
     body: ruleDefinitionSchema,
     reply: ruleCheckSchema,
-    handle: async (_caller, { body }) => {
+    handle: async ({ actor }, { body }) => {
       const rule = parseRuleInput(body);
       if (!rule.ok) return accept({ errors: [...(rule.error.errors ?? [])], warnings: [] });
-      const { errors, warnings } = await checkRule(stores, rule.value);
+      const { errors, warnings } = await checkRule(stores, actor, rule.value);
       return accept({ errors: [...errors], warnings: [...warnings] });
     },
   });
