@@ -41,6 +41,8 @@ export type Participant = z.infer<typeof participantSchema>;
 /** `GET /v1/drills/{id}` */
 export const drillReportSchema = drillSchema.extend({
   participants: z.array(participantSchema),
+  /** Present when it is shared with zones that the caller does not hold. */
+  read_only: z.literal(true).optional(),
   /** The drill before this one that anybody has answered. */
   previous: z.object({ id: z.string(), starts_at: momentSchema, half_within_s: z.number() }).nullable(),
 });

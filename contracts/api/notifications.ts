@@ -15,6 +15,12 @@ export const channelSchema = z.object({
   name: z.string(),
   kind: channelKindSchema,
   version: z.int(),
+  /** Zones whose admins manage it; null for a shared channel, which global admins manage. */
+  zones: z.array(z.string()).nullable(),
+  /** A zone admin chose its destination: it carries no sign-in links until a global admin sets `zones`. */
+  needs_review: z.boolean(),
+  /** Present when it is shared with zones that the caller does not hold. */
+  read_only: z.literal(true).optional(),
   /** Host of the mail server or the receiver, for people; of push how many browsers and apps it reaches. */
   where: z.string(),
   disabled: z.boolean(),
@@ -80,6 +86,8 @@ export const listedRouteSchema = routeSchema.extend({
   alerts: z.int(),
   /** Handles of those who have stopped its mails. */
   without_mails: z.array(z.string()),
+  /** Present when it is shared with zones that the caller does not hold. */
+  read_only: z.literal(true).optional(),
 });
 export type ListedRoute = z.infer<typeof listedRouteSchema>;
 export const routesSchema = pageOf(listedRouteSchema);

@@ -92,6 +92,8 @@ export const channelChangeSchema = z
   .strictObject({
     name: named.name,
     disabled: z.boolean(),
+    /** Zones whose admins manage it; null for a shared channel. Setting it also clears `needs_review`. */
+    zones: z.array(z.string().max(64)).min(1, 'names at least one zone, or is null').max(100).nullable(),
     host: emailChannelSchema.shape.host,
     port: emailChannelSchema.shape.port.unwrap(),
     security: emailChannelSchema.shape.security.unwrap(),

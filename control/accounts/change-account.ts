@@ -4,12 +4,14 @@ import { accept } from '../../core/result.ts';
 import { mayDo, type Actor } from '../actor.ts';
 import { compareMembers } from '../audit/audit-entry.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
+import { withdrawExcessInvitations } from '../invitations/change-invitations.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
 import { refuseUnknownZones, refuseWithoutAdmin, rightsOf } from './change-accounts.ts';
 import { refuseWider } from './refuse-wider.ts';
 import {
   findAccountBy,
+  findAccountInScope,
   noSuchAccount,
   sealEmail,
   subjectOfAccount,
@@ -39,14 +41,14 @@ export async function changeAccount(
   );
   return await changeWithAudit(database, actor, isOwn && onlyOwnMembers ? 'viewer' : 'admin', async (client) => {
     await client.query('SELECT FROM accounts ORDER BY id FOR UPDATE');
-    const before = await findAccountBy(client, keyRing, 'handle', handle);
+    const before = await findAccountInScope(client, keyRing, actor, handle);
     if (before === undefined) return noSuchAccount(handle);
     if (seen !== undefined && seen !== before.version) {
       const detail = `${handle} was changed by somebody else: version ${seen} was seen, and it is ${before.version}`;
       return refuse('version-mismatch', detail);
     }
     const { zones: wanted = [] } = change;
-    const wider = refuseWider(actor, rightsOf(before).zones) ?? refuseWider(actor, wanted);
+    const wider = refuseWider(actor, wanted);
     if (wider !== undefined) return { ok: false, error: wider };
     const zones = await refuseUnknownZones(client, change.zones);
     if (!zones.ok) return zones;
@@ -75,7 +77,13 @@ export async function changeAccount(
     }
     const result = await findAccountBy(client, keyRing, 'id', before.id);
     if (result === undefined) throw new Error('an account that was changed is there');
-    return accept({ result, facts: [{ action: 'account.change', subject: subjectOfAccount(handle), ...compared }] });
+    const areRightsChanged = compareMembers(rightsOf(before), rightsOf(result)) !== undefined;
+    const withdrawn =
+      areRightsChanged && mayDo(before, 'admin') ? await withdrawExcessInvitations(client, before.id) : [];
+    return accept({
+      result,
+      facts: [{ action: 'account.change', subject: subjectOfAccount(handle), ...compared }, ...withdrawn],
+    });
   });
 }
 

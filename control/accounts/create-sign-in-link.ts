@@ -4,8 +4,7 @@ import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type Outcome } from '../outcome.ts';
-import { refuseWider } from './refuse-wider.ts';
-import { findAccountBy, noSuchAccount, subjectOfAccount, type AccountStores } from './stored-account.ts';
+import { findAccountInScope, noSuchAccount, subjectOfAccount, type AccountStores } from './stored-account.ts';
 
 const HOUR_S = 3600;
 
@@ -26,10 +25,8 @@ export async function createSignInLink(
   goodForS = HOUR_S,
 ): Promise<Outcome<SignInLink>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const account = await findAccountBy(client, keyRing, 'handle', handle);
+    const account = await findAccountInScope(client, keyRing, actor, handle);
     if (account === undefined) return noSuchAccount(handle);
-    const wider = refuseWider(actor, account.zones?.map(({ id }) => id) ?? null);
-    if (wider !== undefined) return { ok: false, error: wider };
     if (account.disabled) return refuse('account-disabled', `${handle} is disabled: enable the account first`);
     const { code, expiresAt } = await makeLink(client, account.id, goodForS);
     const after = { expires_at: expiresAt };

@@ -1,8 +1,9 @@
 import { accept } from '../../core/result.ts';
-import { refuseBelow, type Actor } from '../actor.ts';
+import { mayDo, refuseBelow, type Actor } from '../actor.ts';
 import type { Outcome } from '../outcome.ts';
 import {
   findAccountBy,
+  findAccountInScope,
   listAccountsAfter,
   noSuchAccount,
   type AccountStores,
@@ -17,16 +18,19 @@ export async function listAccounts(
 ): Promise<Outcome<readonly KnownAccount[]>> {
   const forbidden = refuseBelow('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  return accept(await listAccountsAfter(database, keyRing, after, limit));
+  return accept(await listAccountsAfter(database, keyRing, { zones: actor.zones, after, limit }));
 }
 
-/** Everybody sees the own account, and admins all. */
+/** Everybody sees their own account; admins see the accounts within their zones. */
 export async function findAccount(
   { database, keyRing }: AccountStores,
   actor: Actor,
   handle: string,
 ): Promise<Outcome<KnownAccount>> {
-  const maySee = actor.name === `operator:${handle}` || refuseBelow('admin', actor) === undefined;
-  const account = maySee ? await findAccountBy(database, keyRing, 'handle', handle) : undefined;
+  const isOwn = actor.name === `operator:${handle}`;
+  if (!isOwn && !mayDo(actor, 'admin')) return noSuchAccount(handle);
+  const account = await (isOwn
+    ? findAccountBy(database, keyRing, 'handle', handle)
+    : findAccountInScope(database, keyRing, actor, handle));
   return account === undefined ? noSuchAccount(handle) : accept(account);
 }

@@ -4,7 +4,15 @@ import { accept } from '../../core/result.ts';
 import { PLATFORM, type Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type Outcome } from '../outcome.ts';
-import { findAccountBy, hashEmail, noSuchAccount, subjectOfAccount, type AccountStores } from './stored-account.ts';
+import {
+  findAccountBy,
+  findAccountInScope,
+  hashEmail,
+  noSuchAccount,
+  subjectOfAccount,
+  type AccountStores,
+} from './stored-account.ts';
+import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
 
 export type AccountMail = 'invitation' | 'recovery' | 'new-country';
 
@@ -25,13 +33,16 @@ export async function inviteByMail(
   handle: string,
 ): Promise<Outcome<{ readonly delivery: string }>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const account = await findAccountBy(client, keyRing, 'handle', handle);
+    const account = await findAccountInScope(client, keyRing, actor, handle);
     if (account === undefined) return noSuchAccount(handle);
     if (account.disabled) return refuse('account-disabled', `${handle} is disabled: enable the account first`);
     if (account.email === null) return refuse('no-mail', `${handle} has no e-mail address`);
     const delivery = await planAccountMail(client, account.id, { mail: 'invitation' });
     if (delivery === undefined)
-      return refuse('no-mail', 'there is no channel that sends mails to people: add one first');
+      return refuse(
+        'no-mail',
+        'there is no shared email channel for sign-in links: a global admin has to add or confirm one',
+      );
     return accept({ result: { delivery }, facts: [factOf(handle, 'invitation')] });
   });
 }
@@ -64,7 +75,7 @@ export async function planAccountMail(
     `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about)
      SELECT $1, 'account', ids[1], ids[2:], $2, $3 FROM (
        SELECT array_agg(id ORDER BY failing_since IS NOT NULL, id) AS ids FROM channels
-       WHERE kind = 'email' AND NOT disabled AND coalesce((settings->>'recipients')::int, 0) = 0) c
+       WHERE ${IS_SHARED_MAIL_SERVER} AND NOT needs_review) c
      WHERE ids IS NOT NULL AND ($4 = 'invitation' OR NOT EXISTS (
        SELECT FROM deliveries d WHERE d.purpose = 'account' AND d.recipient = $2 AND d.about->>'mail' = $4 AND d.created_at > now() - interval '${ONE_IN}'))
      RETURNING id`,

@@ -1,8 +1,9 @@
 import type { PoolClient } from 'pg';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
-import type { Role } from '../actor.ts';
+import type { Actor, Role } from '../actor.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { coversZones, coversZonesSql, type Zones } from '../zone-scope.ts';
 
 /** What accounts are kept with: their contact data is sealed. */
 export interface AccountStores extends DatabaseStore {
@@ -55,6 +56,17 @@ export async function findAccountBy(
   return rows.map((row) => openAccount(row, keyRing))[0];
 }
 
+/** Undefined also for an account with a zone that the actor does not hold. */
+export async function findAccountInScope(
+  database: Pick<PoolClient, 'query'>,
+  keyRing: KeyRing,
+  actor: Actor,
+  handle: string,
+): Promise<KnownAccount | undefined> {
+  const account = await findAccountBy(database, keyRing, 'handle', handle);
+  return coversZones(actor.zones, account?.zones?.map(({ id }) => id) ?? null) ? account : undefined;
+}
+
 export async function loadAccounts(
   database: Pick<PoolClient, 'query'>,
   keyRing: KeyRing,
@@ -68,12 +80,12 @@ export async function loadAccounts(
 export async function listAccountsAfter(
   database: Pick<PoolClient, 'query'>,
   keyRing: KeyRing,
-  after: string | undefined,
-  limit: number,
+  { zones, after, limit }: { readonly zones: Zones; readonly after: string | undefined; readonly limit: number },
 ): Promise<readonly KnownAccount[]> {
   const { rows } = await database.query<AccountRow>(
-    `SELECT ${ACCOUNT} FROM accounts a WHERE $1::text IS NULL OR a.handle > $1 ORDER BY a.handle LIMIT $2`,
-    [after ?? null, limit],
+    `SELECT ${ACCOUNT} FROM accounts a WHERE ($1::text IS NULL OR a.handle > $1) AND ${coversZonesSql('$3', 'a.zones')}
+     ORDER BY a.handle LIMIT $2`,
+    [after ?? null, limit, zones],
   );
   return rows.map((row) => openAccount(row, keyRing));
 }

@@ -1,4 +1,5 @@
 import { createECDH, randomBytes } from 'node:crypto';
+import type { PoolClient } from 'pg';
 import { newChannelSchema, type ChannelChange, type NewChannel } from '../../contracts/operations/channels.ts';
 import { accept } from '../../core/result.ts';
 import { idFromName } from '../../core/text/id-from-name.ts';
@@ -7,14 +8,17 @@ import { compareMembers, type AuditedMembers } from '../audit/audit-entry.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import { parseInput, refuse, type Outcome } from '../outcome.ts';
 import {
-  lockChannel,
+  loadChannels,
   noSuchChannel,
   sealConfiguration,
   subjectOfChannel,
   type ChannelConfiguration,
   type ChannelStores,
+  type StoredChannel,
   type WebhookSecret,
 } from './stored-channel.ts';
+import { authorizeChannel, authorizeChannelZones } from './channel-scope.ts';
+import { refuseRedirect } from './refuse-redirect.ts';
 
 export interface KeptChannel {
   readonly id: string;
@@ -32,13 +36,16 @@ export async function addChannel(
   const { id = idFromName(channel.name), name } = channel;
   const configuration = configure(channel);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const { zones } = actor;
+    const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
+    if (!allowed.ok) return allowed;
     const { settings, sealed } = sealConfiguration(keyRing, id, configuration);
     const { rowCount } = await client.query(
-      `INSERT INTO channels (id, kind, name, settings, sealed) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING`,
-      [id, channel.kind, name, settings, sealed],
+      `INSERT INTO channels (id, kind, name, settings, sealed, zones) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING`,
+      [id, channel.kind, name, settings, sealed, zones],
     );
     if (rowCount === 0) return refuse('channel-exists', `the channel ${id} already exists: choose another id`);
-    const after = { name, ...auditedMembers(configuration) };
+    const after = { name, zones, ...auditedMembers(configuration) };
     return accept({
       result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
       facts: [{ action: 'channel.add', subject: subjectOfChannel(id), before: null, after }],
@@ -51,12 +58,13 @@ export async function changeChannel(
   { database, keyRing }: ChannelStores,
   actor: Actor,
   id: string,
-  { disabled, ...change }: ChannelChange,
+  { disabled, zones, ...change }: ChannelChange,
   seen?: number,
 ): Promise<Outcome<KeptChannel>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const before = await lockChannel(client, keyRing, id);
-    if (before === undefined) return noSuchChannel(id);
+    const locked = await lockChannel(client, keyRing, actor, id);
+    if (!locked.ok) return locked;
+    const before = locked.value;
     if (seen !== undefined && seen !== before.version) {
       const detail = `${id} was changed by somebody else: version ${seen} was seen, and it is ${before.version}`;
       return refuse('version-mismatch', detail);
@@ -68,10 +76,18 @@ export async function changeChannel(
     const changed = Object.entries(change).filter(([, value]) => value !== undefined);
     const merged = parseInput(newChannelSchema, Object.fromEntries([...given, ...changed]));
     if (!merged.ok) return merged;
+    const redirected = refuseRedirect(old, change);
+    if (redirected !== undefined) return redirected;
+    if (zones !== undefined) {
+      const allowed = await authorizeChannelZones(client, actor, { id, kind: old.kind, zones });
+      if (!allowed.ok) return allowed;
+    }
+    const oldOwner = { zones: before.zones, needs_review: before.needs_review };
+    const owner = zones === undefined ? oldOwner : { zones, needs_review: false };
     const next = configure(merged.value, old);
     const [was, is] = [
-      { name: before.name, disabled: before.disabled, ...auditedMembers(old) },
-      { name: merged.value.name, disabled: disabled ?? before.disabled, ...auditedMembers(next) },
+      { name: before.name, disabled: before.disabled, ...oldOwner, ...auditedMembers(old) },
+      { name: merged.value.name, disabled: disabled ?? before.disabled, ...owner, ...auditedMembers(next) },
     ];
     const compared = compareMembers<AuditedMembers>(was, is);
     if (compared === undefined) return accept({ result: { id, secret: null }, facts: [] });
@@ -79,8 +95,8 @@ export async function changeChannel(
     // Whether it works is to be seen anew.
     await client.query(
       `UPDATE channels SET name = $2, settings = $3, sealed = $4, disabled = $5, failing_since = NULL, failure = NULL,
-         version = version + 1 WHERE id = $1`,
-      [id, is.name, settings, sealed, is.disabled],
+         zones = $6, needs_review = $7, version = version + 1 WHERE id = $1`,
+      [id, is.name, settings, sealed, is.disabled, is.zones, is.needs_review],
     );
     await client.query(
       `UPDATE deliveries SET due_at = least(due_at, now()) WHERE channel_id = $1 AND state = 'waiting' AND attempts > 0`,
@@ -101,8 +117,9 @@ export async function rotateSecret(
   overlapS: number,
 ): Promise<Outcome<KeptChannel>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const channel = await lockChannel(client, keyRing, id);
-    if (channel === undefined) return noSuchChannel(id);
+    const locked = await lockChannel(client, keyRing, actor, id);
+    if (!locked.ok) return locked;
+    const channel = locked.value;
     const { configuration } = channel;
     if (configuration.kind !== 'webhook')
       return refuse('schema-invalid', `${id} has no secret: only webhooks have one`);
@@ -130,8 +147,9 @@ export async function removeChannel(
   id: string,
 ): Promise<Outcome<null>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const channel = await lockChannel(client, keyRing, id);
-    if (channel === undefined) return noSuchChannel(id);
+    const locked = await lockChannel(client, keyRing, actor, id);
+    if (!locked.ok) return locked;
+    const channel = locked.value;
     const { rows } = await client.query<{ id: string }>(
       `SELECT id FROM routes WHERE definition->'channels' ? $1
          OR EXISTS (SELECT FROM jsonb_array_elements(definition->'escalation') step WHERE step->'channels' ? $1)
@@ -148,6 +166,18 @@ export async function removeChannel(
       facts: [{ action: 'channel.remove', subject: subjectOfChannel(id), before, after: null }],
     });
   });
+}
+
+async function lockChannel(
+  client: PoolClient,
+  keyRing: ChannelStores['keyRing'],
+  actor: Actor,
+  id: string,
+): Promise<Outcome<StoredChannel>> {
+  const allowed = await authorizeChannel(client, actor, id);
+  if (!allowed.ok) return allowed;
+  const [channel] = await loadChannels(client, keyRing, [id]);
+  return channel === undefined ? noSuchChannel(id) : accept(channel);
 }
 
 /** @param before of the same channel, whose own keys stay */

@@ -4,6 +4,8 @@ import { refuseBelow, type Actor } from '../actor.ts';
 import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../cursor.ts';
 import type { Outcome } from '../outcome.ts';
 import { loadChannels, noSuchChannel, type ChannelStores, type StoredChannel } from './stored-channel.ts';
+import { coversZones, intersectZones } from '../zone-scope.ts';
+import { isChannelSeenBy } from './channel-scope.ts';
 
 const RECENT = 24;
 const LATELY = '7 days';
@@ -26,21 +28,25 @@ export async function listChannels(
   const place = parsePlace(idPlaceSchema, after);
   if (!place.ok) return place;
   const { rows } = await stores.database.query<{ id: string }>(
-    'SELECT id FROM channels WHERE $1::text IS NULL OR id > $1 ORDER BY id LIMIT $2',
-    [place.value?.[0] ?? null, limit + 1],
+    `SELECT id FROM channels c WHERE ($1::text IS NULL OR id > $1) AND ${isChannelSeenBy('$3')} ORDER BY id LIMIT $2`,
+    [place.value?.[0] ?? null, limit + 1, actor.zones],
   );
   const page = pageOfRows(rows, limit, { map: ({ id }) => id, place: ({ id }) => [id] });
-  return accept({ items: await describeChannels(stores, page.items), next: page.next });
+  return accept({ items: await describeChannels(stores, actor, page.items), next: page.next });
 }
 
 export async function findChannel(stores: ChannelStores, actor: Actor, id: string): Promise<Outcome<Channel>> {
   const forbidden = refuseBelow('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const [channel] = await describeChannels(stores, [id]);
+  const [channel] = await describeChannels(stores, actor, [id]);
   return channel === undefined ? noSuchChannel(id) : accept(channel);
 }
 
-async function describeChannels({ database, keyRing }: ChannelStores, ids: readonly string[]): Promise<Channel[]> {
+async function describeChannels(
+  { database, keyRing }: ChannelStores,
+  actor: Actor,
+  ids: readonly string[],
+): Promise<Channel[]> {
   const { rows } = await database.query<Record>(
     `SELECT c.id AS channel_id,
        (SELECT coalesce(json_agg(json_build_object('at', a.at, 'failure', a.failure)), '[]') FROM (
@@ -50,19 +56,23 @@ async function describeChannels({ database, keyRing }: ChannelStores, ids: reado
           JOIN deliveries o ON o.id = a.delivery_id AND o.state = 'delivered' AND o.purpose IN ('alert', 'drill')
           WHERE a.channel_id = c.id AND a.failure IS NULL AND a.at > now() - interval '${LATELY}'
           ORDER BY a.at DESC LIMIT 200) d)::float8 AS half_within_s
-     FROM channels c WHERE c.id = ANY($1)`,
-    [ids],
+     FROM channels c WHERE c.id = ANY($1) AND ${isChannelSeenBy('$2')}`,
+    [ids, actor.zones],
   );
   const records = new Map(rows.map((row) => [row.channel_id, row]));
-  return (await loadChannels(database, keyRing, ids)).map((channel) => describe(channel, records.get(channel.id)));
+  const channels = await loadChannels(database, keyRing, [...records.keys()]);
+  return channels.map((channel) => describe(actor, channel, records.get(channel.id)));
 }
 
-function describe({ configuration, ...channel }: StoredChannel, record: Record | undefined): Channel {
+function describe(actor: Actor, { configuration, ...channel }: StoredChannel, record: Record | undefined): Channel {
   const recent = record?.recent ?? [];
   const [last] = recent;
   const isFailing = channel.failing_since !== null;
   return {
     ...{ id: channel.id, name: channel.name, kind: configuration.kind, version: channel.version },
+    zones: channel.zones && [...(intersectZones(channel.zones, actor.zones) ?? [])],
+    needs_review: channel.needs_review,
+    ...(!coversZones(actor.zones, channel.zones) && { read_only: true }),
     disabled: channel.disabled,
     state: channel.disabled ? 'disabled' : isFailing ? 'failing' : last === undefined ? 'untried' : 'well',
     failing_since: channel.failing_since?.toISOString() ?? null,

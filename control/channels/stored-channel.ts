@@ -1,4 +1,4 @@
-import type { Pool, PoolClient } from 'pg';
+import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { refuse, type Outcome } from '../outcome.ts';
@@ -52,6 +52,9 @@ export interface StoredChannel {
   readonly name: string;
   readonly disabled: boolean;
   readonly version: number;
+  /** Zones whose admins manage it; null for a shared channel. */
+  readonly zones: readonly string[] | null;
+  readonly needs_review: boolean;
   readonly failing_since: Date | null;
   readonly failure: string | null;
   readonly configuration: ChannelConfiguration;
@@ -63,7 +66,7 @@ type ChannelRow = Omit<StoredChannel, 'configuration'> & {
   readonly sealed: string;
 };
 
-const COLUMNS = 'id, kind, name, disabled, version, failing_since, failure, settings, sealed';
+const COLUMNS = 'id, kind, name, disabled, version, zones, needs_review, failing_since, failure, settings, sealed';
 const placeOf = (id: string) => ({ table: 'channels', column: 'sealed', row: id });
 
 export async function loadChannels(
@@ -79,16 +82,6 @@ export async function loadChannels(
     const secrets = JSON.parse(keyRing.open(sealed, placeOf(row.id))) as object;
     return { ...row, configuration: configurationSchema.parse({ kind, ...settings, ...secrets }) };
   });
-}
-
-/** With its lock. */
-export async function lockChannel(
-  client: PoolClient,
-  keyRing: KeyRing,
-  id: string,
-): Promise<StoredChannel | undefined> {
-  await client.query('SELECT FROM channels WHERE id = $1 FOR UPDATE', [id]);
-  return (await loadChannels(client, keyRing, [id]))[0];
 }
 
 /** The two columns that a configuration is kept in. */

@@ -6,6 +6,7 @@ import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { noSuchChannel, subjectOfChannel } from './stored-channel.ts';
+import { authorizeChannel } from './channel-scope.ts';
 
 /**
  * Sends a test by a channel. Its delivery says what became of it.
@@ -19,6 +20,8 @@ export async function tryChannel(
   to = handleOf(actor),
 ): Promise<Outcome<{ readonly delivery: string }>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const allowed = await authorizeChannel(client, actor, id);
+    if (!allowed.ok) return allowed;
     const { rows } = await client.query<{ disabled: boolean; recipient: string | null }>(
       `SELECT disabled, CASE WHEN kind = 'webhook' OR coalesce((settings->>'recipients')::int, 0) > 0 THEN 'channel'
          ELSE (SELECT 'account:' || id FROM accounts WHERE handle = $2) END AS recipient

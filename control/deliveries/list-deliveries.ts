@@ -7,6 +7,9 @@ import { isAlertSeenBy } from '../alerts/stored-alert.ts';
 import { pageOfRows, parsePlace } from '../cursor.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { isChannelSeenBy } from '../channels/channel-scope.ts';
+import { isRouteSeenBy } from '../routes/route-scope.ts';
+import { sharesZoneSql } from '../zone-scope.ts';
 
 export type DeliveryChoice = Partial<Omit<z.output<typeof deliveriesQuerySchema>, 'limit'>> & {
   readonly limit: number;
@@ -46,6 +49,15 @@ export async function findDelivery({ database }: DatabaseStore, actor: Actor, id
 
 export const noSuchDelivery = (id: string): Outcome<never> => refuse('not-found', `no message has the id ${id}`);
 
+/**
+ * $1 is the actor's zones, $2 its name. An alert may span zones, so route, channel and recipient must be visible too. Without a route
+ * (deleted, or a public subscriber) the alert must lie within the zones.
+ */
+const IS_SEEN = `CASE WHEN $1::text[] IS NULL THEN true
+  WHEN a.id IS NULL THEN 'operator:' || p.handle = $2 OR (d.purpose = 'test' AND c.zones <@ $1)
+  ELSE ${isAlertSeenBy('$1')} AND ${isChannelSeenBy('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
+    AND coalesce((SELECT ${isRouteSeenBy('$1')} FROM routes r WHERE r.id = d.route_id), a.zones <@ $1) END`;
+
 interface RowChoice extends Omit<DeliveryChoice, 'after'> {
   readonly id?: string;
   readonly before?: readonly [string, string] | undefined;
@@ -67,7 +79,7 @@ async function loadDeliveries(
         FROM delivery_attempts t WHERE t.delivery_id = d.id) AS attempts
      FROM deliveries d JOIN channels c ON c.id = d.channel_id LEFT JOIN alerts a ON a.id = d.alert_id
      LEFT JOIN accounts p ON 'account:' || p.id = d.recipient
-     WHERE ($1::text[] IS NULL OR (a.id IS NOT NULL AND ${isAlertSeenBy('$1')}) OR (a.id IS NULL AND 'operator:' || p.handle = $2))
+     WHERE ${IS_SEEN}
        AND ($3::uuid IS NULL OR d.id = $3)
        AND ($4::bigint IS NULL OR (d.created_at, d.id) < (timestamptz 'epoch' + $4 * interval '1 microsecond', $5::uuid))
        AND ($6::uuid IS NULL OR d.alert_id = $6) AND ($7::text IS NULL OR d.channel_id = $7)

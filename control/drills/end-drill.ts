@@ -10,6 +10,9 @@ import { noSuchDrill, subjectOfDrill } from './start-drill.ts';
 export async function endDrill(stores: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
   const found = await findDrill(stores, actor, id);
   if (!found.ok) return found;
+  if (found.value.read_only === true) {
+    return refuse('forbidden', 'this drill includes people of other zones: ask an operator who has all of them');
+  }
   return await changeWithAudit(stores.database, actor, 'operator', async (client) => {
     const { rows } = await client.query<{ ends_at: Date; is_over: boolean }>(
       'SELECT ends_at, ends_at <= now() AS is_over FROM drills WHERE id::text = $1 FOR UPDATE',

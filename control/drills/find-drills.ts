@@ -42,7 +42,18 @@ export async function findDrill({ database }: DatabaseStore, actor: Actor, id: s
     ...describe(drill),
     participants: await loadParticipants(database, actor, id),
     previous: previous ?? null,
+    ...((await hasOtherParticipants(database, actor, id)) && { read_only: true as const }),
   });
+}
+
+async function hasOtherParticipants(database: Pool, { zones }: Actor, id: string): Promise<boolean> {
+  if (zones === null) return false;
+  const { rowCount } = await database.query(
+    `SELECT FROM drill_people p JOIN accounts a ON a.id = p.account_id
+     WHERE p.drill_id = $1 AND (a.zones && $2) IS NOT TRUE LIMIT 1`,
+    [id, zones],
+  );
+  return rowCount !== 0;
 }
 
 interface DrillChoice {

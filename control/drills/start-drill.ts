@@ -8,6 +8,7 @@ import type { Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { isChannelSeenBy } from '../channels/channel-scope.ts';
 
 const NIGHT_FROM_H = 22;
 const NIGHT_TO_H = 7;
@@ -34,7 +35,7 @@ export async function startDrill(
   }
   const id = randomUUID();
   return await changeWithAudit(database, actor, 'operator', async (client) => {
-    const usable = await findChannels(client, channels);
+    const usable = await findChannels(client, actor, channels);
     if (usable.length === 0)
       return refuse('no-mail', 'none of the channels writes to people: name a mail server or web push');
     const [starts, ends] = [startsMs, startsMs + lastsS * 1000].map((ms) => new Date(ms));
@@ -74,12 +75,12 @@ const rolesFrom = (roles: NewDrill['to']['roles']): readonly string[] =>
   ROLES.slice(Math.min(...roles.map((role) => ROLES.indexOf(role)), ROLES.length));
 
 /** Those that write to people, the failing ones last. */
-async function findChannels(client: PoolClient, ids: readonly string[]): Promise<readonly string[]> {
+async function findChannels(client: PoolClient, { zones }: Actor, ids: readonly string[]): Promise<readonly string[]> {
   const { rows } = await client.query<{ id: string }>(
-    `SELECT id FROM channels WHERE id = ANY($1) AND NOT disabled AND kind <> 'webhook'
-       AND coalesce((settings->>'recipients')::int, 0) = 0
+    `SELECT id FROM channels c WHERE id = ANY($1) AND NOT disabled AND kind <> 'webhook'
+       AND coalesce((settings->>'recipients')::int, 0) = 0 AND ${isChannelSeenBy('$2')}
      ORDER BY failing_since IS NOT NULL, array_position($1, id)`,
-    [ids],
+    [ids, zones],
   );
   return rows.map(({ id }) => id);
 }

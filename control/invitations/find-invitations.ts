@@ -5,6 +5,7 @@ import { refuseBelow, type Actor } from '../actor.ts';
 import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../cursor.ts';
 import type { Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { coversZonesSql } from '../zone-scope.ts';
 
 type InvitationRow = Omit<Invitation, 'created_at' | 'expires_at'> & {
   readonly created_at: Date;
@@ -13,6 +14,7 @@ type InvitationRow = Omit<Invitation, 'created_at' | 'expires_at'> & {
 
 export async function selectInvitations(
   database: Pick<PoolClient, 'query'>,
+  { zones }: Actor,
   { id, after, limit }: { readonly id?: string; readonly after?: string | undefined; readonly limit: number },
 ): Promise<readonly Invitation[]> {
   const { rows } = await database.query<InvitationRow>(
@@ -21,8 +23,9 @@ export async function selectInvitations(
          SELECT jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id)
          FROM unnest(i.zones) own (id) LEFT JOIN zones z ON z.id = own.id), '[]') END AS zones
      FROM invitations i
-     WHERE i.expires_at > now() AND ($1::text IS NULL OR i.id = $1) AND ($2::text IS NULL OR i.id > $2) ORDER BY i.id LIMIT $3`,
-    [id ?? null, after ?? null, limit],
+     WHERE i.expires_at > now() AND ($1::text IS NULL OR i.id = $1) AND ($2::text IS NULL OR i.id > $2)
+       AND ${coversZonesSql('$4', 'i.zones')} ORDER BY i.id LIMIT $3`,
+    [id ?? null, after ?? null, limit, zones],
   );
   return rows.map((row) => ({
     ...row,
@@ -41,6 +44,6 @@ export async function listInvitations(
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const place = parsePlace(idPlaceSchema, after);
   if (!place.ok) return place;
-  const rows = await selectInvitations(database, { after: place.value?.[0], limit: limit + 1 });
+  const rows = await selectInvitations(database, actor, { after: place.value?.[0], limit: limit + 1 });
   return accept(pageOfRows(rows, limit, { map: (row) => row, place: ({ id }) => [id] }));
 }

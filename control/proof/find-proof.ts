@@ -1,5 +1,7 @@
 import { provedLinkSchema, type Proof, type ProvedLink } from '../../contracts/api/proof.ts';
+import type { Actor } from '../actor.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { isChannelSeenBy } from '../channels/channel-scope.ts';
 
 /** The notifier looks each 10 s and takes as long at most: when it has not for this long, it is what is broken. */
 const SILENT_AFTER_MS = 45_000;
@@ -25,5 +27,20 @@ export async function findProof({ database }: DatabaseStore): Promise<Proof> {
       : failing === undefined
         ? null
         : { link: failing.link, failure: failing.failure ?? '' },
+  };
+}
+
+/** As `findProof`, without details of channels that the actor may not see. */
+export async function findSeenProof(stores: DatabaseStore, { zones }: Actor): Promise<Proof> {
+  const proof = await findProof(stores);
+  if (zones === null || proof.broken?.link !== 'channels') return proof;
+  const { rows } = await stores.database.query<{ failure: string }>(
+    `SELECT concat(name, ': ', failure) AS failure FROM channels c
+     WHERE failing_since IS NOT NULL AND NOT disabled AND ${isChannelSeenBy('$1')} ORDER BY failing_since LIMIT 1`,
+    [zones],
+  );
+  return {
+    ...proof,
+    broken: { link: 'channels', failure: rows[0]?.failure ?? 'a channel of another zone is failing' },
   };
 }

@@ -8,6 +8,9 @@ import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type MemberError, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { loadRoutes, noSuchRoute, subjectOfRoute, type StoredRoute } from './stored-route.ts';
+import { isChannelSeenBy } from '../channels/channel-scope.ts';
+import { coversZones, sharesZoneSql } from '../zone-scope.ts';
+import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
 
 export async function addRoute(
   { database }: DatabaseStore,
@@ -16,6 +19,7 @@ export async function addRoute(
 ): Promise<Outcome<StoredRoute>> {
   const id = given ?? idFromName(route.name);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
+    if (actor.zones?.length === 0) return refuse('forbidden', `${actor.name} has no zone: ask a global admin for one`);
     const refused = await refuseUnknown(client, actor, route);
     if (!refused.ok) return refused;
     const { rowCount } = await client.query(
@@ -48,6 +52,7 @@ export async function changeRoute(
     await client.query('SELECT FROM routes WHERE id = $1 FOR UPDATE', [id]);
     const [before] = await loadRoutes(client, { zones: actor.zones, id });
     if (before === undefined) return noSuchRoute(id);
+    if (!coversZones(actor.zones, zonesOfRoute(before))) return refuseShared(id);
     if (seen !== undefined && seen !== before.version) {
       const detail = `${id} was changed by somebody else: version ${seen} was seen, and it is ${before.version}`;
       return refuse('version-mismatch', detail);
@@ -74,6 +79,7 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const [route] = await loadRoutes(client, { zones: actor.zones, id });
     if (route === undefined) return noSuchRoute(id);
+    if (!coversZones(actor.zones, zonesOfRoute(route))) return refuseShared(id);
     await client.query('DELETE FROM routes WHERE id = $1', [id]);
     // What waits for its hour or for nobody's answer is told no more.
     await client.query(
@@ -89,6 +95,9 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
   });
 }
 
+const refuseShared = (id: string): Outcome<never> =>
+  refuse('forbidden', `the route ${id} also serves other zones: ask a global admin`);
+
 /** Members that are gone are told as null. */
 function withoutMissing(before: AuditedMembers, after: Route): AuditedMembers {
   return { ...Object.fromEntries(Object.keys(before).map((name) => [name, null])), ...after };
@@ -97,18 +106,31 @@ function withoutMissing(before: AuditedMembers, after: Route): AuditedMembers {
 /** A name that was mistyped tells nobody, and nobody finds out until it matters. */
 async function refuseUnknown(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
   const people = [...route.to.people, ...route.escalation.flatMap(({ to }) => to.people)];
-  const channels = [...route.channels, ...route.escalation.flatMap((step) => step.channels ?? [])];
   const { rows } = await client.query<{ kind: string; id: string }>(
-    `SELECT 'channel' AS kind, id FROM unnest($1::text[]) AS given (id) WHERE NOT EXISTS (SELECT FROM channels c WHERE c.id = given.id)
-     UNION SELECT 'account', id FROM unnest($2::text[]) AS given (id) WHERE NOT EXISTS (SELECT FROM accounts a WHERE a.handle = given.id)
+    `SELECT 'channel' AS kind, id FROM unnest($1::text[]) AS given (id)
+       WHERE NOT EXISTS (SELECT FROM channels c WHERE c.id = given.id AND ${isChannelSeenBy('$4')})
+     UNION SELECT 'account', id FROM unnest($2::text[]) AS given (id)
+       WHERE NOT EXISTS (SELECT FROM accounts a WHERE a.handle = given.id AND (a.zones = '{}' OR ${sharesZoneSql('$4', 'a.zones')}))
      UNION SELECT 'zone', id FROM unnest($3::text[]) AS given (id)
        WHERE NOT EXISTS (SELECT FROM zones z WHERE z.id = given.id AND ($4::text[] IS NULL OR z.id = ANY($4)))`,
-    [channels, people, route.zones ?? [], actor.zones],
+    [channelsUsedBy(route), people, route.zones ?? [], actor.zones],
   );
-  if (rows.length === 0) return accept(undefined);
+  if (rows.length === 0) return await refuseNarrowChannel(client, actor, route);
   const errors = rows.map(({ kind, id }): MemberError => ({
     pointer: { channel: '/channels', account: '/to/people', zone: '/zones' }[kind] ?? '',
     detail: `there is no ${kind} ${id}`,
   }));
   return refuse('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
+}
+
+/** A zone's channel delivers only that zone's alerts, so a wider route would silently drop the others. */
+async function refuseNarrowChannel(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
+  const { rows } = await client.query<{ id: string; zones: string[] | null }>(
+    'SELECT id, zones FROM channels WHERE id = ANY($1) ORDER BY id FOR SHARE',
+    [channelsUsedBy(route)],
+  );
+  const narrow = rows.find(({ zones }) => !coversZones(zones, zonesOfRoute({ route, reach: actor.zones })));
+  if (narrow === undefined) return accept(undefined);
+  const detail = `the channel ${narrow.id} does not serve all zones of this route: limit the route to the channel's zones, or use a shared channel`;
+  return refuse('schema-invalid', detail, [{ pointer: '/channels', detail }]);
 }

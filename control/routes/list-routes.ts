@@ -8,7 +8,9 @@ import { msOf } from '../alerts/stored-alert.ts';
 import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../cursor.ts';
 import type { Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
-import { loadRoutes, loadStoppedMails, noSuchRoute, type StoppedMails, type StoredRoute } from './stored-route.ts';
+import { loadRoutes, loadStoppedMails, noSuchRoute, type StoredRoute } from './stored-route.ts';
+import { coversZones } from '../zone-scope.ts';
+import { loadForeignHandles, redactRoute, zonesOfRoute } from './route-scope.ts';
 
 export const PREVIEW_DAYS = 30;
 /** The newest: what a route does shows in a few. */
@@ -29,9 +31,8 @@ export async function listRoutes(
   const place = parsePlace(idPlaceSchema, after);
   if (!place.ok) return place;
   const rows = await loadRoutes(database, { zones: actor.zones, after: place.value?.[0], limit: limit + 1 });
-  const past = rows.length === 0 ? [] : await loadPastAlerts(database, actor);
-  const stopped = await loadStoppedMails(database);
-  return accept(pageOfRows(rows, limit, { map: (row) => describe(row, past, stopped), place: ({ id }) => [id] }));
+  if (rows.length === 0) return accept({ items: [], next: null });
+  return accept(pageOfRows(rows, limit, { map: await loadDescriber(database, actor), place: ({ id }) => [id] }));
 }
 
 export async function findRoute({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<ListedRoute>> {
@@ -39,7 +40,8 @@ export async function findRoute({ database }: DatabaseStore, actor: Actor, id: s
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const [row] = await loadRoutes(database, { zones: actor.zones, id });
   if (row === undefined) return noSuchRoute(id);
-  return accept(describe(row, await loadPastAlerts(database, actor), await loadStoppedMails(database)));
+  const describe = await loadDescriber(database, actor);
+  return accept(describe(row));
 }
 
 /** How many alerts of the last 30 days a route would have told, before anybody saves it. */
@@ -47,13 +49,23 @@ export async function previewRoute({ database }: DatabaseStore, actor: Actor, ro
   return countRouted(route, actor.zones, await loadPastAlerts(database, actor));
 }
 
-function describe(
-  { id, version, disabled, route, reach }: StoredRoute,
-  past: readonly PastAlert[],
-  stopped: readonly StoppedMails[],
-): ListedRoute {
-  const handles = stopped.flatMap((each) => (each.route === id ? [each.handle] : []));
-  return { id, version, disabled, ...route, alerts: countRouted(route, reach, past), without_mails: handles };
+/** Returns a function that maps a stored route to what the actor may see of it. */
+async function loadDescriber(
+  database: DatabaseStore['database'],
+  actor: Actor,
+): Promise<(stored: StoredRoute) => ListedRoute> {
+  const past = await loadPastAlerts(database, actor);
+  const foreign = await loadForeignHandles(database, actor.zones);
+  const stopped = (await loadStoppedMails(database)).filter(({ handle }) => !foreign.has(handle));
+  return ({ id, version, disabled, route, reach }) => ({
+    id,
+    version,
+    disabled,
+    ...redactRoute(route, actor.zones, foreign),
+    alerts: countRouted(route, reach, past),
+    without_mails: stopped.flatMap((each) => (each.route === id ? [each.handle] : [])),
+    ...(!coversZones(actor.zones, zonesOfRoute({ route, reach })) && { read_only: true }),
+  });
 }
 
 const countRouted = (route: Route, reach: readonly string[] | null, past: readonly PastAlert[]): number =>

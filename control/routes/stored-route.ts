@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { routeSchema, type Route } from '../../contracts/operations/routes.ts';
 import { refuse, type Outcome } from '../outcome.ts';
+import { isRouteSeenBy } from './route-scope.ts';
 
 export interface StoredRoute {
   readonly id: string;
@@ -23,9 +24,7 @@ export async function loadRoutes(
   { zones, after, limit, id }: RouteChoice = {},
 ): Promise<readonly StoredRoute[]> {
   const { rows } = await database.query<RouteRow>(
-    `SELECT id, definition, reach, disabled, version FROM routes
-     WHERE ($1::text[] IS NULL OR ((reach IS NULL OR reach && $1)
-         AND (definition->'zones' IS NULL OR definition->'zones' ?| $1)))
+    `SELECT id, definition, reach, disabled, version FROM routes r WHERE ${isRouteSeenBy('$1')}
        AND ($2::text IS NULL OR id > $2) AND ($3::text IS NULL OR id = $3) ORDER BY id LIMIT $4`,
     [zones ?? null, after ?? null, id ?? null, limit ?? null],
   );

@@ -8,6 +8,7 @@ import { PLATFORM, type Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { refuse, type Outcome } from '../outcome.ts';
+import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
 
 const CONFIRM_WITHIN = '2 days';
 /** Nobody gets more first mails than this a day, whoever asks for them. */
@@ -135,7 +136,7 @@ const noSuchSubscription = () => refuse('not-found', 'this link has expired: sub
 /** Those that write to people, the failing ones last. */
 async function findMailChannels(client: PoolClient): Promise<readonly string[]> {
   const { rows } = await client.query<{ id: string }>(
-    `SELECT id FROM channels WHERE kind = 'email' AND NOT disabled AND coalesce((settings->>'recipients')::int, 0) = 0
+    `SELECT id FROM channels WHERE ${IS_SHARED_MAIL_SERVER}
      ORDER BY failing_since IS NOT NULL, id`,
   );
   return rows.map(({ id }) => id);

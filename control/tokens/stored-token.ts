@@ -1,5 +1,6 @@
 import type { PoolClient } from 'pg';
 import type { Token } from '../../contracts/api/tokens.ts';
+import { coversZonesSql, type Zones } from '../zone-scope.ts';
 
 type TokenRow = Omit<Token, 'created_at' | 'expires_at' | 'used_at'> & {
   readonly created_at: Date;
@@ -16,23 +17,25 @@ const SELECT = `
   FROM machine_tokens t JOIN accounts a ON a.id = t.account_id
   WHERE t.revoked_at IS NULL AND (t.expires_at IS NULL OR t.expires_at > now())
     AND ($1::text IS NULL OR t.id = $1) AND ($2::text IS NULL OR a.handle = $2)
-    AND ($3::text IS NULL OR (t.name, t.id) > ($3, $4::text))
+    AND ($3::text IS NULL OR (t.name, t.id) > ($3, $4::text)) AND ${coversZonesSql('$6', 'a.zones')}
   ORDER BY t.name, t.id LIMIT $5`;
 
 export interface TokenChoice {
   readonly id?: string;
   /** Handle. */
   readonly account: string | null;
+  /** Only tokens of accounts within these zones. */
+  readonly zones: Zones;
   readonly after?: readonly [name: string, id: string] | undefined;
   readonly limit: number;
 }
 
 export async function selectTokens(
   database: Pick<PoolClient, 'query'>,
-  { id, account, after, limit }: TokenChoice,
+  { id, account, zones, after, limit }: TokenChoice,
 ): Promise<readonly Token[]> {
   const [name, afterId] = after ?? [null, null];
-  const { rows } = await database.query<TokenRow>(SELECT, [id ?? null, account, name, afterId, limit]);
+  const { rows } = await database.query<TokenRow>(SELECT, [id ?? null, account, name, afterId, limit, zones]);
   return rows.map((row) => ({
     ...row,
     created_at: row.created_at.toISOString(),

@@ -4,6 +4,7 @@ import type { Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import type { Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { coversZonesSql } from '../zone-scope.ts';
 
 /** Signs somebody out everywhere, and answers which sessions that ended. */
 export async function endSessionsOf(
@@ -12,7 +13,10 @@ export async function endSessionsOf(
   handle: string,
 ): Promise<Outcome<readonly string[]>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const { rowCount } = await client.query('SELECT FROM accounts WHERE handle = $1', [handle]);
+    const { rowCount } = await client.query(
+      `SELECT FROM accounts WHERE handle = $1 AND ${coversZonesSql('$2', 'zones')}`,
+      [handle, actor.zones],
+    );
     if (rowCount === 0) return noSuchAccount(handle);
     const { rows } = await client.query<{ id: string }>(
       `UPDATE sessions s SET ended_at = now(), ended_why = 'by-operator' FROM accounts a

@@ -27,6 +27,7 @@ export async function tellPeople(stores: ChannelStores, made: Map<string, string
   valueOf(await addChannel(stores, ADMIN, newChannelSchema.parse(siren)));
   const southerner = { handle: 'southerner', email: 'southerner@example.org', zones: ['south'] };
   valueOf(await addAccount(stores, ADMIN, newAccountSchema.parse(southerner)));
+  valueOf(await addAccount(stores, ADMIN, newAccountSchema.parse({ handle: 'northerner', zones: ['north'] })));
   valueOf(await changeAccount(stores, ADMIN, 'viewer', { email: 'viewer@example.org' }));
   for (const [zone, handle] of [
     ['north', 'viewer'],

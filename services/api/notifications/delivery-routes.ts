@@ -12,7 +12,7 @@ import { addPushTarget, listOwnPush, removePushTarget } from '../../../control/c
 import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
 import { findDelivery, listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
 import { repeatDelivery } from '../../../control/deliveries/repeat-delivery.ts';
-import { findProof } from '../../../control/proof/find-proof.ts';
+import { findSeenProof } from '../../../control/proof/find-proof.ts';
 import type { Operations } from '../http/operation.ts';
 
 const TAG = 'Notifications';
@@ -67,7 +67,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
     needs: 'viewer',
     scope: 'zone',
     reply: proofSchema,
-    handle: async () => ({ ok: true, value: await findProof(stores) }),
+    handle: async ({ actor }) => ({ ok: true, value: await findSeenProof(stores, actor) }),
   });
 
   operations.add({

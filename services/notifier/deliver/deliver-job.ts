@@ -1,3 +1,4 @@
+import { mayCarrySignInLinks } from '../../../control/channels/channel-scope.ts';
 import { loadChannels, type ChannelStores, type StoredChannel } from '../../../control/channels/stored-channel.ts';
 import { nextAttemptMs } from '../../../core/notifications/retries.ts';
 import { GatheredReads } from '../../../platform/postgres/gathered-reads.ts';
@@ -154,6 +155,9 @@ export class DeliverJob {
   /** What cannot be written for one keeps nothing from the others. */
   async #tell(channel: StoredChannel, letter: Letter): Promise<Sent> {
     const { stores, tellers, publicUrl, log } = this.#context;
+    if (letter.deliveries[0].purpose === 'account' && !mayCarrySignInLinks(channel)) {
+      return failed('sign-in links go only through shared email channels', 'recipient', { isFinal: true });
+    }
     try {
       return await tellers[channel.configuration.kind].tell(channel, {
         ...letter,

@@ -17,6 +17,8 @@ export interface WaitingDelivery {
   readonly time_zone: string;
   /** Zones of whoever wrote the route. */
   readonly reach: readonly string[] | null;
+  /** Zones whose admins manage the channel; null for a shared one. */
+  readonly channel_zones: readonly string[] | null;
   readonly remind_every_s: number | null;
   /** Hours in which the route tells. */
   readonly schedule: Schedule | null;
@@ -60,7 +62,7 @@ export async function loadLetters(
        r.definition->>'name' AS route_name, coalesce(r.definition->>'time_zone', s.time_zone, g.time_zone, 'UTC') AS time_zone,
        CASE WHEN s.id IS NOT NULL THEN json_build_object('id', s.id, 'email', s.email_sealed, 'language', s.language) END AS sealed, r.reach,
        (r.definition->>'remind_every_s')::int AS remind_every_s, r.definition->'schedule' AS schedule,
-       coalesce(g.ends_at < now(), false) AS is_too_late,
+       coalesce(g.ends_at < now(), false) AS is_too_late, (SELECT zones FROM channels WHERE id = d.channel_id) AS channel_zones,
        d.repeated_at IS NULL AND EXISTS (
          SELECT FROM deliveries o WHERE o.state = 'delivered' AND o.instead_of = coalesce(d.instead_of, d.id)
          UNION ALL SELECT FROM deliveries o WHERE o.state = 'delivered' AND o.id = d.instead_of) AS told_otherwise

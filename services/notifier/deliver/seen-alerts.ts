@@ -4,6 +4,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { PLATFORM, type Actor } from '../../../control/actor.ts';
 import { findAlerts } from '../../../control/alerts/find-alerts.ts';
 import type { WaitingDelivery } from './load-letters.ts';
+import { intersectZones } from '../../../control/zone-scope.ts';
 
 /** What an alert needs from its telling to the database, most of the time. */
 const STORED_WITHIN_MS = 1000;
@@ -114,6 +115,6 @@ export class SeenAlerts {
   }
 }
 
-/** Whoever gets a message sees what the own zones show; a channel sees what whoever wrote its route does. */
-export const zonesOf = ({ person, reach }: WaitingDelivery): Actor['zones'] =>
-  person === undefined ? reach : (person.zones?.map(({ id }) => id) ?? null);
+/** Zones that a message may show: those of its recipient (or else its route), limited to those of the admins who control its channel. */
+export const zonesOf = ({ person, reach, channel_zones: channelZones }: WaitingDelivery): Actor['zones'] =>
+  intersectZones(person === undefined ? reach : (person.zones?.map(({ id }) => id) ?? null), channelZones);

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { Transition } from '../../../contracts/alert-transition.ts';
 import { strongWithinM, type FeltShaking } from '../../../core/notifications/strong-shaking.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
+import { IS_SHARED_MAIL_SERVER } from '../../../control/channels/channel-scope.ts';
 
 /** The farthest that anybody can subscribe to. */
 const LARGEST_AREA_M = 500_000;
@@ -61,7 +62,7 @@ async function write(database: Pool, transition: Transition, recipients: readonl
     `INSERT INTO deliveries (id, purpose, alert_id, alert_version, kind, severity, channel_id, next_channels, recipient)
      SELECT t.id, 'alert', $3, $4, $5, $6, c.ids[1], c.ids[2:], t.recipient FROM unnest($1::uuid[], $2::text[]) AS t (id, recipient), (
        SELECT array_agg(id ORDER BY failing_since IS NOT NULL, id) AS ids FROM channels
-       WHERE kind = 'email' AND NOT disabled AND coalesce((settings->>'recipients')::int, 0) = 0) c
+       WHERE ${IS_SHARED_MAIL_SERVER}) c
      WHERE c.ids IS NOT NULL ON CONFLICT (id) DO NOTHING`,
     [ids, recipients, alertId, version, kind, severity],
   );

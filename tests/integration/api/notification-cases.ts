@@ -40,11 +40,13 @@ export const NOTIFICATION_CASES: Readonly<Record<string, RouteCases>> = {
   },
   'PATCH /v1/channels/{id}': {
     needs: 'admin',
+    isGlobal: true,
     right: { path: '/v1/channels/siren', body: { name: 'Big siren' }, check: is('siren') },
     bad: { path: '/v1/channels/siren', body: { name: '' }, pointer: '/name' },
   },
   'POST /v1/channels/{id}/secret': {
     needs: 'admin',
+    isGlobal: true,
     right: {
       path: '/v1/channels/siren/secret',
       body: { overlap_s: 60 },
@@ -54,11 +56,13 @@ export const NOTIFICATION_CASES: Readonly<Record<string, RouteCases>> = {
   },
   'POST /v1/channels/{id}/test': {
     needs: 'admin',
+    isGlobal: true,
     right: { path: '/v1/channels/siren/test', status: 202 },
     bad: { path: '/v1/channels/No%20id/test', pointer: '/id' },
   },
   'DELETE /v1/channels/{id}': {
     needs: 'admin',
+    isGlobal: true,
     right: { path: '/v1/channels/spare', status: 204 },
     bad: { path: '/v1/channels/No%20id', pointer: '/id' },
   },

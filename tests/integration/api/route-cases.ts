@@ -14,6 +14,8 @@ interface AskedFor {
 export interface RouteCases {
   /** `nobody` has to sign in for it. */
   readonly needs: Role | 'nobody';
+  /** Requested by a global admin, after checking that the admin of `north` is refused. */
+  readonly isGlobal?: true;
   /** Right use, and what it answers. `by` somebody who may do more than is needed. */
   readonly right: AskedFor & { readonly by?: Role; readonly status?: number; readonly check?: (body: never) => void };
   /** The same of something in another zone, and of something that there is not: one answer for both. */
@@ -169,14 +171,10 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     needs: 'viewer',
     right: { path: '/v1/blind-spots', check: ({ rule }: { rule: null }) => assert.equal(rule, null) },
   },
-  // Of all zones, and whoever asks here sees one.
   'GET /v1/audit': {
     needs: 'admin',
-    right: {
-      path: '/v1/audit',
-      status: 403,
-      check: ({ code }: { code: string }) => assert.equal(code, 'forbidden'),
-    },
+    isGlobal: true,
+    right: { path: '/v1/audit' },
     bad: { path: '/v1/audit?action=rule.eat', pointer: '/action' },
   },
   'GET /v1/places': {
@@ -257,15 +255,7 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
   },
   'GET /v1/jobs/{id}': ofNoJob(''),
   'POST /v1/jobs/{id}/cancellation': ofNoJob('/cancellation'),
-  // Of all zones, and whoever asks here sees one: queues.test.ts has who does.
-  'POST /v1/jobs/queues': {
-    needs: 'admin',
-    right: {
-      path: '/v1/jobs/queues',
-      status: 403,
-      check: ({ code }: { code: string }) => assert.equal(code, 'forbidden'),
-    },
-  },
+  'POST /v1/jobs/queues': { needs: 'admin', isGlobal: true, right: { path: '/v1/jobs/queues', status: 204 } },
   'GET /v1/statistics': {
     needs: 'viewer',
     right: {
@@ -282,6 +272,7 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     bad: { path: `/v1/statistics?${RANGE}&time_zone=Mars`, pointer: '/time_zone' },
   },
   'POST /v1/demo/quakes': {
+    isGlobal: true,
     needs: 'operator',
     right: {
       path: '/v1/demo/quakes',

@@ -33,6 +33,7 @@ const CASES = {
 
 let api: AskedApi;
 let workers: readonly AsyncDisposable[] = [];
+let globalToken: string;
 const tokens = new Map<Role, string>();
 /** What the names in braces of the cases stand for. */
 const made = new Map<string, string>();
@@ -86,6 +87,7 @@ before(async () => {
     made.set(id, (invited.body['invitation'] as { id: string }).id);
     made.set(code, String(invited.body['code']));
   }
+  globalToken = await api.grant({ role: 'admin', zones: null });
   made.set('link', await api.running.createLink('operator'));
 });
 after(async () => {
@@ -118,8 +120,9 @@ for (const [route, cases] of Object.entries(CASES)) {
       ...{ method, path: fill(path), token },
       body: body && (JSON.parse(fill(JSON.stringify(body))) as object),
     });
-  const { needs, elsewhere, bad } = cases;
-  const entitled = (): string | undefined => (needs === 'nobody' ? undefined : tokens.get(needs));
+  const { needs, isGlobal = false, elsewhere, bad } = cases;
+  const entitled = (): string | undefined =>
+    needs === 'nobody' ? undefined : isGlobal ? globalToken : tokens.get(needs);
 
   if (needs !== 'nobody') {
     test(`${route}: whoever has not signed in is told nothing`, async () => {
@@ -134,6 +137,12 @@ for (const [route, cases] of Object.entries(CASES)) {
     test(`${route}: a ${lower} may not`, async () => {
       const { status, body } = await ask(cases.right, tokens.get(lower));
       assert.deepEqual([status, (body as { code: string }).code], [403, 'forbidden']);
+    });
+  }
+
+  if (isGlobal) {
+    test(`${route}: a zone admin is refused`, async () => {
+      assert.equal((await ask(cases.right, tokens.get('admin'))).status, 403);
     });
   }
 

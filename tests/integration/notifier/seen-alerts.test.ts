@@ -16,7 +16,7 @@ test('in a storm, reading alerts for one route loses none of those that another 
     [STORM],
   );
   const deliver = (id: string, reach: readonly string[] | null): WaitingDelivery =>
-    ({ alert_id: id, alert_version: 1, reach }) as WaitingDelivery;
+    ({ alert_id: id, alert_version: 1, reach, channel_zones: null }) as WaitingDelivery;
   const ids = rows.map(({ id }) => id);
   const seen = new SeenAlerts(stores.database);
   assert.equal((await seen.find(ids.map((id) => deliver(id, null)))).size, STORM);
