@@ -47,7 +47,7 @@ function completeEnvironment(environment: Environment, { running, databaseUrl, r
   const isPublic = running !== undefined && (environment['TELLTALE_BROADCASTER_JWKS_PATH'] ?? '') === '';
   return {
     ...(isPublic && { TELLTALE_BROADCASTER_PUBLIC: 'true' }),
-    ...(running !== undefined && MADE_BY_START),
+    ...(running !== undefined && !hasSettings(environment, 'TELLTALE_API_KEY_RING') && MADE_BY_START),
     ...rest,
     REDIS_URL: redisUrl ?? SOMEWHERE.REDIS_URL,
     DATABASE_URL: databaseUrl ?? SOMEWHERE.DATABASE_URL,

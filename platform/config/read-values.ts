@@ -7,6 +7,9 @@ export interface SettingValues {
   readonly problems: readonly string[];
 }
 
+/** Settings that list one item per line. In any other, a second line is a mistake. */
+const MULTILINE: ReadonlySet<string> = new Set(['TELLTALE_API_KEY_RING']);
+
 /** What the environment says of these names, in itself or in files that `NAME_FILE` names. An empty value is none. */
 export function readValues(names: readonly string[], given: Environment): SettingValues {
   const environment = withCleanNames(given);
@@ -15,7 +18,8 @@ export function readValues(names: readonly string[], given: Environment): Settin
   for (const name of names) {
     const value = readValue(name, environment, problems);
     if (value === '') continue;
-    if (/[\r\n]/.test(value)) problems.push(`${name}: it has several lines, and a setting is one`);
+    if (/[\r\n]/.test(value) && !MULTILINE.has(name))
+      problems.push(`${name}: it has several lines, and a setting is one`);
     else values[name] = value;
   }
   return { values, problems };

@@ -50,7 +50,12 @@ export function serviceSettings(
 ): Readonly<Record<string, string>> {
   const { needs } = SERVICES[service];
   const foreign = Object.values<Service>(SERVICES).filter(({ name }) => name !== service);
-  const excluded = [...foreign.map(({ settingsPrefix }) => settingsPrefix), 'TELLTALE_DEV_'];
+  // The key ring is passed by value, and a service refuses a setting given both ways.
+  const excluded = [
+    ...foreign.map(({ settingsPrefix }) => settingsPrefix),
+    'TELLTALE_DEV_',
+    'TELLTALE_API_KEY_RING_FILE',
+  ];
   const isOwn = (name: string): boolean =>
     SHARED.test(name) || (name.startsWith('TELLTALE_') && !excluded.some((prefix) => name.startsWith(prefix)));
   return {

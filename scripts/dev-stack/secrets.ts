@@ -1,6 +1,16 @@
 import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readValues, type Environment } from '../../platform/config/read-values.ts';
+import { KeyRing } from '../../platform/crypto/key-ring.ts';
+import { CommandFailure } from '../process/failure.ts';
+
+/** The key ring of all services: the configured one, or else the installation's own. */
+export async function loadKeyRing(folder: string, env: Environment): Promise<string> {
+  const { values, problems } = readValues(['TELLTALE_API_KEY_RING'], env);
+  if (problems.length > 0) throw new CommandFailure(problems.join('\n'));
+  return values['TELLTALE_API_KEY_RING'] ?? (await loadSecret(folder, 'key-ring', () => KeyRing.createKey('first')));
+}
 
 /** A secret of this installation: made once, kept in a file that only its owner reads. */
 export async function loadSecret(folder: string, name: string, create = randomSecret): Promise<string> {

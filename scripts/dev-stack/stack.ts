@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { SERVICE_NAMES, type ServiceName } from '../../contracts/services.ts';
 import { tellBroker } from '../../cli/broker-logins/tell-broker.ts';
 import type { CommandFailure } from '../process/failure.ts';
-import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { openSigningKeys } from '../../platform/crypto/signing-keys.ts';
 import { describeExit } from '../process/exit-status.ts';
 import { openGuard, type Guard } from '../process/guard.ts';
@@ -15,7 +14,7 @@ import { compiledProgram } from './compiled.ts';
 import { plainEnvironment, serviceEnvironment, type IngestBroker, type Stores } from './environment.ts';
 import { lockFolder } from './lock-folder.ts';
 import { LoginsFollower } from '../../cli/broker-logins/logins-follower.ts';
-import { loadSecret } from './secrets.ts';
+import { loadKeyRing, loadSecret } from './secrets.ts';
 import type { StackSettings } from './settings.ts';
 import { showImportantLines } from './show-important-lines.ts';
 import { startPglite } from './start-pglite.ts';
@@ -62,7 +61,7 @@ export class Stack {
     const databaseUrl = this.settings.DATABASE_URL ?? (await this.#startDatabase());
     await this.run('migrate', ['scripts/migrate.js'], { redisUrl, databaseUrl });
     const people = {
-      keyRing: await loadSecret(folder, 'key-ring', () => KeyRing.createKey('first')),
+      keyRing: await loadKeyRing(folder, process.env),
       tokensFolder: join(folder, 'tokens'),
       hasOwnDatabase: this.settings.DATABASE_URL !== undefined,
     };

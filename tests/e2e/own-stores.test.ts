@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,6 +27,7 @@ import { findPlatformPorts } from '../support/platform-ports.ts';
 import { startProgram, type ServiceSettings, type TestProcess } from '../support/process.ts';
 import { send } from '../support/raw-http.ts';
 import { Registry } from '../support/registry.ts';
+import { findShellExamples, runShellExamples } from '../support/shell-examples.ts';
 import { SignedDevice } from '../support/signed-device.ts';
 import { openWorkerStores, type WorkerStores } from '../support/worker-stores.ts';
 
@@ -70,13 +71,17 @@ test('it runs a broker: devices that register while it runs publish with their l
   assert.equal(accepted, sent);
 });
 
-/** For a program of somebody who may change devices and work on alerts. */
-async function createToken(): Promise<string> {
+/** Creates an account and returns an API token with all of its permissions. */
+async function createToken(handle: string, role: 'operator' | 'admin'): Promise<string> {
   const accounts = { database: stores.database, keyRing: KeyRing.parse(await loadSecret(folder, 'key-ring')) };
   const actor = createLocalOperator('test', 'localhost');
-  const account = { handle: 'ana', email: null, role: 'operator', zones: null } as const;
+  const account = { handle, email: `${handle}@example.org`, role, zones: null } as const;
   valueOf(await addAccount(accounts, actor, account));
-  const input = parseInput(newTokenSchema, { name: 'example', account: 'ana', scopes: ['operate'] });
+  const input = parseInput(newTokenSchema, {
+    name: 'example',
+    account: handle,
+    scopes: [role === 'admin' ? 'administer' : 'operate'],
+  });
   return valueOf(await addToken(stores, actor, valueOf(input))).secret;
 }
 
@@ -89,7 +94,7 @@ test('a client made from the API’s own document adds a device, hears of its al
   const device = new SignedDevice('dev-1');
   const env = {
     ...process.env,
-    ...{ TELLTALE_URL: url, TELLTALE_TOKEN: await createToken(), DEVICE: device.id },
+    ...{ TELLTALE_URL: url, TELLTALE_TOKEN: await createToken('ana', 'operator'), DEVICE: device.id },
     PUBLIC_KEY: Buffer.from(device.key().publicKey).toString('base64url'),
   };
   const running = spawn(process.execPath, [program], { env, stdio: ['ignore', 'pipe', 'inherit'] });
@@ -116,6 +121,31 @@ test('Ctrl-C ends everything in order', async () => {
   assert.equal(code, 0, lines());
   assertNoStack('start', start.running.lastLines(Infinity));
   assert.ok(await isPortFree('127.0.0.1', portOf('TELLTALE_DEV_MQTT_PORT')), 'the broker is still there');
+});
+
+test('the key ring is rotated by the commands in the manual', async () => {
+  const [addKey, rotate, ...others] = findShellExamples(await readFile('docs/people.md', 'utf8'));
+  assert.ok(addKey !== undefined && rotate !== undefined && others.length === 0);
+  const token = await createToken('ben', 'admin');
+  const added = await runShellExamples([addKey], settings);
+  assert.equal(added.code, 0, added.errors);
+  const { newest } = KeyRing.parse(await loadSecret(folder, 'key-ring'));
+  assert.notEqual(newest, 'first');
+
+  await start[Symbol.asyncDispose]();
+  start = await startProgram('scripts/start.js', ['--no-sim'], settings);
+  await eventually(() => assert.match(lines(), /Telltale is ready/), READY_DEADLINE_MS);
+  const commands = `telltale() { node dist/cli/main.js "$@"; }\n${rotate.commands}`;
+  const rotated = await runShellExamples([{ ...rotate, commands }], settings);
+  assert.equal(rotated.code, 0, rotated.errors);
+
+  const { rows } = await stores.database.query(
+    `SELECT split_part(email_sealed, '.', 1) AS key FROM accounts WHERE handle = 'ben'`,
+  );
+  assert.deepEqual(rows, [{ key: newest }]);
+  const url = `http://127.0.0.1:${portOf('TELLTALE_API_PORT')}/v1/accounts/ben`;
+  assert.match(await (await fetch(url, { headers: { authorization: `Bearer ${token}` } })).text(), /ben@example\.org/);
+  assert.equal((await start.running.stop(STOP_DEADLINE_MS, 'SIGINT')).code, 0, lines());
 });
 
 test('a port of the broker that is taken is named with the variable that changes it', async () => {
