@@ -51,7 +51,7 @@ export function addDeviceRoutes(operations: Operations, stores: DetailStores): v
     handle: async ({ actor }, { query, reply }) => {
       const page = await listMapDevices(stores, actor, query);
       if (!page.ok) return page;
-      void reply.header('etag', tagOf(page.value.items));
+      void reply.header('etag', tagOf(page.value.items, page.value.next));
       return { ok: true, value: { items: [...page.value.items], next: page.value.next } };
     },
   });
@@ -112,7 +112,10 @@ export function withVersion(reply: FastifyReply, described: Outcome<DescribedDev
 }
 
 /** Weak: when a device that is online was last heard changes all the time, and no map shows it. */
-function tagOf(devices: readonly MapDevice[]): string {
+function tagOf(devices: readonly MapDevice[], next: string | null): string {
   const shown = devices.map((device) => (device.state === 'online' ? { ...device, heard_at: null } : device));
-  return `W/"${createHash('sha256').update(JSON.stringify(shown)).digest('base64url').slice(0, 22)}"`;
+  return `W/"${createHash('sha256')
+    .update(JSON.stringify([shown, next]))
+    .digest('base64url')
+    .slice(0, 22)}"`;
 }

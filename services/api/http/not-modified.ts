@@ -1,11 +1,16 @@
 import type { FastifyInstance } from 'fastify';
+import { withContentHash } from './versions.ts';
 
-/** Answers 304 to whoever has what would be sent (RFC 9110, section 13.1.2): a route only names its `ETag`. */
+/** Handles conditional GET (RFC 9110, section 13.1.2) and the default cache policy, so that a route only sets its `ETag`. */
 export function answerNotModified(server: FastifyInstance): void {
   server.addHook('onSend', (request, reply, payload, done) => {
-    const tag = reply.getHeader('etag');
+    if (!reply.hasHeader('cache-control')) void reply.header('cache-control', 'private, no-cache');
+    const routeTag = reply.getHeader('etag');
+    if (typeof routeTag !== 'string') return done(null, payload);
+    const tag = typeof payload === 'string' ? withContentHash(routeTag, payload) : routeTag;
+    void reply.header('etag', tag);
     const known = request.headers['if-none-match'];
-    const mayKnow = request.method === 'GET' && reply.statusCode === 200 && typeof tag === 'string';
+    const mayKnow = request.method === 'GET' && reply.statusCode === 200;
     if (!mayKnow || known === undefined || !isKnown(known, tag)) return done(null, payload);
     void reply.status(304).removeHeader('content-length').removeHeader('content-type');
     done(null, '');

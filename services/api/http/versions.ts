@@ -12,6 +12,15 @@ export function tellVersion(reply: FastifyReply, version: number, content?: obje
   void reply.header('etag', `"${version}${part}"`);
 }
 
+/**
+ * Appends a hash of the body to a version tag. A version counts only edits, while a body also holds live state such as presence and
+ * keys, so caches must compare the hash. `If-Match` compares only the version.
+ */
+export function withContentHash(tag: string, body: string): string {
+  if (!/^"\d+"$/.test(tag)) return tag;
+  return `${tag.slice(0, -1)}.${createHash('sha256').update(body).digest('hex').slice(0, 16)}"`;
+}
+
 /** The version that was seen; undefined for whatever it is. A tag that is none of ours matches nothing. */
 export function readVersion({ headers }: FastifyRequest): number | undefined {
   const tag = headers['if-match'];

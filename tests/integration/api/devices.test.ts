@@ -113,6 +113,21 @@ test('nobody overwrites what somebody else has changed', async () => {
   assert.equal((await ask({ ...change, headers: {}, body: { disabled: true } })).status, 200);
 });
 
+test('new readings invalidate a cached device, but not the version for If-Match', async () => {
+  const path = '/v1/devices/nowhere-1';
+  const tag = String((await ask({ path })).headers.get('etag'));
+  await region.send({ device: 'nowhere-1', readings: [numberReading('acc_x', Date.now() * 1000, 7)] });
+  const { status, body } = await ask({ path, headers: { 'if-none-match': tag } });
+  assert.deepEqual([status, (body as Device | null)?.metrics[0]?.value], [200, 7]);
+  const rename = async (name: string, seen: string) =>
+    (await ask({ method: 'PATCH', path, headers: { 'if-match': seen }, body: { name } })).status;
+  assert.equal(await rename('zy', tag), 200);
+  // Earlier releases sent the bare version.
+  const bare = String((await ask({ path })).headers.get('etag')).replace(/\.\w+/, '');
+  assert.equal((await ask({ path, headers: { 'if-none-match': bare } })).status, 200);
+  assert.deepEqual([await rename('zz', bare), await rename('zx', bare)], [200, 412]);
+});
+
 test('a creation that is asked for again is answered as the first time', async () => {
   const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const body = { id: 'keyed', public_key: publicKey.export({ type: 'spki', format: 'pem' }), site: 'Pier' };

@@ -169,8 +169,10 @@ for (const [route, cases] of Object.entries(CASES)) {
 
   test(`${route}: right use`, async () => {
     const { by } = cases.right;
-    const { status, body } = await ask(cases.right, by === undefined ? entitled() : tokens.get(by));
+    const { status, body, headers } = await ask(cases.right, by === undefined ? entitled() : tokens.get(by));
     assert.equal(status, cases.right.status ?? 200, JSON.stringify(body));
+    assert.ok(headers.has('cache-control'), 'caches would guess how long the response is fresh');
+    assert.doesNotMatch(headers.get('etag') ?? '', /"\d+"/, 'a version alone does not identify the content');
     (cases.right.check as ((given: unknown) => void) | undefined)?.(body);
   });
 }
