@@ -45,6 +45,13 @@ export function formatMeasure(value: number, unit: string | null, locale: string
   return sign === '' ? formatStrength(value, locale) : `${formatStrength(value, locale)}${JOINED}${sign}`;
 }
 
+/** A reading with its sign and up to six significant digits, without padding: `−18.4 °C`, `1,013.25 hPa`. */
+export function formatReading(value: number, unit: string | null, locale: string): string {
+  const [mantissa = '', exponent = '0'] = Number(value.toPrecision(6)).toExponential().split('e');
+  const decimals = (mantissa.split('.')[1]?.length ?? 0) - Number(exponent);
+  return `${formatNumber(value, locale, Math.min(12, Math.max(0, decimals)))}${JOINED}${signOf(unit)}`.trimEnd();
+}
+
 /** `94.1 %` */
 export function formatShare(share: number, locale: string): string {
   // Nearly always is not always.

@@ -1,5 +1,5 @@
 import type { Activity } from '../../contracts/api/devices.ts';
-import { lineThrough, strengthOf } from './trace.ts';
+import { lineThrough } from './trace.ts';
 
 const WIDTH = 144;
 const HEIGHT = 24;
@@ -8,8 +8,8 @@ const QUIETEST = 0.003;
 const STRONGEST = 2;
 
 export function Spark({ activity: { peaks, unit } }: { readonly activity: Activity }) {
-  const most = strengthOf(peaks) || 1;
-  const least = Math.min(...peaks.filter((peak) => peak !== null));
+  const values = peaks.filter((peak) => peak !== null);
+  const [least, most] = [Math.min(...values), Math.max(...values)];
   const share =
     unit === 'm/s2'
       ? (value: number) => Math.log(Math.max(QUIETEST, value) / QUIETEST) / Math.log(STRONGEST / QUIETEST)

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { capStatusSchema } from '../../core/alerts/alert.ts';
+import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { TAG } from '../../core/detection/rule-parts.ts';
 import { lineSchema, momentSchema, namedSchema, pageOf, pageQuerySchema, pointSchema, severalOf } from './parts.ts';
 
@@ -59,8 +59,19 @@ export const listedDeviceSchema = z.object({
   late_by_s: z.number().nullable(),
 });
 export type ListedDevice = z.infer<typeof listedDeviceSchema>;
+
+const deviceOverviewSchema = listedDeviceSchema.extend({
+  /** The newest stored reading of the device's first numeric metric, if any. */
+  latest: z.object({ metric: z.string(), value: z.number(), unit: z.string().nullable(), at: momentSchema }).optional(),
+  /** The most severe active alert about the device, if any. Actual alerts take precedence over exercises and tests. */
+  alert: z
+    .object({ id: z.string(), headline: z.string(), severity: severitySchema, status: capStatusSchema })
+    .optional(),
+});
+export type DeviceOverview = z.infer<typeof deviceOverviewSchema>;
+
 /** `counts` are those of all states, by the other members of the query. */
-export const devicesSchema = pageOf(listedDeviceSchema).extend({
+export const devicesSchema = pageOf(deviceOverviewSchema).extend({
   counts: z.object({ online: z.int(), late: z.int(), silent: z.int(), disabled: z.int() }),
 });
 export type Devices = z.infer<typeof devicesSchema>;

@@ -79,7 +79,7 @@ export async function loadActivity(
     return {
       device,
       measure: axes?.measure ?? first.metric,
-      unit: first.unit,
+      unit: measured[0]?.unit ?? null,
       from: new Date(fromS * 1000).toISOString(),
       step_s: stepS,
       peaks: peaksOf(measured, axes !== undefined),

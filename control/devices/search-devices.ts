@@ -6,6 +6,7 @@ import { isSeenBy, type Actor } from '../actor.ts';
 import { pageOfRows, parsePlace } from '../cursor.ts';
 import type { Outcome } from '../outcome.ts';
 import { RANKED_STATES, rankOf, type DeviceStores } from './contacts.ts';
+import { loadOverviews } from './device-overview.ts';
 import { describeListed, LISTED, SUMMARY, summarise, type ListedRow, type SummaryRow } from './device-summary.ts';
 
 export interface DeviceSearch {
@@ -71,7 +72,7 @@ export async function searchDevices(
   const counts = rows[0]?.counts ?? {};
   const count = (counted: DeviceState): number => counts[RANKED_STATES.indexOf(counted)] ?? 0;
   return accept({
-    items: [...(await describeListed(redis, fleet, page.items))],
+    items: await loadOverviews(database, actor, await describeListed(redis, fleet, page.items)),
     next: page.next,
     counts: { online: count('online'), late: count('late'), silent: count('silent'), disabled: count('disabled') },
   });

@@ -1,19 +1,20 @@
-import { activitySchema, type Activity, type ListedDevice } from '../../../contracts/api/devices.ts';
+import { activitySchema, type Activity, type DeviceOverview } from '../../../contracts/api/devices.ts';
 import { ask, withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { formatNumber, signOf } from '../../format/measures.ts';
+import { formatNumber } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
 import { Spark } from '../../pieces/spark.tsx';
 import { State } from '../../pieces/state.tsx';
-import { strengthOf } from '../../pieces/trace.ts';
 import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { AlertMark } from './alert-mark.tsx';
+import { LatestValue } from './latest-value.tsx';
 
 const EVERY_MS = 5000;
 /** As many as the API tells at once. */
 const MOST_PLOTTED = 100;
 
-export function DeviceTable({ devices }: { readonly devices: readonly ListedDevice[] }) {
+export function DeviceTable({ devices }: { readonly devices: readonly DeviceOverview[] }) {
   const t = texts.value.devices;
   const ids = devices
     .filter(({ state }) => state === 'online')
@@ -26,9 +27,6 @@ export function DeviceTable({ devices }: { readonly devices: readonly ListedDevi
   );
   const items = activity.data.value?.items ?? [];
   const byDevice = new Map(items.map((item) => [item.device, item]));
-  const units = new Set(items.map(({ unit }) => unit));
-  const [common] = units;
-  const unit = units.size === 1 && common ? `, ${signOf(common)}` : '';
   const [first] = items;
   const length = first === undefined ? 60 : first.peaks.length * first.step_s;
   return (
@@ -39,16 +37,13 @@ export function DeviceTable({ devices }: { readonly devices: readonly ListedDevi
           <th>{t.state}</th>
           <th class="zone">{t.zone}</th>
           <th>{t.lately(texts.value.span(spanOf(length)))}</th>
-          <th class="num">
-            {t.strongest}
-            {unit}
-          </th>
+          <th class="num">{t.value}</th>
           <th class="num">{t.clock}</th>
         </tr>
       </thead>
       <tbody>
         {devices.map((device) => (
-          <DeviceRow key={device.id} device={device} activity={byDevice.get(device.id)} hasUnit={unit === ''} />
+          <DeviceRow key={device.id} device={device} activity={byDevice.get(device.id)} />
         ))}
       </tbody>
     </table>
@@ -56,16 +51,13 @@ export function DeviceTable({ devices }: { readonly devices: readonly ListedDevi
 }
 
 interface DeviceRowProps {
-  readonly device: ListedDevice;
+  readonly device: DeviceOverview;
   readonly activity: Activity | undefined;
-  readonly hasUnit: boolean;
 }
 
-function DeviceRow({ device, activity, hasUnit }: DeviceRowProps) {
+function DeviceRow({ device, activity }: DeviceRowProps) {
   const t = texts.value;
-  const { locale } = reader.value;
   const why = whyOf(device, now.value, t);
-  const strongest = activity && strengthOf(activity.peaks);
   return (
     <tr>
       <td>
@@ -74,6 +66,7 @@ function DeviceRow({ device, activity, hasUnit }: DeviceRowProps) {
             {device.name ?? device.id}
           </a>
           {device.name !== null && <span class="mono">{device.id}</span>}
+          {device.alert !== undefined && <AlertMark alert={device.alert} />}
         </span>
       </td>
       <td>
@@ -83,11 +76,7 @@ function DeviceRow({ device, activity, hasUnit }: DeviceRowProps) {
       <td class="zone soft">{device.zones.map(({ name }) => name).join(', ')}</td>
       <td class="trace-cell">{activity !== undefined && <Spark activity={activity} />}</td>
       <td class="num value">
-        {strongest === undefined ? (
-          <span class="quiet">–</span>
-        ) : (
-          `${formatNumber(strongest, locale, strongest < 100 ? 3 : 0)}${hasUnit ? ` ${signOf(activity?.unit ?? null)}` : ''}`
-        )}
+        <LatestValue latest={device.latest} activity={activity} />
       </td>
       <td class="num clock-cell">
         <ClockOffset behindMs={device.behind_ms} />
@@ -109,7 +98,7 @@ export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) 
 }
 
 /** Why it is not simply online. */
-function whyOf(device: ListedDevice, nowMs: number, t: Texts): string | undefined {
+function whyOf(device: DeviceOverview, nowMs: number, t: Texts): string | undefined {
   const { state, refused, heard_at: heardAt, late_by_s: lateByS } = device;
   if (state === 'late' && lateByS !== null) return t.devices.lateBy(t.span(spanOf(lateByS)));
   if (state !== 'silent') return undefined;

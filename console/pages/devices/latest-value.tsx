@@ -1,0 +1,34 @@
+import type { Activity, DeviceOverview } from '../../../contracts/api/devices.ts';
+import { now } from '../../api/clock.ts';
+import { formatMeasure, formatReading } from '../../format/measures.ts';
+import { spanOf } from '../../format/times.ts';
+import { strengthOf } from '../../pieces/trace.ts';
+import { reader, texts } from '../../texts/texts.ts';
+
+interface LatestValueProps {
+  readonly latest: DeviceOverview['latest'];
+  readonly activity: Activity | undefined;
+}
+
+/** The latest reading and its age. Accelerometers show their recent peak, since one sample of one axis says nothing. */
+export function LatestValue({ latest, activity }: LatestValueProps) {
+  const t = texts.value;
+  const { locale } = reader.value;
+  if (activity?.unit === 'm/s2' && activity.peaks.some((peak) => peak !== null)) {
+    return (
+      <>
+        {formatMeasure(strengthOf(activity.peaks), activity.unit, locale)}
+        <span class="why">{t.devices.peak(t.span(spanOf(activity.peaks.length * activity.step_s)))}</span>
+      </>
+    );
+  }
+  if (latest === undefined || latest.unit === 'm/s2') return <span class="quiet">–</span>;
+  return (
+    <>
+      <span title={latest.metric}>{formatReading(latest.value, latest.unit, locale)}</span>
+      <time class="why" dateTime={latest.at}>
+        {t.ago(spanOf((now.value - Date.parse(latest.at)) / 1000))}
+      </time>
+    </>
+  );
+}

@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { addKey } from '../../../control/keys/change-keys.ts';
+import { numberReading } from '../../support/admitted-packs.ts';
+import {
+  assertForEverybody,
+  openConsoleBrowser,
+  says,
+  textOf,
+  untilLoaded,
+  type ConsoleBrowser,
+} from '../../support/console-browser.ts';
+import { thresholdRule } from '../../support/detecting.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ObservedRegion } from '../../support/observed-region.ts';
+import { expectOk, openApi, operator, type RunningApi } from '../../support/running-api.ts';
+import { startStoringAlerts } from '../../support/storing-alerts.ts';
+import { SHARD_COUNT } from '../../support/worker-stores.ts';
+
+let api: RunningApi;
+let browser: ConsoleBrowser;
+let page: Page;
+
+const temperature = (value: number, ageS: number) =>
+  numberReading('temperature', (Date.now() - ageS * 1000) * 1000, value, 'Cel');
+
+before(async () => {
+  api = await openApi();
+  await api.stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
+  const warm = { scope: { metrics: ['temperature'] }, status: 'Actual' };
+  const region = await ObservedRegion.open(api.stores, [
+    thresholdRule({ ...warm, id: 'a-warm', headline: 'Warm', severity: 'Minor' }),
+    thresholdRule({ ...warm, id: 'b-too-warm', headline: 'Too warm' }),
+    thresholdRule({ ...warm, id: 'c-trial', headline: 'Trial', severity: 'Extreme', status: 'Test' }),
+  ]);
+  await using _storing = await startStoringAlerts(api.stores);
+  await region.send(
+    { device: 'north-1', readings: [temperature(12, 9), temperature(-18, 6), temperature(-5.1, 3)] },
+    { device: 'south-1', readings: [temperature(11.5, 3)] },
+    { device: 'nowhere-1', readings: [temperature(-18.25, 7200)] },
+  );
+  await eventually(async () => {
+    const { rows } = await api.stores.database.query('SELECT state, count(*)::int FROM alerts GROUP BY 1 ORDER BY 1');
+    assert.deepEqual(rows, [
+      { state: 'active', count: 3 },
+      { state: 'cleared', count: 3 },
+    ]);
+  });
+  await api.signInAs({ handle: 'ana', role: 'admin' });
+  browser = await openConsoleBrowser(api.url);
+  page = await browser.open(`/devices#welcome=${await api.createLink('ana')}`);
+  await untilLoaded(page);
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await api[Symbol.asyncDispose]();
+});
+
+test('the list shows the latest value with its sign and age, and the most severe active alert', async () => {
+  const cell = (device: string, selector: string) => textOf(page, `tr:has([href="/devices/${device}"]) ${selector}`);
+  await says(page, 'north-1');
+  assert.match(await cell('north-1', '.value'), /^−5\.1\s°C\d+\s\w+ ago$/);
+  assert.match(await cell('south-1', '.value'), /^11\.5\s°C/);
+  assert.match(await cell('nowhere-1', '.value'), /^−18\.25\s°C2\sh ago$/);
+  assert.equal(await cell('south-1', '.alert-mark'), 'Severe Too warm');
+  assert.equal(await cell('north-1', '.alert-mark'), '');
+  await assertForEverybody(page);
+});
+
+test('a device page in the browser cache shows a key that was added since', async () => {
+  await page.setCacheEnabled(true);
+  await browser.go(page, '/devices/north-1');
+  const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const key = { id: 'second-key', public_key: publicKey.export({ type: 'spki', format: 'pem' }).toString() };
+  expectOk(await addKey(api.stores, operator, 'north-1', key));
+  await browser.load(page, '/devices/north-1');
+  assert.match(await textOf(page, '[aria-labelledby=keys]'), /second-key/);
+});
+
+test('the console credits GeoNames', async () => {
+  assert.equal(await textOf(page, '.me .credit'), 'Place names: GeoNames, CC BY 4.0');
+});
