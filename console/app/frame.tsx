@@ -7,6 +7,7 @@ import { hearing } from '../live/live-alerts.ts';
 import { loadProof, proof } from '../live/proof.ts';
 import { canPush, tellMeHere } from '../live/push.ts';
 import { Icon } from '../pieces/icon.tsx';
+import { PlaceCredit } from '../pieces/place-credit.tsx';
 import { language, languages, reader, speak, texts } from '../texts/texts.ts';
 import { Flag } from './flag.tsx';
 import { findManual } from './manual.ts';
@@ -165,6 +166,7 @@ function Preferences() {
       <button class="btn" onClick={() => void signOut()}>
         {t.signOut}
       </button>
+      <PlaceCredit />
     </>
   );
 }

@@ -58,6 +58,7 @@ export const en = {
     theme: 'Light or dark',
     cancel: 'Cancel',
     language: 'Language',
+    placeNames: 'Place names',
     manual: 'Explain this page',
     signOut: 'Sign out',
     lost: 'There is no such page',

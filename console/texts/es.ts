@@ -63,6 +63,7 @@ export const es: Texts = {
     theme: 'Claro u oscuro',
     cancel: 'Cancelar',
     language: 'Idioma',
+    placeNames: 'Topónimos',
     manual: 'Explicar esta página (en inglés)',
     signOut: 'Cerrar sesión',
     lost: 'Esa página no existe',

@@ -16,6 +16,7 @@ import { agreementOf } from '../../pieces/alert-words.ts';
 import { arrivalsOf, positionOf, secondsLeft } from '../../pieces/arrivals.ts';
 import { Command } from '../../pieces/command.tsx';
 import { Icon, severityIcon } from '../../pieces/icon.tsx';
+import { PlaceCredit } from '../../pieces/place-credit.tsx';
 import { language, languages, reader, speak, texts } from '../../texts/texts.ts';
 import { areaOf, countMails, type Area, type Choice } from './area.ts';
 import { Line } from './line.tsx';
@@ -108,6 +109,7 @@ export function PublicPage() {
           </section>
         </div>
         <p class="soft">{t.open.official}</p>
+        <PlaceCredit />
       </main>
     </>
   );

@@ -57,7 +57,7 @@ export async function writeNotice(
     case 'subscription': {
       const url = `${publicUrl}/public#confirm=${tokenOf(stores.keyRing, subscriber?.id ?? '')}`;
       const { title, text, action } = texts.subscription(String(about?.['place']));
-      return { title, text, action: { text: action, url } };
+      return { title, text, hasPlaceNames: true, action: { text: action, url } };
     }
     default:
       return { status: 'Test', title: 'Telltale', text: texts.works };

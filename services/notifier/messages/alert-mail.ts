@@ -13,6 +13,7 @@ import {
   paragraph,
 } from './mail-styles.ts';
 import { warningOf } from './notice.ts';
+import { namesPlaces, placeCredit } from './place-credit.ts';
 import { formatTime, TEXTS, type Language } from './texts.ts';
 
 export interface WrittenMail {
@@ -65,6 +66,7 @@ function writeText(news: AlertNews, { language, timeZone, sentMs, reason, leaveU
       '-- ',
       `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`,
       ...(leaveUrl === undefined ? [] : [`${texts.stop}: ${leaveUrl}`]),
+      ...placeCredit(namesPlaces(news), language).text,
     ].join('\n'),
   ];
   return `${blocks.filter((block) => block !== undefined).join('\n\n')}\n`;
@@ -105,6 +107,7 @@ function writeHtml(news: AlertNews, frame: MailFrame): string {
       footer([
         html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${texts.later}`,
         html`${reason} ${leaveUrl === undefined ? undefined : why}`,
+        ...placeCredit(namesPlaces(news), language).html,
       ]),
     ],
   });

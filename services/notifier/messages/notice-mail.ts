@@ -2,6 +2,7 @@ import { html } from '../../../platform/sending/mail/html.ts';
 import type { MailFrame, WrittenMail } from './alert-mail.ts';
 import { button, buttons, footer, heading, link, mailPage, notRealBand, paragraph } from './mail-styles.ts';
 import { subjectOf, warningOf, type Notice } from './notice.ts';
+import { placeCredit } from './place-credit.ts';
 import { formatTime, TEXTS } from './texts.ts';
 
 export function writeNoticeMail(notice: Notice, { language, timeZone, sentMs, leaveUrl }: MailFrame): WrittenMail {
@@ -10,12 +11,13 @@ export function writeNoticeMail(notice: Notice, { language, timeZone, sentMs, le
   const subject = subjectOf(notice, language);
   const sent = texts.sentAt(formatTime(sentMs, timeZone, language));
   const warning = warningOf(status, language);
+  const credit = placeCredit(notice.hasPlaceNames === true, language);
   const blocks = [
     warning?.toUpperCase(),
     `${subject}.`,
     text,
     action && `${action.text}:\n${action.url}`,
-    ['-- ', sent, ...(leaveUrl === undefined ? [] : [`${texts.stop}: ${leaveUrl}`])].join('\n'),
+    ['-- ', sent, ...(leaveUrl === undefined ? [] : [`${texts.stop}: ${leaveUrl}`]), ...credit.text].join('\n'),
   ];
   const page = mailPage({
     ...{ language, title: subject, preview: warning ?? text },
@@ -25,7 +27,7 @@ export function writeNoticeMail(notice: Notice, { language, timeZone, sentMs, le
         <td style="padding:20px 20px 0">${heading(subject)}${paragraph(text)}</td>
       </tr>`,
       ...(action === undefined ? [] : [buttons([button(action.text, action.url, true)])]),
-      footer([html`${sent}`, ...(leaveUrl === undefined ? [] : [link(texts.stop, leaveUrl)])]),
+      footer([html`${sent}`, ...(leaveUrl === undefined ? [] : [link(texts.stop, leaveUrl)]), ...credit.html]),
     ],
   });
   return { subject, text: `${blocks.filter((block) => block !== undefined).join('\n\n')}\n`, html: page };

@@ -7,6 +7,7 @@ export interface Notice {
   readonly status?: 'Exercise' | 'Test';
   readonly title: string;
   readonly text: string;
+  readonly hasPlaceNames?: boolean;
   readonly action?: { readonly text: string; readonly url: string };
 }
 

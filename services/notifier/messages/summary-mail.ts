@@ -2,6 +2,7 @@ import { html } from '../../../platform/sending/mail/html.ts';
 import type { AlertNews } from './alert-news.ts';
 import type { MailFrame, WrittenMail } from './alert-mail.ts';
 import { FONT, footer, heading, inkOf, link, mailPage } from './mail-styles.ts';
+import { namesPlaces, placeCredit } from './place-credit.ts';
 import { formatTime, TEXTS } from './texts.ts';
 
 const MOST_SHOWN = 100;
@@ -17,6 +18,7 @@ export function writeSummaryMail(all: readonly AlertNews[], frame: MailFrame): W
     : `${all.every(({ alert }) => alert.status === 'Test') ? texts.test : texts.exercise}: ${count}`;
   const shown = [...all].sort((a, b) => b.alert.began_at.localeCompare(a.alert.began_at)).slice(0, MOST_SHOWN);
   const left = all.length - shown.length;
+  const credit = placeCredit(shown.some(namesPlaces), language);
   const text = [
     `${subject}.`,
     ...shown.map(({ began, severity, title, url }) => `${began}  ${severity}: ${title}\n${url}`),
@@ -25,6 +27,7 @@ export function writeSummaryMail(all: readonly AlertNews[], frame: MailFrame): W
       '-- ',
       `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`,
       ...(leaveUrl === undefined ? [] : [`${texts.stop}: ${leaveUrl}`]),
+      ...credit.text,
     ].join('\n'),
   ].join('\n\n');
   const rows = shown.map(({ alert, began, severity, title, url }) => {
@@ -46,6 +49,7 @@ export function writeSummaryMail(all: readonly AlertNews[], frame: MailFrame): W
       footer([
         html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}${left === 0 ? '' : ` + ${left}`}`,
         html`${leaveUrl === undefined ? undefined : link(texts.stop, leaveUrl)}`,
+        ...credit.html,
       ]),
     ],
   });

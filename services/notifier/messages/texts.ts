@@ -23,6 +23,7 @@ export interface Texts {
   readonly test: string;
   readonly nothingHappened: string;
   readonly falseAlarm: string;
+  readonly placeNames: string;
   readonly near: (what: string, place: string) => string;
   readonly beganAt: (time: string) => string;
   readonly arrives: (zone: string) => string;
@@ -61,6 +62,7 @@ const en: Texts = {
   test: 'Test',
   nothingHappened: 'Nothing has happened.',
   falseAlarm: 'False alarm',
+  placeNames: 'Place names',
   near: (what, place) => `${what} near ${place}`,
   beganAt: (time) => `began at ${time}`,
   arrives: (zone) => `Strong shaking arrives, ${zone}`,
@@ -124,6 +126,7 @@ const es: Texts = {
   test: 'Prueba',
   nothingHappened: 'No ha pasado nada.',
   falseAlarm: 'Falsa alarma',
+  placeNames: 'Topónimos',
   near: (what, place) => `${what} cerca de ${place}`,
   beganAt: (time) => `empezó a las ${time}`,
   arrives: (zone) => `La sacudida fuerte llega, ${zone}`,

@@ -176,6 +176,7 @@ test('what is broken on the way fits a phone', async () => {
 test('a stranger subscribes to an area, is told of an earthquake there and of none elsewhere, and leaves', async () => {
   server.mails.length = 0;
   const page = await browser.open('/public');
+  await says(page, 'Place names: GeoNames, CC BY 4.0');
   await page.waitForSelector('.area select');
   const place = await page.evaluate(
     `[...document.querySelectorAll('.area option')].find(({ text }) => text === 'Ometepec')?.value`,

@@ -58,6 +58,7 @@ test('a stranger confirms, hears of earthquakes there and of none elsewhere, and
   valueOf(await subscribe(platform.accounts, wanted, null));
   const first = await nextMail();
   assert.equal(headerOf(first, 'subject'), 'Earthquakes near Acapulco');
+  for (const type of ['text/plain', 'text/html'] as const) assert.match(partOf(first, type), /GeoNames.*CC BY 4\.0/s);
   await shake('coast', OMETEPEC, 'before');
   const [, token = ''] = /#confirm=(\S+)/.exec(partOf(first, 'text/plain')) ?? [];
   assert.deepEqual(valueOf(await confirmSubscription(platform.accounts, token, null)), {

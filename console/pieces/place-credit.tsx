@@ -1,0 +1,12 @@
+import { PLACE_CREDIT } from '../../contracts/place-credit.ts';
+import { texts } from '../texts/texts.ts';
+import './place-credit.css';
+
+export function PlaceCredit() {
+  const { source, licence } = PLACE_CREDIT;
+  return (
+    <p class="credit">
+      {texts.value.frame.placeNames}: <a href={source.url}>{source.name}</a>, <a href={licence.url}>{licence.name}</a>
+    </p>
+  );
+}

@@ -1,0 +1,25 @@
+import { PLACE_CREDIT } from '../../../contracts/place-credit.ts';
+import { html, type Html } from '../../../platform/sending/mail/html.ts';
+import type { AlertNews } from './alert-news.ts';
+import { link } from './mail-styles.ts';
+import { TEXTS, type Language } from './texts.ts';
+
+interface FooterLines {
+  readonly text: readonly string[];
+  readonly html: readonly Html[];
+}
+
+/** Whether the title or the arrival times name a place from the gazetteer. */
+export const namesPlaces = ({ alert, title, places }: AlertNews): boolean =>
+  places.length > 0 || (alert.near !== null && title.includes(alert.near.name));
+
+/** The attribution for an email's footer; empty if the email has no place names. */
+export function placeCredit(hasPlaceNames: boolean, language: Language): FooterLines {
+  if (!hasPlaceNames) return { text: [], html: [] };
+  const { source, licence } = PLACE_CREDIT;
+  const { placeNames } = TEXTS[language];
+  return {
+    text: [`${placeNames}: ${source.name} (${source.url}), ${licence.name} (${licence.url})`],
+    html: [html`${placeNames}: ${link(source.name, source.url)}, ${link(licence.name, licence.url)}`],
+  };
+}
