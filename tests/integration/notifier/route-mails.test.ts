@@ -56,6 +56,7 @@ test('a mail about an earthquake has a map of it', async () => {
   });
   const mail = await nextMail();
   assert.match(partOf(mail, 'text/html'), /<img\s+src="cid:map"/);
+  for (const type of ['text/plain', 'text/html'] as const) assert.match(partOf(mail, type), /GeoNames.*CC BY 4\.0/s);
   const [head = '', picture = ''] = mail.source.slice(mail.source.indexOf('Content-Type: image/png')).split('\r\n\r\n');
   assert.match(head, /Content-Id: <map>/i);
   const png = Buffer.from(picture, 'base64');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatMetrics } from '../../../console/format/measures.ts';
+import { formatMetrics, formatReading } from '../../../console/format/measures.ts';
 import { agreementOf, strongestOf, titleOf } from '../../../console/pieces/alert-words.ts';
 import { en } from '../../../console/texts/en.ts';
 import { es } from '../../../console/texts/es.ts';
@@ -59,4 +59,13 @@ test('each code by which a pack is refused has words and a way out, in each lang
       assert.ok(what !== undefined && fix !== undefined && fix.length > 10, `${language}: ${code}`);
     }
   }
+});
+
+test('a reading keeps its sign and its decimals, without padding or floating-point noise', () => {
+  const values = [-5.1, Math.fround(-18.4), 0, 1013.25, 0.00012, 12_345_678];
+  assert.deepEqual(
+    values.map((value) => formatReading(value, null, 'en')),
+    ['−5.1', '−18.4', '0', '1,013.25', '0.00012', '12,345,678'],
+  );
+  assert.equal(said(formatReading(-5.1, 'Cel', 'es')), '−5,1 °C');
 });
