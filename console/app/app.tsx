@@ -8,7 +8,7 @@ import { Announcer } from './announcer.tsx';
 import { Frame } from './frame.tsx';
 import { openPage } from './open-pages.tsx';
 import { lazy } from './lazy.tsx';
-import { findPage } from './pages.tsx';
+import { findPage, mayOpen } from './pages.tsx';
 import { address } from './router.ts';
 import { start, startFailure, wasSignedIn } from './start.ts';
 import { Toasts } from './toast.tsx';
@@ -48,17 +48,20 @@ export function App() {
 function Page() {
   if (owed.value !== undefined) return <OwedPage what={owed.value} />;
   const found = findPage(address.value.pathname);
-  if (found === undefined) return <Lost />;
+  const t = texts.value.frame;
+  if (found === undefined) return <NoPage title={t.lost} hint={t.lostHint} />;
+  // `me` is undefined while the session is being restored.
+  if (!mayOpen(found)) return me.value ? <NoPage title={t.noAccess} hint={t.noAccessHint} /> : null;
   return <found.Page key={found.id} id={found.id} />;
 }
 
-function Lost() {
+function NoPage({ title, hint }: { readonly title: string; readonly hint: string }) {
   const t = texts.value.frame;
   return (
     <main id="main" class="page" tabIndex={-1}>
       <div class="empty">
-        <h1>{t.lost}</h1>
-        <p>{t.lostHint}</p>
+        <h1>{title}</h1>
+        <p>{hint}</p>
         <a class="btn" href="/">
           {t.toNow}
         </a>

@@ -11,7 +11,7 @@ import { PlaceCredit } from '../pieces/place-credit.tsx';
 import { language, languages, reader, speak, texts } from '../texts/texts.ts';
 import { Flag } from './flag.tsx';
 import { findManual } from './manual.ts';
-import { findPage, openSections, PAGES, type Section } from './pages.tsx';
+import { findPage, mayOpen, openSections, PAGES, type Section } from './pages.tsx';
 import { address } from './router.ts';
 import { switchTheme } from './theme.ts';
 import { tell, tellFailure } from './toast.tsx';
@@ -57,7 +57,9 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
 function Beside({ section }: { readonly section: Section | undefined }) {
   const all = texts.value;
   const pages = PAGES.flatMap((page) =>
-    page.section === section && page.name !== undefined ? [{ path: page.path, name: page.name(all) }] : [],
+    page.section === section && page.name !== undefined && mayOpen(page)
+      ? [{ path: page.path, name: page.name(all) }]
+      : [],
   );
   if (pages.length < 2) return null;
   const { pathname } = address.value;

@@ -1,3 +1,4 @@
+import { hasGlobalRole, hasRole } from '../api/permissions.ts';
 import type { Texts } from '../texts/texts.ts';
 import { lazy, type LazyComponent } from './lazy.tsx';
 
@@ -20,6 +21,8 @@ export interface ConsolePage {
   readonly Page: LazyComponent<{ readonly id: string }>;
   /** Of one beside others of its section, which then have a navigation of their own. */
   readonly name?: (texts: Texts) => string;
+  /** Whether the signed-in account may open it; everybody by default. */
+  readonly isAllowed?: () => boolean;
 }
 
 /** All pages: another one is a line here, and its folder in `pages/`. The first of a section is what the navigation opens. */
@@ -98,45 +101,54 @@ export const PAGES: readonly ConsolePage[] = [
   {
     path: '/security',
     section: 'security',
+    isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.title,
     Page: lazy(async () => (await import('../pages/security/security-page.tsx')).SecurityPage),
   },
   {
     path: '/security/requests',
     section: 'security',
+    isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.requests,
     Page: lazy(async () => (await import('../pages/requests/requests-page.tsx')).RequestsPage),
   },
   {
     path: '/security/sessions',
     section: 'security',
+    isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.sessions,
     Page: lazy(async () => (await import('../pages/signed-in/signed-in-page.tsx')).SignedInPage),
   },
   {
     path: '/security/audit',
     section: 'security',
+    isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.audit.title,
     Page: lazy(async () => (await import('../pages/audit/audit-page.tsx')).AuditPage),
   },
   {
     path: '/settings/channels',
     section: 'settings',
+    isAllowed: () => hasRole('operator'),
     name: (texts) => texts.channels.title,
     Page: lazy(async () => (await import('../pages/channels/channels-page.tsx')).ChannelsPage),
   },
   {
     path: '/drills',
     section: 'settings',
+    isAllowed: () => hasRole('operator'),
     name: (texts) => texts.drills.title,
     Page: lazy(async () => (await import('../pages/drills/drills-page.tsx')).DrillsPage),
   },
   {
     path: '/drills/:id',
     section: 'settings',
+    isAllowed: () => hasRole('operator'),
     Page: lazy(async () => (await import('../pages/drills/drill-page.tsx')).DrillPage),
   },
 ];
+
+export const mayOpen = ({ isAllowed }: ConsolePage): boolean => isAllowed?.() ?? true;
 
 export interface FoundPage extends ConsolePage {
   readonly id: string;
@@ -166,7 +178,7 @@ function decode(part: string): string {
 /** What the navigation has. */
 export function openSections(): readonly { readonly section: Section; readonly path: string }[] {
   return SECTIONS.flatMap((section) => {
-    const first = PAGES.find((page) => page.section === section);
+    const first = PAGES.find((page) => page.section === section && mayOpen(page));
     return first === undefined ? [] : { section, path: first.path };
   });
 }

@@ -62,6 +62,8 @@ export const en = {
     manual: 'Explain this page',
     signOut: 'Sign out',
     lost: 'There is no such page',
+    noAccess: 'You do not have access to this page',
+    noAccessHint: 'It needs a higher role or access to all zones. Ask a global admin.',
     lostHint: 'Check the address.',
     toNow: 'Go to the first page',
   },

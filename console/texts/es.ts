@@ -67,6 +67,8 @@ export const es: Texts = {
     manual: 'Explicar esta página (en inglés)',
     signOut: 'Cerrar sesión',
     lost: 'Esa página no existe',
+    noAccess: 'Sin acceso a esta página',
+    noAccessHint: 'Requiere un rol superior o acceso a todas las zonas. Un administrador global puede concederlo.',
     lostHint: 'Quizá sobra una letra en la dirección.',
     toNow: 'Ir a la primera página',
   },

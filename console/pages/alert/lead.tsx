@@ -49,9 +49,11 @@ export function Lead({ alert, places, show }: LeadProps) {
               <option value="">{t.one.toEnd}</option>
             </select>
           </span>
-          <button class="btn" onClick={() => setCancelling(true)}>
-            {t.one.cancel}
-          </button>
+          {!alert.spans_other_zones && (
+            <button class="btn" onClick={() => setCancelling(true)}>
+              {t.one.cancel}
+            </button>
+          )}
           {isCancelling && <CancelDialog alert={alert} show={show} closed={() => setCancelling(false)} />}
         </div>
       )}

@@ -11,6 +11,7 @@ import { Switch } from '../../pieces/switch.tsx';
 import { texts } from '../../texts/texts.ts';
 import { EmailFields, PushFields, WebhookFields } from './channel-fields.tsx';
 import { readChannel } from './read-channel.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 
 interface DialogProps {
   /** Null for a new one. */
@@ -53,7 +54,10 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
         <Switch
           label={t.heading}
           value={kind}
-          choices={KINDS.map((value) => ({ value, text: t.kinds[value] }))}
+          choices={KINDS.filter((value) => value !== 'push' || hasGlobalRole('admin')).map((value) => ({
+            value,
+            text: t.kinds[value],
+          }))}
           choose={setKind}
         />
       )}
@@ -62,6 +66,11 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
         <input class="input" name="name" required maxLength={100} defaultValue={channel?.name ?? t.kinds[kind]} />
       </label>
       <Fields settings={channel?.settings} />
+      {channel?.needs_review === true && (
+        <label>
+          <input type="checkbox" name="reviewed" /> {t.confirm}
+        </label>
+      )}
     </Dialog>
   );
 }

@@ -50,6 +50,7 @@ export function EmailFields({ settings }: FieldsProps) {
             autocomplete="new-password"
             placeholder={settings?.has_password === true ? t.kept : ''}
           />
+          {settings?.has_password === true && <small>{t.secretAgain}</small>}
         </label>
       </div>
       <label class="field">
@@ -78,6 +79,17 @@ export function WebhookFields({ settings }: FieldsProps) {
           required={settings === undefined}
           placeholder={settings === undefined ? 'https://' : t.kept}
         />
+      </label>
+      <label class="field">
+        {t.token}{' '}
+        <input
+          class="input"
+          name="token"
+          type="password"
+          autocomplete="new-password"
+          placeholder={settings?.has_token === true ? t.kept : ''}
+        />
+        {settings?.has_token === true && <small>{t.secretAgain}</small>}
       </label>
       <label class="field">
         {t.preset}{' '}

@@ -36,14 +36,23 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
           <tr key={channel.id}>
             <td>
               <Icon name={channelIcon(channel.kind)} />
-              {edit === undefined ? (
+              {edit === undefined || channel.read_only ? (
                 <span class="name">{channel.name}</span>
               ) : (
                 <button class="link name" onClick={() => edit(channel)}>
                   {channel.name}
                 </button>
               )}
-              <small>{channel.where}</small>
+              <small>
+                {[channel.where, channel.read_only ? t.shared : channel.zones && t.onlyZones(channel.zones.join(', '))]
+                  .filter(Boolean)
+                  .join(' · ')}
+              </small>
+              {channel.needs_review && (
+                <small>
+                  <span class="bad">{t.needsReview}</span>
+                </small>
+              )}
             </td>
             <td class="result">
               <Result channel={channel} />
@@ -58,6 +67,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
             </td>
             <td class="num">
               {edit !== undefined &&
+                !channel.read_only &&
                 (channel.state === 'failing' ? (
                   <button class="btn main" onClick={() => edit(channel)}>
                     {t.change}

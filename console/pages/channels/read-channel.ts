@@ -5,6 +5,7 @@ export function readChannel(given: FormData, kind: ChannelKind, isNew: boolean):
   const members = [...given].flatMap(([name, value]): [string, unknown][] => {
     const text = typeof value === 'string' ? value.trim() : '';
     if (text === '') return [];
+    if (name === 'reviewed') return [['zones', null]];
     if (name === 'port') return [[name, Number(text)]];
     return [[name, name === 'to' ? text.split(/[\s,]+/) : text]];
   });

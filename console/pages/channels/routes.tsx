@@ -24,11 +24,11 @@ export function Routes({ routes, choices, reload }: RoutesProps) {
   const t = texts.value.routes;
   const isAdmin = me.value?.role === 'admin';
   const add = async (): Promise<void> => {
-    const [channel] = choices.channels;
+    const channel = choices.channels.find(({ zones }) => zones === null) ?? choices.channels[0];
     const { timeZone } = reader.value;
     const body = {
       ...{ id: `route-${Date.now().toString(36)}`, time_zone: timeZone, min_severity: 'Moderate' },
-      ...{ to: { people: [], roles: ['operator'] }, channels: [channel?.id] },
+      ...{ to: { people: [], roles: ['operator'] }, channels: [channel?.id], zones: channel?.zones ?? undefined },
     };
     try {
       await ask(listedRouteSchema, '/v1/routes', { method: 'POST', body });
@@ -65,7 +65,16 @@ interface RowProps {
 
 function RouteRow({ route: listed, choices, reload }: RowProps) {
   const t = texts.value.routes;
-  const { id, version, disabled: _disabled, alerts, without_mails: withoutMails, ...saved } = listed;
+  const {
+    id,
+    version,
+    disabled: _disabled,
+    alerts,
+    without_mails: withoutMails,
+    read_only: isShared,
+    ...saved
+  } = listed;
+  const mayChange = me.value?.role === 'admin' && !isShared;
   const [route, setRoute] = useState<Route>(saved);
   const isChanged = JSON.stringify(readSentence(route)) !== JSON.stringify(readSentence(saved));
   const path = `/v1/routes/${encodeURIComponent(id)}`;
@@ -97,18 +106,20 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
         <Slots
           route={route}
           saved={saved}
+          disabled={!mayChange}
           choices={choices}
           change={(part, value) => setRoute(changePart(route, part, value, reader.value.timeZone))}
         />
       </p>
       <p class="told">
         <b>{t.alerts(alerts)}</b> {t.inDays}
-        {me.value?.role === 'admin' && (
+        {mayChange && (
           <button class="btn bare square" aria-label={t.remove} onClick={() => void remove()}>
             <Icon name="cross" />
           </button>
         )}
       </p>
+      {isShared && <p class="soft">{texts.value.channels.shared}</p>}
       {withoutMails.length > 0 && <p class="soft">{t.withoutMails(withoutMails.join(', '))}</p>}
       {isChanged && (
         <div class="save" role="status">

@@ -1,5 +1,4 @@
 import type { Route } from '../../../contracts/operations/routes.ts';
-import { me } from '../../api/session.ts';
 import { texts, type Texts } from '../../texts/texts.ts';
 import type { Choices } from './choices.ts';
 import { OTHER, QUAKES, readSentence, WAITS_MIN, type Part } from './sentence.ts';
@@ -8,16 +7,18 @@ interface SlotsProps {
   readonly route: Route;
   readonly saved: Route;
   readonly choices: Choices;
+  readonly disabled: boolean;
   readonly change: (part: Part, value: string) => void;
 }
 
 /** A route as a sentence, each part of which is changed where it stands. */
-export function Slots({ route, saved, choices, change }: SlotsProps) {
+export function Slots({ route, saved, choices, disabled, change }: SlotsProps) {
   const t = texts.value;
   const [sentence, before] = [readSentence(route), readSentence(saved)];
   const slot = (part: Part) => (
     <Slot
       part={part}
+      disabled={disabled}
       value={sentence[part]}
       isNew={sentence[part] !== before[part]}
       options={optionsOf(part, route, choices, t)}
@@ -48,17 +49,18 @@ interface SlotProps {
   readonly value: string;
   readonly isNew: boolean;
   readonly options: Options;
+  readonly disabled: boolean;
   readonly change: (value: string) => void;
 }
 
-function Slot({ part, value, isNew, options, change }: SlotProps) {
+function Slot({ part, value, isNew, options, disabled, change }: SlotProps) {
   const t = texts.value.routes;
   return (
     <select
       class={`slot${isNew ? ' new' : ''}`}
       aria-label={t.parts[part]}
       value={value}
-      disabled={me.value?.role !== 'admin'}
+      disabled={disabled}
       onChange={(event) => change(event.currentTarget.value)}
     >
       {options.map(([option, text]) => (

@@ -60,7 +60,7 @@ export function DrillPage({ id }: { readonly id: string }) {
                 {t.drills.again(silent.length)}
               </a>
             )}
-            {drill.state !== 'over' && <EndDrill drill={drill} reload={report.reload} />}
+            {drill.state !== 'over' && !drill.read_only && <EndDrill drill={drill} reload={report.reload} />}
             {isAsking && (
               <button class="btn" onClick={() => exportDrill(drill)}>
                 {t.drills.export}

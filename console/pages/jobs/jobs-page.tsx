@@ -3,12 +3,12 @@ import { z } from 'zod';
 import { jobSchema, jobsSchema, type Job } from '../../../contracts/api/jobs.ts';
 import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { me } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { formatMoment } from '../../format/times.ts';
 import { Empty, Listed } from '../../pieces/loaded.tsx';
 import { reader, texts } from '../../texts/texts.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 
 const EVERY_MS = 2000;
 
@@ -33,7 +33,7 @@ export function JobsPage() {
     <main id="main" class="page jobs" tabIndex={-1}>
       <header class="page-head">
         <h1>{t.title}</h1>
-        {me.value?.role === 'admin' && me.value.zones === null && (
+        {hasGlobalRole('admin') && (
           <button class="btn end" onClick={() => void openQueues().catch(tellFailure)}>
             {t.queues}
           </button>

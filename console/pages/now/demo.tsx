@@ -5,6 +5,7 @@ import { tell, tellFailure } from '../../app/toast.tsx';
 import { secondsLeft } from '../../pieces/arrivals.ts';
 import { Icon } from '../../pieces/icon.tsx';
 import { texts } from '../../texts/texts.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 
 /** What is simulated, and says so. */
 export function Demo({ demo }: { readonly demo: NonNullable<Platform['demo']> }) {
@@ -17,9 +18,11 @@ export function Demo({ demo }: { readonly demo: NonNullable<Platform['demo']> })
         {t.now.simulated(demo.devices)}
         {left !== undefined && left >= 0 && <span class="long">{t.now.nextQuake(countdown(left))}</span>}
       </span>
-      <button class="btn" onClick={() => void shake()}>
-        {t.now.shake}
-      </button>
+      {hasGlobalRole('operator') && (
+        <button class="btn" onClick={() => void shake()}>
+          {t.now.shake}
+        </button>
+      )}
     </div>
   );
 }
@@ -33,9 +36,11 @@ export function DemoRow({ demo }: { readonly demo: NonNullable<Platform['demo']>
       <h3>
         <span class="status status-exercise">{t.status.Exercise}</span> {t.now.simulated(demo.devices)}
       </h3>
-      <button class="act link" onClick={() => void shake()}>
-        {t.now.shake}
-      </button>
+      {hasGlobalRole('operator') && (
+        <button class="act link" onClick={() => void shake()}>
+          {t.now.shake}
+        </button>
+      )}
     </div>
   );
 }

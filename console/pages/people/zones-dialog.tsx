@@ -5,6 +5,7 @@ import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { Dialog } from '../../pieces/dialog.tsx';
 import { texts } from '../../texts/texts.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 
 interface ZonesDialogProps {
   readonly account: Account;
@@ -25,10 +26,12 @@ export function ZonesDialog({ account, change, closed }: ZonesDialogProps) {
   return (
     <Dialog title={t.zonesOf(account.name)} action={t.save} run={() => change(chosen)} closed={closed}>
       <div class="zones">
-        <label>
-          <input type="checkbox" checked={chosen === null} onChange={() => setChosen(chosen === null ? [] : null)} />
-          {t.everywhere}
-        </label>
+        {hasGlobalRole('admin') && (
+          <label>
+            <input type="checkbox" checked={chosen === null} onChange={() => setChosen(chosen === null ? [] : null)} />
+            {t.everywhere}
+          </label>
+        )}
         {zones.data.value?.items.map(({ id, name }) => (
           <label key={id}>
             <input type="checkbox" checked={chosen?.includes(id) === true} onChange={() => toggle(id)} />

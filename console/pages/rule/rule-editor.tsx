@@ -38,7 +38,8 @@ export function RuleEditor({ known: loaded }: { readonly known: KnownRule }) {
           {known.headline} <span class="mono">{known.id}</span>
         </h1>
         <span class="soft">{known.enabled ? t.inForce(known.version) : t.off}</span>
-        {mayChange && (
+        {known.read_only && <span class="soft">{texts.value.channels.shared}</span>}
+        {mayChange && !known.read_only && (
           <div class="end">
             {isChanged ? (
               <button class="btn" onClick={draft.discard}>

@@ -6,12 +6,14 @@ import {
   type RuleTemplate,
 } from '../../../contracts/api/zones-and-rules.ts';
 import { ask } from '../../api/api.ts';
+import { me } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { go } from '../../app/router.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
 import { Loaded } from '../../pieces/loaded.tsx';
 import { texts } from '../../texts/texts.ts';
 import { withFreeIds } from './free-ids.ts';
+import { limitTemplates } from './limit-templates.ts';
 
 /** Nobody is told by it alone: others count its votes. */
 const isVoting = ({ emits }: Readonly<Record<string, unknown>>): boolean => emits === 'trigger';
@@ -44,7 +46,10 @@ export function NewRule({ known }: { readonly known: readonly RuleResource[] }) 
       <Loaded from={templates}>
         {({ items }) => (
           <ul class="templates">
-            {items.map((template) => (
+            {limitTemplates(
+              items,
+              me.value?.zones?.map(({ id }) => id),
+            ).map((template) => (
               <li key={template.id}>
                 <button class="template" disabled={chosen !== undefined} onClick={() => void add(template)}>
                   <b>{t.templates[template.id]?.[0] ?? template.name}</b>

@@ -9,6 +9,7 @@ import { FileButton } from '../../pieces/file-button.tsx';
 import { readBase64 } from '../../pieces/save-file.ts';
 import { Empty, Listed } from '../../pieces/loaded.tsx';
 import { texts } from '../../texts/texts.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 
 /** Named areas: who may see what, and what rules are about. */
 export function ZonesPage() {
@@ -40,9 +41,11 @@ export function ZonesPage() {
         {mayChange && (
           <div class="end">
             <FileButton text={t.import} accept=".geojson,.json" choose={(file) => void load(file).catch(tellFailure)} />
-            <a class="btn main" href="/settings/zones/new">
-              {t.draw}
-            </a>
+            {hasGlobalRole('admin') && (
+              <a class="btn main" href="/settings/zones/new">
+                {t.draw}
+              </a>
+            )}
           </div>
         )}
       </header>

@@ -12,24 +12,7 @@ import { openApi, type ApiReply, type AskedApi } from '../../support/asked-api.t
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { tellPeople } from '../../support/told-people.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
-import { ACCOUNT_CASES } from './account-cases.ts';
-import { ALERT_CASES } from './alert-cases.ts';
-import { CREDENTIAL_CASES } from './credential-cases.ts';
-import { NOTIFICATION_CASES } from './notification-cases.ts';
-import { ROUTE_CASES } from './route-cases.ts';
-import { TOKEN_CASES } from './token-cases.ts';
-import { VISITOR_CASES } from './visitor-cases.ts';
-
-/** Those of accounts come last: some end the session that asks. */
-const CASES = {
-  ...ROUTE_CASES,
-  ...ALERT_CASES,
-  ...TOKEN_CASES,
-  ...CREDENTIAL_CASES,
-  ...NOTIFICATION_CASES,
-  ...VISITOR_CASES,
-  ...ACCOUNT_CASES,
-};
+import { CASES } from './all-cases.ts';
 
 let api: AskedApi;
 let workers: readonly AsyncDisposable[] = [];

@@ -1,0 +1,18 @@
+import { ACCOUNT_CASES } from './account-cases.ts';
+import { ALERT_CASES } from './alert-cases.ts';
+import { CREDENTIAL_CASES } from './credential-cases.ts';
+import { NOTIFICATION_CASES } from './notification-cases.ts';
+import { ROUTE_CASES } from './route-cases.ts';
+import { TOKEN_CASES } from './token-cases.ts';
+import { VISITOR_CASES } from './visitor-cases.ts';
+
+/** Those of accounts come last: some end the session that asks. */
+export const CASES = {
+  ...ROUTE_CASES,
+  ...ALERT_CASES,
+  ...TOKEN_CASES,
+  ...CREDENTIAL_CASES,
+  ...NOTIFICATION_CASES,
+  ...VISITOR_CASES,
+  ...ACCOUNT_CASES,
+};
