@@ -3,6 +3,7 @@ import { after, before, test } from 'node:test';
 import { ApiError } from '../../../console/api/api-error.ts';
 import { createLoader } from '../../../console/api/use-resource.ts';
 import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 /** All that it asks of a page is whether somebody looks. */
 before(() =>
@@ -25,9 +26,10 @@ test('what a person changes while a page loads does not end its loading again an
   answer(2);
   await eventually(() => assert.equal(asked, 3));
   assert.equal(loader.data.value, 11, 'an answer to what was asked before takes nothing back');
+  using clock = new ManualClock('setTimeout');
   loader.stop();
   loader.change((count) => count + 1);
-  await new Promise((resolve) => setTimeout(resolve, 30));
+  clock.advance(60_000);
   assert.equal(asked, 3, 'nobody looks any more');
 });
 
@@ -45,7 +47,7 @@ test('what the API has no time for is asked again when it says, also where a pag
     loader.load = () => ((asked += 1) < 3 ? Promise.reject(new ApiError(busy)) : Promise.resolve(asked));
     loader.start(everyMs);
     try {
-      await eventually(() => assert.deepEqual([loader.data.value, loader.error.value], [3, undefined]), 5000);
+      await eventually(() => assert.deepEqual([loader.data.value, loader.error.value], [3, undefined]));
     } finally {
       loader.stop();
     }

@@ -9,6 +9,7 @@ import { HttpTransport } from '../../../firmware-sim/transport/http-transport.ts
 import { REPLY_TIMEOUT_MS } from '../../../firmware-sim/transport/transport.ts';
 import { device, packAt } from './device-fixture.ts';
 import { openIngestDouble, type Answer, type ReceivedEnvelope } from './ingest-double.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const START_US = 1_734_567_890_123_456;
 const READINGS = 6;
@@ -98,6 +99,7 @@ test('a nonce that is too old is replaced, and the pack is signed again', async 
 });
 
 test('a device with a wrong clock takes the time from the server and signs again', async () => {
+  using _frozen = new ManualClock('Date.now');
   const serverTime = Math.floor(Date.now() / 1000) + 600;
   const { tally, received, clock } = await deliver([problem(403, 'timestamp-skew', { server_time: serverTime })]);
   assert.equal(tally.packsAccepted, 1);

@@ -102,7 +102,7 @@ test('a device with a wrong clock is not waited for, and its readings keep its t
   const path = record(context, [second('018', T0, 1), second('017', T0 + 3600, 2, T0 + 0.5), second('018', T0 + 1, 3)]);
   const reported = await replay(path, 20, startUs);
   assert.equal(reported.length, 3);
-  assert.ok(reported.at(-1)!.atMs - startUs / 1000 < 2000);
+  assert.ok(reported.at(-1)!.atMs * 1000 < (reported[1]?.samples[0]?.timeUs ?? 0), 'it waited for the wrong clock');
   assert.equal((reported[1]?.samples.at(-1)?.timeUs ?? 0) - startUs, 180_000_000);
 });
 

@@ -51,23 +51,27 @@ test('a clock is ahead by its error, a pack comes when its network lets it, and 
     [5, 0, 5],
   );
   for (const { index, timesMs, atMs } of reports) {
-    if (index === 0) assert.ok((timesMs.at(-1) ?? 0) > atMs + 3000);
+    if (index === 0) assert.ok((timesMs.at(-1) ?? 0) > startMs + 5000);
     else assert.ok(atMs >= startMs + 899, `${atMs - startMs} ms`);
   }
 });
 
 test('a run that is stopped reports what its network still held', async () => {
   const stop = new AbortController();
+  let held = 0;
+  const arrivalUs = (_: number, measuredUs: number): number => {
+    held += 1;
+    if (held === 6) setImmediate(() => stop.abort());
+    return measuredUs + 3600e6;
+  };
   const source = new ScenarioSource({
     scenario: createCalm(1),
-    conditions: { sensorAt: () => ({ clockErrorUs: 0 }), arrivalUs: (_, measuredUs) => measuredUs + 60e6 },
+    conditions: { sensorAt: () => ({ clockErrorUs: 0 }), arrivalUs },
     ...{ sites: SITES, startUs: Date.now() * 1000, rate: 10, samplesPerPack: 2, durationS: 0 },
   });
   let reported = 0;
-  const running = source.run(() => (reported += 1), stop.signal);
-  setTimeout(() => stop.abort(), 300);
-  await running;
-  assert.ok(reported > 3, String(reported));
+  await source.run(() => (reported += 1), stop.signal);
+  assert.equal(reported, held);
 });
 
 test('ten lying devices are others than those that stand there else, of one owner', () => {

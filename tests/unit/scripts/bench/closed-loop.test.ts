@@ -3,17 +3,24 @@ import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { test, type TestContext } from 'node:test';
 import { ClosedLoop, type ClosedLoopOptions, type LoadResult } from '../../../../measure/bench/load/closed-loop.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
 
 type Answer = (response: ServerResponse, count: number) => void;
 
 const accept: Answer = (response) => response.writeHead(202, { 'Content-Length': 14 }).end('{"accepted":1}');
 
+/** Each request takes one millisecond of a manual clock, so a load of 250 ms is 250 requests on any machine. */
 async function startServer(t: TestContext, answer: Answer): Promise<{ server: Server; port: number; seen: string[] }> {
   const seen: string[] = [];
-  const server = createServer((request, response) => answer(response, seen.push(request.url ?? '')));
+  const clock = new ManualClock('performance.now', 'setTimeout');
+  const server = createServer((request, response) => {
+    clock.advance(1);
+    answer(response, seen.push(request.url ?? ''));
+  });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   t.after(() => {
+    clock[Symbol.dispose]();
     server.closeAllConnections();
     server.close();
   });
@@ -28,7 +35,7 @@ const requestsOf = (connection: number, count: number): Buffer[] =>
   );
 
 function load(port: number, options: Partial<ClosedLoopOptions>): Promise<LoadResult> {
-  const requests = [requestsOf(0, 100_000), requestsOf(1, 100_000)];
+  const requests = [requestsOf(0, 300), requestsOf(1, 300)];
   const stop = new AbortController().signal;
   return new ClosedLoop({ port, requests, warmUpMs: 50, windowMs: 200, stop, ...options }).run();
 }
@@ -45,8 +52,9 @@ test('each request is sent once and in order, and only those of the window make 
       own.map((_, index) => `${connection}${index}`),
     );
   }
-  assert.ok(result.acceptedPerS > 0);
-  assert.ok((result.acceptedPerS * 200) / 1000 < result.accepted);
+  // The other connection may have one request in flight at each edge of the window.
+  assert.ok([250, 251].includes(result.accepted), `${result.accepted} requests`);
+  assert.ok(Math.abs(result.acceptedPerS - 1000) <= 5, `${result.acceptedPerS} per second`);
   assert.ok(result.latencyUs.getValueAtPercentile(50) > 0);
   assert.equal(result.failures.size, 0);
 });

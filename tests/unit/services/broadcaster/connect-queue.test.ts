@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ConnectQueue } from '../../../../services/broadcaster/access/connect-queue.ts';
 import { ConnectionLimits } from '../../../../services/broadcaster/access/connection-limits.ts';
 import { MessageBudget } from '../../../../services/broadcaster/access/message-budget.ts';
-import { eventually } from '../../../support/eventually.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
 
 interface Outcome {
   readonly letIn: string[];
@@ -28,7 +27,8 @@ function arriving(queue: ConnectQueue): Outcome & {
   return { letIn, refused, arrive };
 }
 
-test('those of a second come in at once, the others in their order and at a steady rate, and no more than can wait', async () => {
+test('those of a second come in at once, the others in their order and at a steady rate, and no more than can wait', () => {
+  using clock = new ManualClock('performance.now', 'setInterval');
   const queue = new ConnectQueue({ perS: 50, longestWaitS: 1.5 });
   const { letIn, refused, arrive } = arriving(queue);
   const addresses = Array.from({ length: 130 }, (_, index) => `address-${index}-`);
@@ -37,9 +37,10 @@ test('those of a second come in at once, the others in their order and at a stea
   const [gone] = answers.filter((answer) => answer !== undefined);
   assert.equal(gone!(), true);
   assert.equal(gone!(), false);
-  await delay(300);
-  assert.ok(letIn.length < 125, `${letIn.length} were let in`);
-  await eventually(() => assert.equal(queue.size, 0));
+  clock.advance(300);
+  assert.equal(letIn.length, 50 + 15);
+  clock.advance(1200);
+  assert.equal(queue.size, 0);
   assert.deepEqual(
     letIn,
     addresses.slice(0, 125).flatMap((address, index) => (index === 50 ? [] : [`${address}0`])),
@@ -47,7 +48,8 @@ test('those of a second come in at once, the others in their order and at a stea
   queue.close();
 });
 
-test('what an address has beyond its share comes after all others, and gives way when there is no more room', async () => {
+test('what an address has beyond its share comes after all others, and gives way when there is no more room', () => {
+  using clock = new ManualClock('performance.now', 'setInterval');
   const queue = new ConnectQueue({ perS: 80, longestWaitS: 1 });
   const { letIn, refused, arrive } = arriving(queue);
   arrive('many', 170);
@@ -56,17 +58,19 @@ test('what an address has beyond its share comes after all others, and gives way
   arrive('one', 1);
   arrive('few', 3);
   assert.deepEqual(refused.slice(10), ['many85', 'many86', 'many87', 'many88']);
-  await eventually(() => assert.ok(letIn.includes('few2'), 'few2 still waits'));
+  clock.advance(120);
   assert.deepEqual(
     letIn.slice(80, 89),
     [80, 81, 82, 83, 84].map((index) => `many${index}`).concat(['one0', 'few0', 'few1', 'few2']),
   );
-  await eventually(() => assert.equal(queue.size, 0));
+  clock.advance(1200);
+  assert.equal(queue.size, 0);
   assert.equal(letIn.length + refused.length, 174);
   queue.close();
 });
 
-test('phones behind one address are not kept out by many addresses, and nobody waits longer than is of use', async () => {
+test('phones behind one address are not kept out by many addresses, and nobody waits longer than is of use', () => {
+  using clock = new ManualClock('performance.now', 'setInterval');
   const queue = new ConnectQueue({ perS: 200, longestWaitS: 1 });
   const waitedMs: number[] = [];
   const refused: string[] = [];
@@ -89,23 +93,26 @@ test('phones behind one address are not kept out by many addresses, and nobody w
   const crowd = setInterval(() => {
     for (let count = 0; count < 5; count += 1) arrive(`single-${(singles += 1)}`);
   }, 20);
-  await delay(1500);
+  clock.advance(1500);
   clearInterval(crowd);
-  await eventually(() => assert.equal(queue.size, 0));
+  clock.advance(1200);
+  assert.equal(queue.size, 0);
   assert.ok(!refused.includes('carrier'), refused.join(' '));
-  // A turn of the timer, and a slow machine.
-  assert.ok(Math.max(...waitedMs) < 2000, `${Math.max(...waitedMs)} ms`);
+  // The longest wait plus one timer tick.
+  assert.ok(Math.max(...waitedMs) <= 1020, `${Math.max(...waitedMs)} ms`);
   queue.close();
 });
 
-test('one address that comes and goes as fast as it can keeps nobody out', async () => {
+test('one address that comes and goes as fast as it can keeps nobody out', () => {
+  using clock = new ManualClock('performance.now', 'setInterval');
   const queue = new ConnectQueue({ perS: 100, longestWaitS: 2 });
   const { letIn, refused, arrive } = arriving(queue);
   const flood = setInterval(() => arrive('flood', 50), 10);
   try {
-    await delay(200);
+    clock.advance(200);
     arrive('phone', 10);
-    await eventually(() => assert.equal(letIn.filter((name) => name.startsWith('phone')).length, 10), 2000);
+    clock.advance(2000);
+    assert.equal(letIn.filter((name) => name.startsWith('phone')).length, 10);
   } finally {
     clearInterval(flood);
   }
