@@ -19,8 +19,14 @@ x-hardened: &hardened
 
 x-telltale: &telltale
   <<: *hardened
-  image: telltale:${TELLTALE_VERSION:-0.1.0}
-  build: { context: ., dockerfile: deploy/docker/Dockerfile }
+  image: &image telltale:${TELLTALE_VERSION:-0.1.0}
+  # Only init builds the image: parallel builds of one tag race.
+  pull_policy: never
+
+# Who may subscribe to alerts. Shared with admin, so that "telltale doctor" can check it.
+x-alert-access: &alert-access
+  TELLTALE_BROADCASTER_PUBLIC: ${ALERTS_PUBLIC:-false}
+  TELLTALE_BROADCASTER_JWKS_PATH: ${ALERTS_JWKS_PATH-/secrets/tokens/jwks.json}
 
 x-service: &service
   <<: *telltale
@@ -54,13 +60,15 @@ x-redis-node: &redis-node
     - ./deploy/docker/redis.conf:/etc/redis/redis.conf:ro
     - ./deploy/docker/redis-health.sh:/redis-health.sh:ro
     - secrets:/secrets:ro
-    - redis-cluster:/data
+    - redis-cluster:/data:nocopy
 
 services:
   # Makes the secrets that are missing, each for the user who reads it. The only one that is root, without a network, and with
   # no more rights than to give files away.
   init:
-    <<: *telltale
+    <<: *hardened
+    image: *image
+    build: { context: ., dockerfile: deploy/docker/Dockerfile }
     user: '0:0'
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     network_mode: none
@@ -131,7 +139,8 @@ services:
       - ./deploy/docker/redis.conf:/etc/redis/redis.conf:ro
       - ./deploy/docker/redis-health.sh:/redis-health.sh:ro
       - secrets:/secrets:ro
-      - redis:/data
+      # Without nocopy, Docker resets the owner of an empty volume to that of /data in the image.
+      - redis:/data:nocopy
 
   mosquitto:
     <<: *hardened
@@ -275,9 +284,7 @@ services:
       TELLTALE_BROADCASTER_HOST: 0.0.0.0
       TELLTALE_BROADCASTER_ADMIN_HOST: 0.0.0.0
       TELLTALE_BROADCASTER_TRUSTED_PROXIES: ${TRUSTED_PROXIES:-}
-      # Alerts for whoever has a token, or for everybody: tokens with zones then narrow what their bearers hear.
-      TELLTALE_BROADCASTER_PUBLIC: ${ALERTS_PUBLIC:-false}
-      TELLTALE_BROADCASTER_JWKS_PATH: ${ALERTS_JWKS_PATH-/secrets/tokens/jwks.json}
+      <<: *alert-access
       TELLTALE_API_SERVICE_KEYS_DIR: /secrets/broadcaster/service-keys
       REDIS_URL_FILE: /secrets/broadcaster/${REDIS_MODE:-redis}-url
     volumes: ['secrets:/secrets:ro']
@@ -454,6 +461,7 @@ services:
     restart: 'no'
     command: [node, dist/cli/main.js, --help]
     environment:
+      <<: *alert-access
       DATABASE_URL_FILE: /secrets/worker/database-url
       MQTT_URL_FILE: /secrets/worker/mqtt-url
       REDIS_URL_FILE: /secrets/worker/${REDIS_MODE:-redis}-url
