@@ -43,14 +43,16 @@ export const broadcasterSettings = {
     .describe('address for metrics and health; keep it private'),
   TELLTALE_BROADCASTER_ADMIN_PORT: port.default(SERVICES.broadcaster.adminPort).describe('port for metrics and health'),
   TELLTALE_BROADCASTER_PUBLIC: z
-    .stringbool()
+    .union([z.literal('earthquakes'), z.stringbool()], { error: 'must be earthquakes, true or false' })
     .default(false)
-    .describe('`true`: everybody may listen. Set this or the next setting'),
+    .describe(
+      'what clients without a token get. `earthquakes` (recommended): [earthquakes without device data](alerts.md#who-may-listen); `true`: every alert, with device ids, positions and readings; `false`: nothing, which needs the next setting',
+    ),
   TELLTALE_BROADCASTER_JWKS_PATH: z
     .string()
     .optional()
     .describe(
-      'JWKS file with the public keys of tokens (P-256, each with a `kid`); changes are picked up within 5 s. Where everybody may listen, tokens only narrow what their bearers hear',
+      'JWKS file with the public keys of tokens (P-256, each with a `kid`); changes are picked up within 5 s. If every alert is public, a token only narrows a subscription',
     ),
   TELLTALE_BROADCASTER_TOKEN_AUDIENCE: z
     .string()
@@ -125,11 +127,12 @@ export function loadBroadcasterConfig(environment: Environment): BroadcasterConf
       'TELLTALE_BROADCASTER_SERVICE_PORT needs a certificate: set TELLTALE_API_SERVICE_TLS_DIR to its folder',
     ]);
   }
-  const { TELLTALE_BROADCASTER_PUBLIC: isPublic, TELLTALE_BROADCASTER_JWKS_PATH: jwksPath } = config;
-  if (!isPublic && jwksPath === undefined) {
+  const { TELLTALE_BROADCASTER_PUBLIC: publicMode, TELLTALE_BROADCASTER_JWKS_PATH: jwksPath } = config;
+  if (publicMode === false && jwksPath === undefined) {
     throw new ConfigError([
       'nobody could listen: set TELLTALE_BROADCASTER_JWKS_PATH to the public keys of tokens (telltale token makes a pair), ' +
-        'or TELLTALE_BROADCASTER_PUBLIC=true for alerts that everybody may hear',
+        'or TELLTALE_BROADCASTER_PUBLIC=earthquakes to publish earthquakes without device data ' +
+        '(TELLTALE_BROADCASTER_PUBLIC=true publishes every alert in full)',
     ]);
   }
   return config;

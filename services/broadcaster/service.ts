@@ -29,6 +29,7 @@ import { AlertSockets } from './sockets/alert-sockets.ts';
 import { AlertStream } from './stream/alert-stream.ts';
 import { StreamReader } from './stream/stream-reader.ts';
 import { startSubscriberLoops } from './subscriber-loops.ts';
+import { RegistryLookup } from './views/registry-lookup.ts';
 
 const REDIS_START_TIMEOUT_MS = 20_000;
 /** What a client waits for at least, and at most after many failures. */
@@ -60,7 +61,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const {
     TELLTALE_BROADCASTER_HOST: host,
     TELLTALE_BROADCASTER_PORT: port,
-    TELLTALE_BROADCASTER_PUBLIC: isPublic,
+    TELLTALE_BROADCASTER_PUBLIC: publicMode,
   } = config;
   const app = createApp();
   const sets = new FilterSets();
@@ -69,14 +70,14 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     most: config.TELLTALE_BROADCASTER_MAX_CONNECTIONS,
     mostPerAddress: config.TELLTALE_BROADCASTER_MAX_PER_ADDRESS,
     // Whoever needs no token is not refused for having one.
-    mostPerAccount: isPublic ? Infinity : config.TELLTALE_BROADCASTER_MAX_PER_ACCOUNT,
+    mostPerAccount: publicMode === true ? Infinity : config.TELLTALE_BROADCASTER_MAX_PER_ACCOUNT,
   });
   const queue = new ConnectQueue({ perS, longestWaitS: LONGEST_WAIT_S });
   resources.defer('connections that wait', () => queue.close());
   const metrics = createBroadcasterMetrics(registry);
   const { keys, certificate } = openServiceTrust({ config, log, resources });
   const policy = new ConnectionPolicy({
-    isPublic,
+    publicMode,
     tokens: openTokens(config, log),
     limits,
     queue,
@@ -86,7 +87,9 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     spreadS: RECONNECT.max_ms / 1000 / 3,
     metrics,
   });
+  const lookup = new RegistryLookup(redis, log);
   const stream = new AlertStream({
+    lookup,
     subscriber,
     reader: new StreamReader(redis),
     window: {
@@ -137,6 +140,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   await admin.listen();
 
   const documents = new AlertDocuments({
+    lookup,
     redis,
     sender: config.TELLTALE_BROADCASTER_CAP_SENDER,
     senderName: config.TELLTALE_BROADCASTER_CAP_SENDER_NAME,

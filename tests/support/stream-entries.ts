@@ -1,8 +1,10 @@
 import type { FilteredAlert } from '../../core/alerts/alert-filter.ts';
 import type { Transition } from '../../contracts/alert-transition.ts';
-import { AlertEntry, factsOf } from '../../services/broadcaster/stream/alert-entry.ts';
+import { AlertEntry } from '../../services/broadcaster/stream/alert-entry.ts';
 import { ActiveAlerts } from '../../services/broadcaster/stream/active-alerts.ts';
 import { AlertWindow } from '../../services/broadcaster/stream/alert-window.ts';
+import { AlertViews } from '../../services/broadcaster/views/alert-views.ts';
+import { EMPTY_EXCERPT } from '../../services/broadcaster/views/registry-lookup.ts';
 import { transitionRequest } from './alert-requests.ts';
 
 const START = { ms: 0, seq: 0 };
@@ -43,10 +45,10 @@ export class EntryStream {
       ...changes,
       ...(zones !== undefined && { zones: [...zones] }),
     };
-    const facts = factsOf(complete);
+    const views = new AlertViews(complete, JSON.stringify(complete), EMPTY_EXCERPT);
     const at = { ms: this.all.length + 1, seq: 0 };
-    const entry = new AlertEntry(this.window.epoch, at, facts, this.#active.before(facts), JSON.stringify(complete));
-    this.#active.apply(facts, entry.body);
+    const entry = new AlertEntry(this.window.epoch, at, views, this.#active.before(views.full.facts));
+    this.#active.apply(views);
     this.window.append(entry);
     this.all.push(entry);
     return entry;

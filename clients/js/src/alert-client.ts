@@ -46,7 +46,7 @@ export interface AlertClientOptions {
   readonly url: string;
   /** What is wanted: whatever one of them lets through. Everything that is actual, unless told. */
   readonly filters?: readonly AlertFilter[];
-  /** Where a token is needed; a function is asked for each connection and shortly before a token ends. */
+  /** Sent on every connection; a function is asked for each connection and shortly before a token ends. */
   readonly token?: string | (() => string | Promise<string>);
   /** What came behind this place is told first. One that is none, as after the storage was damaged, is told as a gap. */
   readonly resume?: Place | null;
@@ -66,8 +66,12 @@ const RENEW_BEFORE_MS = 30_000;
 const RENEW_AGAIN_MS = 1000;
 const SUBSCRIBE_EVERY_MS = 500;
 const LONGEST_TIMER_MS = 2_000_000_000;
+/** A slow token service must not hold up alerts that need no token. */
+const OPTIONAL_TOKEN_WAIT_MS = 3000;
+/** Reply of a fully public server without keys. Its code is `invalid-message`, but the subscription is unaffected. */
+const TOKEN_NOT_NEEDED = 'no token is needed here';
 
-type TimerName = 'watch' | 'reconnect' | 'stable' | 'renew' | 'subscribe';
+type TimerName = 'token' | 'watch' | 'reconnect' | 'stable' | 'renew' | 'subscribe';
 
 /** A subscriber of `/ws/alerts` that stays one: it comes back, goes on where it was, and tells each alert once. */
 export class AlertClient implements AsyncIterable<AlertMessage> {
@@ -223,6 +227,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
         this.#reconnectAfterMs = message.after_ms;
         return;
       case 'error':
+        if (message.detail === TOKEN_NOT_NEEDED) return;
         if (message.code === 'invalid-message') this.#takeBack();
         this.#listeners.emit('problem', message);
     }
@@ -245,6 +250,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     this.#watch(this.#heartbeatMs);
     this.#timers.start('stable', STABLE_AFTER_MS, () => this.#backoff.reset());
     if (needsToken && !(await this.#authenticate())) return;
+    if (!needsToken && this.#options.token !== undefined && !(await this.#offerToken())) return;
     this.#setState('catching-up');
     this.#sayWhatIsWanted();
   }
@@ -266,6 +272,14 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
       if (isCurrent()) this.#lose('no-token', textOf(error));
       return false;
     }
+  }
+
+  /** Sends a token that is optional but may unlock more alerts. Returns whether the connection is still current. */
+  async #offerToken(): Promise<boolean> {
+    const isCurrent = this.#connection.watch();
+    const timeout = new Promise<void>((resolve) => this.#timers.start('token', OPTIONAL_TOKEN_WAIT_MS, resolve));
+    await Promise.race([this.#renew(), timeout]);
+    return isCurrent();
   }
 
   /** The connection is good until its token ends: what fails is tried again. */

@@ -2,13 +2,14 @@ import { remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../p
 import { SERVICE_FIELD, type ServiceRequests } from '../../../platform/http/service-signature.ts';
 import type { ClientAddress } from '../../../platform/http/client-address.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
+import type { Audience } from '../views/audience.ts';
 import type { ConnectQueue } from './connect-queue.ts';
 import type { ConnectionLimits, ConnectionRefusal } from './connection-limits.ts';
 import type { Account, TokenVerdict, TokenVerifier } from './token-verifier.ts';
 
 export interface ConnectionPolicyOptions {
-  /** Whether everybody may listen: a token narrows then what its bearer hears, and nobody needs one. */
-  readonly isPublic: boolean;
+  /** What clients without a token get: everything, the public view of earthquakes, or nothing. */
+  readonly publicMode: boolean | 'earthquakes';
   /** Undefined where no token is looked at. */
   readonly tokens: TokenVerifier | undefined;
   readonly limits: ConnectionLimits;
@@ -66,8 +67,17 @@ export class ConnectionPolicy {
     this.#options = options;
   }
 
+  /** Everything is public: a token can only narrow a subscription, so a bad or expired one is ignored. */
   get isPublic(): boolean {
-    return this.#options.isPublic;
+    return this.#options.publicMode === true;
+  }
+
+  get allowsAnonymous(): boolean {
+    return this.#options.publicMode !== false;
+  }
+
+  get anonymousAudience(): Audience {
+    return this.isPublic ? undefined : 'public';
   }
 
   get tokens(): TokenVerifier | undefined {
@@ -76,8 +86,8 @@ export class ConnectionPolicy {
 
   /** @param account undefined for somebody without a token */
   mayListen(account: Account | undefined): boolean {
-    const { isPublic, tokens } = this.#options;
-    return isPublic || (account !== undefined && tokens?.check(account, Date.now()) === true);
+    if (account === undefined) return this.allowsAnonymous;
+    return this.isPublic || this.tokens?.check(account, Date.now()) === true;
   }
 
   get limits(): ConnectionLimits {

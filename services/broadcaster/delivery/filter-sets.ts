@@ -3,28 +3,30 @@ import RBush from 'rbush';
 import {
   boxesOf,
   canonicalText,
-  decideMatchChange,
   type AlertFilter,
   type AlertFilters,
   type MatchChange,
 } from '../../../core/alerts/alert-filter.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
+import { audienceKey, limitToAudience, type Audience } from '../views/audience.ts';
 
 const KEY_LENGTH = 22;
 
 /** What one or more subscribers asked for; those who asked for the same share it. */
 export class FilterSet {
-  /** Hash of the filters: the topic of its subscribers. */
+  /** Hash of audience and filters: the topic of its subscribers. */
   readonly key: string;
   readonly filters: AlertFilters;
+  readonly audience: Audience;
   subscribers = 0;
   /** When its subscribers were told something, by the clock of the process. */
   toldAtMs = -Infinity;
 
-  constructor(key: string, filters: AlertFilters) {
+  constructor(key: string, filters: AlertFilters, audience: Audience) {
     this.key = key;
     this.filters = filters;
+    this.audience = audience;
   }
 }
 
@@ -57,10 +59,15 @@ export class FilterSets {
     for (const set of this.#sets.values()) if (set.toldAtMs < ms) yield set;
   }
 
-  acquire(filters: AlertFilters): FilterSet {
-    const key = createHash('sha256').update(canonicalText(filters)).digest('base64url').slice(0, KEY_LENGTH);
+  acquire(wanted: AlertFilters, audience?: Audience): FilterSet {
+    const filters = limitToAudience(wanted, audience);
+    const key = createHash('sha256')
+      .update(audienceKey(audience))
+      .update(canonicalText(filters))
+      .digest('base64url')
+      .slice(0, KEY_LENGTH);
     const known = this.#sets.get(key);
-    const set = known ?? new FilterSet(key, filters);
+    const set = known ?? new FilterSet(key, filters, audience);
     set.subscribers += 1;
     if (known === undefined) {
       this.#sets.set(key, set);
@@ -84,14 +91,16 @@ export class FilterSets {
   }
 
   /** The sets to which the entry is something. */
-  *concerned({ facts, before }: AlertEntry): Generator<readonly [FilterSet, MatchChange]> {
+  *concerned(entry: AlertEntry): Generator<readonly [FilterSet, MatchChange]> {
     const candidates = new Set(this.#everywhere);
-    for (const { position, zones } of before === undefined ? [facts] : [facts, before]) {
-      if (position !== null) for (const { set } of this.#boxes.search(pointBox(position))) candidates.add(set);
-      for (const zone of zones) for (const set of this.#byZone.get(zone) ?? []) candidates.add(set);
+    const { views, previous } = entry;
+    for (const { positions, full } of previous === undefined ? [views] : [views, previous]) {
+      for (const position of positions)
+        for (const { set } of this.#boxes.search(pointBox(position))) candidates.add(set);
+      for (const zone of full.facts.zones) for (const set of this.#byZone.get(zone) ?? []) candidates.add(set);
     }
     for (const set of candidates) {
-      const matchChange = decideMatchChange(set.filters, before, facts, facts.isEnd);
+      const matchChange = entry.match(set.filters, set.audience);
       if (matchChange !== undefined) yield [set, matchChange];
     }
   }

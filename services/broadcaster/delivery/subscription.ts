@@ -1,21 +1,16 @@
 import type { GapReason, Place } from '../../../contracts/alert-stream.ts';
 import { compareCursors, parseCursor, type Cursor } from '../../../contracts/cursor.ts';
-import {
-  decideMatchChange,
-  DEFAULT_FILTERS,
-  limitToZones,
-  type AlertFilters,
-  type MatchChange,
-} from '../../../core/alerts/alert-filter.ts';
+import { DEFAULT_FILTERS, type AlertFilters, type MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
 import type { AlertWindow } from '../stream/alert-window.ts';
+import type { Audience } from '../views/audience.ts';
 import type { FilterSet, FilterSets } from './filter-sets.ts';
 
 /** The connection of one subscriber. */
 export interface Outlet {
   /** False when the connection takes no more for now: the subscription goes on with `pump`. */
-  send(entry: AlertEntry, matchChange: MatchChange): boolean;
+  send(entry: AlertEntry, matchChange: MatchChange, audience: Audience): boolean;
   /** From now on what the set is told goes to this connection, in the turn in which it happens. */
   join(set: FilterSet): void;
   leave(set: FilterSet): void;
@@ -72,8 +67,7 @@ export class Subscription {
   #resuming = 0;
   /** What was asked for last, also while its place is not clear yet. */
   #wanted: AlertFilters = DEFAULT_FILTERS;
-  /** Outside of which nothing is told, whatever is asked for; undefined for all. */
-  #ownZones: ReadonlySet<string> | undefined;
+  #audience: Audience;
   #turn: NodeJS.Immediate | undefined;
 
   constructor(stream: SubscribedStream, sets: FilterSets, outlet: Outlet, metrics: SubscriptionMetrics) {
@@ -113,9 +107,9 @@ export class Subscription {
     await this.#resumeAt(resume);
   }
 
-  /** From now on nothing is told but what lies in these zones; undefined for all. Whoever has subscribed hears that it is another set. */
-  limitTo(zones: ReadonlySet<string> | undefined): void {
-    this.#ownZones = zones;
+  /** Takes effect at once. A client that is already subscribed gets `subscribed` again. */
+  limitTo(audience: Audience): void {
+    this.#audience = audience;
     const before = this.#set;
     if (before === undefined || this.#isClosed) return;
     this.#applyFilters();
@@ -145,8 +139,9 @@ export class Subscription {
         continue;
       }
       range.after = entry.at;
-      const matchChange = decideMatchChange(this.#set.filters, entry.before, entry.facts, entry.facts.isEnd);
-      if (matchChange !== undefined && !this.#outlet.send(entry, matchChange)) return;
+      const { filters, audience } = this.#set;
+      const matchChange = entry.match(filters, audience);
+      if (matchChange !== undefined && !this.#outlet.send(entry, matchChange, audience)) return;
     }
     this.#turn ??= setImmediate(() => {
       this.#turn = undefined;
@@ -254,7 +249,7 @@ export class Subscription {
 
   #applyFilters(): void {
     const before = this.#set;
-    const set = this.#sets.acquire(limitToZones(this.#wanted, this.#ownZones));
+    const set = this.#sets.acquire(this.#wanted, this.#audience);
     this.#set = set;
     if (before === undefined) return;
     if (this.#isLive && before !== set) {

@@ -1,11 +1,14 @@
 import { isOver, parseAlertRecord, type AlertRecord } from '../../../contracts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseRuleRecord } from '../../../contracts/registry.ts';
+import { Recent } from '../../../control/recent.ts';
 import { mayHear } from '../../../core/alerts/alert-filter.ts';
 import { writeAtom } from '../../../core/alerts/atom.ts';
-import type { Rule } from '../../../core/detection/rule.ts';
 import { summarise, writeAlertCap } from '../../../control/alerts/alert-cap.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readRules } from '../../../platform/redis/read-projection.ts';
+import { audienceKey, type Audience } from '../views/audience.ts';
+import { QuorumViews } from '../views/quorum-views.ts';
+import { isQuorum, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
 
 /** Documents of one moment serve all who ask within this time. */
 const FRESH_FOR_MS = 1000;
@@ -14,6 +17,7 @@ const MOST_ENTRIES = 1000;
 
 export interface DocumentOptions {
   readonly redis: Redis;
+  readonly lookup: RegistryLookup;
   /** Of CAP messages. */
   readonly sender: string;
   readonly senderName: string;
@@ -21,29 +25,31 @@ export interface DocumentOptions {
   readonly publicUrl: string;
 }
 
+interface Snapshot {
+  readonly records: readonly AlertRecord[];
+  readonly registry: RegistryExcerpt;
+  /** By audience. */
+  readonly feeds: Map<string, Buffer>;
+}
+
 /** Alerts as documents for those who collect them: a CAP message of each, and an Atom feed of those that are active. */
 export class AlertDocuments {
   readonly #options: DocumentOptions;
-  #records: { readonly atMs: number; readonly read: Promise<readonly AlertRecord[]> } | undefined;
-  /** Made of those records, by the zones of whoever asks. */
-  #feeds: { readonly records: readonly AlertRecord[]; readonly documents: Map<string, Buffer> } | undefined;
+  readonly #snapshot = new Recent<Snapshot>(FRESH_FOR_MS);
 
   constructor(options: DocumentOptions) {
     this.#options = options;
   }
 
-  /** The newest first. @param ownZones of whoever asks, who hears of these alone; undefined for all */
-  async feed(ownZones: ReadonlySet<string> | undefined): Promise<Buffer> {
-    const records = await this.#read();
-    if (this.#feeds?.records !== records) this.#feeds = { records, documents: new Map() };
-    const { documents } = this.#feeds;
-    const key = ownZones === undefined ? '' : JSON.stringify([...ownZones].sort());
-    const known = documents.get(key);
-    if (known !== undefined) return known;
-    const heard = records.filter(({ transition }) => mayHear(ownZones, transition.zones));
-    const document = Buffer.from(this.#writeFeed(heard));
-    documents.set(key, document);
-    return document;
+  /** The newest first. */
+  async feed(audience: Audience): Promise<Buffer> {
+    const { records, registry, feeds } = await this.#read();
+    const key = audienceKey(audience);
+    const feed =
+      feeds.get(key) ??
+      Buffer.from(this.#writeFeed(records.flatMap((record) => viewOf(record, audience, registry) ?? [])));
+    feeds.set(key, feed);
+    return feed;
   }
 
   #writeFeed(records: readonly AlertRecord[]): string {
@@ -69,37 +75,32 @@ export class AlertDocuments {
     });
   }
 
-  /**
-   * The message of the last transition; undefined for an alert that nobody knows, that ended a while ago, or that lies in none of
-   * the zones of whoever asks.
-   */
-  async cap(alertId: string, ownZones: ReadonlySet<string> | undefined): Promise<string | undefined> {
-    const record = (await this.#read()).find(({ transition }) => transition.alert_id === alertId);
-    if (record === undefined || !mayHear(ownZones, record.transition.zones)) return undefined;
-    const rule = await this.#rule(record.transition.rule);
-    const { sender, senderName } = this.#options;
-    return writeAlertCap(record, rule, { sender, senderName });
+  /** The message of the last transition; undefined if the alert is unknown, ended long ago, or hidden from the audience. */
+  async cap(alertId: string, audience: Audience): Promise<string | undefined> {
+    const { records, registry } = await this.#read();
+    const record = records.find(({ transition }) => transition.alert_id === alertId);
+    const view = record && viewOf(record, audience, registry);
+    if (view === undefined) return undefined;
+    const { redis, sender, senderName } = this.#options;
+    const { rule: id } = view.transition;
+    const rules = isQuorum(view.transition) ? registry.rules : await readRules(redis, [id]);
+    return writeAlertCap(view, rules.get(id), { sender, senderName });
   }
 
-  async #read(): Promise<readonly AlertRecord[]> {
-    if (this.#records === undefined || performance.now() - this.#records.atMs >= FRESH_FOR_MS) {
-      const read = this.#options.redis
-        .hvals(redisKeys.alertRecords)
-        .then((values) => values.flatMap((json) => parseAlertRecord(json) ?? []));
-      this.#records = { atMs: performance.now(), read };
-      // The next one asks again.
-      read.catch(() => (this.#records = undefined));
-    }
-    return await this.#records.read;
+  async #read(): Promise<Snapshot> {
+    const { redis, lookup } = this.#options;
+    return await this.#snapshot.find('', async () => {
+      const records = (await redis.hvals(redisKeys.alertRecords)).flatMap((json) => parseAlertRecord(json) ?? []);
+      return { records, registry: await lookup.find(records.map(({ transition }) => transition)), feeds: new Map() };
+    });
   }
+}
 
-  /** Undefined also for one that this version cannot read. */
-  async #rule(id: string): Promise<Rule | undefined> {
-    const json = await this.#options.redis.hget(redisKeys.rules, id);
-    try {
-      return json === null ? undefined : parseRuleRecord(json);
-    } catch {
-      return undefined;
-    }
-  }
+function viewOf(record: AlertRecord, audience: Audience, registry: RegistryExcerpt): AlertRecord | undefined {
+  if (audience === undefined) return record;
+  const { transition, earlier } = record;
+  const quorum = isQuorum(transition) ? new QuorumViews(transition, registry) : undefined;
+  if (audience === 'public') return quorum?.publicView && { transition: quorum.publicView, earlier };
+  if (!mayHear(audience, transition.zones)) return undefined;
+  return { transition: quorum?.forZones(audience) ?? transition, earlier };
 }

@@ -2,13 +2,14 @@ import type { HttpRequest, HttpResponse, TemplatedApp } from '../../../platform/
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
 import { Exchange } from '../http/exchange.ts';
+import type { Audience } from '../views/audience.ts';
 import type { AlertDocuments } from './alert-documents.ts';
 
 const ATOM = 'application/atom+xml; charset=utf-8';
 const CAP = 'application/cap+xml; charset=utf-8';
 
-/** What somebody who may hear of these zones gets; undefined for what there is not. */
-type ReadDocument = (zones: ReadonlySet<string> | undefined, id: string) => Promise<string | Buffer | undefined>;
+/** Undefined for a document that does not exist or that the audience may not see. */
+type ReadDocument = (audience: Audience, id: string) => Promise<string | Buffer | undefined>;
 
 /** `GET /v1/alerts/feed.atom` and `GET /v1/alerts/{alert_id}/cap`. */
 export function addDocumentRoutes(
@@ -25,11 +26,11 @@ export function addDocumentRoutes(
   };
   app.get(
     '/v1/alerts/feed.atom',
-    serve(ATOM, (zones) => documents.feed(zones)),
+    serve(ATOM, (audience) => documents.feed(audience)),
   );
   app.get(
     '/v1/alerts/:id/cap',
-    serve(CAP, (zones, id) => documents.cap(id, zones)),
+    serve(CAP, (audience, id) => documents.cap(id, audience)),
   );
 }
 
@@ -37,7 +38,7 @@ async function answer(exchange: Exchange, type: string, read: ReadDocument, log:
   const listener = await exchange.authorize();
   if (listener === undefined) return;
   try {
-    const body = await read(listener.account?.zones, exchange.parameter);
+    const body = await read(listener.audience, exchange.parameter);
     if (body === undefined) exchange.refuse('404 Not Found', 'no alert has this id, or it ended more than an hour ago');
     else exchange.end('200 OK', type, body);
   } catch (error) {

@@ -1,4 +1,3 @@
-import { limitToZones } from '../../../core/alerts/alert-filter.ts';
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
@@ -21,8 +20,8 @@ export function addActiveRoute(app: TemplatedApp, stream: AlertStream, policy: C
       }
       const { epoch, end } = stream.window;
       const place = `"epoch":"${epoch}","cursor":"${end.ms}-${end.seq}"`;
-      const filters = limitToZones(query.filters, listener.account?.zones);
-      exchange.end('200 OK', JSON_TYPE, `{${place},"alerts":[${stream.active.bodies(filters).join(',')}]}`);
+      const alerts = stream.active.bodies(query.filters, listener.audience);
+      exchange.end('200 OK', JSON_TYPE, `{${place},"alerts":[${alerts.join(',')}]}`);
     })();
   });
 }

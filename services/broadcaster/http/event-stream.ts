@@ -8,12 +8,14 @@ import type { FilterSet, FilterSets } from '../delivery/filter-sets.ts';
 import { Subscription, type Outlet, type SubscriptionMetrics } from '../delivery/subscription.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
+import type { Audience } from '../views/audience.ts';
 
 export interface EventStreamOptions {
   readonly response: HttpResponse;
   readonly stream: Pick<AlertStream, 'window' | 'refresh' | 'alive'>;
   readonly sets: FilterSets;
   readonly account: Account | undefined;
+  readonly audience: Audience;
   readonly policy: Pick<ConnectionPolicy, 'mayListen'>;
   readonly metrics: SubscriptionMetrics;
   readonly join: (set: FilterSet, stream: EventStream) => void;
@@ -37,7 +39,7 @@ export class EventStream implements Outlet {
   constructor(options: EventStreamOptions) {
     this.#options = options;
     this.#subscription = new Subscription(options.stream, options.sets, this, options.metrics);
-    this.#subscription.limitTo(options.account?.zones);
+    this.#subscription.limitTo(options.audience);
     options.response.onWritable(() => {
       if (this.#isClosed) return true;
       this.#stuckAtMs = undefined;
@@ -58,7 +60,9 @@ export class EventStream implements Outlet {
   }
 
   send(entry: AlertEntry, matchChange: MatchChange): boolean {
-    return this.#write(`id: ${entry.eventId}\nevent: alert\ndata: ${entry.message(matchChange)}\n\n`);
+    return this.#write(
+      `id: ${entry.eventId}\nevent: alert\ndata: ${entry.message(matchChange, this.#options.audience)}\n\n`,
+    );
   }
 
   join(set: FilterSet): void {

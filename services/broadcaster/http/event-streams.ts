@@ -88,7 +88,7 @@ export class EventStreams implements FanOutTarget {
       return release();
     }
     if (listener === undefined) return release();
-    const { account } = listener;
+    const { account, audience } = listener;
     if (account !== undefined && !policy.limits.admitAccount(account.name)) {
       putOff(exchange, policy.refusal('too-many-of-account'));
       return release();
@@ -98,6 +98,7 @@ export class EventStreams implements FanOutTarget {
       stream: this.#options.stream,
       sets: this.#options.sets,
       account,
+      audience,
       policy,
       metrics: this.#options.metrics,
       join: (set, joined) => this.#join(set, joined),

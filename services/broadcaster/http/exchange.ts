@@ -1,6 +1,7 @@
 import { pathParameterOf, queryOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
 import type { Account } from '../access/token-verifier.ts';
+import type { Audience } from '../views/audience.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 
@@ -8,6 +9,7 @@ const TEXT = 'text/plain; charset=utf-8';
 export interface Listener {
   /** Undefined for somebody without a token, who needs none. */
   readonly account: Account | undefined;
+  readonly audience: Audience;
 }
 
 /** A request and its reply; what is of the request is read at once, for it is gone after the first wait. */
@@ -50,14 +52,16 @@ export class Exchange {
   /** Undefined when the request has been refused. */
   async authorize(): Promise<Listener | undefined> {
     // A service of ours hears everything.
-    if (this.#isService !== undefined) return (await this.acceptsService()) ? { account: undefined } : undefined;
-    const { tokens, isPublic } = this.#policy;
+    if (this.#isService !== undefined)
+      return (await this.acceptsService()) ? { account: undefined, audience: undefined } : undefined;
+    const { tokens, isPublic, allowsAnonymous, anonymousAudience } = this.#policy;
+    const anonymous = { account: undefined, audience: anonymousAudience };
     const token = /^Bearer +([^ ]+)$/i.exec(this.#authorization)?.[1];
-    if (tokens === undefined || (isPublic && token === undefined)) return { account: undefined };
+    if (tokens === undefined || (allowsAnonymous && token === undefined)) return anonymous;
     const verdict = token === undefined ? undefined : await tokens.verify(token);
     this.#policy.observeToken(verdict);
-    if (verdict?.ok === true) return { account: verdict.account };
-    if (isPublic) return { account: undefined };
+    if (verdict?.ok === true) return { account: verdict.account, audience: verdict.account.zones };
+    if (isPublic) return anonymous;
     const detail = verdict?.detail ?? 'a token is needed: Authorization: Bearer <token>';
     const challenge = verdict === undefined ? 'Bearer' : 'Bearer error="invalid_token"';
     this.end('401 Unauthorized', TEXT, `${detail}\n`, { 'www-authenticate': challenge });

@@ -1,6 +1,7 @@
 import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
 import {
   compressionOf,
+  queryOf,
   type HttpRequest,
   type HttpResponse,
   type TemplatedApp,
@@ -83,7 +84,7 @@ export class AlertSockets {
 
   publish(set: FilterSet, entry: AlertEntry, matchChange: MatchChange): void {
     const { app, isCompressed } = this.#options;
-    app.publish(set.key, entry.message(matchChange), false, isCompressed);
+    app.publish(set.key, entry.message(matchChange, set.audience), false, isCompressed);
   }
 
   /** To those who are live: whoever is not hears something anyway, or is ended. */
@@ -115,6 +116,7 @@ export class AlertSockets {
       .map((each) => each.trim());
     const token = offered.find((each) => each.startsWith(BEARER_SUBPROTOCOL_PREFIX));
     const isOfOurProtocol = offered.includes(SUBPROTOCOL);
+    const wantsAuth = new URLSearchParams(queryOf(request)).get('auth') === 'required';
     const key = request.getHeader('sec-websocket-key');
     const extensions = request.getHeader('sec-websocket-extensions');
     this.#options.session.policy.admit(response, request, {
@@ -131,6 +133,7 @@ export class AlertSockets {
           address,
           token: token?.slice(BEARER_SUBPROTOCOL_PREFIX.length),
           isOfOurProtocol,
+          wantsAuth,
           session: undefined,
         };
         // A token is never told back.

@@ -19,6 +19,7 @@ import { Subscription, type Outlet } from '../delivery/subscription.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
+import type { Audience } from '../views/audience.ts';
 
 /** What uWebSockets keeps with a socket. */
 export interface SocketData {
@@ -27,6 +28,8 @@ export interface SocketData {
   /** That came with the request. */
   token: string | undefined;
   readonly isOfOurProtocol: boolean;
+  /** The URL has `auth=required`: the client wants to be asked for its token, and never the public view. */
+  readonly wantsAuth: boolean;
   session: SocketSession | undefined;
 }
 
@@ -62,6 +65,7 @@ export class SocketSession implements Outlet {
   readonly #openedAtMs: number;
   /** Said while a token is being checked; no more than the budget lets through. */
   readonly #held: ClientMessage[] = [];
+  readonly #needsToken: boolean;
   #account: Account | undefined;
   #isChecking = false;
   #mayBeSilent = false;
@@ -75,6 +79,9 @@ export class SocketSession implements Outlet {
     this.#quietSinceMs = this.#openedAtMs;
     this.#budget = new MessageBudget(this.#openedAtMs);
     this.#subscription = new Subscription(context.stream, context.sets, this, context.metrics);
+    const { anonymousAudience, allowsAnonymous, isPublic } = context.policy;
+    this.#subscription.limitTo(anonymousAudience);
+    this.#needsToken = !allowsAnonymous || (!isPublic && socket.getUserData().wantsAuth);
   }
 
   /**
@@ -89,7 +96,7 @@ export class SocketSession implements Outlet {
       ...this.#place(this.#subscription.from),
       heartbeat_s: heartbeatS,
       reconnect,
-      token_required: !policy.isPublic,
+      token_required: this.#needsToken,
     });
     if (token !== undefined && policy.tokens !== undefined) this.#run(this.#authenticate(token));
   }
@@ -132,7 +139,7 @@ export class SocketSession implements Outlet {
   look(nowMs: number): boolean {
     if (this.#isClosed) return false;
     const { policy } = this.#context;
-    if (!policy.mayListen(this.#account)) {
+    if (!this.#isAuthorized()) {
       if (this.#account !== undefined) {
         this.fail('token-expired', 'the token has expired, or its key was removed', closeCodes.policyViolation);
       } else if (nowMs - this.#openedAtMs > AUTHENTICATE_WITHIN_MS) {
@@ -177,9 +184,9 @@ export class SocketSession implements Outlet {
     this.#socket.end(closeCode, code);
   }
 
-  send(entry: AlertEntry, matchChange: MatchChange): boolean {
+  send(entry: AlertEntry, matchChange: MatchChange, audience: Audience): boolean {
     if (this.#isClosed) return false;
-    if (this.#socket.send(entry.message(matchChange), false, false) === DROPPED) return false;
+    if (this.#socket.send(entry.message(matchChange, audience), false, false) === DROPPED) return false;
     return this.#socket.getBufferedAmount() < HOLD_AT_BYTES;
   }
 
@@ -209,6 +216,10 @@ export class SocketSession implements Outlet {
     if (!this.#isClosed) this.#socket.end(closeCodes.tryAgainLater, 'this server does not hear Redis');
   }
 
+  #isAuthorized(): boolean {
+    return this.#account === undefined ? !this.#needsToken : this.#context.policy.mayListen(this.#account);
+  }
+
   /** What comes while a token is being checked waits for the outcome. */
   #handleInTurn(message: ClientMessage): void {
     // The default would take the place of what the client is about to ask for.
@@ -222,7 +233,7 @@ export class SocketSession implements Outlet {
       this.#run(this.#authenticate(message.token));
       return;
     }
-    if (!this.#context.policy.mayListen(this.#account)) {
+    if (!this.#isAuthorized()) {
       this.fail('unauthorized', 'a token has to come first: authenticate', closeCodes.policyViolation);
       return;
     }
@@ -242,7 +253,9 @@ export class SocketSession implements Outlet {
   async #authenticate(token: string): Promise<void> {
     const { policy } = this.#context;
     if (policy.tokens === undefined) {
-      this.#tellError('invalid-message', 'no token is needed here');
+      // Clients recognise this detail by its text.
+      if (policy.isPublic) this.#tellError('invalid-message', 'no token is needed here');
+      else this.#tellError('unauthorized', 'this server has no keys to verify tokens, and sends only earthquakes');
       return;
     }
     this.#isChecking = true;

@@ -1,39 +1,41 @@
 import type { AlertFilters } from '../../../core/alerts/alert-filter.ts';
 import { letsThrough } from '../../../core/alerts/alert-filter.ts';
-import type { AlertFacts } from './alert-entry.ts';
-
-interface Known {
-  readonly facts: AlertFacts;
-  /** The last transition, a JSON object. */
-  readonly body: string;
-}
+import type { AlertFacts } from '../views/alert-facts.ts';
+import type { AlertViews } from '../views/alert-views.ts';
+import { limitToAudience, type Audience } from '../views/audience.ts';
 
 /** The alerts that are active, each with its last transition. */
 export class ActiveAlerts {
   /** By `<rule>|<subject>`. */
-  readonly #alerts = new Map<string, Known>();
+  readonly #alerts = new Map<string, AlertViews>();
 
   get size(): number {
     return this.#alerts.size;
   }
 
   /** How the alert was before this transition. */
-  before({ field, alertId, version }: AlertFacts): AlertFacts | undefined {
-    const facts = this.#alerts.get(field)?.facts;
-    return facts?.alertId === alertId && facts.version === version - 1 ? facts : undefined;
+  before({ field, alertId, version }: AlertFacts): AlertViews | undefined {
+    const views = this.#alerts.get(field);
+    const facts = views?.full.facts;
+    return facts?.alertId === alertId && facts.version === version - 1 ? views : undefined;
   }
 
   /** Leaves what is newer as it is. */
-  apply(facts: AlertFacts, body: string): void {
-    const known = this.#alerts.get(facts.field)?.facts;
+  apply(views: AlertViews): void {
+    const { facts } = views.full;
+    const known = this.#alerts.get(facts.field)?.full.facts;
     if (known !== undefined && isNewer(known, facts)) return;
     if (facts.isEnd) this.#alerts.delete(facts.field);
-    else this.#alerts.set(facts.field, { facts, body });
+    else this.#alerts.set(facts.field, views);
   }
 
-  /** The last transitions of those that filters let through, JSON objects. */
-  bodies(filters: AlertFilters): readonly string[] {
-    return [...this.#alerts.values()].flatMap(({ facts, body }) => (letsThrough(filters, facts) ? [body] : []));
+  /** The last transition of each matching alert as the audience sees it, JSON objects. */
+  bodies(wanted: AlertFilters, audience: Audience): readonly string[] {
+    const filters = limitToAudience(wanted, audience);
+    return [...this.#alerts.values()].flatMap((views) => {
+      const view = views.for(audience);
+      return view !== undefined && letsThrough(filters, view.facts) ? [view.body] : [];
+    });
   }
 }
 

@@ -1,50 +1,33 @@
 import { parseTransition, type Transition } from '../../../contracts/alert-transition.ts';
 import type { Cursor } from '../../../contracts/cursor.ts';
-import type { FilteredAlert, MatchChange } from '../../../core/alerts/alert-filter.ts';
-
-/** What of a transition is worked with; all of it is kept as text. */
-export interface AlertFacts extends FilteredAlert {
-  readonly alertId: string;
-  readonly version: number;
-  readonly isEnd: boolean;
-  /** `<rule>|<subject>`. */
-  readonly field: string;
-  readonly decidedUs: number;
-}
-
-export function factsOf(transition: Transition): AlertFacts {
-  return {
-    severity: transition.severity,
-    status: transition.status,
-    rule_kind: transition.rule_kind,
-    position: transition.position,
-    zones: transition.zones,
-    alertId: transition.alert_id,
-    version: transition.version,
-    isEnd: transition.kind === 'cleared' || transition.kind === 'cancelled',
-    field: `${transition.rule}|${transition.subject}`,
-    decidedUs: transition.decided_us,
-  };
-}
+import { decideMatchChange, type AlertFilters, type MatchChange } from '../../../core/alerts/alert-filter.ts';
+import type { AlertFacts } from '../views/alert-facts.ts';
+import type { AlertView, AlertViews } from '../views/alert-views.ts';
+import type { Audience } from '../views/audience.ts';
 
 /** A transition of the stream as it goes to subscribers. */
 export class AlertEntry {
   readonly at: Cursor;
-  readonly facts: AlertFacts;
-  /** How the same alert was before it; undefined for a new one, and where nobody knows any more. */
-  readonly before: AlertFacts | undefined;
-  /** The transition, a JSON object. */
-  readonly body: string;
+  readonly views: AlertViews;
+  /** The alert's previous transition; undefined for a new alert, or if it is no longer known. */
+  readonly previous: AlertViews | undefined;
   readonly #epoch: string;
-  readonly #messages = new Map<MatchChange, string>();
+  readonly #messages = new Map<AlertView, Partial<Record<MatchChange, string>>>();
   #isRecent = true;
 
-  constructor(epoch: string, at: Cursor, facts: AlertFacts, before: AlertFacts | undefined, body: string) {
+  constructor(epoch: string, at: Cursor, views: AlertViews, previous: AlertViews | undefined) {
     this.#epoch = epoch;
     this.at = at;
-    this.facts = facts;
-    this.before = before;
-    this.body = body;
+    this.views = views;
+    this.previous = previous;
+  }
+
+  get facts(): AlertFacts {
+    return this.views.full.facts;
+  }
+
+  get before(): AlertFacts | undefined {
+    return this.previous?.full.facts;
   }
 
   get cursor(): string {
@@ -56,15 +39,24 @@ export class AlertEntry {
     return `${this.#epoch}/${this.cursor}`;
   }
 
-  /** By contracts/alert-stream.ts; the same text for all who stand to it in the same way. */
-  message(matchChange: MatchChange): string {
-    const known = this.#messages.get(matchChange);
+  /** Undefined if subscribers with these filters get no message. */
+  match(filters: AlertFilters, audience: Audience): MatchChange | undefined {
+    const facts = this.views.for(audience)?.facts;
+    return facts && decideMatchChange(filters, this.previous?.for(audience)?.facts, facts, facts.isEnd);
+  }
+
+  /** The frame (contracts/alert-stream.ts), shared by all subscribers with the same view and match. */
+  message(matchChange: MatchChange, audience: Audience): string {
+    const view = this.views.for(audience);
+    if (view === undefined) throw new Error('a private alert must not match a public subscription');
+    const messages = this.#messages.get(view);
+    const known = messages?.[matchChange];
     if (known !== undefined) return known;
     const filter = matchChange === 'within' ? '' : `"filter":"${matchChange === 'vanish' ? 'leave' : matchChange}",`;
     const head = `{"type":"alert","epoch":"${this.#epoch}","cursor":"${this.cursor}",${filter}`;
-    const body = matchChange === 'vanish' ? withoutNews(this.body, this.before ?? this.facts) : this.body;
+    const body = matchChange === 'vanish' ? withoutNews(view.body, this.before ?? this.facts) : view.body;
     const message = `${head}${body.slice(1)}`;
-    if (this.#isRecent) this.#messages.set(matchChange, message);
+    if (this.#isRecent) this.#messages.set(view, { ...messages, [matchChange]: message });
     return message;
   }
 

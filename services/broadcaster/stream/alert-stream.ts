@@ -7,8 +7,11 @@ import { channelIn } from '../../../platform/redis/channel-in.ts';
 import { keepSubscribed } from '../../../platform/redis/keep-subscribed.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
+import { factsOf } from '../views/alert-facts.ts';
+import { AlertViews } from '../views/alert-views.ts';
+import { EMPTY_EXCERPT, isQuorum, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
 import { ActiveAlerts } from './active-alerts.ts';
-import { AlertEntry, factsOf } from './alert-entry.ts';
+import { AlertEntry } from './alert-entry.ts';
 import { AlertWindow, type WindowLimits } from './alert-window.ts';
 import type { RawEntry, StreamEnd, StreamReader } from './stream-reader.ts';
 
@@ -22,6 +25,7 @@ export interface AlertStreamOptions {
   /** A connection of its own: one that subscribes can do nothing else. */
   readonly subscriber: RedisConnection;
   readonly reader: Pick<StreamReader, 'end' | 'after' | 'last' | 'records'>;
+  readonly lookup: Pick<RegistryLookup, 'find'>;
   readonly window: WindowLimits;
   /**
    * How long a transition may wait for others that come right behind it: several cost a subscriber's connection little more than
@@ -145,7 +149,9 @@ export class AlertStream {
     } else {
       while (compareCursors(this.#window.end, stream.end) < 0) {
         const page = (await reader.after(this.#window.end)).filter(({ at }) => compareCursors(at, stream.end) <= 0);
-        for (const entry of page) this.#take(entry);
+        const entries = page.map(parseEntry);
+        const registry = await this.#lookUp(entries);
+        for (const entry of entries) this.#take(entry, registry);
         metrics.caughtUp.inc(page.length);
         if (page.length === 0) break;
       }
@@ -166,20 +172,22 @@ export class AlertStream {
     // What was there may have been pushed out by what came meanwhile, or trimmed.
     const isAll = added === length && raw.length === length;
     const first = raw[0]?.at;
+    const entries = (isAll ? raw : raw.slice(1)).map(parseEntry);
+    const registry = await this.#lookUp([...entries, ...records]);
     const isFirst = this.#window.epoch === '';
     const window = new AlertWindow(epoch, limits, isAll ? NOTHING : (first ?? end), end);
     const active = new ActiveAlerts();
-    for (const entry of isAll ? raw : raw.slice(1)) {
-      const read = readEntry(window, active, entry);
+    for (const entry of entries) {
+      const read = readEntry(window, active, entry, registry);
       if (read === undefined) continue;
       window.append(read);
-      active.apply(read.facts, read.body);
+      active.apply(read.views);
     }
     window.passOver(end);
     window.dropOlderThan(Date.now());
     for (const { transition } of records) {
-      const facts = factsOf(transition);
-      if (!changedSince.has(facts.field)) active.apply(facts, JSON.stringify(transition));
+      if (changedSince.has(factsOf(transition).field)) continue;
+      active.apply(new AlertViews(transition, JSON.stringify(transition), registry));
     }
     this.#window = window;
     this.#active = active;
@@ -187,6 +195,10 @@ export class AlertStream {
     if (isFirst) return;
     log.warn({ epoch }, 'the stream of alerts is another one: Redis has lost what it had');
     onReset();
+  }
+
+  async #lookUp(entries: readonly Pick<ParsedEntry, 'transition'>[]): Promise<RegistryExcerpt> {
+    return await this.#options.lookup.find(entries.flatMap(({ transition }) => transition ?? []));
   }
 
   /** Of the alerts that have transitions behind the cursor. */
@@ -228,21 +240,28 @@ export class AlertStream {
       log.warn({ length: message.length }, 'a message on the alert channel is no transition; nobody gets it');
       return;
     }
-    const { end } = this.#window;
-    if (compareCursors(at, end) <= 0) return;
+    const entry = parseEntry({ at, json: message.replace(PUBLISHED_HEAD, '{') });
     const previous = parseCursor(published.previous ?? FIRST_CURSOR);
+    if (!isQuorum(published)) return this.#takeIfNext(entry, previous, EMPTY_EXCERPT);
+    // Order is preserved: a message that overtakes this lookup does not join, so both are read from the stream.
+    void this.#lookUp([entry]).then((registry) => this.#takeIfNext(entry, previous, registry));
+  }
+
+  #takeIfNext(entry: ParsedEntry, previous: Cursor | undefined, registry: RegistryExcerpt): void {
+    const { end } = this.#window;
+    if (compareCursors(entry.at, end) <= 0) return;
     const joins = previous !== undefined && compareCursors(previous, end) === 0;
     if (!joins || this.#isLooking) {
       if (this.#waiting.length === 0) void this.refresh();
       return;
     }
-    this.#take({ at, json: message.replace(PUBLISHED_HEAD, '{') });
+    this.#take(entry, registry);
   }
 
-  #take(raw: RawEntry): void {
+  #take(raw: ParsedEntry, registry: RegistryExcerpt): void {
     if (compareCursors(raw.at, this.#window.end) <= 0) return;
     this.#taken += 1;
-    const entry = readEntry(this.#window, this.#active, raw);
+    const entry = readEntry(this.#window, this.#active, raw, registry);
     if (entry === undefined) {
       this.#options.metrics.foreignMessages.inc();
       this.#options.log.warn({ cursor: `${raw.at.ms}-${raw.at.seq}` }, 'an entry of the stream is no transition');
@@ -250,16 +269,26 @@ export class AlertStream {
       return;
     }
     this.#window.append(entry);
-    this.#active.apply(entry.facts, entry.body);
+    this.#active.apply(entry.views);
     this.#options.onEntry(entry);
   }
 }
 
-function readEntry(window: AlertWindow, active: ActiveAlerts, { at, json }: RawEntry): AlertEntry | undefined {
-  const transition = json === undefined ? undefined : parseTransition(json);
+interface ParsedEntry extends RawEntry {
+  readonly transition: Transition | undefined;
+}
+
+const parseEntry = ({ at, json }: RawEntry): ParsedEntry => ({ at, json, transition: parseTransition(json ?? '') });
+
+function readEntry(
+  window: AlertWindow,
+  active: ActiveAlerts,
+  { at, json, transition }: ParsedEntry,
+  registry: RegistryExcerpt,
+): AlertEntry | undefined {
   if (json === undefined || transition === undefined) return undefined;
-  const facts = factsOf(transition);
-  return new AlertEntry(window.epoch, at, facts, active.before(facts), json);
+  const previous = active.before(factsOf(transition));
+  return new AlertEntry(window.epoch, at, new AlertViews(transition, json, registry, previous), previous);
 }
 
 function parsePublished(

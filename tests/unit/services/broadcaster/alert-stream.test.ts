@@ -71,6 +71,7 @@ function createStream(
   const stream = new AlertStream({
     subscriber: subscriber as unknown as RedisConnection,
     reader,
+    lookup: { find: () => Promise.resolve({ rules: new Map(), devices: new Map() }) },
     window: { count, ageMs: Infinity },
     gatherMs: () => gatherMs,
     onEntry,

@@ -1,0 +1,24 @@
+import type { Rule } from '../detection/rule.ts';
+import type { Evidence, TransitionKind } from './alert.ts';
+
+/** P-wave speeds in rock, m/s. Excludes quorums that locate sound, floods or lightning. */
+export const SEISMIC_SPEED = { min: 2000, max: 15_000 } as const;
+export const NON_SEISMIC_CATEGORIES: readonly string[] = ['Met', 'Fire', 'Env', 'Infra'];
+
+export function isEarthquakeRule(rule: Rule): boolean {
+  if (rule.kind !== 'quorum' || rule.wave === undefined) return false;
+  if (NON_SEISMIC_CATEGORIES.includes(rule.cap?.category ?? '')) return false;
+  return rule.wave.fast_m_s >= SEISMIC_SPEED.min && rule.wave.fast_m_s <= SEISMIC_SPEED.max;
+}
+
+/** @param rule undefined if it is unavailable: a located quorum then counts, so that no warning is withheld */
+export function isEarthquake(
+  transition: { readonly rule_kind: string; readonly kind: TransitionKind; readonly evidence: Evidence },
+  rule: Rule | undefined,
+): boolean {
+  if (transition.rule_kind !== 'quorum') return false;
+  const isLocated = transition.evidence.origin !== undefined;
+  if (rule === undefined) return isLocated;
+  // The cancellation of an alert orphaned by a worker crash has no origin.
+  return isEarthquakeRule(rule) && (isLocated || transition.kind === 'cancelled');
+}

@@ -1,0 +1,63 @@
+import { coarsenDevicePosition, coarsenEpicentre } from '../geo/coarsen.ts';
+import type { Position } from '../geo/position.ts';
+import type { CapStatus, Evidence, Severity, TransitionKind } from './alert.ts';
+
+/**
+ * What anonymous clients may know about an earthquake. It is a valid transition on the wire, but a full transition is not
+ * assignable to it.
+ */
+export interface PublicView {
+  readonly alert_id: string;
+  readonly rule: string;
+  readonly rule_kind: string;
+  /** Repeats the alert id. */
+  readonly subject: string;
+  readonly version: number;
+  readonly kind: TransitionKind;
+  readonly severity: Severity;
+  readonly status: CapStatus;
+  readonly headline: string;
+  readonly at_us: number;
+  readonly decided_us: number;
+  readonly actor: 'detection' | 'operator:anonymous';
+  readonly position: Position | null;
+  readonly zones: string[];
+  readonly evidence: Pick<Evidence, 'rule_version' | 'limit' | 'measure' | 'fraction' | 'origin'> & { readings: [] };
+}
+
+type Source = Omit<PublicView, 'actor' | 'evidence'> & { readonly actor: string; readonly evidence: Evidence };
+
+/** The allow-list. Never spread the source: a new field must stay private until it is added here. */
+export function toPublicView(earthquake: Source): PublicView {
+  const { position, evidence } = earthquake;
+  const { origin } = evidence;
+  return {
+    alert_id: earthquake.alert_id,
+    rule: earthquake.rule,
+    rule_kind: earthquake.rule_kind,
+    subject: earthquake.alert_id,
+    version: earthquake.version,
+    kind: earthquake.kind,
+    severity: earthquake.severity,
+    status: earthquake.status,
+    headline: earthquake.headline,
+    at_us: earthquake.at_us,
+    decided_us: earthquake.decided_us,
+    actor: earthquake.actor === 'detection' ? 'detection' : 'operator:anonymous',
+    position: origin === undefined ? position && coarsenDevicePosition(position) : coarsenEpicentre(origin),
+    zones: [...earthquake.zones],
+    evidence: {
+      rule_version: evidence.rule_version,
+      limit: evidence.limit,
+      measure: evidence.measure,
+      fraction: evidence.fraction,
+      origin: origin && {
+        ...coarsenEpicentre(origin),
+        depth_m: origin.depth_m,
+        time_us: origin.time_us,
+        error_m: origin.error_m,
+      },
+      readings: [],
+    },
+  };
+}

@@ -1,0 +1,15 @@
+import type { Position } from './position.ts';
+
+/**
+ * Snaps a device's position to a 0.1° grid (about 11 km). A fixed grid, unlike random noise, cannot be averaged out over
+ * many alerts.
+ */
+export const coarsenDevicePosition = (position: Position): Position => snap(position, 10);
+
+/** Snaps an epicentre, which is estimated from several devices, to 0.01°. Arrival times move by at most 0.3 s. */
+export const coarsenEpicentre = (position: Position): Position => snap(position, 100);
+
+function snap({ lat, lon }: Position, cellsPerDegree: number): Position {
+  const round = (degrees: number): number => Math.round(degrees * cellsPerDegree) / cellsPerDegree;
+  return { lat: round(lat), lon: round(lon) };
+}

@@ -1,0 +1,27 @@
+import type { Transition } from '../../../contracts/alert-transition.ts';
+import type { FilteredAlert } from '../../../core/alerts/alert-filter.ts';
+
+/** The fields of a transition needed for filtering and ordering. */
+export interface AlertFacts extends FilteredAlert {
+  readonly alertId: string;
+  readonly version: number;
+  readonly isEnd: boolean;
+  /** `<rule>|<subject>`. */
+  readonly field: string;
+  readonly decidedUs: number;
+}
+
+export function factsOf(transition: Transition): AlertFacts {
+  return {
+    severity: transition.severity,
+    status: transition.status,
+    rule_kind: transition.rule_kind,
+    position: transition.position,
+    zones: transition.zones,
+    alertId: transition.alert_id,
+    version: transition.version,
+    isEnd: transition.kind === 'cleared' || transition.kind === 'cancelled',
+    field: `${transition.rule}|${transition.subject}`,
+    decidedUs: transition.decided_us,
+  };
+}

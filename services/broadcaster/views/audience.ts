@@ -1,0 +1,13 @@
+import { limitToZones, type AlertFilters } from '../../../core/alerts/alert-filter.ts';
+
+/** What a client may see: the public view of earthquakes, the zones of its token, or everything (undefined). */
+export type Audience = 'public' | ReadonlySet<string> | undefined;
+
+export function limitToAudience(filters: AlertFilters, audience: Audience): AlertFilters {
+  return audience === 'public' ? filters : limitToZones(filters, audience);
+}
+
+/** Cache key: equal for audiences that see the same. */
+export function audienceKey(audience: Audience): string {
+  return typeof audience === 'object' ? JSON.stringify([...audience].sort()) : (audience ?? 'all');
+}

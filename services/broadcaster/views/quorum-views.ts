@@ -1,0 +1,44 @@
+import type { Transition } from '../../../contracts/alert-transition.ts';
+import { mayHear } from '../../../core/alerts/alert-filter.ts';
+import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
+import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
+import type { Position } from '../../../core/geo/position.ts';
+import type { RegistryExcerpt } from './registry-lookup.ts';
+
+/** The restricted views of one quorum transition. Audiences that see the same get the same object. */
+export class QuorumViews {
+  /** Undefined unless it is an earthquake. */
+  readonly publicView: PublicView | undefined;
+  readonly #transition: Transition;
+  /** Zones of the device of each reading. */
+  readonly #readingZones: readonly (readonly string[])[];
+  readonly #byVisibleReadings = new Map<string, Transition>();
+
+  /** @param wasPublic a public alert stays public to its end, even if its rule changes */
+  constructor(transition: Transition, { rules, devices }: RegistryExcerpt, wasPublic = false) {
+    this.#transition = transition;
+    this.#readingZones = transition.evidence.readings.map(({ device }) => devices.get(device)?.zones ?? []);
+    const isPublic = wasPublic || isEarthquake(transition, rules.get(transition.rule));
+    this.publicView = isPublic ? toPublicView(transition) : undefined;
+  }
+
+  /** The position for those who may not see the first device: a quorum without an origin is placed at that device. */
+  get maskedPosition(): Position | null {
+    const { position, evidence } = this.#transition;
+    return position === null || evidence.origin !== undefined ? position : coarsenDevicePosition(position);
+  }
+
+  forZones(zones: ReadonlySet<string>): Transition {
+    const isVisible = this.#readingZones.map((deviceZones) => mayHear(zones, deviceZones));
+    const key = isVisible.map(Number).join('');
+    const { position, evidence } = this.#transition;
+    const view = this.#byVisibleReadings.get(key) ?? {
+      ...this.#transition,
+      position: isVisible[0] === true ? position : this.maskedPosition,
+      evidence: { ...evidence, readings: evidence.readings.filter((_, index) => isVisible[index]) },
+    };
+    this.#byVisibleReadings.set(key, view);
+    return view;
+  }
+}

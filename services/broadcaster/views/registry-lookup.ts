@@ -1,0 +1,46 @@
+import type { Transition } from '../../../contracts/alert-transition.ts';
+import type { Rule } from '../../../core/detection/rule.ts';
+import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readDevices, readRules } from '../../../platform/redis/read-projection.ts';
+
+/** The rules and devices that decide who sees what of some quorum alerts. */
+export interface RegistryExcerpt {
+  readonly rules: ReadonlyMap<string, Rule>;
+  readonly devices: ReadonlyMap<string, { readonly zones: readonly string[] }>;
+}
+
+export const EMPTY_EXCERPT: RegistryExcerpt = { rules: new Map(), devices: new Map() };
+
+/** In a Redis Cluster the registry can be down while alerts flow. A warning waits no longer than this for it. */
+const TIMEOUT_MS = 500;
+
+/** Alerts about one device are shown whole or not at all, and need no lookup. */
+export const isQuorum = ({ rule_kind: kind }: Transition): boolean => kind === 'quorum';
+
+export class RegistryLookup {
+  readonly #redis: Redis;
+  readonly #log: Logger;
+  /** Last known definitions: alerts outlive a deleted rule. */
+  readonly #rules = new Map<string, Rule>();
+
+  constructor(redis: Redis, log: Logger) {
+    this.#redis = redis;
+    this.#log = log;
+  }
+
+  /** One round trip. Never rejects: devices that cannot be looked up are hidden from zone-limited tokens. */
+  async find(transitions: readonly Transition[]): Promise<RegistryExcerpt> {
+    const quorums = transitions.filter(isQuorum);
+    if (quorums.length === 0) return EMPTY_EXCERPT;
+    const ruleIds = quorums.map(({ rule }) => rule);
+    const deviceIds = quorums.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
+    const reading = Promise.all([readRules(this.#redis, ruleIds), readDevices(this.#redis, deviceIds)]);
+    const found = await waitAtMost(TIMEOUT_MS, reading).catch(() => undefined);
+    if (found === undefined) this.#log.warn('registry unavailable: zone-limited tokens get quorums without readings');
+    const [rules, devices] = found ?? [EMPTY_EXCERPT.rules, EMPTY_EXCERPT.devices];
+    for (const [id, rule] of rules) this.#rules.set(id, rule);
+    return { rules: this.#rules, devices };
+  }
+}
