@@ -50,9 +50,17 @@ export async function openWithPostgis(options: PGliteOptions): Promise<EmbeddedD
   return db;
 }
 
+const START_PARAMS = [
+  ...PGlite.defaultStartParams,
+  // Limits how many old segments of the write-ahead log a checkpoint keeps for reuse.
+  ...['-c', 'min_wal_size=32MB', '-c', 'max_wal_size=64MB'],
+  // A tenth of the default sample, because ANALYZE blocks all clients.
+  ...['-c', 'default_statistics_target=10'],
+];
+
 /** The database in a folder, which is made where there is none. */
 export async function openDataFolder(dataDir: string): Promise<EmbeddedDatabase> {
-  if (existsSync(join(dataDir, LAST_FILE))) return openWithPostgis({ dataDir });
+  if (existsSync(join(dataDir, LAST_FILE))) return openWithPostgis({ dataDir, startParams: START_PARAMS });
   const empty = await promisify(brotliDecompress)(await readFile(EMPTY_DATABASE));
-  return openWithPostgis({ dataDir, loadDataDir: new Blob([empty]) });
+  return openWithPostgis({ dataDir, startParams: START_PARAMS, loadDataDir: new Blob([empty]) });
 }

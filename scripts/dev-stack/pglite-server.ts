@@ -1,10 +1,17 @@
 import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
 import { once } from 'node:events';
+import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
+import { createLogger } from '../../platform/log/logger.ts';
+import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { CommandFailure, runMain } from '../process/failure.ts';
+import { maintainDatabase } from './database-maintenance.ts';
 import { openDataFolder } from './embedded-database.ts';
 
 /** Several pools of several processes; each connection is cheap, the database behind them does one thing at a time. */
 const MAX_CONNECTIONS = 100;
+const MAINTENANCE_INTERVAL_MS = 10_000;
+/** The first vacuum of a large table can take minutes. */
+const MAINTENANCE_TIMEOUT_MS = 3_600_000;
 
 /** Serves the embedded database on a port: `node pglite-server.js <folder> <port>`, until SIGTERM. */
 await runMain(async () => {
@@ -14,7 +21,18 @@ await runMain(async () => {
   const db = await openDataFolder(folder);
   const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port: Number(port), maxConnections: MAX_CONNECTIONS });
   await server.start();
+  const log = createLogger('pglite', 'info');
+  const url = `postgres://postgres@127.0.0.1:${port}/postgres`;
+  const pool = openPostgres(
+    { url, name: 'maintenance', maxConnections: 1, statementTimeoutMs: MAINTENANCE_TIMEOUT_MS },
+    log,
+  );
+  const pass = (signal: AbortSignal): Promise<void> => maintainDatabase(pool, signal);
+  const maintenance = new RunLoop({ name: 'maintenance', log, pauseMs: MAINTENANCE_INTERVAL_MS, pass });
+  maintenance.start();
   await stop;
+  await maintenance.close();
+  await endPostgres(pool);
   await server.stop();
   await db.close();
   return 0;

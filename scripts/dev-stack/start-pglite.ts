@@ -1,5 +1,5 @@
-import { mkdir } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { mkdir, readdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { canConnect } from '../postgres/private-cluster.ts';
 import type { Guard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
@@ -9,6 +9,8 @@ import { plainEnvironment } from './environment.ts';
 
 /** Three seconds of a processor, which it may have to share. */
 const READY_DEADLINE_MS = 120_000;
+/** Crash recovery replays a 16 MB segment in about 0.25 s, and a database that was never checkpointed has thousands. */
+const RECOVERY_MS_PER_SEGMENT = 2000;
 
 export interface PgliteOptions {
   readonly port: number;
@@ -21,6 +23,7 @@ export async function startPglite(
   guard: Guard,
 ): Promise<{ process: RunningProcess; url: string }> {
   await mkdir(dirname(options.folder), { recursive: true, mode: 0o700 });
+  const segments = await readdir(join(options.folder, 'pg_wal')).catch(() => []);
   const running = await startProcess(
     {
       name: 'pglite',
@@ -32,6 +35,6 @@ export async function startPglite(
     guard,
   );
   const url = `postgres://postgres@127.0.0.1:${options.port}/postgres`;
-  await waitUntilReady(running, () => canConnect(url), READY_DEADLINE_MS);
+  await waitUntilReady(running, () => canConnect(url), READY_DEADLINE_MS + segments.length * RECOVERY_MS_PER_SEGMENT);
   return { process: running, url };
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { maintainDatabase } from '../../../scripts/dev-stack/database-maintenance.ts';
 import { Registry } from '../../support/registry.ts';
 import { DeviceClocks } from '../../../services/worker/clocks/device-clocks.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
@@ -24,6 +25,18 @@ before(async () => {
   embedded = await openEmbeddedDatabase();
 });
 after(() => embedded[Symbol.asyncDispose]());
+
+test('maintenance vacuums, analyzes and checkpoints the embedded database', async () => {
+  const { database } = embedded;
+  await database.query(`CREATE TABLE churn AS SELECT n, repeat('x', 1000) FROM generate_series(1, 20000) n`);
+  await database.query('DELETE FROM churn WHERE n > 10');
+  await database.query('SELECT pg_stat_force_next_flush()');
+  const state = `SELECT pg_relation_size('churn') < 1e6 AS vacuumed, EXISTS (SELECT FROM pg_stats WHERE tablename = 'churn') AS analyzed,
+                        pg_current_wal_insert_lsn() - redo_lsn < 1e6 AS checkpointed FROM pg_control_checkpoint()`;
+  assert.deepEqual((await database.query(state)).rows, [{ vacuumed: false, analyzed: false, checkpointed: false }]);
+  await maintainDatabase(database, new AbortController().signal);
+  assert.deepEqual((await database.query(state)).rows, [{ vacuumed: true, analyzed: true, checkpointed: true }]);
+});
 
 test('the embedded database keeps positions and clocks as PostgreSQL does', async () => {
   const { database } = embedded;
