@@ -1,12 +1,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { createWriteStream } from 'node:fs';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { describeExit, waitForExit, type ExitStatus } from './exit-status.ts';
 import { CommandFailure } from './failure.ts';
 import type { Guard } from './guard.ts';
 import { LineBuffer } from './line-buffer.ts';
+import { RotatingLog } from './rotating-log.ts';
 
 const KEPT_LINES = 200;
 const SHOWN_LINES = 15;
@@ -21,6 +21,8 @@ export interface ProcessSpec {
   readonly gid?: number;
   readonly logPath?: string;
   readonly onLine?: (line: string) => void;
+  /** Receives what the process writes to file descriptor 3, which is not logged. */
+  readonly onDataLine?: (line: string) => void;
 }
 
 interface Outputs {
@@ -104,8 +106,8 @@ export class RunningProcess {
   }
 }
 
-function readLines(stream: Readable, onLine: (line: string) => void): void {
-  createInterface({ input: stream, crlfDelay: Infinity }).on('line', onLine);
+function readLines(stream: ChildProcess['stdio'][3], onLine: (line: string) => void): void {
+  if (stream instanceof Readable) createInterface({ input: stream, crlfDelay: Infinity }).on('line', onLine);
 }
 
 /**
@@ -113,21 +115,22 @@ function readLines(stream: Readable, onLine: (line: string) => void): void {
  * everything in order.
  */
 export async function startProcess(spec: ProcessSpec, guard?: Guard): Promise<RunningProcess> {
+  const log = spec.logPath === undefined ? undefined : new RotatingLog(spec.logPath);
   const child = spawn(spec.command, spec.args, {
     env: spec.env,
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', 'pipe', 'pipe', spec.onDataLine === undefined ? 'ignore' : 'pipe'],
     detached: true,
     ...(spec.cwd !== undefined && { cwd: spec.cwd }),
     ...(spec.uid !== undefined && { uid: spec.uid }),
     ...(spec.gid !== undefined && { gid: spec.gid }),
   });
   const outputs: Outputs = { all: new LineBuffer(KEPT_LINES), standard: new LineBuffer(1) };
-  const log = spec.logPath === undefined ? undefined : createWriteStream(spec.logPath, { mode: 0o600 });
+  readLines(child.stdio[3], (line) => spec.onDataLine?.(line));
   readLines(child.stdout, (line) => outputs.standard.add(line));
   for (const stream of [child.stdout, child.stderr]) {
     readLines(stream, (line) => {
       outputs.all.add(line);
-      log?.write(`${line}\n`);
+      log?.writeLine(line);
       spec.onLine?.(line);
     });
   }
@@ -140,7 +143,7 @@ export async function startProcess(spec: ProcessSpec, guard?: Guard): Promise<Ru
   guard?.watch(pid);
   const exited = waitForExit(child).finally(() => {
     guard?.forget(pid);
-    log?.end();
+    log?.close();
   });
   return new RunningProcess(spec.name, pid, exited, child, outputs);
 }

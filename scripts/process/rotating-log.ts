@@ -1,0 +1,38 @@
+import { closeSync, openSync, renameSync, writeSync } from 'node:fs';
+
+const MAX_BYTES = 10_000_000;
+
+/** A log file that is moved to `<path>.1` when it is full, so that it never takes more than twice `maxBytes`. */
+export class RotatingLog {
+  readonly #path: string;
+  readonly #maxBytes: number;
+  #file: number;
+  #bytes = 0;
+
+  constructor(path: string, maxBytes = MAX_BYTES) {
+    this.#path = path;
+    this.#maxBytes = maxBytes;
+    this.#file = openSync(path, 'w', 0o600);
+  }
+
+  writeLine(line: string): void {
+    try {
+      if (this.#bytes >= this.#maxBytes) this.#rotate();
+      this.#bytes += writeSync(this.#file, `${line}\n`);
+    } catch {
+      // A full disk loses log lines; it must not end the process that supervises the services.
+    }
+  }
+
+  close(): void {
+    closeSync(this.#file);
+  }
+
+  #rotate(): void {
+    renameSync(this.#path, `${this.#path}.1`);
+    const full = this.#file;
+    this.#file = openSync(this.#path, 'w', 0o600);
+    this.#bytes = 0;
+    closeSync(full);
+  }
+}
