@@ -8,6 +8,7 @@ import { addBlockCommands } from './blocks/commands.ts';
 import { addBrokerLoginCommands } from './broker-logins/commands.ts';
 import { addCompletionCommands } from './completion/commands.ts';
 import { addDeadLetterCommands } from './dead-letters/commands.ts';
+import { addDemoCommands } from './demo/commands.ts';
 import { addDeviceCommands } from './devices/commands.ts';
 import { addDoctorCommands } from './doctor/commands.ts';
 import { addEnrolmentCommands } from './enrolment/commands.ts';
@@ -45,6 +46,7 @@ export function createProgram(): Command {
       outputError: (text, write) => write(`telltale: ${text.replace(/^error: /, '')}`),
     });
   addStartCommand(program);
+  addDemoCommands(program);
   addDeviceCommands(program);
   addKeyCommands(program);
   addApiKeyCommands(program);

@@ -12,6 +12,7 @@ export type Demo = z.infer<typeof demoSchema>;
 /** The key is gone so long after the demo. */
 export const DEMO_EXPIRES_S = 15;
 
+export const STOP_DEMO = 'stop';
 export const SHAKE_NOW = 'shake-now';
 /** From the request to the beginning of the quake, at most. */
 export const SHAKES_WITHIN_MS = 1000;

@@ -9,6 +9,7 @@ import { judgeClock } from './clock-check.ts';
 import { checkDeviceClocks } from './device-clocks-check.ts';
 import { isProblem, ok, problem, warning, type Finding } from './finding.ts';
 import { checkRules } from './rules-check.ts';
+import { checkStorage } from './storage-check.ts';
 import { checkZones } from './zones-check.ts';
 
 const OLDEST_POSTGRES = 15;
@@ -44,7 +45,7 @@ export async function checkDatabase(url: string | undefined): Promise<DatabaseLo
     const checkAreas = isProblem(postgis) ? () => Promise.resolve([]) : checkZones;
     const devices = findings.some(isProblem)
       ? []
-      : [await checkDeviceClocks(database), ...(await checkChannels(database))];
+      : [await checkStorage(database, url), await checkDeviceClocks(database), ...(await checkChannels(database))];
     return {
       findings: [answers, await checkClock(database), postgis, ...findings, ...devices],
       readVersion: isMigrated ? () => readVersion(database) : undefined,

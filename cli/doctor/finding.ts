@@ -11,6 +11,7 @@ export type CheckName =
   | 'backlog'
   | 'dead-letters'
   | 'database'
+  | 'storage'
   | 'postgis'
   | 'migrations'
   | 'database-clock'

@@ -1,5 +1,6 @@
 import { listGrowingTables, type StoredTable } from '../../control/retention/list-tables.ts';
-import { KEEP_REQUESTS_DAYS, keepSettings } from '../../platform/config/fragments.ts';
+import { retentionDaysOf } from '../../control/retention/policies.ts';
+import { keepSettings } from '../../platform/config/fragments.ts';
 import { loadConfig } from '../../platform/config/load-config.ts';
 import { formatTable } from '../output/table.ts';
 import { tellResult, type OutputOptions } from '../output/tell.ts';
@@ -29,28 +30,10 @@ interface ShownPartition {
 }
 
 export async function showRetention(options: OutputOptions): Promise<void> {
-  const keepDays = readKeepDays();
+  const keepDays = retentionDaysOf(loadConfig({ shape: keepSettings, foreignPrefixes: ['TELLTALE_'] }, terminal().env));
   const stored = await withStores((stores) => listGrowingTables(stores));
-  const tables = stored.map((table) => describe(table, keepDays[table.table]));
+  const tables = stored.map((table) => describe(table, keepDays[table.table] ?? null));
   tellResult(options, { tables }, format(tables));
-}
-
-function readKeepDays(): Readonly<Record<StoredTable['table'], number | null>> {
-  const config = loadConfig({ shape: keepSettings, foreignPrefixes: ['TELLTALE_'] }, terminal().env);
-  const daysOf = (days: number): number | null => (days === 0 ? null : days);
-  return {
-    readings: daysOf(config.TELLTALE_WORKER_KEEP_READINGS_DAYS),
-    device_positions: daysOf(config.TELLTALE_WORKER_KEEP_POSITIONS_DAYS),
-    readings_minute: daysOf(config.TELLTALE_WORKER_KEEP_MINUTES_DAYS),
-    readings_hour: daysOf(config.TELLTALE_WORKER_KEEP_HOURS_DAYS),
-    audit_entries: daysOf(config.TELLTALE_WORKER_KEEP_AUDIT_DAYS),
-    device_hours: daysOf(config.TELLTALE_WORKER_KEEP_HOURS_DAYS),
-    api_requests: daysOf(config.TELLTALE_WORKER_KEEP_API_REQUESTS_DAYS),
-    security_events: daysOf(config.TELLTALE_WORKER_KEEP_SECURITY_EVENTS_DAYS),
-    registry_requests: KEEP_REQUESTS_DAYS,
-    refused_quarters: daysOf(config.TELLTALE_WORKER_KEEP_SECURITY_EVENTS_DAYS),
-    api_visits: daysOf(config.TELLTALE_WORKER_KEEP_API_REQUESTS_DAYS),
-  };
 }
 
 function describe({ table, bytes, partitions }: StoredTable, keepDays: number | null): ShownTable {

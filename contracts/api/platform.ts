@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { demoStateSchema } from './demo.ts';
 import { provedLinkSchema } from './proof.ts';
 import { momentSchema, namedSchema } from './parts.ts';
 
@@ -22,6 +23,8 @@ export const platformSchema = z.object({
       next_quake_at: momentSchema.nullable(),
     })
     .nullable(),
+  /** For global admins, who can remove the demo; absent if it was never installed. */
+  demo_state: demoStateSchema.optional(),
 });
 export type Platform = z.infer<typeof platformSchema>;
 

@@ -35,6 +35,7 @@ export const AUDIT_ACTIONS = [
   'alert.comment',
   'alert.explain',
   'partition.drop',
+  'demo.remove',
   'audit.read',
   'account.add',
   'account.change',

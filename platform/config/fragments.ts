@@ -124,10 +124,15 @@ export const keepSettings = {
     .describe('the same for `api_requests` and `api_visits`, the request log of the API'),
   TELLTALE_WORKER_KEEP_AUDIT_DAYS: keepDays.describe('the same for `audit_entries`'),
   TELLTALE_WORKER_KEEP_SECURITY_EVENTS_DAYS: keepDays.describe('the same for `security_events` and `refused_quarters`'),
+  TELLTALE_WORKER_KEEP_ALERTS_DAYS: keepDays.describe(
+    'the same for ended alerts, with their history, comments, waveforms and deliveries',
+  ),
+  TELLTALE_WORKER_KEEP_DELIVERIES_DAYS: keepDays.describe('the same for finished deliveries and drills'),
+  TELLTALE_WORKER_KEEP_STATISTICS_DAYS: keepDays.describe(
+    'the same for `fleet_quarters`, the totals on the Statistics page',
+  ),
+  TELLTALE_WORKER_KEEP_API_BLOCKS_DAYS: keepDays.describe('the same for expired blocks of API clients'),
 };
-
-/** A request of a device to the registry can be delivered again for as long as it lies in its stream: that is never so long. */
-export const KEEP_REQUESTS_DAYS = 30;
 
 /** Of `telltale`, which asks two services as devices and subscribers do. No service reads them. */
 export const commandLineSettings = {

@@ -9,7 +9,11 @@ const runFileSchema = z.object({
   /** Of a platform that has one. */
   console_url: z.url().optional(),
   database_url: z.url(),
+  /** Data folder of the embedded database. */
+  database_folder: z.string().optional(),
   redis_url: z.url(),
+  /** Signing key folder and claims for subscribing locally, where the alert stream needs a token. */
+  alert_tokens: z.object({ folder: z.string(), audience: z.string(), issuer: z.string().optional() }).optional(),
   /** The broker that ingest takes from, when there is one. */
   mqtt_url: z.url().optional(),
 });

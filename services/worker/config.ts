@@ -35,6 +35,9 @@ export const workerSettings = {
     .default(1000)
     .describe('most messages read from a shard at once; fewer if they are large'),
   ...keepSettings,
+  TELLTALE_WORKER_KEEP_DEMO_MINUTES: integer(2, 525_600)
+    .default(30)
+    .describe("minutes to keep the readings and alerts of the [demo](demo.md)'s simulated devices"),
   TELLTALE_WORKER_BATCH_READINGS: integer(1, 100_000)
     .default(40_000)
     .describe('most readings stored in one statement; long texts count as several'),

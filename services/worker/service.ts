@@ -35,6 +35,7 @@ import { Storing } from './persist/storing.ts';
 import { PositionFollower } from './project/position-follower.ts';
 import { Projector } from './project/projector.ts';
 import { CarryOutLoop } from './requests/carry-out-loop.ts';
+import { createRetentionLoops } from './retention/retention-loops.ts';
 import { StoreSecurityEventsLoop } from './security/store-security-events-loop.ts';
 import type { WorkerContext, WorkerLoop } from './worker-context.ts';
 
@@ -84,6 +85,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
       detectLagMs: detection.longestLagMs,
       storeLagS: () => backlogs.storeLagS,
     }),
+    ...createRetentionLoops(context),
     ...detection.loops,
     ...createStreamLoops(context),
   ].map((options) => ({ name: options.name, loop: new RunLoop({ ...options, log, metrics: loopMetrics }) }));

@@ -14,6 +14,7 @@ import { Calm } from './calm.tsx';
 import { DemoRow } from './demo.tsx';
 import { OnMap } from './on-map.tsx';
 import { DrillRow } from './drill-row.tsx';
+import { RemoveDemoRow } from './remove-demo.tsx';
 import { TroubleRow } from './trouble-row.tsx';
 
 interface NeedsProps {
@@ -72,6 +73,7 @@ export function Needs({ alerts, platform, troubles = [], places, devices, error,
           <AlertRows alerts={rest} />
         </Group>
         {platform?.demo && <DemoRow demo={platform.demo} />}
+        {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
       </div>
       <OnMap devices={devices} platform={platform} />
     </>

@@ -1,6 +1,7 @@
 import { platformSchema, troublesSchema } from '../../../contracts/api/platform.ts';
 import type { DetailStores } from '../../../control/devices/describe-device.ts';
 import { countDevices } from '../../../control/platform/describe-platform.ts';
+import { loadDemoRecord } from '../../../control/demo/demo-manifest.ts';
 import { findDemo, nextDemoQuakeMs } from '../../../control/demo/demo.ts';
 import { Troubles } from '../../../control/troubles/list-troubles.ts';
 import type { Operations } from '../http/operation.ts';
@@ -22,10 +23,11 @@ export function addPlatformRoutes(
     scope: 'zone',
     reply: platformSchema,
     handle: async ({ actor }) => {
-      const [devices, needsToken, demo] = await Promise.all([
+      const [devices, needsToken, demo, installed] = await Promise.all([
         countDevices(stores, actor),
         access.needsToken(),
         findDemo(stores),
+        actor.role === 'admin' && actor.zones === null ? loadDemoRecord(stores.database) : undefined,
       ]);
       const now = new Date();
       const simulated = demo && {
@@ -34,7 +36,13 @@ export function addPlatformRoutes(
       };
       return {
         ok: true,
-        value: { now: now.toISOString(), devices, alerts_need_token: needsToken, demo: simulated ?? null },
+        value: {
+          now: now.toISOString(),
+          devices,
+          alerts_need_token: needsToken,
+          demo: simulated ?? null,
+          demo_state: installed?.state,
+        },
       };
     },
   });

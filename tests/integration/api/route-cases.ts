@@ -271,6 +271,8 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     },
     bad: { path: `/v1/statistics?${RANGE}&time_zone=Mars`, pointer: '/time_zone' },
   },
+  'GET /v1/demo': { isGlobal: true, needs: 'admin', right: { path: '/v1/demo', status: 404 } },
+  'DELETE /v1/demo': { isGlobal: true, needs: 'admin', right: { path: '/v1/demo', status: 404 } },
   'POST /v1/demo/quakes': {
     isGlobal: true,
     needs: 'operator',

@@ -72,6 +72,8 @@ import { endSessionsOf } from '../../../control/visitors/end-sessions-of.ts';
 import { exportRequests } from '../../../control/visitors/export-requests.ts';
 import { noteCountries } from '../../../control/visitors/note-countries.ts';
 import { watchVisitors } from '../../../control/visitors/watch-visitors.ts';
+import { adoptDemo, installDemo } from '../../../control/demo/install-demo.ts';
+import { removeDemo } from '../../../control/demo/remove-demo.ts';
 import { dropPartition } from '../../../control/retention/drop-partition.ts';
 import { applyRules } from '../../../control/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/rules/delete-rule.ts';
@@ -233,6 +235,14 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   blockNetwork: async () =>
     resultOf(await blockNetwork(stores, ADMIN, valueOf(parseNewBlock({ network: '192.0.2.7' })))),
   unblockNetwork: async () => resultOf(await unblockNetwork(stores, ADMIN, valueOf(parseBlockedNetwork('192.0.2.7')))),
+  adoptDemo: async () => {
+    const rules = [thresholdRule({ id: 'demo' })];
+    resultOf(await applyRules(stores, { ...ADMIN, name: 'operator:start' }, rules));
+    resultOf(await adoptDemo(stores, ADMIN, { devices: [], rules }));
+  },
+  installDemo: async () =>
+    resultOf(await installDemo(stores, ADMIN, { devices: [deviceRegistration('sim-1')], rules: [] })),
+  removeDemo: async () => valueOf(await removeDemo(stores, ADMIN)),
   dropPartition: async () => {
     const old = { name: 'readings_p20200101', table: 'readings', endMs: 0, bytes: 0, rows: 0 } as const;
     valueOf(await dropPartition(stores, ADMIN, old));
@@ -407,6 +417,7 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 const ONLY_READ = [
   ...['countRaised', 'forgetFirstUnit', 'listActiveAlerts', 'listOldPartitions', 'listOwnPush', 'loadComments'],
   'loadPushTargets',
+  'previewDemoRemoval',
 ];
 /** Goes on with what was written down when it began; a theft is: see tests/integration/api/sessions.test.ts. */
 const GOES_ON = ['findLaterRights', 'findSessionRights', 'findTokenRights', 'refreshSession'];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
-import { AgedRows } from '../../../services/worker/persist/aged-rows.ts';
+import { AgedRows } from '../../../services/worker/retention/aged-rows.ts';
 import { securityEvent } from '../../support/security-events.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';

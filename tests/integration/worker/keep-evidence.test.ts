@@ -9,7 +9,7 @@ import type { Actor } from '../../../control/actor.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { KeepEvidenceLoop } from '../../../services/worker/evidence/keep-evidence-loop.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
-import { Retention } from '../../../services/worker/persist/retention.ts';
+import { Retention } from '../../../services/worker/retention/retention.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { quorumRule } from '../../support/associating.ts';

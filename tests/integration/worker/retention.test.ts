@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pool } from 'pg';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
-import { Retention, type KeepDays } from '../../../services/worker/persist/retention.ts';
+import type { RetentionDays } from '../../../control/retention/policies.ts';
+import { Retention } from '../../../services/worker/retention/retention.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
@@ -21,7 +22,7 @@ const FOREVER = {
   api_requests: undefined,
 };
 
-function createRetention(stores: WorkerStores, keep: Partial<KeepDays>, database = stores.database): Retention {
+function createRetention(stores: WorkerStores, keep: RetentionDays, database = stores.database): Retention {
   return new Retention(database, new Partitions(database), { ...FOREVER, ...keep }, unheardObservers());
 }
 

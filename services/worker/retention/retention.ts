@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import type { RetentionDays } from '../../../control/retention/policies.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import {
   dropPartition,
@@ -10,9 +11,6 @@ import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
 import type { Partitions } from '../../../platform/postgres/partitions.ts';
 
-/** Days that a table keeps, after those that are not over; undefined for ever. */
-export type KeepDays = Readonly<Record<PartitionedTable, number | undefined>>;
-
 const DAY_MS = 86_400_000;
 /** Rows that come at midnight find their partition made. */
 const DAYS_AHEAD = 2;
@@ -21,11 +19,11 @@ const DAYS_AHEAD = 2;
 export class Retention {
   readonly #database: Pool;
   readonly #partitions: Partitions;
-  readonly #keepDays: KeepDays;
+  readonly #keepDays: RetentionDays;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
 
-  constructor(database: Pool, partitions: Partitions, keepDays: KeepDays, observers: WorkerObservers) {
+  constructor(database: Pool, partitions: Partitions, keepDays: RetentionDays, observers: WorkerObservers) {
     this.#database = database;
     this.#partitions = partitions;
     this.#keepDays = keepDays;

@@ -1,0 +1,62 @@
+import { useState } from 'preact/hooks';
+import { demoRemovalSchema, type DemoRemoval } from '../../../contracts/api/demo.ts';
+import { ask } from '../../api/api.ts';
+import { tellFailure } from '../../app/toast.tsx';
+import { Dialog } from '../../pieces/dialog.tsx';
+import { Icon } from '../../pieces/icon.tsx';
+import { demoTexts } from '../../texts/demo.ts';
+
+/** Offers to remove the demo, whether or not its simulator is running. */
+export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removing' }) {
+  const t = demoTexts.value;
+  const [preview, setPreview] = useState<DemoRemoval>();
+  const [isRequested, setRequested] = useState(false);
+  const isRemoving = isRequested || state === 'removing';
+  const remove = async (): Promise<void> => {
+    await ask(demoRemovalSchema, '/v1/demo', { method: 'DELETE' });
+    setRequested(true);
+  };
+  return (
+    <>
+      <div class="row exercise remove-demo">
+        <Icon name="severe-o" />
+        <h2 aria-live="polite">{isRemoving ? t.removing : t.installed}</h2>
+        {!isRemoving && (
+          <button
+            class="act link"
+            onClick={() => void ask(demoRemovalSchema, '/v1/demo').then(setPreview, tellFailure)}
+          >
+            {t.remove}
+          </button>
+        )}
+      </div>
+      {preview !== undefined && (
+        <Dialog title={t.title} hint={t.hint} action={t.remove} run={remove} closed={() => setPreview(undefined)}>
+          <Preview removal={preview} />
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function Preview({ removal: { devices, rules, alerts, kept } }: { readonly removal: DemoRemoval }) {
+  const t = demoTexts.value;
+  return (
+    <div class="demo-preview">
+      <h3>{t.deleted}</h3>
+      <ul>
+        {devices.length > 0 && <li>{t.devices(devices.length)}</li>}
+        {rules.length > 0 && <li>{t.rules(rules)}</li>}
+        {alerts > 0 && <li>{t.alerts(alerts)}</li>}
+      </ul>
+      <h3>{t.kept}</h3>
+      <ul>
+        <li>{t.ownData}</li>
+        {kept.rules.map(({ rule, reason }) => (
+          <li key={rule}>{t.keptRule[reason](rule)}</li>
+        ))}
+        {kept.alerts > 0 && <li>{t.keptAlerts(kept.alerts)}</li>}
+      </ul>
+    </div>
+  );
+}

@@ -1,0 +1,42 @@
+import { computed } from '@preact/signals';
+import { language } from './texts.ts';
+
+const en = {
+  installed: 'The demo is installed',
+  removing: 'Removing the demo…',
+  remove: 'Remove demo',
+  title: 'Remove the demo?',
+  hint: 'This cannot be undone. The demo stays off after a restart.',
+  deleted: 'Will be deleted',
+  devices: (count: number) => `${count} simulated devices and their readings`,
+  rules: (ids: readonly string[]) => `${ids.length === 1 ? 'Rule' : 'Rules'}: ${ids.join(', ')}`,
+  alerts: (count: number) => `${count} simulated ${count === 1 ? 'alert' : 'alerts'}`,
+  kept: 'Will be kept',
+  ownData: 'Your own devices, rules, accounts and settings',
+  keptRule: {
+    edited: (id: string) => `Rule ${id}, because it was edited. Check that it covers your own devices.`,
+    'in-use': (id: string) => `Rule ${id}, because one of your rules uses it. Check that it covers your own devices.`,
+  },
+  keptAlerts: (count: number) => `${count} ${count === 1 ? 'alert' : 'alerts'} with votes from other devices`,
+};
+
+const es: typeof en = {
+  installed: 'La demo está instalada',
+  removing: 'Eliminando la demo…',
+  remove: 'Eliminar demo',
+  title: '¿Eliminar la demo?',
+  hint: 'No se puede deshacer. La demo seguirá desactivada tras reiniciar.',
+  deleted: 'Se eliminará',
+  devices: (count) => `${count} dispositivos simulados y sus lecturas`,
+  rules: (ids) => `${ids.length === 1 ? 'Regla' : 'Reglas'}: ${ids.join(', ')}`,
+  alerts: (count) => `${count} ${count === 1 ? 'alerta simulada' : 'alertas simuladas'}`,
+  kept: 'Se conservará',
+  ownData: 'Sus dispositivos, reglas, cuentas y ajustes',
+  keptRule: {
+    edited: (id) => `La regla ${id}, porque se editó. Compruebe que cubra sus dispositivos.`,
+    'in-use': (id) => `La regla ${id}, porque la usa una de sus reglas. Compruebe que cubra sus dispositivos.`,
+  },
+  keptAlerts: (count) => `${count} ${count === 1 ? 'alerta' : 'alertas'} con votos de otros dispositivos`,
+};
+
+export const demoTexts = computed(() => ({ en, es })[language.value]);

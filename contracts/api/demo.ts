@@ -1,0 +1,20 @@
+import { z } from 'zod';
+
+export const demoStateSchema = z.enum(['installed', 'removing', 'removed']);
+export type DemoState = z.infer<typeof demoStateSchema>;
+
+/** `GET /v1/demo` previews what `DELETE /v1/demo` deletes. */
+export const demoRemovalSchema = z.object({
+  state: demoStateSchema,
+  devices: z.array(z.string()),
+  rules: z.array(z.string()),
+  /** Alerts to which only demo devices contributed. */
+  alerts: z.int(),
+  kept: z.object({
+    /** `in-use`: one of the user's rules has it as a trigger. */
+    rules: z.array(z.object({ rule: z.string(), reason: z.enum(['edited', 'in-use']) })),
+    /** Alerts with votes from both demo devices and others. */
+    alerts: z.int(),
+  }),
+});
+export type DemoRemoval = z.infer<typeof demoRemovalSchema>;

@@ -1,0 +1,59 @@
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { activeAmong, loadAlertRecords } from '../../../control/alerts/alert-records.ts';
+import { IS_SIMULATED_ALERT } from '../../../control/demo/demo-manifest.ts';
+import { deleteAlertsWhere } from '../../../control/retention/delete-alerts.ts';
+import type { Stores } from '../../../control/stores.ts';
+import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+
+/** A receiver that got the start of an alert needs its end, which the notifier can send only while the alert exists. */
+const END_WAS_SENT = `
+  a.updated_at < $1::timestamptz - interval '3 seconds' AND (a.updated_at < $1::timestamptz - interval '1 minute' OR NOT EXISTS (
+    SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting' AND d.kind IN ('cleared', 'cancelled')))`;
+
+/** Deletes simulated alerts raised after `from` and ended before `to`, unless somebody has annotated them. */
+export async function trimDemoAlerts(stores: Stores, from: Date, to: Date, signal: AbortSignal): Promise<void> {
+  const isExpired = `a.raised_at >= $1 AND a.updated_at < $2 AND a.cause IS NULL
+    AND NOT EXISTS (SELECT FROM alert_comments c WHERE c.alert_id = a.id)
+    AND NOT EXISTS (SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting' AND d.kind IN ('cleared', 'cancelled'))`;
+  await deleteSimulated(stores, isExpired, [from, to], signal);
+}
+
+/** Cancels active simulated alerts and deletes ended ones. Returns whether none is left. */
+export async function deleteDemoAlerts(stores: Stores, now: Date, signal: AbortSignal): Promise<boolean> {
+  const { database, redis } = stores;
+  await deleteSimulated(stores, END_WAS_SENT, [now], signal);
+  // Without `evidence`, no more waveforms are copied for an alert that is about to be deleted.
+  const { rows: left } = await database.query<{ id: string; state: string }>(
+    `UPDATE alerts a SET evidence = NULL WHERE ${IS_SIMULATED_ALERT} RETURNING id, state`,
+  );
+  const records = await loadAlertRecords(redis, { zones: null });
+  const log = new AlertLog(redis);
+  for (const [field, { transition }] of activeAmong(records)) {
+    const alertId = transition.alert_id;
+    if (!left.some(({ id }) => id === alertId)) continue;
+    await log.appendByOperator({ field, alertId, kind: 'cancelled', name: 'telltale', note: 'The demo was removed.' });
+  }
+  // An alert that Redis has lost would never end.
+  await database.query(
+    `UPDATE alerts SET state = 'cancelled' WHERE state = 'active' AND id = ANY($1) AND id::text <> ALL($2)`,
+    [left.map(({ id }) => id), [...records.values()].map(({ transition }) => transition.alert_id)],
+  );
+  return left.length === 0;
+}
+
+async function deleteSimulated(
+  { database, redis }: Stores,
+  condition: string,
+  values: Date[],
+  signal: AbortSignal,
+): Promise<void> {
+  const statement = deleteAlertsWhere(`${condition} AND ${IS_SIMULATED_ALERT}`);
+  while (!signal.aborted) {
+    const { rows } = await database.query<{ id: string }>(statement, values);
+    if (rows.length === 0) return;
+    // The feed lists ended alerts from their records.
+    for (const [field, { transition }] of await loadAlertRecords(redis, { zones: null })) {
+      if (rows.some(({ id }) => id === transition.alert_id)) await redis.hdel(redisKeys.alertRecords, field);
+    }
+  }
+}

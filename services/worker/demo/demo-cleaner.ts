@@ -1,0 +1,84 @@
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { PLATFORM } from '../../../control/actor.ts';
+import { changeRegistry } from '../../../control/change-registry.ts';
+import { listDemoRules, loadDemoRecord, setDemoState, type DemoRecord } from '../../../control/demo/demo-manifest.ts';
+import { deleteRule } from '../../../control/rules/delete-rule.ts';
+import type { Stores } from '../../../control/stores.ts';
+import { accept } from '../../../core/result.ts';
+import { StoredUpTo } from '../evidence/stored-up-to.ts';
+import { deleteDemoAlerts, trimDemoAlerts } from './demo-alerts.ts';
+import { deleteDemoSeries, trimDemoSeries } from './demo-series.ts';
+
+const TRIM_INTERVAL_MS = 30_000;
+/** Each trim goes back this far, for readings that were stored late. The first one after a start covers everything. */
+const TRIM_OVERLAP_MS = 6 * 3_600_000;
+/** Ingest may accept a message until the retirement of its device has been projected. */
+const PROJECTION_DELAY_MS = 1000;
+
+/** `metrics` rows stay: workers cache metric numbers, which must remain valid if a device id is used again. */
+const DEVICE_TABLES = [
+  'api_keys',
+  'device_keys',
+  'enrolment_tokens',
+  'device_clocks',
+  'newest_positions',
+  'refused_quarters',
+];
+
+/** Caps the demo's data while it is installed, and deletes it once removal is requested. Every step is idempotent. */
+export class DemoCleaner {
+  readonly #stores: Stores;
+  readonly #shards: readonly number[];
+  readonly #storedUpTo: StoredUpTo;
+  readonly #capMs: number;
+  #trimmedToMs = 0;
+
+  constructor(stores: Stores, shards: readonly number[], capMinutes: number) {
+    this.#stores = stores;
+    this.#shards = shards;
+    this.#storedUpTo = new StoredUpTo(stores.redis, shards);
+    this.#capMs = capMinutes * 60_000;
+  }
+
+  async pass(nowMs: number, signal: AbortSignal): Promise<void> {
+    const demo = await loadDemoRecord(this.#stores.database);
+    if (demo?.state === 'installed' && demo.devices.length > 0) await this.#trim(demo, nowMs - this.#capMs, signal);
+    if (demo?.state === 'removing') await this.#remove(demo, nowMs, signal);
+  }
+
+  async #trim({ stateChangedAt: installedAt }: DemoRecord, toMs: number, signal: AbortSignal): Promise<void> {
+    if (toMs <= installedAt.getTime() || toMs - this.#trimmedToMs < TRIM_INTERVAL_MS) return;
+    const from = new Date(Math.max(installedAt.getTime(), this.#trimmedToMs - TRIM_OVERLAP_MS));
+    await trimDemoAlerts(this.#stores, installedAt, new Date(toMs), signal);
+    await trimDemoSeries(this.#stores.database, from, new Date(toMs), signal);
+    this.#trimmedToMs = toMs;
+  }
+
+  async #remove(
+    { stateChangedAt: requestedAt, devices }: DemoRecord,
+    nowMs: number,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { database, redis } = this.#stores;
+    for (const { rule, version, kept } of await listDemoRules(database)) {
+      // Refused if the rule has just been edited; the next pass looks at it again.
+      if (kept === null && !(await deleteRule(this.#stores, PLATFORM, rule, version)).ok) return;
+    }
+    if (!(await deleteDemoAlerts(this.#stores, new Date(nowMs), signal))) return;
+    // Readings that are still in the log would be stored after the deletion.
+    if ((await this.#storedUpTo.readMs()) < requestedAt.getTime() + PROJECTION_DELAY_MS) return;
+    await deleteDemoSeries(database, signal);
+    if (signal.aborted) return;
+    const hashes = devices.length === 0 ? [] : [redisKeys.refusals, ...this.#shards.map(redisKeys.contacts)];
+    await Promise.all(hashes.map((hash) => redis.hdel(hash, ...devices)));
+    // Devices go last, so that their ids cannot be reused while their data is being deleted.
+    await changeRegistry(this.#stores, PLATFORM, { needs: 'admin', takesAway: true }, async (client) => {
+      for (const table of DEVICE_TABLES)
+        await client.query(`DELETE FROM ${table} WHERE device_id IN (TABLE demo_devices)`);
+      await client.query('DELETE FROM devices WHERE id IN (TABLE demo_devices)');
+      await client.query('DELETE FROM demo_rules');
+      await setDemoState(client, 'removed');
+      return accept({ result: {}, facts: [] });
+    });
+  }
+}

@@ -1,0 +1,70 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Pool } from 'pg';
+import { deleteAlertsWhere } from '../../../control/retention/delete-alerts.ts';
+import { GROWING_TABLES, type GrowingTable, type RetentionDays } from '../../../control/retention/policies.ts';
+import type { WorkerObservers } from '../observers.ts';
+
+const DAY_MS = 86_400_000;
+/** Short statements hold locks briefly and let a stopping worker exit promptly. */
+const ROWS_PER_BATCH = 5000;
+const PAUSE_MS = 100;
+
+const deleteRowsWhere = (table: GrowingTable, condition: string): string =>
+  `DELETE FROM ${table} WHERE ctid = ANY(ARRAY(
+     SELECT ctid FROM ${table} t WHERE ${condition} LIMIT ${ROWS_PER_BATCH} FOR UPDATE SKIP LOCKED))`;
+
+/** Each statement deletes one batch older than `$1`. Child tables follow their parent. */
+const STATEMENTS: Partial<Record<GrowingTable, string>> = {
+  security_events: deleteRowsWhere('security_events', 'at < $1'),
+  registry_requests: deleteRowsWhere('registry_requests', 'decided_at < $1'),
+  refused_quarters: deleteRowsWhere('refused_quarters', 'time < $1'),
+  api_visits: deleteRowsWhere('api_visits', 'time < $1'),
+  api_blocks: deleteRowsWhere('api_blocks', 'least(ended_at, expires_at) < $1'),
+  fleet_quarters: deleteRowsWhere('fleet_quarters', 'time < $1'),
+  storage_samples: deleteRowsWhere('storage_samples', 'time < $1'),
+  drills: deleteRowsWhere('drills', 'ends_at < $1'),
+  // `ended_at` is device time: `updated_at` protects an alert that was just raised from old readings.
+  alerts: deleteAlertsWhere(
+    `a.ended_at < $1 AND a.updated_at < $1
+     AND NOT EXISTS (SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting')`,
+  ),
+  // The deliveries of an alert determine who is notified of its end.
+  deliveries: deleteRowsWhere(
+    'deliveries',
+    `created_at < $1 AND state <> 'waiting' AND coalesce(done_at, created_at) < $1
+     AND NOT EXISTS (SELECT FROM alerts a WHERE a.id = t.alert_id AND (a.state = 'active' OR a.updated_at >= $1))`,
+  ),
+};
+
+/** Applies retention to unpartitioned tables. */
+export class AgedRows {
+  readonly #database: Pool;
+  readonly #keepDays: RetentionDays;
+  readonly #observers: WorkerObservers;
+
+  constructor(database: Pool, keepDays: RetentionDays, observers: WorkerObservers) {
+    this.#database = database;
+    this.#keepDays = keepDays;
+    this.#observers = observers;
+  }
+
+  async check(nowMs: number, signal: AbortSignal): Promise<void> {
+    for (const table of GROWING_TABLES) {
+      const [statement, keepDays] = [STATEMENTS[table], this.#keepDays[table]];
+      if (statement === undefined || keepDays === undefined) continue;
+      await this.#delete(table, statement, new Date(nowMs - keepDays * DAY_MS), signal);
+    }
+  }
+
+  async #delete(table: GrowingTable, statement: string, cutoff: Date, signal: AbortSignal): Promise<void> {
+    let deleted = 0;
+    while (!signal.aborted) {
+      const rows = (await this.#database.query(statement, [cutoff])).rowCount ?? 0;
+      this.#observers.metrics.rowsDeleted.inc({ table }, rows);
+      if (rows === 0) break;
+      deleted += rows;
+      await delay(PAUSE_MS, undefined, { signal }).catch(() => undefined);
+    }
+    if (deleted > 0) this.#observers.log.info({ table, deleted }, 'deleted rows past their retention');
+  }
+}

@@ -1,0 +1,38 @@
+import { retentionDaysOf } from '../../../control/retention/policies.ts';
+import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/retention/storage-growth.ts';
+import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { DemoCleaner } from '../demo/demo-cleaner.ts';
+import { passUnderLease } from '../lease/leased-pass.ts';
+import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
+import { AgedRows } from './aged-rows.ts';
+import { Retention } from './retention.ts';
+import { sampleStorage } from './sample-storage.ts';
+
+const RETENTION_INTERVAL_MS = 600_000;
+/** How soon a requested removal of the demo begins. */
+const DEMO_INTERVAL_MS = 2000;
+
+/** The loops that bound the size of the database. */
+export function createRetentionLoops(context: WorkerContext): readonly WorkerLoop[] {
+  const { config, redis, leases, shards } = context;
+  const database = context.databases.write;
+  const keepDays = retentionDaysOf(config);
+  const demoCapMinutes = config.TELLTALE_WORKER_KEEP_DEMO_MINUTES;
+  const partitions = new Retention(database, new Partitions(database), keepDays, context);
+  const rows = new AgedRows(database, keepDays, context);
+  const demo = new DemoCleaner({ database, redis }, shards, demoCapMinutes);
+  return [
+    { name: 'retention', pauseMs: RETENTION_INTERVAL_MS, pass: () => partitions.check(Date.now()) },
+    { name: 'aged rows', pauseMs: RETENTION_INTERVAL_MS, pass: (signal) => rows.check(Date.now(), signal) },
+    {
+      name: 'clean up demo',
+      pauseMs: DEMO_INTERVAL_MS,
+      pass: passUnderLease(leases, 'registry', (_token, signal) => demo.pass(Date.now(), signal)),
+    },
+    {
+      name: 'sample storage',
+      pauseMs: STORAGE_SAMPLE_INTERVAL_S * 1000,
+      pass: () => sampleStorage({ database }, demoCapMinutes),
+    },
+  ];
+}

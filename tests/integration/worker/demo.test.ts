@@ -1,0 +1,206 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test } from 'node:test';
+import { readNewRules } from '../../../cli/rules-file.ts';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { loadDemoRecord } from '../../../control/demo/demo-manifest.ts';
+import { adoptDemo, installDemo } from '../../../control/demo/install-demo.ts';
+import { previewDemoRemoval, removeDemo } from '../../../control/demo/remove-demo.ts';
+import { registerDevices } from '../../../control/devices/register-devices.ts';
+import { applyRules } from '../../../control/rules/apply-rules.ts';
+import { deleteRule } from '../../../control/rules/delete-rule.ts';
+import { listRules } from '../../../control/rules/list-rules.ts';
+import { parseRules } from '../../../control/rules/parse-rules.ts';
+import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
+import { findReasonToSkipDemo } from '../../../scripts/dev-stack/prepare-demo.ts';
+import { AlertStore } from '../../../services/worker/alerts/alert-store.ts';
+import { DemoCleaner } from '../../../services/worker/demo/demo-cleaner.ts';
+import { numberReading, packOf } from '../../support/admitted-packs.ts';
+import { TestAlertLog } from '../../support/alert-log.ts';
+import { runTelltale } from '../../support/command-line.ts';
+import { actorWith, ADMIN, refusalOf, valueOf } from '../../support/control.ts';
+import { describeTransitions, readTransitions } from '../../support/detecting.ts';
+import { eventually } from '../../support/eventually.ts';
+import { createReadingsStore } from '../../support/persisting.ts';
+import { deviceRegistration } from '../../support/registrations.ts';
+import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+const RUNNING = new AbortController().signal;
+const DEMO_IDS = ['sim-0001', 'sim-0002'];
+const DEMO = {
+  devices: DEMO_IDS.map((id) => deviceRegistration(id, { status: 'Exercise' })),
+  rules: readNewRules('deploy/demo/rules.json'),
+};
+/** The user's own device, with the name and status of a simulated one. */
+const LOOKALIKE = deviceRegistration('sim-0003', { status: 'Exercise' });
+const RELEASED_RULES = valueOf(
+  parseRules(JSON.parse(execFileSync('git', ['show', '38b2dba:deploy/demo/rules.json'], { encoding: 'utf8' }))),
+);
+
+async function openStores(): Promise<WorkerStores> {
+  const stores = await openWorkerStores();
+  // No projector runs here, so nothing should wait for one.
+  await stores.redis.set(redisKeys.registryVersion, 1e6);
+  return stores;
+}
+
+async function column({ database }: WorkerStores, query: string): Promise<unknown[]> {
+  return (await database.query<unknown[]>({ text: `${query} ORDER BY 1`, rowMode: 'array' })).rows.flat();
+}
+
+async function storeReadings({ database }: WorkerStores, device: string, timesMs: readonly number[]): Promise<void> {
+  const readings = timesMs.map((ms, index) => numberReading('x', ms * 1000, index));
+  const store = createReadingsStore(database);
+  while (readings.length > 0) await store.store([packOf({ device, readings: readings.splice(0, 1000) })]);
+}
+
+const storeAlerts = async ({ database, redis }: WorkerStores) =>
+  new AlertStore(database).store(await readTransitions(redis));
+
+function quake(subject: string, voters: readonly string[], atMs = Date.now() + 1000) {
+  const readings = voters.map((device) => ({ device, metric: 'x', time_us: atMs * 1000, value: 1 }));
+  return { rule: 'quake', rule_kind: 'quorum', subject, at_us: atMs * 1000, evidence: { rule_version: 1, readings } };
+}
+
+/** Each pass is a new worker's, as after a crash. */
+async function finishRemoval(stores: WorkerStores): Promise<void> {
+  await eventually(async () => {
+    await storeAlerts(stores);
+    await new DemoCleaner(stores, [0], 30).pass(Date.now() + MINUTE_MS, RUNNING);
+    assert.equal((await loadDemoRecord(stores.database))?.state, 'removed');
+  });
+}
+
+async function shakingScope(stores: WorkerStores): Promise<unknown> {
+  const rule = (await listRules(stores, ADMIN)).find((each) => each.rule === 'demo-shaking');
+  return (rule!.definition['scope'] as { devices?: string[] }).devices;
+}
+
+test('removal deletes what the manifest lists, and keeps lookalikes and alerts with real voters', async () => {
+  await using stores = await openStores();
+  valueOf(await installDemo(stores, ADMIN, DEMO));
+  valueOf(await registerDevices(stores, ADMIN, [LOOKALIKE]));
+  await storeReadings(stores, 'sim-0001', [Date.now() - DAY_MS, Date.now()]);
+  await storeReadings(stores, LOOKALIKE.id, [Date.now()]);
+  using alerts = new TestAlertLog(stores.server.url);
+  await alerts.append('raised', quake('simulated', DEMO_IDS));
+  await alerts.append('raised', quake('mixed', DEMO_IDS));
+  await alerts.append('updated', quake('mixed', [...DEMO_IDS, LOOKALIKE.id]));
+  await alerts.append('raised', quake('real', [LOOKALIKE.id]));
+  await alerts.append('raised', quake('drill', []));
+  await storeAlerts(stores);
+
+  const urls = { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url };
+  assert.deepEqual(JSON.parse((await runTelltale(['demo', 'remove', '--dry-run', '--json'], urls)).stdout), {
+    ...{ state: 'installed', devices: DEMO_IDS, rules: ['demo-earthquake', 'demo-shaking'], alerts: 1 },
+    kept: { rules: [], alerts: 1 },
+  });
+  assert.match((await runTelltale(['demo', 'remove'], urls)).stderr, /simulated devices: 2[^]*Add --yes/);
+  assert.equal(refusalOf(await removeDemo(stores, actorWith({ role: 'admin', zones: ['north'] }))).code, 'forbidden');
+  assert.equal((await loadDemoRecord(stores.database))?.state, 'installed');
+
+  valueOf(await removeDemo(stores, ADMIN));
+  await finishRemoval(stores);
+  for (const table of ['readings', 'readings_minute', 'readings_hour', 'api_keys', 'device_keys']) {
+    assert.deepEqual(await column(stores, `SELECT device_id FROM ${table}`), [LOOKALIKE.id], table);
+  }
+  assert.deepEqual(await column(stores, 'SELECT id FROM devices UNION SELECT id FROM rules'), [LOOKALIKE.id]);
+  assert.deepEqual(await column(stores, `SELECT subject || ' ' || state FROM alerts`), [
+    'drill active',
+    'mixed active',
+    'real active',
+  ]);
+  assert.equal((await describeTransitions(stores.redis)).at(-1), 'cancelled simulated 2');
+
+  valueOf(await installDemo(stores, ADMIN, DEMO));
+  assert.deepEqual(await shakingScope(stores), DEMO_IDS);
+});
+
+test('an edited rule survives restarts and removal, with the trigger rule that it needs', async () => {
+  await using stores = await openStores();
+  valueOf(await installDemo(stores, ADMIN, DEMO));
+  valueOf(await applyRules(stores, ADMIN, [{ ...DEMO.rules[1]!, headline: 'Mine' }]));
+  valueOf(await installDemo(stores, ADMIN, DEMO));
+  assert.deepEqual(valueOf(await removeDemo(stores, ADMIN)).kept.rules, [
+    { rule: 'demo-earthquake', reason: 'edited' },
+    { rule: 'demo-shaking', reason: 'in-use' },
+  ]);
+  await finishRemoval(stores);
+  const headlines = (await listRules(stores, ADMIN)).map(({ definition }) => definition['headline']);
+  assert.deepEqual(headlines, ['Mine', 'Shaking at one device']);
+});
+
+test('a deleted demo rule does not come back at the next start', async () => {
+  await using stores = await openStores();
+  valueOf(await installDemo(stores, ADMIN, DEMO));
+  valueOf(await deleteRule(stores, ADMIN, 'demo-earthquake'));
+  valueOf(await installDemo(stores, ADMIN, DEMO));
+  assert.deepEqual(await column(stores, 'SELECT id FROM rules'), ['demo-shaking']);
+});
+
+test('the demo neither joins an installation that has devices nor takes over a device with one of its ids', async () => {
+  await using stores = await openStores();
+  assert.equal(await findReasonToSkipDemo(stores, 'auto'), undefined);
+  valueOf(await registerDevices(stores, ADMIN, [deviceRegistration('sim-0001')]));
+  assert.match((await findReasonToSkipDemo(stores, 'auto')) ?? '', /has its own devices/);
+  assert.equal(refusalOf(await installDemo(stores, ADMIN, DEMO)).code, 'device-exists');
+  assert.equal(await loadDemoRecord(stores.database), undefined);
+});
+
+test('the demo of an earlier release is recognised by its keys, and its rules stop watching other devices', async () => {
+  await using stores = await openStores();
+  const own = deviceRegistration('sim-0002');
+  valueOf(await registerDevices(stores, ADMIN, [{ ...own, keys: [{ ...own.keys[0]!, id: 'own' }] }]));
+  valueOf(await registerDevices(stores, ADMIN, DEMO.devices));
+  for (const step of ['upgrade', 'rollback and second upgrade']) {
+    valueOf(await applyRules(stores, ADMIN, RELEASED_RULES));
+    valueOf(await adoptDemo(stores, ADMIN, DEMO));
+    assert.deepEqual(await shakingScope(stores), ['sim-0001'], step);
+    const { devices, rules } = valueOf(await previewDemoRemoval(stores, ADMIN));
+    assert.deepEqual([devices, rules], [['sim-0001'], ['demo-earthquake', 'demo-shaking']], step);
+  }
+});
+
+test("an upgrade disables demo rules that have no fleet, except one that the user's quorum depends on", async () => {
+  await using stores = await openStores();
+  valueOf(await applyRules(stores, ADMIN, [...RELEASED_RULES, { ...RELEASED_RULES[1]!, id: 'town' }]));
+  valueOf(await adoptDemo(stores, ADMIN, { ...DEMO, devices: [] }));
+  const enabled = (await listRules(stores, ADMIN)).flatMap((each) => (each.enabled ? [each.rule] : []));
+  assert.deepEqual(enabled, ['demo-shaking', 'town']);
+  assert.equal(await shakingScope(stores), undefined);
+});
+
+test("the cap expires simulated data and frees finished days, and spares the user's data and what an upgrade found", async () => {
+  await using stores = await openStores();
+  valueOf(await installDemo(stores, ADMIN, DEMO));
+  valueOf(await registerDevices(stores, ADMIN, [LOOKALIKE]));
+  const beforeUpgradeMs = Date.now() - MINUTE_MS;
+  const tomorrowMs = (Math.floor(Date.now() / DAY_MS) + 1.5) * DAY_MS;
+  const nowMs = tomorrowMs + DAY_MS;
+  await storeReadings(stores, 'sim-0001', [beforeUpgradeMs, nowMs - 31 * MINUTE_MS, nowMs - 29 * MINUTE_MS]);
+  await storeReadings(
+    stores,
+    'sim-0002',
+    Array.from({ length: 12_000 }, (_, index) => tomorrowMs + index),
+  );
+  await storeReadings(stores, LOOKALIKE.id, [tomorrowMs]);
+  using alerts = new TestAlertLog(stores.server.url);
+  const ended = [
+    quake('expired', DEMO_IDS),
+    quake('annotated', DEMO_IDS),
+    quake('real', [LOOKALIKE.id]),
+    quake('old', DEMO_IDS, beforeUpgradeMs),
+  ];
+  for (const each of ended) for (const kind of ['raised', 'cleared'] as const) await alerts.append(kind, each);
+  await storeAlerts(stores);
+  await stores.database.query(`UPDATE alerts SET cause = 'Training' WHERE subject = 'annotated'`);
+
+  await new DemoCleaner(stores, [0], 30).pass(nowMs, RUNNING);
+  const times = [beforeUpgradeMs, tomorrowMs, nowMs - 29 * MINUTE_MS].map((ms) => new Date(ms));
+  assert.deepEqual(await column(stores, 'SELECT time FROM readings'), times);
+  assert.deepEqual(await column(stores, 'SELECT subject FROM alerts'), ['annotated', 'old', 'real']);
+  for (const { name, bytes } of await listPartitions(stores.database, 'readings'))
+    assert.ok(bytes < 200_000, `${name}: ${bytes}`);
+});
