@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import pg from 'pg';
 import { compiledProgram } from './dev-stack/compiled.ts';
 import { plainEnvironment } from './dev-stack/environment.ts';
 import { loadRunFile } from '../platform/config/run-file.ts';
@@ -43,6 +44,12 @@ function parseSimArguments(args: string[]): SimArguments {
   };
 }
 
+async function hasEnabledRule(databaseUrl: string): Promise<boolean> {
+  const pool = new pg.Pool({ connectionString: databaseUrl });
+  const newest = 'SELECT DISTINCT ON (id) enabled FROM rules ORDER BY id, version DESC';
+  return (await pool.query(`SELECT FROM (${newest}) r WHERE enabled`).finally(() => pool.end())).rowCount !== 0;
+}
+
 /** Registers a fleet with the running platform, then runs it. */
 await runMain(async () => {
   const simulator = compiledProgram('firmware-sim/main.js');
@@ -76,6 +83,12 @@ await runMain(async () => {
     env: { ...env, DATABASE_URL: databaseUrl, REDIS_URL: redisUrl },
   });
   if (stop.aborted) return 130;
+  if (!(await hasEnabledRule(databaseUrl))) {
+    const rules = args.manifestArgs.includes('--replay') ? 'sparse' : 'dense';
+    console.error(
+      `Note: no rule is enabled, so no alert will be raised. Add one: telltale rules apply deploy/rules/earthquake-${rules}.json`,
+    );
+  }
   const mqttUrl = running?.mqtt_url ?? settings.MQTT_URL;
   const broker = mqttUrl === undefined ? [] : ['--mqtt-url', mqttUrl];
   // The last of an option that is given twice counts.

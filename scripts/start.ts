@@ -1,9 +1,10 @@
 import { once } from 'node:events';
-import { relative } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { judgeRun, type RunSummary } from './audit/run-summary.ts';
+import { withLanDefaults } from './dev-stack/lan-access.ts';
 import { PlatformRun, type StartedRun } from './dev-stack/platform-run.ts';
-import { parseStackSettings, type StackSettings } from './dev-stack/settings.ts';
+import { formatReadyMessage } from './dev-stack/ready-message.ts';
+import { parseStackSettings } from './dev-stack/settings.ts';
 import { Stack } from './dev-stack/stack.ts';
 import { parseStartOptions, type StartOptions } from './dev-stack/start-options.ts';
 import { StatusLine } from './dev-stack/status-line.ts';
@@ -14,26 +15,6 @@ import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
 
 /** The demo's first quake comes 15 s after ready; its waves need a few seconds more. */
 const ALERT_EXPECTED_AFTER_MS = 30_000;
-
-function describe(settings: StackSettings, run: StartedRun, mqttUrl: string | undefined): string {
-  const admin = Object.values(settings.services).map(({ adminPort }) => adminPort);
-  return [
-    '',
-    'Telltale is ready.',
-    `  telemetry  POST ${run.ingestUrl}/v1/telemetry`,
-    mqttUrl === undefined ? '  no MQTT: install Mosquitto, or set MQTT_URL' : `  MQTT       ${mqttUrl}`,
-    `  alerts     ${run.alertsUrl}`,
-    `  metrics    ${admin.map((port) => `http://127.0.0.1:${port}/metrics`).join('  ')}`,
-    `  logs       ${relative(process.cwd(), settings.TELLTALE_DEV_DIR)}/logs`,
-    run.fleet === undefined
-      ? '  no fleet; start one in another terminal: npm run sim -- --devices 50 --scenario quake'
-      : '  a simulated fleet is sending; its first quake comes in 15 s, then one every minute',
-    'Ctrl-C stops everything.',
-    '',
-    `Console  ${run.welcome}`,
-    '',
-  ].join('\n');
-}
 
 interface Outcome {
   readonly exitCode: number;
@@ -46,9 +27,10 @@ async function countRun(
   options: StartOptions,
   ranMs: number,
 ): Promise<Outcome> {
+  const isPlanned = options.exitAfter !== undefined && run.fleet?.isRunning === true;
+  const expectsAlert = isPlanned && run.alerts !== undefined && ranMs >= ALERT_EXPECTED_AFTER_MS;
   const summary = await platform.finish(run);
-  const isPlanned = options.exitAfter !== undefined && run.fleet !== undefined;
-  const problems = judgeRun(summary, { readings: isPlanned, alerts: isPlanned && ranMs >= ALERT_EXPECTED_AFTER_MS });
+  const problems = judgeRun(summary, { readings: isPlanned, alerts: expectsAlert });
   for (const problem of problems) console.error(`Problem: ${problem}.`);
   return { summary, exitCode: problems.length === 0 ? 0 : 1 };
 }
@@ -56,13 +38,14 @@ async function countRun(
 async function runPlatform(options: StartOptions, stack: Stack, stop: AbortSignal): Promise<Outcome> {
   const say = options.json ? console.error : console.log;
   const isCounted = options.json || options.exitAfter !== undefined;
-  const platform = new PlatformRun(stack, { withFleet: options.sim, counted: isCounted });
+  const demo = options.demo ? 'on' : options.sim ? 'auto' : 'off';
+  const platform = new PlatformRun(stack, { demo, counted: isCounted });
   const stopped = stop.aborted ? Promise.resolve() : once(stop, 'abort');
   const failed = stack.failed.then((failure) => Promise.reject(failure));
 
   const run = await Promise.race([platform.start(), failed, stopped.then(() => undefined)]);
   if (run === undefined) return { exitCode: 130 };
-  say(describe(stack.settings, run, stack.mqttUrl));
+  say(formatReadyMessage(stack.settings, run, stack.mqttUrl));
   const status = new StatusLine(stack.settings, run.alerts, options.json ? process.stderr : process.stdout);
   stack.onClose(status);
   status.start();
@@ -77,6 +60,7 @@ async function runPlatform(options: StartOptions, stack: Stack, stop: AbortSigna
 
 await runMain(async () => {
   const options = parseStartOptions(process.argv);
+  Object.assign(process.env, withLanDefaults(process.env));
   const settings = parseStackSettings(process.env);
   const stop = createStopRequest();
   const stack = new Stack(settings, options.json ? console.error : console.log);

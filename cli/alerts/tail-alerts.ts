@@ -12,8 +12,11 @@ import { createInterrupt } from '../options/interrupt.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { tellAside, tellResult, type OutputOptions } from '../output/tell.ts';
 import { DEFAULT_ALERTS_URL, findAlertsUrl } from '../stores/find-service-urls.ts';
-import { lookForStores } from '../stores/find-stores.ts';
+import { loadRunning, lookForStores } from '../stores/find-stores.ts';
 import { withStores } from '../stores/with-stores.ts';
+import { createLocalTokenSource } from '../tokens/sign-token.ts';
+
+type Token = string | (() => Promise<string>);
 
 interface TailOptions extends OutputOptions {
   readonly url?: string;
@@ -30,7 +33,7 @@ export async function tailAlerts(options: TailOptions): Promise<void> {
   await warnOfUnknown(options.zone ?? []);
   const most = options.count === undefined ? Infinity : parseCount(options.count);
   const url = await findAlertsUrl(options.url);
-  const token = options.tokenFile === undefined ? undefined : readTextFile(options.tokenFile).trim();
+  const token = options.tokenFile === undefined ? await findLocalToken(url) : readTextFile(options.tokenFile).trim();
   const interrupt = createInterrupt();
   const finished = new AbortController();
   let failure: CommandFailure | undefined;
@@ -87,7 +90,15 @@ async function warnOfUnknown(zones: readonly string[]): Promise<void> {
   }
 }
 
-function openClient(url: string, filter: AlertFilter, token: string | undefined): AlertClient {
+/** Only for the platform that runs in this folder: its tokens are never sent elsewhere. */
+async function findLocalToken(url: string): Promise<Token | undefined> {
+  const running = await loadRunning();
+  return running?.alerts_url === url && running.alert_tokens
+    ? createLocalTokenSource(running.alert_tokens, 'cli')
+    : undefined;
+}
+
+function openClient(url: string, filter: AlertFilter, token: Token | undefined): AlertClient {
   try {
     return new AlertClient({ url, WebSocket, filters: [filter], ...(token !== undefined && { token }) });
   } catch (error) {

@@ -10,6 +10,7 @@ export function addStartCommand(program: Command): void {
     examples: ['start', 'start --no-sim'],
   })
     .option('--no-sim', 'without the simulated fleet')
+    .option('--demo', 'install the demo even if it was removed or there are other devices')
     .option('--exit-after <seconds>', 'stop by itself, counted from ready')
     .action(() => {
       throw new CommandFailure('here the services are started one by one: see docs/install.md');

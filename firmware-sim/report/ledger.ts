@@ -26,6 +26,9 @@ export class Ledger {
 
 export async function openLedger(path: string): Promise<Ledger> {
   try {
+    // An inherited descriptor may be a socket, which cannot be opened by its path.
+    const [, descriptor] = /^\/dev\/fd\/(\d+)$/.exec(path) ?? [];
+    if (descriptor !== undefined) return new Ledger(createWriteStream(path, { fd: Number(descriptor) }));
     mkdirSync(dirname(path), { recursive: true });
     const file = createWriteStream(path);
     await once(file, 'open');

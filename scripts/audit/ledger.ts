@@ -25,8 +25,6 @@ export interface Acknowledged {
   readonly distinct: number;
 }
 
-export const NOTHING_ACKNOWLEDGED: Acknowledged = { count: 0, keys: new Map(), distinct: 0 };
-
 function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
   const known = map.get(key);
   if (known !== undefined) return known;
@@ -38,20 +36,30 @@ function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
 /** What the simulator's ledger says was acknowledged, each time that it was. */
 export async function* readLedger(path: string): AsyncGenerator<AcknowledgedReading> {
   for await (const text of createInterface({ input: createReadStream(path), crlfDelay: Infinity })) {
-    const { device, metrics, readings } = ledgerLineSchema.parse(JSON.parse(text));
-    for (const [metricIndex, timeUs, value] of readings) {
-      const metric = metrics[metricIndex];
-      if (metric === undefined) throw new Error(`${path} names a metric that it does not list: ${text}`);
-      yield { device, metric, timeUs, value };
-    }
+    yield* parseLedgerLine(text);
   }
 }
 
+export function parseLedgerLine(text: string): readonly AcknowledgedReading[] {
+  const { device, metrics, readings } = ledgerLineSchema.parse(JSON.parse(text));
+  return readings.map(([metricIndex, timeUs, value]) => {
+    const metric = metrics[metricIndex];
+    if (metric === undefined) throw new Error(`the ledger names a metric that it does not list: ${text}`);
+    return { device, metric, timeUs, value };
+  });
+}
+
 export async function loadAcknowledged(path: string): Promise<Acknowledged> {
+  return await collectAcknowledged(readLedger(path));
+}
+
+export async function collectAcknowledged(
+  readings: Iterable<AcknowledgedReading> | AsyncIterable<AcknowledgedReading>,
+): Promise<Acknowledged> {
   const keys = new Map<string, Map<string, Set<number>>>();
   let count = 0;
   let distinct = 0;
-  for await (const { device, metric, timeUs } of readLedger(path)) {
+  for await (const { device, metric, timeUs } of readings) {
     const ofDevice = entryOf(keys, device, () => new Map<string, Set<number>>());
     const times = entryOf(ofDevice, metric, () => new Set<number>());
     count += 1;

@@ -49,6 +49,8 @@ export async function countStored(
   deadlineMs: number,
 ): Promise<number> {
   const client = new pg.Client({ connectionString: databaseUrl, options: '-c TimeZone=UTC' });
+  // A lost connection also fails the next query, which is where it is handled.
+  client.on('error', () => undefined);
   await client.connect();
   const deadline = performance.now() + deadlineMs;
   try {

@@ -22,8 +22,13 @@ export class AlertListener {
   }
 
   /** Live when it returns; goes on where it was when the connection is lost later. */
-  async open(): Promise<void> {
-    const client = new AlertClient({ url: this.#url, WebSocket, filters: [{ status: capStatusSchema.options }] });
+  async open(token?: () => Promise<string>): Promise<void> {
+    const client = new AlertClient({
+      url: this.#url,
+      WebSocket,
+      filters: [{ status: capStatusSchema.options }],
+      ...(token && { token }),
+    });
     this.#client = client;
     client.on('alert', (alert) => {
       this.#delivered += 1;

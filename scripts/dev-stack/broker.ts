@@ -11,6 +11,8 @@ import { loadSecret } from './secrets.ts';
 import { startMosquitto } from './start-mosquitto.ts';
 
 export interface BrokerOptions {
+  /** Bind address for devices; loopback by default. */
+  readonly host?: string | undefined;
   readonly port: number;
   readonly devDir: string;
   readonly databaseUrl: string;
@@ -27,14 +29,14 @@ export interface Broker {
 }
 
 export async function startBroker(options: BrokerOptions, guard: Guard): Promise<Broker> {
-  const { port, devDir, databaseUrl, logPath } = options;
+  const { host, port, devDir, databaseUrl, logPath } = options;
   const folder = join(devDir, 'mosquitto');
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const password = await loadSecret(devDir, 'mqtt-ingest-password');
   const logins = { databaseUrl, folder, ingestHash: hashForMosquitto(password) };
   await refreshLogins(logins);
   const ingestPort = await findFreePort();
-  const running = await startMosquitto({ port, folder, logins: { folder, ingestPort }, logPath }, guard);
+  const running = await startMosquitto({ host, port, folder, logins: { folder, ingestPort }, logPath }, guard);
   return {
     process: running.process,
     url: running.url,

@@ -1,4 +1,4 @@
-import { DEMO_EXPIRES_S, SHAKE_NOW, type Demo } from '../../contracts/demo.ts';
+import { DEMO_EXPIRES_S, SHAKE_NOW, STOP_DEMO, type Demo } from '../../contracts/demo.ts';
 import { redisChannels, redisKeys } from '../../contracts/redis-keys.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { channelIn } from '../../platform/redis/channel-in.ts';
@@ -6,19 +6,25 @@ import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../
 
 const SAY_EVERY_MS = (DEMO_EXPIRES_S * 1000) / 3;
 
-/** Tells the platform that there are simulated devices, and passes on what people ask of them. */
+interface Simulator {
+  readonly shake: () => void;
+  readonly stop: () => Promise<unknown>;
+}
+
+/** Announces the running simulator in Redis, and passes requests on to it. */
 export class DemoControls implements AsyncDisposable {
   readonly #redis: Redis;
   readonly #subscriber: RedisConnection;
   readonly #saying: NodeJS.Timeout;
 
-  /** @param shake lets an earthquake begin */
-  constructor(redisUrl: string, demo: Demo, shake: () => void) {
+  constructor(redisUrl: string, demo: Demo, simulator: Simulator) {
     const log = createLogger('demo', 'silent');
     this.#redis = openRedis({ url: redisUrl, name: 'demo', manner: 'patient' }, log);
     this.#subscriber = openSubscriber({ url: redisUrl, name: 'demo-requests' }, log);
     this.#subscriber.on('message', (_channel: string, message: string) => {
-      if (message === SHAKE_NOW) shake();
+      if (message === SHAKE_NOW) simulator.shake();
+      const close = (): Promise<void> => this[Symbol.asyncDispose]();
+      if (message === STOP_DEMO) void simulator.stop().then(close, close);
     });
     // It subscribes again by itself when the connection comes back.
     this.#subscriber.subscribe(channelIn(this.#subscriber, redisChannels.demo)).catch(() => undefined);

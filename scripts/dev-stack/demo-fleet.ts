@@ -1,61 +1,60 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { z } from 'zod';
+import { NO_READINGS, RollingAudit, type ReadingCounts } from '../audit/rolling-audit.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { DemoControls } from './demo-controls.ts';
 import { compiledProgram } from './compiled.ts';
 import { plainEnvironment, type Stores } from './environment.ts';
 import type { Stack } from './stack.ts';
 
-const DEVICES = 50;
+export const DEMO_DEVICES = 50;
 const FIRST_QUAKE_S = 15;
 const QUAKE_EVERY_S = 60;
+const DRAIN_DEADLINE_MS = 30_000;
 
 export interface DemoFleetOptions {
   readonly fleetFolder: string;
   readonly ingestUrl: string;
-  readonly redisUrl: string;
-  /** Where acknowledged readings are noted, when somebody will count them. */
-  readonly ledgerPath: string | undefined;
+  readonly stores: Stores;
+  /** Whether to check that every acknowledged reading is stored. */
+  readonly counted: boolean;
 }
 
-const simSummarySchema = z.object({ accepted: z.int(), rejected: z.int() });
-type SimSummary = z.infer<typeof simSummarySchema>;
+const simSummarySchema = z.object({ rejected: z.int() });
+type FleetCounts = ReadingCounts & z.infer<typeof simSummarySchema>;
 
 export class DemoFleet {
   readonly #running: RunningProcess;
+  readonly #audit: RollingAudit | undefined;
+  #stopped: Promise<FleetCounts> | undefined;
 
-  constructor(running: RunningProcess) {
+  constructor(running: RunningProcess, audit: RollingAudit | undefined) {
     this.#running = running;
+    this.#audit = audit;
   }
 
-  /** Answers when every reading in flight has its outcome. */
-  async drain(deadlineMs: number): Promise<SimSummary> {
-    await this.#running.stop(deadlineMs);
-    return this.#parseSummary();
+  get isRunning(): boolean {
+    return this.#stopped === undefined;
   }
 
-  #parseSummary(): SimSummary {
+  /** Resolves when every reading in flight has its outcome. Idempotent. */
+  stop(): Promise<FleetCounts> {
+    return (this.#stopped ??= this.#drain());
+  }
+
+  async #drain(): Promise<FleetCounts> {
+    await this.#running.stop(DRAIN_DEADLINE_MS);
+    const counts = (await this.#audit?.finish()) ?? NO_READINGS;
     try {
-      return simSummarySchema.parse(JSON.parse(this.#running.result));
+      return { ...counts, ...simSummarySchema.parse(JSON.parse(this.#running.result)) };
     } catch {
       throw this.#running.explain('ended without its summary');
     }
   }
 }
 
-/** Answers the folder of the fleet: its keys stay there between runs. */
-export async function registerDemoFleet(stack: Stack, stores: Stores): Promise<string> {
-  const fleetFolder = join(stack.settings.TELLTALE_DEV_DIR, 'fleets', 'demo');
-  const manifest = join(fleetFolder, 'manifest.json');
-  await mkdir(fleetFolder, { recursive: true, mode: 0o700 });
-  const args = ['manifest', '--devices', String(DEVICES), '--fleet', fleetFolder, '--out', manifest];
-  await stack.run('manifest', ['firmware-sim/main.js', ...args], stores);
-  await stack.run('fleet', ['scripts/admin.js', 'fleet', manifest], stores);
-  return fleetFolder;
-}
-
 export async function startDemoFleet(stack: Stack, options: DemoFleetOptions): Promise<DemoFleet> {
+  const audit = options.counted ? new RollingAudit(options.stores.databaseUrl) : undefined;
+  if (audit !== undefined) stack.onClose(audit);
   const running = await stack.keep((guard) =>
     startProcess(
       {
@@ -64,21 +63,24 @@ export async function startDemoFleet(stack: Stack, options: DemoFleetOptions): P
         args: [
           compiledProgram('firmware-sim/main.js'),
           ...['run', '--json', '--url', options.ingestUrl, '--fleet', options.fleetFolder],
-          ...['--devices', String(DEVICES), '--rate', '1', '--duration', '0'],
+          ...['--devices', String(DEMO_DEVICES), '--rate', '1', '--duration', '0'],
           ...['--scenario', 'quake', '--quake-after', String(FIRST_QUAKE_S), '--quake-every', String(QUAKE_EVERY_S)],
-          ...(options.ledgerPath === undefined ? [] : ['--ledger', options.ledgerPath]),
+          ...(audit === undefined ? [] : ['--ledger', '/dev/fd/3']),
         ],
         env: plainEnvironment(process.env),
         logPath: stack.logPath('firmware-sim'),
+        ...(audit !== undefined && { onDataLine: (line: string) => audit.add(line) }),
       },
       guard,
     ),
   );
+  const fleet = new DemoFleet(running, audit);
   const demo = {
-    devices: DEVICES,
+    devices: DEMO_DEVICES,
     first_quake_ms: Date.now() + FIRST_QUAKE_S * 1000,
     quake_every_ms: QUAKE_EVERY_S * 1000,
   };
-  stack.onClose(new DemoControls(options.redisUrl, demo, () => running.signal('SIGUSR2')));
-  return new DemoFleet(running);
+  const simulator = { shake: () => running.signal('SIGUSR2'), stop: () => fleet.stop() };
+  stack.onClose(new DemoControls(options.stores.redisUrl, demo, simulator));
+  return fleet;
 }

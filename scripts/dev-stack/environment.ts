@@ -40,7 +40,7 @@ export function serviceEnvironment(service: ServiceName, env: NodeJS.ProcessEnv,
 }
 
 /** What several services read. */
-const SHARED = /^TELLTALE_JOBS_REDIS_URL(_FILE)?$/;
+const SHARED = /^TELLTALE_(JOBS_REDIS_URL|API_SERVICE_(KEYS|TLS)_DIR)(_FILE)?$/;
 
 /** What the user set for this service or for all of them, and where the stores are that it needs. */
 export function serviceSettings(

@@ -1,25 +1,21 @@
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { loadAcknowledged, NOTHING_ACKNOWLEDGED } from '../audit/ledger.ts';
+import { createLocalTokenSource } from '../../cli/tokens/sign-token.ts';
 import { makeWelcomeLink } from './welcome-link.ts';
 import { countRaised, readAlertCursor } from '../audit/raised-alerts.ts';
 import type { RunSummary } from '../audit/run-summary.ts';
-import { countStored } from '../audit/stored-readings.ts';
+import { NO_READINGS } from '../audit/rolling-audit.ts';
+import { findAlertAccess, type AlertAccess } from './alert-access.ts';
 import { AlertListener } from './alert-listener.ts';
-import { projectFile } from './compiled.ts';
-import { registerDemoFleet, startDemoFleet, type DemoFleet } from './demo-fleet.ts';
-import { endEarlierDemo } from './earlier-demo.ts';
+import { startDemoFleet, type DemoFleet } from './demo-fleet.ts';
+import { prepareDemo, type DemoChoice, type DemoPlan } from './prepare-demo.ts';
 import type { Stores } from './environment.ts';
 import { writeRunFile } from '../../platform/config/run-file.ts';
 import type { Stack } from './stack.ts';
 import { listenUrl } from './urls.ts';
 
-const DRAIN_DEADLINE_MS = 30_000;
-const STORED_DEADLINE_MS = 60_000;
-
 export interface PlatformRunOptions {
-  readonly withFleet: boolean;
-  /** Note what is acknowledged, so that `finish` can count it; the notes of a long run are large. */
+  readonly demo: DemoChoice;
+  /** Whether to check that the demo's acknowledged readings are stored, for `finish`. */
   readonly counted: boolean;
 }
 
@@ -27,12 +23,10 @@ export interface PlatformRunOptions {
 export class PlatformRun {
   readonly #stack: Stack;
   readonly #options: PlatformRunOptions;
-  readonly #ledgerPath: string;
 
   constructor(stack: Stack, options: PlatformRunOptions) {
     this.#stack = stack;
     this.#options = options;
-    this.#ledgerPath = join(stack.settings.TELLTALE_DEV_DIR, 'ledger.ndjson');
   }
 
   async start(): Promise<StartedRun> {
@@ -40,14 +34,10 @@ export class PlatformRun {
     const stores = await this.#stack.start();
     const ingestUrl = listenUrl('http', settings.services.ingest);
     const alertsUrl = `${listenUrl('ws', settings.services.broadcaster)}/ws/alerts`;
-    await this.#stack.run('rules', ['scripts/admin.js', 'rules', projectFile('deploy/demo/rules.json')], stores);
-    await endEarlierDemo(stores);
-    const fleetFolder = this.#options.withFleet ? await registerDemoFleet(this.#stack, stores) : undefined;
-    await rm(this.#ledgerPath, { force: true });
+    const demo = await prepareDemo(this.#stack, stores, this.#options.demo);
     const alertCursor = await readAlertCursor(stores.redisUrl);
-    const alerts = new AlertListener(alertsUrl);
-    this.#stack.onClose(alerts);
-    await alerts.open();
+    const access = await findAlertAccess(process.env, stores);
+    const alerts = await this.#listen(alertsUrl, access);
     const consoleUrl = listenUrl('http', settings.services.api);
     const urls = { ingest_url: ingestUrl, alerts_url: alertsUrl, console_url: consoleUrl };
     this.#stack.onClose(
@@ -55,35 +45,50 @@ export class PlatformRun {
         ...urls,
         pid: process.pid,
         database_url: stores.databaseUrl,
+        database_folder: settings.DATABASE_URL === undefined ? join(settings.TELLTALE_DEV_DIR, 'pglite') : undefined,
+        alert_tokens: access.tokens,
         redis_url: stores.redisUrl,
         mqtt_url: this.#stack.mqttUrl,
       }),
     );
-    const ledgerPath = this.#options.counted ? this.#ledgerPath : undefined;
+    const { counted } = this.#options;
     const fleet =
-      fleetFolder === undefined
-        ? undefined
-        : await startDemoFleet(this.#stack, { fleetFolder, ingestUrl, redisUrl: stores.redisUrl, ledgerPath });
+      'fleetFolder' in demo ? await startDemoFleet(this.#stack, { ...demo, ingestUrl, stores, counted }) : undefined;
     const welcome = await makeWelcomeLink(stores, consoleUrl);
     await fetch(consoleUrl);
     const readyAtMs = performance.now();
     const consoleReadyS = Math.round(readyAtMs / 100) / 10;
-    return { stores, ingestUrl, alertsUrl, welcome, consoleReadyS, alerts, alertCursor, fleet, readyAtMs };
+    return {
+      stores,
+      ingestUrl,
+      alertsUrl,
+      welcome,
+      consoleReadyS,
+      access,
+      alerts,
+      alertCursor,
+      demo,
+      fleet,
+      readyAtMs,
+    };
+  }
+
+  async #listen(url: string, { anonymous, tokens }: AlertAccess): Promise<AlertListener | undefined> {
+    if (anonymous === 'nothing' && tokens === undefined) return undefined;
+    const listener = new AlertListener(url);
+    this.#stack.onClose(listener);
+    await listener.open(tokens && createLocalTokenSource(tokens, 'start'));
+    return listener;
   }
 
   /** Stops the fleet, waits for the database and counts. */
   async finish(run: StartedRun): Promise<RunSummary> {
-    const sent = await run.fleet?.drain(DRAIN_DEADLINE_MS);
-    const acknowledged = run.fleet === undefined ? NOTHING_ACKNOWLEDGED : await loadAcknowledged(this.#ledgerPath);
-    const stored = await countStored(run.stores.databaseUrl, acknowledged, STORED_DEADLINE_MS);
+    const { lost, ...readings } = (await run.fleet?.stop()) ?? { ...NO_READINGS, rejected: 0 };
     return {
-      accepted: acknowledged.count,
-      stored,
-      duplicates: acknowledged.count - acknowledged.distinct,
-      rejected: sent?.rejected ?? 0,
+      ...readings,
       alerts: await countRaised(run.stores.redisUrl, run.alertCursor),
-      delivered: run.alerts.delivered,
-      lost: acknowledged.distinct - stored,
+      delivered: run.alerts?.delivered ?? 0,
+      lost,
       console: run.welcome,
       console_ready_s: run.consoleReadyS,
     };
@@ -97,7 +102,10 @@ export interface StartedRun {
   /** Signs the first admin in to the console, once. */
   readonly welcome: string;
   readonly consoleReadyS: number;
-  readonly alerts: AlertListener;
+  readonly access: AlertAccess;
+  readonly demo: DemoPlan;
+  /** Undefined if the broadcaster only accepts tokens from another issuer. */
+  readonly alerts: AlertListener | undefined;
   readonly alertCursor: string;
   readonly fleet: DemoFleet | undefined;
   readonly readyAtMs: number;

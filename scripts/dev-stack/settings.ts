@@ -5,6 +5,7 @@ import { redisUrl } from '../../platform/config/fragments.ts';
 import { explainIssue } from '../../platform/config/explain-issue.ts';
 import { readValues } from '../../platform/config/read-values.ts';
 import { CommandFailure } from '../process/failure.ts';
+import { lanHostSchema } from './lan-access.ts';
 
 const port = (byDefault: number) => z.coerce.number().int().min(1).max(65535).default(byDefault);
 
@@ -13,6 +14,11 @@ export const stackSettings = {
   REDIS_URL: redisUrl.optional(),
   MQTT_URL: z.url().optional(),
   TELLTALE_DEV_DIR: z.string().min(1).default('.telltale').describe('folder for data, keys and secrets'),
+  TELLTALE_DEV_LAN_HOST: lanHostSchema.optional().meta({
+    description:
+      "this machine's name or IPv4 address, to [serve sensors and browsers on the LAN](install.md#lan-access)",
+    defaultText: 'none: only this machine can connect',
+  }),
   TELLTALE_DEV_REDIS_PORT: port(6390).describe('port of its Redis, unless you set `REDIS_URL`'),
   TELLTALE_DEV_POSTGRES_PORT: port(5440).describe('port of its embedded database, unless you set `DATABASE_URL`'),
   TELLTALE_DEV_MQTT_PORT: port(1884).describe('port of its MQTT broker, unless you set `MQTT_URL`'),

@@ -12,6 +12,7 @@ import { startBroker } from './broker.ts';
 import { requireFreePorts } from './check-ports.ts';
 import { compiledProgram } from './compiled.ts';
 import { plainEnvironment, serviceEnvironment, type IngestBroker, type Stores } from './environment.ts';
+import { ALL_INTERFACES } from './lan-access.ts';
 import { lockFolder } from './lock-folder.ts';
 import { LoginsFollower } from '../../cli/broker-logins/logins-follower.ts';
 import { loadKeyRing, loadSecret } from './secrets.ts';
@@ -148,7 +149,8 @@ export class Stack {
     if (!startsBroker(this.settings)) return undefined;
     const { TELLTALE_DEV_MQTT_PORT: port, TELLTALE_DEV_DIR: devDir } = this.settings;
     const logPath = this.logPath('mosquitto');
-    const broker = await startBroker({ port, devDir, databaseUrl, logPath }, this.#openGuard());
+    const host = this.settings.TELLTALE_DEV_LAN_HOST === undefined ? undefined : ALL_INTERFACES;
+    const broker = await startBroker({ host, port, devDir, databaseUrl, logPath }, this.#openGuard());
     this.#keepRunning(broker.process);
     const { process: running, logins: target } = broker;
     const reload = () => !running.hasExited && tellBroker(running.pid);

@@ -23,6 +23,8 @@ const WITHOUT_LOGINS = [
 ] as const;
 
 export interface MosquittoOptions {
+  /** Bind address for devices; loopback by default. */
+  readonly host?: string | undefined;
   readonly port: number;
   /** Its own: configuration, sessions and messages. */
   readonly folder: string;
@@ -57,10 +59,10 @@ async function accepts(port: number): Promise<boolean> {
 }
 
 /** The deployed configuration, with the places and the ports of this one. */
-async function configFor({ port, folder, logins }: MosquittoOptions): Promise<string> {
+async function configFor({ host = '127.0.0.1', port, folder, logins }: MosquittoOptions): Promise<string> {
   const deployed = await readFile(DEPLOYED_CONFIG, 'utf8');
   const places = [
-    ['listener 1883', `listener ${port} 127.0.0.1`],
+    ['listener 1883', `listener ${port} ${host}`],
     ['persistence_location /mosquitto/data/', `persistence_location ${folder}/`],
     ...(logins === undefined ? WITHOUT_LOGINS : placesOf(logins)),
   ] as const;
@@ -82,7 +84,7 @@ function placesOf({ folder, ingestPort }: MosquittoLogins): readonly (readonly [
   ];
 }
 
-/** A Mosquitto as it is deployed, on this machine alone. */
+/** A Mosquitto as it is deployed. */
 export async function startMosquitto(options: MosquittoOptions, guard?: Guard): Promise<RunningMosquitto> {
   const { port, folder, logPath } = options;
   await mkdir(folder, { recursive: true, mode: 0o700 });

@@ -3,6 +3,7 @@ import { z } from 'zod';
 
 const optionsSchema = z.object({
   sim: z.boolean(),
+  demo: z.boolean().default(false),
   json: z.boolean(),
   exitAfter: z.number().optional(),
 });
@@ -19,6 +20,9 @@ export function parseStartOptions(argv: readonly string[]): StartOptions {
   const command = new Command('npm start --')
     .description('Runs the whole platform on this machine, until Ctrl-C.')
     .addOption(new Option('--no-sim', 'without the simulated fleet'))
+    .addOption(
+      new Option('--demo', 'install the demo even if it was removed or there are other devices').conflicts('sim'),
+    )
     .addOption(new Option('--exit-after <seconds>', 'stop by itself, counted from ready').argParser(parseSeconds))
     .addOption(new Option('--json', 'count the readings of this run; the summary is the last line').default(false))
     .addHelpText(

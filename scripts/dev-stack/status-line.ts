@@ -8,12 +8,12 @@ const LOG_INTERVAL_MS = 10_000;
 /** One live line in a terminal, a line every 10 s elsewhere. */
 export class StatusLine {
   readonly #settings: StackSettings;
-  readonly #alerts: AlertListener;
+  readonly #alerts: AlertListener | undefined;
   readonly #output: NodeJS.WriteStream;
   #timer: NodeJS.Timeout | undefined;
   #accepted = { count: 0, atMs: 0 };
 
-  constructor(settings: StackSettings, alerts: AlertListener, output: NodeJS.WriteStream) {
+  constructor(settings: StackSettings, alerts: AlertListener | undefined, output: NodeJS.WriteStream) {
     this.#settings = settings;
     this.#alerts = alerts;
     this.#output = output;
@@ -45,7 +45,7 @@ export class StatusLine {
     const line = [
       `accepted ${this.#rateOf(accepted).toFixed(0)}/s`,
       `stored ${stored.toLocaleString('en')}`,
-      `alerts delivered ${this.#alerts.delivered.toLocaleString('en')}`,
+      ...(this.#alerts === undefined ? [] : [`alerts delivered ${this.#alerts.delivered.toLocaleString('en')}`]),
     ].join(' · ');
     this.#output.write(this.#output.isTTY ? `\r\u001b[2K${line}` : `${line}\n`);
   }
