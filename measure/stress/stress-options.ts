@@ -50,7 +50,15 @@ const notifySchema = z.object({
 });
 export type NotifyStressOptions = z.infer<typeof notifySchema>;
 
+const diskSchema = z.object({
+  minutes: count.prefault('30'),
+  cap: count.prefault('5'),
+  json: z.boolean().default(false),
+});
+export type DiskStressOptions = z.infer<typeof diskSchema>;
+
 export type StressOptions =
+  | ({ readonly part: 'disk' } & DiskStressOptions)
   | ({ readonly part: 'ingest' } & IngestStressOptions)
   | ({ readonly part: 'broadcast' } & BroadcastStressOptions)
   | ({ readonly part: 'reconnect' } & ReconnectStressOptions)
@@ -85,6 +93,15 @@ export function parseStressOptions(argv: readonly string[]): StressOptions {
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'broadcast', ...parseOptions(broadcastSchema, given) };
+    });
+  command
+    .command('disk')
+    .description('the demo on the embedded database; its folder must stop growing, and crash recovery must be quick')
+    .option('--minutes <n>', 'length of the run; at least three times the cap (default: 30)')
+    .option('--cap <minutes>', 'TELLTALE_WORKER_KEEP_DEMO_MINUTES (default: 5)')
+    .addOption(json())
+    .action((given: unknown) => {
+      options = { part: 'disk', ...parseOptions(diskSchema, given) };
     });
   command
     .command('reconnect')

@@ -5,6 +5,7 @@ import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import type { BenchContext } from '../bench/bench.ts';
 import { isProven as isBroadcastProven, stressBroadcast } from './broadcast/stress-broadcast.ts';
+import { isBounded, stressDisk } from './disk/stress-disk.ts';
 import { isProven, reportStress } from './ingest/stress-report.ts';
 import { stressIngest } from './ingest/stress-ingest.ts';
 import { isProven as isNotifyProven, stressNotify } from './notify/stress-notify.ts';
@@ -12,6 +13,7 @@ import { isProven as isReconnectProven, stressReconnect } from './reconnect/stre
 import {
   parseStressOptions,
   type BroadcastStressOptions,
+  type DiskStressOptions,
   type IngestStressOptions,
   type NotifyStressOptions,
   type ReconnectStressOptions,
@@ -40,6 +42,8 @@ await runMain(async () => {
 
 async function runPart(options: StressOptions, context: BenchContext): Promise<boolean> {
   switch (options.part) {
+    case 'disk':
+      return await runDisk(options, context);
     case 'ingest':
       return await runIngest(options, context);
     case 'broadcast':
@@ -49,6 +53,15 @@ async function runPart(options: StressOptions, context: BenchContext): Promise<b
     case 'notify':
       return await runNotify(options, context);
   }
+}
+
+async function runDisk({ minutes, cap, json }: DiskStressOptions, context: BenchContext): Promise<boolean> {
+  const report = await stressDisk(minutes, cap, context);
+  const text =
+    `the folder peaked at ${Math.max(...report.folder_mb)} MB; the last third's peak was ${report.peak_ratio} times the middle third's; ` +
+    `a start took ${report.start_after_kill_s} s after kill -9 and ${report.clean_start_s} s after a clean stop`;
+  console.log(json ? JSON.stringify(report) : text);
+  return isBounded(report);
 }
 
 async function runIngest(options: IngestStressOptions, context: BenchContext): Promise<boolean> {

@@ -1,0 +1,96 @@
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { compiledProgram } from '../../../scripts/dev-stack/compiled.ts';
+import { plainEnvironment } from '../../../scripts/dev-stack/environment.ts';
+import { readMetrics, sumMetric } from '../../../scripts/dev-stack/read-metrics.ts';
+import { startProcess, type RunningProcess } from '../../../scripts/process/running-process.ts';
+import { waitUntilReady } from '../../../scripts/process/wait-until-ready.ts';
+import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
+import type { BenchContext } from '../../bench/bench.ts';
+import { killWithChildren } from './kill-with-children.ts';
+
+const DEADLINE_MS = 180_000;
+const SAMPLES_PER_MINUTE = 6;
+/** The folder's size is a sawtooth (vacuum, checkpoints, Redis rewrites), so peaks are compared, with this allowance. */
+const MAX_PEAK_RATIO = 1.1;
+const MAX_FOLDER_MB = 2000;
+const MAX_RESTART_RATIO = 2;
+
+export interface DiskReport {
+  readonly cap_minutes: number;
+  readonly readings_stored: number;
+  /** Largest size of the data folder in each minute. */
+  readonly folder_mb: readonly number[];
+  /** Peak of the last third of the run over the peak of the middle third. */
+  readonly peak_ratio: number;
+  readonly start_after_kill_s: number;
+  readonly clean_start_s: number;
+}
+
+export function isBounded(report: DiskReport): boolean {
+  return (
+    report.readings_stored > 0 &&
+    report.peak_ratio <= MAX_PEAK_RATIO &&
+    Math.max(...report.folder_mb) < MAX_FOLDER_MB &&
+    report.start_after_kill_s <= MAX_RESTART_RATIO * report.clean_start_s
+  );
+}
+
+/** Runs the demo on the embedded database, tracks its folder's size, and times a restart after a crash and after Ctrl-C. */
+export async function stressDisk(minutes: number, capMinutes: number, context: BenchContext): Promise<DiskReport> {
+  const folder = join(context.folder, 'data');
+  const ports = await findPlatformPorts();
+  const settings = { ...ports, TELLTALE_DEV_DIR: folder, TELLTALE_WORKER_KEEP_DEMO_MINUTES: String(capMinutes) };
+  const { running } = await start(settings, context);
+  const sizes: number[] = [];
+  while (sizes.length < minutes) {
+    let peak = 0;
+    for (let sample = 0; sample < SAMPLES_PER_MINUTE; sample += 1) {
+      await delay(60_000 / SAMPLES_PER_MINUTE, undefined, { signal: context.stop });
+      peak = Math.max(peak, await megabytesIn(folder));
+    }
+    if (running.hasExited) throw running.explain('ended early');
+    context.say(`minute ${sizes.push(peak)}: ${peak} MB`);
+  }
+  const stored = sumMetric(await readMetrics(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
+  await killWithChildren(running);
+  const afterKill = await start(settings, context);
+  await afterKill.running.stop(DEADLINE_MS);
+  const clean = await start(settings, context);
+  await clean.running.stop(DEADLINE_MS);
+  const third = Math.ceil(minutes / 3);
+  return {
+    cap_minutes: capMinutes,
+    readings_stored: stored,
+    folder_mb: sizes,
+    peak_ratio: Number((Math.max(...sizes.slice(-third)) / Math.max(0, ...sizes.slice(-2 * third, -third))).toFixed(3)),
+    start_after_kill_s: afterKill.seconds,
+    clean_start_s: clean.seconds,
+  };
+}
+
+async function start(
+  settings: NodeJS.ProcessEnv,
+  { guard }: BenchContext,
+): Promise<{ readonly running: RunningProcess; readonly seconds: number }> {
+  const startedMs = performance.now();
+  const env = { ...plainEnvironment(process.env), ...settings };
+  const running = await startProcess(
+    { name: 'npm start', command: process.execPath, args: [compiledProgram('scripts/start.js')], env },
+    guard,
+  );
+  await waitUntilReady(
+    running,
+    () => Promise.resolve(running.lastLines(Infinity).includes('Telltale is ready.')),
+    DEADLINE_MS,
+  );
+  return { running, seconds: Math.round((performance.now() - startedMs) / 100) / 10 };
+}
+
+async function megabytesIn(folder: string): Promise<number> {
+  const names = await readdir(folder, { recursive: true });
+  // Files come and go while the platform runs.
+  const files = await Promise.all(names.map((name) => stat(join(folder, name)).catch(() => ({ size: 0 }))));
+  return Math.round(files.reduce((sum, { size }) => sum + size, 0) / 1e6);
+}
