@@ -488,8 +488,7 @@ services:
       - -ec
       - |
         node dist/firmware-sim/main.js manifest --devices 50 --fleet /fleet --out /fleet/manifest.json
-        node dist/scripts/admin.js fleet /fleet/manifest.json
-        node dist/scripts/admin.js rules deploy/demo/rules.json
+        node dist/cli/main.js demo install /fleet/manifest.json deploy/demo/rules.json
     environment:
       DATABASE_URL_FILE: /secrets/worker/database-url
       REDIS_URL_FILE: /secrets/worker/${REDIS_MODE:-redis}-url
