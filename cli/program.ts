@@ -17,6 +17,7 @@ import { addKeyCommands } from './keys/commands.ts';
 import { addInvitationCommands } from './invitations/commands.ts';
 import { addMachineTokenCommands } from './machine-tokens/commands.ts';
 import { addMigrationCommands } from './migrations/commands.ts';
+import { addMoveCommand } from './move/commands.ts';
 import { addNotificationCommands } from './notifications/commands.ts';
 import { addReadingCommands } from './readings/commands.ts';
 import { addRetentionCommands } from './retention/commands.ts';
@@ -70,6 +71,7 @@ export function createProgram(): Command {
   addBrokerLoginCommands(program);
   addSecretCommands(program);
   addMigrationCommands(program);
+  addMoveCommand(program);
   addDoctorCommands(program);
   addCompletionCommands(program);
   return program;

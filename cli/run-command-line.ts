@@ -1,4 +1,4 @@
-import { CommanderError } from 'commander';
+import { CommanderError, type Command } from 'commander';
 import { UsageFailure } from '../platform/lifecycle/command-failure.ts';
 import { createProgram } from './program.ts';
 import { runAt, terminal, type Terminal } from './terminal.ts';
@@ -7,12 +7,15 @@ const FAILED = 1;
 const WRONG_USAGE = 2;
 
 /** Answers the exit code: 0 done, 1 refused or failed, 2 the command line is wrong. */
-export function runCommandLine(args: readonly string[], at: Terminal = process): Promise<number> {
-  return runAt(at, () => runHere(args));
+export function runCommandLine(
+  args: readonly string[],
+  at: Terminal = process,
+  program = createProgram(),
+): Promise<number> {
+  return runAt(at, () => runHere(program, args));
 }
 
-async function runHere(args: readonly string[]): Promise<number> {
-  const program = createProgram();
+async function runHere(program: Command, args: readonly string[]): Promise<number> {
   try {
     await program.parseAsync([...args], { from: 'user' });
     return Number(terminal().exitCode ?? 0);

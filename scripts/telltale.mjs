@@ -21,10 +21,20 @@ async function prepareClone() {
   process.env.TELLTALE_DEV_DIR ||= join(root, '.telltale');
 }
 
+async function requireRedisServer() {
+  const { requireSystemPackages, systemPackages } = await import('./bootstrap/system-packages.mjs');
+  await requireSystemPackages([systemPackages.redis]);
+}
+
+/** Has its own entry point, because it opens the embedded stores. */
+async function moveInstallation() {
+  if (existsSync(join(process.env.TELLTALE_DEV_DIR || '.telltale', 'redis'))) await requireRedisServer();
+  await import(pathToFileURL(programIn(dist, 'scripts/move.js')).href);
+}
+
 /** The same as `npm start` in a clone. */
 async function startPlatform() {
-  const { requireSystemPackages, systemPackages } = await import('./bootstrap/system-packages.mjs');
-  if (!process.env.REDIS_URL) await requireSystemPackages([systemPackages.redis]);
+  if (!process.env.REDIS_URL) await requireRedisServer();
   const { runScript } = await import('./bootstrap/run-script.mjs');
   process.exitCode = await runScript([programIn(dist, 'scripts/start.js'), ...args], {});
 }
@@ -34,6 +44,7 @@ try {
   if (unsupported !== undefined) throw new BootstrapFailure(unsupported);
   if (isClone) await prepareClone();
   if (command === 'start') await startPlatform();
+  else if (command === 'move') await moveInstallation();
   else {
     if (isClone) process.setSourceMapsEnabled(true);
     await import(pathToFileURL(programIn(dist, 'cli/main.js')).href);

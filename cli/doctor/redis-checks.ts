@@ -7,6 +7,7 @@ import {
   findUnsafeSettings,
   GIVE_RIGHTS,
   readServerInfo,
+  UNFINISHED_MOVE,
 } from '../../platform/redis/check-redis.ts';
 import { findMissingRights } from '../../platform/redis/missing-rights.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
@@ -142,6 +143,12 @@ async function checkShards(
       'start a worker, or correct REDIS_URL',
     );
     return { finding, count: undefined };
+  }
+  if (laidDown.startsWith(UNFINISHED_MOVE)) {
+    return {
+      finding: problem('shards', `this Redis holds ${laidDown}`, 'run "telltale move" again'),
+      count: undefined,
+    };
   }
   const finding =
     laidDown === wanted

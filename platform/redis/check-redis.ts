@@ -91,10 +91,16 @@ export async function checkWaitAof(redis: Redis): Promise<void> {
   );
 }
 
+/** Stored in place of the shard count, followed by the source folder, while `telltale move` fills this Redis. */
+export const UNFINISHED_MOVE = 'an unfinished move of ';
+
 /** The first service to start lays down the number of shards; another number would split a device's history. */
 export async function claimShardCount(redis: Redis, shardCount: number): Promise<void> {
   await redis.setnx(redisKeys.shardCount, String(shardCount));
   const laidDown = await redis.get(redisKeys.shardCount);
+  if (laidDown?.startsWith(UNFINISHED_MOVE) === true) {
+    throw new StartupError('"telltale move" has not finished copying into this Redis. Wait for it, or run it again.');
+  }
   if (laidDown !== String(shardCount)) {
     throw new StartupError(
       `This Redis holds data in ${laidDown ?? 'no'} shards and TELLTALE_SHARDS is ${shardCount}. Set TELLTALE_SHARDS=${laidDown ?? ''}.`,

@@ -1,0 +1,23 @@
+import { tellResult, type OutputOptions } from '../cli/output/tell.ts';
+import { createProgram } from '../cli/program.ts';
+import { runCommandLine } from '../cli/run-command-line.ts';
+import { parseStackSettings } from './dev-stack/settings.ts';
+import { describeMove } from './operate/move/describe-move.ts';
+import { moveInstallation } from './operate/move/move-installation.ts';
+import { CommandFailure } from './process/failure.ts';
+
+async function move(options: OutputOptions): Promise<void> {
+  const settings = parseStackSettings(process.env);
+  const { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, TELLTALE_DEV_DIR: folder } = settings;
+  if (databaseUrl === undefined || redisUrl === undefined) {
+    throw new CommandFailure('set DATABASE_URL and REDIS_URL to the target servers: see docs/move-to-production.md');
+  }
+  const target = { databaseUrl, redisUrl };
+  const moved = await moveInstallation(settings, target);
+  const result = { folder, rows: moved.rows, redis_keys: moved.redis?.keys ?? null };
+  tellResult(options, result, describeMove(moved, folder, target));
+}
+
+const program = createProgram();
+program.commands.find((command) => command.name() === 'move')?.action(move);
+process.exitCode = await runCommandLine(process.argv.slice(2), process, program);

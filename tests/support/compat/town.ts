@@ -1,0 +1,153 @@
+import assert from 'node:assert/strict';
+import pg from 'pg';
+import { Webhook } from 'standardwebhooks';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { eventually } from '../eventually.ts';
+import { headersOf, HookReceiver } from '../hook-receiver.ts';
+import type { ApiClient } from './api-client.ts';
+import { compareJson } from './compare-json.ts';
+import { loadFixture } from './fixtures.ts';
+import { SeismicNetwork } from './seismic-network.ts';
+
+const PASSWORD = 'a long and unusual passphrase';
+const OUTAGE = { status: 503, headers: { 'retry-after': '3600' } };
+
+interface Delivery {
+  readonly id: string;
+  readonly purpose: string;
+  readonly state: string;
+  readonly attempts: readonly unknown[];
+}
+
+/**
+ * What one town stores: stations, earthquake rules, an operator with a password, a session and an API token, a signed
+ * webhook, and a route with an escalation. It uses the REST API, so one release can create it and another check it.
+ */
+export class Town implements AsyncDisposable {
+  readonly network: SeismicNetwork;
+  readonly #name: string;
+  readonly #admin: ApiClient;
+  readonly #receiver = new HookReceiver();
+  readonly #logins: ApiClient[] = [];
+  /** Expected JSON by API path. */
+  readonly #resources = new Map<string, object>();
+  #webhookSecret = '';
+  #pending: readonly Delivery[] = [];
+
+  constructor(name: string, admin: ApiClient, ingestPort: number) {
+    this.#name = name;
+    this.#admin = admin;
+    this.network = new SeismicNetwork(ingestPort);
+  }
+
+  async create(longitude: number): Promise<void> {
+    const id = this.#name;
+    const [shaking, earthquake] = loadFixture('38b2dba', 'files/earthquake.json') as readonly object[];
+    const trigger = { ...shaking, id: `${id}-shaking`, scope: { metrics: ['ground'], tags: [id] } };
+    for (const definition of [trigger, { ...earthquake, id, triggers: [trigger.id] }]) {
+      await this.#admin.call('POST', '/rules', definition);
+      this.#resources.set(`/rules/${definition.id}`, { definition, enabled: true });
+    }
+    await this.#createOperator();
+    await this.#createRoute();
+    await this.network.register(this.#admin, id, longitude);
+  }
+
+  /** Raises an earthquake while the webhook receiver is down, which leaves a retry and an escalation pending. */
+  async raiseEarthquake(): Promise<void> {
+    this.#receiver.replies.push(...Array.from({ length: 1000 }, () => OUTAGE));
+    await this.network.shake();
+    await eventually(async () => {
+      this.#pending = await this.#listDeliveries();
+      assert.ok(
+        this.#pending.some(({ purpose }) => purpose === 'escalation'),
+        `${this.#name} has no escalation`,
+      );
+      assert.ok(
+        this.#pending.some(({ attempts }) => attempts.length > 0),
+        `${this.#name} has no failed attempt`,
+      );
+    });
+    const { id, raised_at } = await this.findEarthquake();
+    this.#resources.set(`/alerts/${id}`, {
+      id,
+      raised_at,
+      state: 'active',
+      status: 'Actual',
+      wave: { depth_m: '<number>' },
+    });
+  }
+
+  /** Fails unless the town has exactly one alert. */
+  async findEarthquake(): Promise<Alert> {
+    const { items } = await this.#admin.call<{ items: Alert[] }>('GET', `/alerts?rule=${this.#name}`);
+    assert.ok(items[0] !== undefined && items.length === 1, `${this.#name} has ${items.length} alerts`);
+    return items[0];
+  }
+
+  async assertIntact(): Promise<void> {
+    const byPassword = await this.#admin.signIn({ method: 'password', email: this.#email, password: PASSWORD });
+    const { id } = await this.findEarthquake();
+    for (const login of [...this.#logins, byPassword]) await login.call('GET', `/alerts/${id}`);
+    for (const [path, expected] of this.#resources) {
+      assert.deepEqual(compareJson(expected, await this.#admin.call('GET', path), path), []);
+    }
+  }
+
+  /** Ends the outage and skips the waiting time. Each pending message must arrive once, with its id and a valid signature. */
+  async assertPendingAreDelivered(databaseUrl: string): Promise<void> {
+    assert.deepEqual(new Set((await this.#listDeliveries()).map(({ state }) => state)), new Set(['waiting']));
+    this.#receiver.replies.length = 0;
+    this.#receiver.posts.length = 0;
+    const database = new pg.Client({ connectionString: databaseUrl });
+    await database.connect();
+    await eventually(async () => {
+      await database.query(`UPDATE deliveries SET due_at = now() WHERE route_id = $1 AND due_at > now()`, [this.#name]);
+      assert.deepEqual(new Set((await this.#listDeliveries()).map(({ state }) => state)), new Set(['delivered']));
+    }).finally(() => database.end());
+    const webhook = new Webhook(this.#webhookSecret);
+    const types = this.#receiver.posts.map(
+      (post) => (webhook.verify(post.body, headersOf(post)) as { type: string }).type,
+    );
+    assert.deepEqual(types.filter((type) => type !== 'alert.updated').sort(), ['alert.escalation', 'alert.raised']);
+    for (const { id } of this.#pending) {
+      assert.equal(this.#receiver.posts.filter(({ headers }) => headers['webhook-id'] === id).length, 1);
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#receiver[Symbol.asyncDispose]();
+  }
+
+  get #email(): string {
+    return `${this.#name}@example.org`;
+  }
+
+  async #createRoute(): Promise<void> {
+    const id = this.#name;
+    const { url } = await this.#receiver.start();
+    const channel = { id, kind: 'webhook', name: `Siren of ${id}` };
+    this.#webhookSecret = (await this.#admin.call<{ secret: string }>('POST', '/channels', { ...channel, url })).secret;
+    const route = { id, rules: [id], channels: [id], escalation: [{ after_s: 3600, to: { people: [id] } }] };
+    await this.#admin.call('POST', '/routes', route);
+    this.#resources.set(`/channels/${id}`, channel).set(`/routes/${id}`, route);
+  }
+
+  async #createOperator(): Promise<void> {
+    const account = { handle: this.#name, name: 'María', email: this.#email, role: 'operator', zones: null };
+    await this.#admin.call('POST', '/accounts', account);
+    const { code } = await this.#admin.call('POST', `/accounts/${account.handle}/links`);
+    const session = await this.#admin.signIn({ method: 'link', code });
+    await session.call('PUT', '/me/password', { password: PASSWORD });
+    const { secret } = await this.#admin.call<{ secret: string }>('POST', '/tokens', {
+      name: 'Export',
+      account: account.handle,
+    });
+    this.#logins.push(session, session.withToken(secret));
+    this.#resources.set(`/accounts/${account.handle}`, account);
+  }
+
+  async #listDeliveries(): Promise<readonly Delivery[]> {
+    return (await this.#admin.call<{ items: Delivery[] }>('GET', `/deliveries?route=${this.#name}`)).items;
+  }
+}
