@@ -15,6 +15,10 @@ import { newApiKey, newDeviceKey } from '../../support/registrations.ts';
 import { createCarryOut } from '../../support/registry-worker.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { TOKEN } from '../../support/held.ts';
+import { addAwaitedDevice } from '../../../control/devices/add-awaited-device.ts';
+import { makeEnrolmentToken } from '../../../control/enrolment/create-enrolment-token.ts';
+import { actorWith, ADMIN, resultOf } from '../../support/control.ts';
+import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 
 const base64url = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url');
 
@@ -147,4 +151,20 @@ test('enrolling somebody makes no message be judged again: the trust version sta
   await ask(stores, request);
   await carryOutAll(stores);
   assert.deepEqual((await stores.database.query(sql)).rows, before);
+});
+
+test('a token of one zone cannot claim a device that another zone adds later', async () => {
+  await using stores = await openStores();
+  await ObservedRegion.open(stores);
+  const northerner = actorWith({ role: 'operator', zones: ['north'] });
+  for (const [zone, state] of [
+    ['south', 'refused'],
+    ['north', 'done'],
+  ] as const) {
+    const device = `${zone}-2`;
+    const wanted = { device, class: 'fixed', site: null, owner: null, ttl_s: 3600, ...PLACES.north } as const;
+    const { token } = resultOf(await makeEnrolmentToken(stores, northerner, wanted));
+    resultOf(await addAwaitedDevice(stores, ADMIN, { device, keys: [], ...PLACES[zone] }));
+    assert.equal((await carryOutRequest(stores, enrolmentOf(device, token))).state, state);
+  }
 });
