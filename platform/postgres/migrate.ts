@@ -11,11 +11,11 @@ const ATTEMPTS = 5;
 
 /** Applies the migrations in sql/migrations that the database does not have yet. Safe to run at every start. */
 export async function migrate(databaseUrl: string, log: (line: string) => void): Promise<void> {
-  await using lock = (await isBehindPooler(databaseUrl)) ? await lockByTransaction(databaseUrl) : undefined;
+  await using _lock = await lockMigrations(databaseUrl);
   await despiteDeadlocks(log, () =>
     runner({
       databaseUrl,
-      noLock: lock !== undefined,
+      noLock: true,
       dir: migrationsDirectory(),
       direction: 'up',
       migrationsTable: 'schema_migrations',
@@ -59,13 +59,22 @@ async function isBehindPooler(databaseUrl: string): Promise<boolean> {
   }
 }
 
-/** A pooler gives each transaction a connection to the server, where the lock of a session would stay behind. */
-async function lockByTransaction(databaseUrl: string): Promise<AsyncDisposable> {
+/** Waits for other migrations. The lock also covers the grants, which fail if they run concurrently. */
+async function lockMigrations(databaseUrl: string): Promise<AsyncDisposable> {
+  // Behind a pooler, a session lock would stay on a server connection that other clients reuse.
+  const [lock, unlock] = (await isBehindPooler(databaseUrl))
+    ? [`BEGIN; SELECT pg_advisory_xact_lock(${PG_MIGRATE_LOCK_ID})`, 'ROLLBACK']
+    : [`SELECT pg_advisory_lock(${PG_MIGRATE_LOCK_ID})`, `SELECT pg_advisory_unlock(${PG_MIGRATE_LOCK_ID})`];
   const client = new pg.Client({ connectionString: databaseUrl });
   await client.connect();
-  await client.query('BEGIN');
-  await client.query(`SELECT pg_advisory_xact_lock(${PG_MIGRATE_LOCK_ID})`);
-  return { [Symbol.asyncDispose]: () => client.end() };
+  try {
+    await client.query(lock);
+  } catch (error) {
+    await client.end();
+    throw error;
+  }
+  // Unlock explicitly: the embedded database keeps its one session when a client disconnects.
+  return { [Symbol.asyncDispose]: async () => void (await client.query(unlock).finally(() => client.end())) };
 }
 
 /** sql/ stands at the top of the project, which is one folder further up from the compiled code. */

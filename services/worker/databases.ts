@@ -18,8 +18,8 @@ interface DatabaseCollaborators {
   readonly metrics: PoolMetrics;
 }
 
-const WRITE_CONNECTIONS = 3;
-const READ_CONNECTIONS = 2;
+export const WRITE_CONNECTIONS = 3;
+export const READ_CONNECTIONS = 2;
 
 export function openWorkerDatabases(url: string, { log, resources, metrics }: DatabaseCollaborators): WorkerDatabases {
   const open = (kind: string, maxConnections: number): Pool => {

@@ -73,3 +73,17 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 const areNamed = (value: unknown): value is readonly { readonly name: string }[] =>
   Array.isArray(value) && value.every((each) => isRecord(each) && typeof each['name'] === 'string');
+
+const containerSchema = z.object({
+  name: z.string(),
+  args: z.array(z.string()).default([]),
+  readinessProbe: z.object({ exec: z.object({ command: z.array(z.string()) }).optional() }).optional(),
+});
+const workloadSchema = z.object({ template: z.object({ spec: z.object({ containers: z.array(containerSchema) }) }) });
+
+export function listContainers(manifests: readonly Manifest[], workload: string): z.infer<typeof containerSchema>[] {
+  const found = manifests.find(
+    ({ kind, metadata }) => ['Deployment', 'StatefulSet'].includes(kind) && metadata.name === workload,
+  );
+  return workloadSchema.parse(found?.spec).template.spec.containers;
+}

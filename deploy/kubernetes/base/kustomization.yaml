@@ -16,6 +16,7 @@ resources:
   - network-policies.yaml
   - mesh.yaml
   - monitors.yaml
+  - prometheus-rules.yaml
 configMapGenerator:
   - name: redis
     files: [files/redis.conf, files/redis-health.sh]

@@ -54,6 +54,10 @@ spec:
   selector: { matchLabels: { app: mosquitto } }
   endpoints:
     - port: http-admin
+      # The operator names both labels after the Service; rules and dashboards select the container that has the metrics.
+      relabelings:
+        - { targetLabel: job, replacement: broker-logins }
+        - { targetLabel: service, replacement: broker-logins }
       path: /metrics
       scheme: https
       # Of the mesh, which gives them to Prometheus as files: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings

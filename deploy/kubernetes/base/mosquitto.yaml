@@ -77,9 +77,7 @@ spec:
             - { name: REDIS_URL_FILE, value: '/secrets/redis-url' }
           ports:
             - { name: http-admin, containerPort: 9104 }
-          readinessProbe:
-            httpGet: { path: /readyz, port: http-admin }
-            periodSeconds: 5
+          # No readiness probe: /readyz fails without the database, which would take the broker out of its Service.
           livenessProbe:
             httpGet: { path: /healthz, port: http-admin }
             initialDelaySeconds: 30

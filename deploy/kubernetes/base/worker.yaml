@@ -1,4 +1,4 @@
-# Stores, detects and keeps the log in order. It brings the database up to its version before it starts; several take turns.
+# Stores, detects and keeps the log in order.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: worker, labels: { app: worker } }
@@ -30,7 +30,7 @@ spec:
       containers:
         - name: worker
           image: telltale:0.1.0
-          args: [sh, -c, 'node dist/scripts/migrate.js && exec node dist/services/worker/main.js']
+          args: [node, dist/services/worker/main.js]
           env:
             - { name: TELLTALE_WORKER_HOST, value: '0.0.0.0' }
             - { name: DATABASE_URL_FILE, value: '/secrets/database-url' }
@@ -57,7 +57,31 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: secrets, mountPath: /secrets, readOnly: true }
+        # Runs beside the worker, which must raise alerts even if the database is down. The pod is not ready until the
+        # migrations have succeeded, so a failing one stops the rollout. Pods take turns through an advisory lock.
+        - name: migrate
+          image: telltale:0.1.0
+          args:
+            - sh
+            - -c
+            - until node dist/scripts/migrate.js; do sleep 5; done; touch /state/migrated; exec sleep infinity
+          env:
+            - { name: DATABASE_URL_FILE, value: '/secrets/database-url' }
+          readinessProbe:
+            exec: { command: [test, -e, /state/migrated] }
+            periodSeconds: 5
+          resources:
+            requests: { cpu: 10m, memory: 16Mi }
+            limits: { memory: 256Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: secrets, mountPath: /secrets, readOnly: true }
+            - { name: state, mountPath: /state }
       volumes:
+        - { name: state, emptyDir: { medium: Memory, sizeLimit: 1Mi } }
         - { name: secrets, secret: { secretName: worker, defaultMode: 288 } }
 ---
 apiVersion: v1

@@ -58,3 +58,19 @@ test('a migration that fails for another reason is not', async () => {
   );
   assert.equal(said.filter((line) => line.includes('trying again')).length, 0);
 });
+
+test('concurrent migrations take turns, and all succeed', async () => {
+  await using empty = await createEmptyDatabase();
+  await using gate = await connect(empty.url);
+  await gate.query(`CREATE TABLE gate (); ${atEachMigration('LOCK gate')}`);
+  await gate.query('BEGIN; LOCK gate');
+  const openGate = eventually(async () => {
+    const waiting = await gate.query(
+      'SELECT FROM pg_locks JOIN pg_database d ON d.oid = database WHERE datname = current_database() AND NOT granted',
+    );
+    assert.equal(waiting.rowCount, 3);
+  }).finally(() => gate.query('COMMIT'));
+  await Promise.all([openGate, ...[1, 2, 3].map(() => migrate(empty.url, () => undefined))]);
+  const applied = await gate.query('SELECT FROM schema_migrations');
+  assert.equal(applied.rowCount, readdirSync(migrationsDirectory()).length);
+});

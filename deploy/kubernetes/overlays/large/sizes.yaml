@@ -122,6 +122,8 @@ spec:
     spec:
       containers:
         - name: postgres
+          # Covers every connection pool at the maximum replica counts of scaling.yaml, during a rolling update.
+          args: [postgres, -c, max_connections=400]
           resources:
             requests: { cpu: '8', memory: 32Gi }
             limits: { memory: 32Gi }

@@ -1,0 +1,325 @@
+# Generated from deploy/prometheus/rules by "npm run dashboards".
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata: { name: telltale-recording }
+spec:
+  groups:
+    - name: telltale-recording
+      interval: 15s
+      rules:
+        - record: telltale:ingest_requests:rate5m
+          expr: sum by (code) (rate(ingest_requests_total[5m]))
+        - record: telltale:ingest_refused:ratio_rate5m
+          expr: |
+            sum(rate(ingest_requests_total{code!~"accepted|registered|pending|read"}[5m]))
+              / (sum(rate(ingest_requests_total[5m])) > 0)
+        - record: telltale:clocks_refused:ratio_rate10m
+          expr: |
+            sum(rate(ingest_requests_total{code="timestamp-skew"}[10m]))
+              / (sum(rate(ingest_requests_total[10m])) > 0)
+        - record: telltale:clock_skew_seconds:median10m
+          expr: histogram_quantile(0.5, sum by (le) (rate(clock_skew_seconds_bucket[10m])))
+        - record: telltale:ingest_request_duration_seconds:p99_5m
+          expr: histogram_quantile(0.99, sum by (le, transport) (rate(ingest_request_duration_seconds_bucket[5m])))
+        - record: telltale:readings_accepted:rate1m
+          expr: sum(rate(ingest_readings_total[1m]))
+        - record: telltale:readings_stored:rate1m
+          expr: sum(rate(persist_rows_total[1m]))
+        - record: telltale:stream_pending_entries:sum
+          expr: sum by (stream) (stream_pending_entries)
+        - record: telltale:stream_lag_seconds:max
+          expr: max by (stream) (stream_lag_seconds)
+        - record: telltale:detect_lag_seconds:max
+          expr: max(detect_lag_seconds)
+        - record: telltale:alert_decision_seconds:p99_10m
+          expr: histogram_quantile(0.99, sum by (le) (rate(alert_decision_seconds_bucket[10m])))
+        - record: telltale:alert_delivery_seconds:p99_10m
+          expr: histogram_quantile(0.99, sum by (le) (rate(alert_delivery_seconds_bucket[10m])))
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata: { name: telltale-alerting }
+spec:
+  groups:
+    - name: telltale
+      rules:
+        - alert: TelltaleServiceDown
+          expr: |
+            up{job=~"ingest|worker|broadcaster|api|jobs|notifier"} == 0
+              or absent(up{job="ingest"})
+              or absent(up{job="worker"})
+              or absent(up{job="broadcaster"})
+              or absent(up{job="api"})
+              or absent(up{job="jobs"})
+              or absent(up{job="notifier"})
+              or label_replace(
+                count by (job) (up{job=~"ingest|worker|broadcaster|api|jobs|notifier"})
+                  < max_over_time(count by (job) (up{job=~"ingest|worker|broadcaster|api|jobs|notifier"})[15m:15s]),
+                "instance", "one that was there", "", "")
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: '{{ $labels.job }} at {{ if $labels.instance }}{{ $labels.instance }}{{ else }}no address{{ end }} does not answer'
+            runbook: docs/runbooks.md#telltaleservicedown
+
+        - alert: TelltaleRestarts
+          expr: sum by (job, instance) (changes(process_start_time_seconds{job=~"ingest|worker|broadcaster|api|jobs|notifier"}[15m])) > 2
+          labels: { severity: critical }
+          annotations:
+            summary: '{{ $labels.job }} at {{ $labels.instance }} has restarted {{ $value }} times within 15 minutes'
+            runbook: docs/runbooks.md#telltalerestarts
+
+        - alert: TelltaleRedisDown
+          expr: min by (service, instance, connection) (redis_connection_up) == 0
+          for: 30s
+          labels: { severity: critical }
+          annotations:
+            summary: '{{ $labels.service }} at {{ $labels.instance }} has no Redis (connection {{ $labels.connection }})'
+            runbook: docs/runbooks.md#telltaleredisdown
+
+        - alert: TelltaleRulesFail
+          expr: loop_up{loop=~"detect.*|associate"} == 0
+          for: 30s
+          labels: { severity: critical }
+          annotations:
+            summary: 'the loop "{{ $labels.loop }}" of the worker at {{ $labels.instance }} fails: it raises no alerts'
+            runbook: docs/runbooks.md#telltalerulesfail
+
+        - alert: TelltaleLoopFails
+          expr: loop_up{loop!~"detect.*|associate"} == 0
+          for: 2m
+          labels: { severity: warning }
+          annotations:
+            summary: 'the loop "{{ $labels.loop }}" of the worker at {{ $labels.instance }} fails'
+            runbook: docs/runbooks.md#telltaleloopfails
+
+        - alert: TelltaleBacklog
+          expr: max by (stream, shard) (stream_pending_entries) > 16384
+          for: 2m
+          labels: { severity: warning }
+          annotations:
+            summary: '{{ $value }} entries of {{ $labels.stream }}/{{ $labels.shard }} wait to be stored'
+            runbook: docs/runbooks.md#telltalebacklog
+
+        - alert: TelltaleLogFull
+          expr: max by (instance) (ingest_full_shards) > 0
+          for: 30s
+          labels: { severity: critical }
+          annotations:
+            summary: '{{ $value }} shards are full: devices are told to come back later'
+            runbook: docs/runbooks.md#telltalelogfull
+
+        - alert: TelltaleStorageLag
+          expr: telltale:stream_lag_seconds:max > 60
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: 'entries of {{ $labels.stream }} have waited for {{ $value | humanizeDuration }} to be stored'
+            runbook: docs/runbooks.md#telltalestoragelag
+
+        - alert: TelltaleDetectionLag
+          expr: telltale:detect_lag_seconds:max > 5 or max(associate_lag_seconds) > 5
+          for: 30s
+          labels: { severity: critical }
+          annotations:
+            summary: 'rules are {{ $value | humanizeDuration }} behind the log: alerts are late'
+            runbook: docs/runbooks.md#telltaledetectionlag
+
+        - alert: TelltaleRejections
+          expr: telltale:ingest_refused:ratio_rate5m > 0.1 and sum(rate(ingest_requests_total[5m])) > 1
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: '{{ $value | humanizePercentage }} of all messages are refused'
+            runbook: docs/runbooks.md#telltalerejections
+
+        - alert: TelltaleForgeries
+          expr: sum by (code) (rate(ingest_requests_total{code=~"signature-invalid|unauthorized|replay-detected"}[5m])) > 1
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: '{{ $value | humanize }} messages a second are refused as {{ $labels.code }}'
+            runbook: docs/runbooks.md#telltaleforgeries
+
+        - alert: TelltaleReducedCapacity
+          expr: sum by (cause) (rate(ingest_reduced_capacity_total[5m])) > 0.1
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: 'devices are told to come back later: {{ $labels.cause }}'
+            runbook: docs/runbooks.md#telltalereducedcapacity
+
+        - alert: TelltaleDeadLetters
+          expr: sum(dlq_waiting_entries) > 0
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: '{{ $value }} entries cannot be stored and wait for a decision'
+            runbook: docs/runbooks.md#telltaledeadletters
+
+        - alert: TelltaleSilentZone
+          expr: |
+            (sum by (zone) (increase(zone_packs_total[1d])) > 100)
+              unless (sum by (zone) (increase(zone_packs_total[30m])) > 0)
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: 'the zone {{ $labels.zone }} is silent'
+            runbook: docs/runbooks.md#telltalesilentzone
+
+        - alert: TelltaleClocksRefused
+          expr: telltale:clocks_refused:ratio_rate10m > 0.01
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: '{{ $value | humanizePercentage }} of all messages are refused because of a wrong clock'
+            runbook: docs/runbooks.md#telltaleclocksrefused
+
+        - alert: TelltaleOwnClock
+          expr: |
+            (telltale:clock_skew_seconds:median10m > 5 or telltale:clock_skew_seconds:median10m < -2)
+              and sum(rate(clock_skew_seconds_count[10m])) > 0.1
+          for: 5m
+          labels: { severity: critical }
+          annotations:
+            summary: 'half of all messages are {{ $value | humanize }} s behind this server: its own clock is probably wrong'
+            runbook: docs/runbooks.md#telltaleownclock
+
+        - alert: TelltaleDeviceClocksOff
+          expr: max(device_clocks_off) > 0
+          for: 30m
+          labels: { severity: warning }
+          annotations:
+            summary: 'devices with clocks that are more than 10 s off: {{ $value }}'
+            runbook: docs/runbooks.md#telltaledeviceclocksoff
+
+        - alert: TelltaleNoLeader
+          expr: |
+            sum by (lease) (leases_held{lease!="shard"}) < 1
+              or sum(leases_held{lease="shard"}) < scalar(max(log_shards))
+              or absent(leases_held)
+          for: 30s
+          labels: { severity: critical }
+          annotations:
+            summary: 'no worker takes care of {{ if $labels.lease }}{{ $labels.lease }}{{ else }}some of the shards{{ end }}'
+            runbook: docs/runbooks.md#telltalenoleader
+
+        - alert: TelltaleProjectionStale
+          expr: min(projection_stale_seconds) > 30
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: 'changes of devices and rules from {{ $value | humanizeDuration }} ago are not in force yet'
+            runbook: docs/runbooks.md#telltaleprojectionstale
+
+        - alert: TelltaleBroadcasterDeaf
+          expr: alert_stream_up == 0
+          for: 15s
+          labels: { severity: critical }
+          annotations:
+            summary: 'the broadcaster at {{ $labels.instance }} cannot hear new alerts'
+            runbook: docs/runbooks.md#telltalebroadcasterdeaf
+
+        - alert: TelltaleAlertsLost
+          expr: sum by (instance) (increase(ws_stream_resets_total[10m])) > 0
+          labels: { severity: critical }
+          annotations:
+            summary: 'Redis has lost alerts that subscribers of {{ $labels.instance }} had received'
+            runbook: docs/runbooks.md#telltalealertslost
+
+        - alert: TelltaleGaps
+          expr: sum by (reason) (rate(alert_gaps_total[10m])) > 0.1
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: 'subscribers cannot resume without a gap: {{ $labels.reason }}'
+            runbook: docs/runbooks.md#telltalegaps
+
+        - alert: TelltaleSlowSubscribers
+          expr: sum(rate(ws_slow_consumer_closed_total[5m])) > 1
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: '{{ $value | humanize }} subscribers a second are disconnected because they read too slowly'
+            runbook: docs/runbooks.md#telltaleslowsubscribers
+
+        - alert: TelltaleAlertsLate
+          expr: |
+            (telltale:alert_decision_seconds:p99_10m > 1 and sum(increase(alert_decision_seconds_count[10m])) > 5)
+              or (telltale:alert_delivery_seconds:p99_10m > 1 and sum(increase(alert_delivery_seconds_count[10m])) > 5)
+          for: 2m
+          labels: { severity: critical }
+          annotations:
+            summary: 'alerts take {{ $value | humanizeDuration }}'
+            runbook: docs/runbooks.md#telltalealertslate
+
+        - alert: TelltaleNobodyTold
+          expr: notify_stream_lag_seconds > 30
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: 'the notifier at {{ $labels.instance }} is {{ $value | humanizeDuration }} behind: people hear of no alerts'
+            runbook: docs/runbooks.md#telltalenobodytold
+
+        - alert: TelltaleChannelFails
+          expr: max by (channel) (notify_channel_failing) > 0
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: 'the channel {{ $labels.channel }} delivers nothing'
+            runbook: docs/runbooks.md#telltalechannelfails
+
+        - alert: TelltaleMessagesLate
+          expr: max by (channel) (notify_oldest_seconds) > 120 unless max by (channel) (notify_channel_failing) > 0
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: 'a message of the channel {{ $labels.channel }} has waited for {{ $value | humanizeDuration }}'
+            runbook: docs/runbooks.md#telltalemessageslate
+
+        - alert: TelltaleLogLost
+          expr: sum(increase(log_lost_entries_total[1h])) > 0
+          labels: { severity: critical }
+          annotations:
+            summary: 'acknowledged entries were lost with their log'
+            runbook: docs/runbooks.md#telltaleloglost
+
+        - alert: TelltaleLeasesLost
+          expr: sum by (instance) (increase(leases_lost_total[10m])) > 0
+          labels: { severity: warning }
+          annotations:
+            summary: 'the worker at {{ $labels.instance }} pauses for seconds at a time'
+            runbook: docs/runbooks.md#telltaleleaseslost
+
+        - alert: TelltaleSecurityEventsDropped
+          expr: sum by (instance) (increase(ingest_security_events_dropped_total[10m])) > 0
+          labels: { severity: warning }
+          annotations:
+            summary: 'security events of {{ $labels.instance }} were lost'
+            runbook: docs/runbooks.md#telltalesecurityeventsdropped
+
+        - alert: TelltaleBrokerDown
+          expr: ingest_mqtt_connections == 0
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: '{{ $labels.instance }} has no connection to the MQTT broker'
+            runbook: docs/runbooks.md#telltalebrokerdown
+
+        - alert: TelltaleLoginsStale
+          expr: |
+            max by (instance) (broker_logins_stale_seconds) > 60
+              or max by (instance) (up{job="broker-logins"} == bool 0) > 0
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: 'the logins of the MQTT broker are out of date: {{ $labels.instance }}'
+            runbook: docs/runbooks.md#telltaleloginsstale
+
+        - alert: TelltaleBusy
+          expr: nodejs_eventloop_lag_p99_seconds > 0.5
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: '{{ $labels.service }} at {{ $labels.instance }} needs more than one core'
+            runbook: docs/runbooks.md#telltalebusy

@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { apiSettings } from '../../../services/api/config.ts';
+import { configuration as jobs } from '../../../services/jobs/config.ts';
+import { configuration as notifier } from '../../../services/notifier/config.ts';
+import { configuration as worker } from '../../../services/worker/config.ts';
+import { READ_CONNECTIONS, WRITE_CONNECTIONS } from '../../../services/worker/databases.ts';
+import { buildManifests, listContainers } from '../../support/manifests.ts';
+
+const base = buildManifests('base');
+const rules = base.filter(({ kind }) => kind === 'PrometheusRule').map(({ spec }) => spec);
+
+test('a worker starts without the database, and its pod is not ready before the migrations have run', () => {
+  const [main, migrate] = listContainers(base, 'worker');
+  assert.deepEqual(main?.args, ['node', 'dist/services/worker/main.js']);
+  assert.ok(migrate?.readinessProbe);
+});
+
+test('only the broker decides whether its pod receives MQTT connections', () => {
+  const probed = listContainers(base, 'mosquitto').filter(({ readinessProbe }) => readinessProbe !== undefined);
+  assert.deepEqual(
+    probed.map(({ name }) => name),
+    ['mosquitto'],
+  );
+});
+
+test('the cluster gets the Prometheus rules of Docker Compose; "npm run dashboards" writes them', () => {
+  const read = (name: string): unknown => parse(readFileSync(`deploy/prometheus/rules/${name}.yml`, 'utf8'));
+  assert.deepEqual(rules, [read('recording'), read('alerting')]);
+});
+
+test('every job that the rules select is scraped under that name', () => {
+  const relabelings = z.array(z.object({ targetLabel: z.string(), replacement: z.string() })).default([]);
+  const monitorSchema = z.object({ endpoints: z.tuple([z.object({ relabelings })]) });
+  const scraped = base
+    .filter(({ kind }) => kind === 'ServiceMonitor')
+    .map(({ spec, metadata }) => {
+      const [endpoint] = monitorSchema.parse(spec).endpoints;
+      return endpoint.relabelings.find(({ targetLabel }) => targetLabel === 'job')?.replacement ?? metadata.name;
+    });
+  const selected = JSON.stringify(rules).match(/(?<=job=\\")[\w-]+/g);
+  assert.deepEqual(new Set(selected), new Set(scraped));
+});
+
+const MIGRATION_CONNECTIONS = 2;
+/** Reserved for superusers, and room for the command line and Grafana. */
+const SPARE_CONNECTIONS = 15;
+const storing = worker.settings.TELLTALE_WORKER_PERSIST_LANES.parse(undefined) + 1;
+const CONNECTIONS_PER_POD = {
+  worker: storing + READ_CONNECTIONS + WRITE_CONNECTIONS + MIGRATION_CONNECTIONS,
+  api: apiSettings.TELLTALE_API_DATABASE_CONNECTIONS.parse(undefined),
+  jobs: jobs.settings.TELLTALE_JOBS_DATABASE_CONNECTIONS.parse(undefined),
+  notifier: notifier.settings.TELLTALE_NOTIFIER_DATABASE_CONNECTIONS.parse(undefined),
+  mosquitto: 1,
+};
+
+for (const overlay of ['small', 'large']) {
+  test(`${overlay}: PostgreSQL accepts every pool at full scale during a rolling update`, () => {
+    const manifests = buildManifests(`overlays/${overlay}`);
+    const count = z.int().default(0);
+    const scaleSchema = z.object({ replicas: count, maxReplicas: count, maxReplicaCount: count });
+    let needed = SPARE_CONNECTIONS;
+    for (const [name, connections] of Object.entries(CONNECTIONS_PER_POD)) {
+      const own = manifests.filter(({ metadata }) => metadata.name === name);
+      const replicas = Math.max(...own.flatMap(({ spec }) => Object.values(scaleSchema.parse(spec ?? {}))));
+      needed += (replicas + 1) * connections;
+    }
+    const [postgres] = listContainers(manifests, 'postgres');
+    const allowed = Number(/max_connections=(\d+)/.exec(postgres?.args.join(' ') ?? '')?.[1] ?? 100);
+    assert.ok(needed <= allowed, `${needed} connections are needed, ${allowed} allowed`);
+  });
+}
