@@ -196,7 +196,8 @@ export function map({ sql, colors, ...text }: SqlPanel & { readonly colors: Read
     options: {
       view: { id: 'fit', allLayers: true, padding: 10, lat: 0, lon: 0, zoom: 2 },
       controls: { showZoom: true, mouseWheelZoom: false, showAttribution: true },
-      basemap: { type: 'default', name: 'Basemap' },
+      // Grafana's default, CARTO, is watermarked without an API key.
+      basemap: { type: 'osm-standard', name: 'Basemap' },
       layers: [
         {
           type: 'markers',

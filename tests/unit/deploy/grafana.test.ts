@@ -85,3 +85,8 @@ test('what Grafana fills into a statement is filled in here as well', () => {
     "SELECT '1970-01-01T00:00:00.000Z' WHERE a.at BETWEEN '1970-01-01T00:00:00.000Z' AND '1970-01-01T00:00:01.000Z' AND r IN ('o''r','b')",
   );
 });
+
+test('maps use a base layer that needs no API key', () => {
+  const layers = files.flatMap(({ text }) => text.match(/(?<="basemap": \{\s*"type": ")[^"]+/g) ?? []);
+  assert.deepEqual(new Set(layers), new Set(['osm-standard']));
+});
