@@ -25,9 +25,12 @@ export default defineConfig({
     rolldownOptions: {
       // Whoever starts the platform need not know what a plugin takes.
       checks: { bundlerTimings: false },
-      input: ['index.html', 'push-worker.ts'].map((name) => fileURLToPath(new URL(name, import.meta.url))),
+      input: ['index.html', 'push-worker.ts', 'load-failure.ts'].map((name) =>
+        fileURLToPath(new URL(name, import.meta.url)),
+      ),
       output: {
-        entryFileNames: ({ name }) => (name === 'push-worker' ? '[name].js' : 'assets/[name]-[hash].js'),
+        entryFileNames: ({ name }) =>
+          ['push-worker', 'load-failure'].includes(name) ? '[name].js' : 'assets/[name]-[hash].js',
       },
     },
   },
