@@ -24,6 +24,13 @@ export class ScriptedConnection {
     this.socket.send(JSON.stringify(message));
   }
 
+  /** Resolves once each side has received everything that the other sent before. */
+  async flush(): Promise<void> {
+    this.socket.ping();
+    const isOpen = await Promise.race([once(this.socket, 'pong').then(() => true), this.closed.then(() => false)]);
+    if (!isOpen) throw new Error('the client closed the connection');
+  }
+
   hello(changes: Readonly<Record<string, unknown>> = {}): void {
     this.tell({
       type: 'hello',

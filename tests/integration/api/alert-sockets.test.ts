@@ -9,11 +9,15 @@ import { openSubscriber, type AlertSubscriber } from '../../support/alert-subscr
 import { startBroadcasterProcess, type BroadcasterProcess } from '../../support/running-broadcaster.ts';
 import { expectOk, openApi, operator, type RunningApi } from '../../support/running-api.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
+let clock: ManualClock;
 let api: RunningApi;
 let broadcaster: BroadcasterProcess;
 before(async () => {
   const port = await findFreePort();
+  clock = new ManualClock('setInterval');
   api = await openApi({ TELLTALE_API_ALERTS_URL: `http://127.0.0.1:${port}` });
   broadcaster = await startBroadcasterProcess(api.stores.server.url, {
     TELLTALE_BROADCASTER_PUBLIC: 'true',
@@ -21,6 +25,7 @@ before(async () => {
   });
 });
 after(async () => {
+  clock[Symbol.dispose]();
   await broadcaster[Symbol.asyncDispose]();
   await api[Symbol.asyncDispose]();
 });
@@ -70,10 +75,13 @@ test('a connection ends with 1008 within five seconds after its account lost a r
   for (const [handle, change] of Object.entries(changes)) {
     using subscriber = await listen(await alertsToken(handle));
     await subscriber.told('hello');
-    const startMs = performance.now();
     expectOk(await changeAccount(api.accounts, operator, handle, change));
+    // Cached rights expire after four seconds, and connections are checked every second.
+    using monotonic = new ManualClock('performance.now');
+    monotonic.advance(4000);
+    clock.advance(1000);
+    await eventually(() => assert.equal(subscriber.socket.readyState, WebSocket.CLOSED, handle));
     assert.equal(await subscriber.closed, 1008);
-    assert.ok(performance.now() - startMs < 5500, `${handle} heard for ${performance.now() - startMs} ms`);
   }
 });
 

@@ -179,7 +179,7 @@ test('a quorum explains itself, and says of devices outside of one’s zones not
 test('who takes an alert on is told to all, holds as long as was said, and can give it back', async () => {
   const { alert_id: id } = await tell('raised', { subject: 'dev-1', rule: 'taken' });
   const path = `/v1/alerts/${id}/acknowledgement`;
-  const until = new Date(Date.now() + 4000).toISOString();
+  const until = new Date(Date.now() + 3_600_000).toISOString();
   const taken = await api.ask('PUT', path, { token: operator, body: { until, note: 'On my way.' } });
   assert.equal(taken.status, 200, JSON.stringify(taken.body));
   const { acknowledged, version } = taken.body as unknown as Alert;
@@ -190,6 +190,10 @@ test('who takes an alert on is told to all, holds as long as was said, and can g
   );
   const told = (await readTransitions(api.stores.redis)).at(-1)?.transition;
   assert.deepEqual([told?.acknowledged_by, told?.acknowledged_until_us], ['ana', Date.parse(until) * 1000]);
+  await api.stores.database.query(
+    `UPDATE alerts SET acknowledged_until = acknowledged_until - interval '1 hour' WHERE id = $1`,
+    [id],
+  );
   await eventually(async () => {
     assert.deepEqual(
       (await list('rule=taken&acknowledged=false')).map((alert) => alert.id),

@@ -118,9 +118,16 @@ test('while the database takes nothing nobody waits for the log: what has no roo
   const client = await database.connect();
   try {
     await client.query('BEGIN; LOCK TABLE api_requests IN ACCESS EXCLUSIVE MODE');
-    const beganMs = performance.now();
-    for (let count = 0; count < 50; count += 1) await api.visit(HERE, '/v1/zones', { token });
-    assert.ok(performance.now() - beganMs < 5000, 'they were answered');
+    const blockedWrite = `SELECT virtualtransaction FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY(pg_blocking_pids(pid))`;
+    await api.visit(HERE, '/v1/zones', { token });
+    const blocked = await eventually(async () => {
+      const { rows } = await client.query<{ virtualtransaction: string }>(blockedWrite);
+      return rows[0]?.virtualtransaction ?? assert.fail('the log is not being written yet');
+    });
+    await api.visit(HERE, '/v1/zones', { token });
+    const { rowCount } = await client.query(`${blockedWrite} AND virtualtransaction = $1`, [blocked]);
+    assert.equal(rowCount, 1, 'the request waited until the write timed out');
+    for (let count = 2; count < 50; count += 1) await api.visit(HERE, '/v1/zones', { token });
   } finally {
     await client.query('ROLLBACK');
     client.release();

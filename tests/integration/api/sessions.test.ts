@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test';
 import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
 import { changeAccount } from '../../../control/accounts/change-account.ts';
 import { expectOk, openApi, operator, type Answer, type RunningApi } from '../../support/running-api.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 let api: RunningApi;
 before(async () => {
@@ -177,11 +178,9 @@ test('whoever is disabled is out within five seconds, and cannot refresh', async
   expectOk(await changeAccount(api.accounts, operator, 'leaving', { disabled: true }));
   const refreshed = await api.ask('POST', '/v1/sessions/refresh', { body: { refresh_token: refreshToken } });
   assert.equal(refreshed.status, 401);
-  const startMs = performance.now();
-  while ((await api.ask('GET', '/v1/me', { token })).status === 200) {
-    assert.ok(performance.now() - startMs < 5000, 'the token still works');
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
+  using clock = new ManualClock('performance.now');
+  clock.advance(5000);
+  assert.equal((await api.ask('GET', '/v1/me', { token })).status, 401);
 });
 
 test('whoever may do less does no more within five seconds', async () => {
@@ -189,8 +188,9 @@ test('whoever may do less does no more within five seconds', async () => {
   const write = async () => (await api.ask('POST', '/v1/demo/quakes', { token })).status;
   assert.equal(await write(), 404);
   expectOk(await changeAccount(api.accounts, operator, 'lowered', { role: 'viewer' }));
-  const startMs = performance.now();
-  while ((await write()) !== 403) assert.ok(performance.now() - startMs < 5000, 'the role still counts');
+  using clock = new ManualClock('performance.now');
+  clock.advance(5000);
+  assert.equal(await write(), 403);
 });
 
 test('signing out ends this session, or all of them', async () => {

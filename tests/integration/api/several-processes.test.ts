@@ -7,6 +7,7 @@ import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
 import { Attempts } from '../../../services/api/access/attempts.ts';
 import { VisitorLimits } from '../../../services/api/visitors/visitor-limits.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 /** As the API has them. */
 async function openStores(stores: WorkerStores) {
@@ -62,9 +63,10 @@ test('while Redis is away or silent nobody waits for it, and each process counts
   };
   const expected = ['unauthorized', 'unauthorized', 'unauthorized', 'quota-exceeded'];
   stores.server.pause();
-  const beganMs = performance.now();
+  // Timers fire in order at any pace, so this shows which timeout is shorter.
+  const command = opened.redis.ping().catch(() => 'the command timeout');
+  assert.equal(await Promise.race([attempts.guard('here cleo', wrong).then(codeOf), command]), 'unauthorized');
   assert.deepEqual(await guess('here ana'), expected);
-  assert.ok(performance.now() - beganMs < 1900, 'it waits as long as for a command');
   stores.server.resume();
   await stores.server.kill9();
   assert.deepEqual(await guess('here ben'), expected);
@@ -77,12 +79,12 @@ test('an account has one allowance, whichever process it asks', async () => {
   const [one, other] = [create(), create()];
   const ask = (limits: VisitorLimits): boolean =>
     limits.ask('people', 'operator:ana', '/v1/rules', Date.now()).isAllowed;
+  using _frozen = new ManualClock('Date.now');
   const burst = 10;
   for (let count = 0; count < burst; count += 1) assert.ok(ask(one));
   assert.ok(!ask(one));
-  await one.share(script);
   assert.ok(ask(other), 'it has not heard of her');
-  await other.share(script);
+  await Promise.all([one.share(script), other.share(script)]);
   assert.ok(!ask(other));
   assert.ok(other.ask('people', 'operator:ben', '/v1/rules', Date.now()).isAllowed);
 });

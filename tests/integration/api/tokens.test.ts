@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openApi, type Answer, type RunningApi } from '../../support/running-api.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 let api: RunningApi;
 let admin: string;
@@ -29,9 +30,9 @@ test('a program may do what its token says, and never more than its account', as
   assert.equal((await add(operating, { name: 'child' })).status, 403);
   const lowered = await api.ask('PATCH', '/v1/accounts/owner', { token: admin, body: { role: 'viewer' } });
   assert.equal(lowered.status, 200);
-  const beganMs = performance.now();
-  while ((await statusOf(operating)) !== 403)
-    assert.ok(performance.now() - beganMs < 5000, 'it may do more for too long');
+  using clock = new ManualClock('performance.now');
+  clock.advance(5000);
+  assert.equal(await statusOf(operating), 403);
 });
 
 test('a guessed secret opens nothing, also right after the right one, which goes on', async () => {

@@ -17,6 +17,7 @@ import { startIngestHere } from '../../support/running-ingest.ts';
 import type { Answer } from '../../support/running-api.ts';
 import { SignedDevice } from '../../support/signed-device.ts';
 import { openVisitedApi, type VisitedApi } from '../../support/visited-api.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const PROBER = '203.0.113.10';
 const GUESSER = '203.0.113.20';
@@ -213,6 +214,7 @@ test('an account has an allowance wherever it asks from, and is told of it as de
     TELLTALE_API_LIMIT_STRANGERS_PER_MIN: '8',
   });
   const token = await api.signInAs({ handle: 'ana', role: 'admin' });
+  using _frozen = new ManualClock('Date.now');
   const answers: Answer[] = [];
   for (let count = 0; count < 12; count += 1)
     answers.push(await api.visit(`203.0.113.${count}`, '/v1/rules', { token }));

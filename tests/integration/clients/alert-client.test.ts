@@ -4,6 +4,7 @@ import { WebSocket } from 'ws';
 import { AlertClient, type AlertClientOptions, type ClientEvents } from '../../../clients/js/src/index.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ScriptedAlerts } from '../../support/scripted-alerts.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 interface Watched extends Disposable {
   readonly client: AlertClient;
@@ -84,12 +85,15 @@ test('a gap is told, and from there on another history counts', async () => {
 });
 
 test('a connection over which nothing comes is given up, and a server that does not hear is told of', async () => {
+  using clock = new ManualClock('setTimeout');
   await using server = await ScriptedAlerts.open();
   using watched = watch({ url: server.url });
   const silent = await server.connection(0);
   silent.hello({ heartbeat_s: 0.2 });
   silent.live('1-0');
   silent.tell({ type: 'heartbeat', epoch: 'e1', cursor: '1-0', live: false });
+  await silent.flush();
+  clock.advance(1000);
   const next = await server.connection(1);
   assert.deepEqual(
     watched.problems.map(({ code }) => code),
@@ -100,25 +104,27 @@ test('a connection over which nothing comes is given up, and a server that does 
   next.live('1-0');
   await eventually(() => assert.deepEqual(watched.hearing, [false, true]));
   // What another version of the server says is a sign of life.
-  const until = performance.now() + 1500;
-  while (performance.now() < until) {
+  for (let ms = 0; ms < 1500; ms += 50) {
     next.tell({ type: 'news', of: 'another version' });
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await next.flush();
+    clock.advance(50);
   }
   assert.equal(server.connections.length, 2);
 });
 
 test('a server that restarts says when to come back', async () => {
+  using clock = new ManualClock('setTimeout');
   await using server = await ScriptedAlerts.open();
-  using _watched = watch({ url: server.url });
+  using watched = watch({ url: server.url });
   const first = await server.connection(0);
   first.hello();
   first.tell({ type: 'reconnect', after_ms: 700 });
-  const closedAt = performance.now();
   first.socket.close(1012);
+  await eventually(() => assert.equal(watched.client.state, 'waiting'));
+  clock.advance(699);
+  assert.equal(watched.client.state, 'waiting');
+  clock.advance(1);
   await server.connection(1);
-  const waited = performance.now() - closedAt;
-  assert.ok(waited > 600, `${waited} ms`);
 });
 
 for (const resume of [{ epoch: 'has a space', cursor: '1-0' }, { epoch: 'e1', cursor: '12' }, 'text', 7, {}]) {
@@ -325,6 +331,7 @@ test('a listener that throws is reported, and keeps nobody else from hearing', a
 
 for (const what of ['close', 'reconnectNow'] as const) {
   test(`${what} in a listener that is told that the connection is lost has its way, and leaves one connection at most`, async () => {
+    using clock = new ManualClock('setTimeout');
     await using server = await ScriptedAlerts.open();
     using watched = watch({ url: server.url });
     watched.client.on('state', (state) => {
@@ -335,7 +342,9 @@ for (const what of ['close', 'reconnectNow'] as const) {
     await eventually(() => assert.equal(first.said.length, 1));
     first.socket.terminate();
     if (what === 'reconnectNow') (await server.connection(1)).hello();
-    await new Promise((resolve) => setTimeout(resolve, 300));
+    await eventually(() => assert.ok(watched.states.includes('waiting')));
+    await server.connections[1]?.flush();
+    clock.advance(300);
     assert.equal(server.connections.length, what === 'close' ? 1 : 2);
     assert.equal(watched.client.state, what === 'close' ? 'closed' : 'catching-up');
     watched.client.close();
@@ -344,24 +353,23 @@ for (const what of ['close', 'reconnectNow'] as const) {
 }
 
 test('filters that change many times a second are said twice a second, the last ones at last', async () => {
+  using clock = new ManualClock('setTimeout');
   await using server = await ScriptedAlerts.open();
   using watched = watch({ url: server.url });
   const connection = await server.connection(0);
   connection.hello();
   connection.live('1-0');
   await eventually(() => assert.equal(watched.client.state, 'live'));
-  const beganMs = performance.now();
   for (let radius = 1; radius <= 30; radius += 1) {
     watched.client.subscribe([{ near: { lat: 0, lon: 0, radius_m: radius } }]);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    clock.advance(20);
   }
+  clock.advance(400);
   await eventually(() => {
     const last = connection.said.at(-1);
     assert.ok(last?.type === 'subscribe' && last.filters[0]?.near?.radius_m === 30, 'not the last filters');
   });
-  // The hello, the first ones, and two in each second of it, however long a busy machine takes.
-  const most = 3 + (2 * (performance.now() - beganMs)) / 1000;
-  assert.ok(connection.said.length <= most, `${connection.said.length} messages`);
+  assert.equal(connection.said.length, 4, 'the first subscription, then changes at 0, 500 and 1000 ms');
 });
 
 test('a browser that says that its network is gone is not taken for one that hears', async () => {

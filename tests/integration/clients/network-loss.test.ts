@@ -105,7 +105,7 @@ for (const [where, start] of [
       expected.push(...(await raise(2)));
       await delay(200);
     }
-    assert.ok((await look()).states.includes('waiting'), 'it did not notice');
+    await eventually(async () => assert.ok((await look()).states.includes('waiting'), 'it did not notice'));
     network.cutOff = false;
     await eventually(async () => assert.deepEqual((await look()).subjects, expected));
 

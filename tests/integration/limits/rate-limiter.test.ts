@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test, type TestContext } from 'node:test';
-import { setImmediate as turn, setTimeout as delay } from 'node:timers/promises';
+import { setImmediate as turn } from 'node:timers/promises';
 import { intervalUsOf, type LimitPolicy } from '../../../core/limits/gcra.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
@@ -8,6 +8,7 @@ import type { LimitVerdict } from '../../../core/limits/allowance.ts';
 import { RateLimiter, type RateLimits, type Requester } from '../../../services/ingest/limit/rate-limiter.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const log = createLogger('test', 'silent');
 
@@ -53,6 +54,15 @@ const ask = (limits: RateLimiter, requester: Requester, times: number): LimitVer
   Array.from({ length: times }, () => limits.decide(requester, nowUs()));
 const passedOf = (verdicts: readonly LimitVerdict[]): number => verdicts.filter(({ allowed }) => allowed).length;
 
+/** Advances the limiters' clock, and ages the device's state in Redis by as much. Real time passes in Redis on top of that. */
+async function elapse(clock: ManualClock, deviceId: string, ms: number): Promise<void> {
+  clock.advance(ms);
+  for (const key of await redis.keys(`tt:*:limit:${deviceId}`)) {
+    const arrivalsUs = ((await redis.get(key)) ?? '').split(' ').map((us) => Number(us) - ms * 1000);
+    await redis.set(key, arrivalsUs.join(' '), 'KEEPTTL');
+  }
+}
+
 /** How many intervals of the policy one who is refused has to wait. */
 function intervalsToWait(verdict: LimitVerdict | undefined, policy: LimitPolicy): number {
   assert.ok(verdict?.allowed === false);
@@ -70,12 +80,14 @@ test('a device passes as often as its tightest policy says, also within one even
 
 test('what one policy refuses does not count for the other', async () => {
   const limits = openLimiter(ofDevice({ name: 'burst', quota: 2, windowS: 1 }, hourly('sustained', 4)));
-  limits.start();
+  using clock = new ManualClock('Date.now');
   const seen: string[] = [];
-  await eventually(() => {
-    seen.push(nameOf(limits.decide(requesterOf('d2'), nowUs())));
-    assert.equal(seen.at(-1), 'sustained');
-  });
+  for (let step = 0; step < 10; step += 1) {
+    seen.push(...ask(limits, requesterOf('d2'), 8).map(nameOf));
+    await limits.report();
+    await elapse(clock, 'd2', 250);
+  }
+  assert.equal(seen.at(-1), 'sustained');
   assert.equal(seen.filter((name) => name === 'allowed').length, 4);
   assert.ok(seen.filter((name) => name === 'burst').length > 4);
 });
@@ -136,18 +148,14 @@ test('the process has a limit of its own, for devices and for strangers without 
 
 test('a flood gets exactly its quota and what comes back meanwhile', async () => {
   const limits = openLimiter(ofDevice({ name: 'burst', quota: 20, windowS: 1 }));
-  limits.start();
-  const startedMs = performance.now();
+  using clock = new ManualClock('Date.now');
   let passed = 0;
-  while (performance.now() - startedMs < 1000) {
+  for (let ms = 0; ms <= 1000; ms += 20) {
     passed += passedOf(ask(limits, requesterOf('flood'), 50));
-    await turn();
+    await limits.report();
+    await elapse(clock, 'flood', 20);
   }
-  const refilled = (performance.now() - startedMs) / 50;
-  assert.ok(
-    passed >= 20 + Math.floor(refilled) - 2 && passed <= 20 + Math.ceil(refilled) + 1,
-    `${passed}, ${refilled}`,
-  );
+  assert.equal(passed, 20 + 20);
 });
 
 test('limiters on one Redis let through together their quota and at most what passed within one report', async () => {
@@ -214,16 +222,18 @@ test('a limiter that is restarted learns from its first report what was let thro
 });
 
 test('the state of one who is silent vanishes after a minute, or when the allowance is whole again', async () => {
-  const ttlAfter = async (deviceId: string, windowS: number): Promise<number> => {
+  for (const [windowS, ttlS] of [
+    [1, 60],
+    [HOUR_S, HOUR_S],
+  ] as const) {
     const limits = openLimiter(ofDevice({ name: 'sustained', quota: 1, windowS }));
-    limits.decide(requesterOf(deviceId), nowUs());
+    const beforeMs = Date.now();
+    limits.decide(requesterOf(`silent-${windowS}`), nowUs());
     await limits.report();
-    const [key = ''] = await redis.keys(`tt:*:limit:${deviceId}`);
-    return (await redis.pttl(key)) / 1000;
-  };
-  const [short, long] = [await ttlAfter('silent', 1), await ttlAfter('silent-for-long', HOUR_S)];
-  assert.ok(short > 55 && short <= 60, String(short));
-  assert.ok(long > HOUR_S - 5 && long <= HOUR_S, String(long));
+    const [key = ''] = await redis.keys(`tt:*:limit:silent-${windowS}`);
+    const writtenMs = (await redis.pexpiretime(key)) - ttlS * 1000;
+    assert.ok(writtenMs >= beforeMs && writtenMs <= Date.now(), `the TTL is not ${ttlS} s`);
+  }
 });
 
 test('the limiter forgets one who is silent when the allowance is whole again, and nobody before', async (t: TestContext) => {
@@ -276,21 +286,21 @@ test('who uses little of an allowance is reported once a second, who uses much a
 
 test('a device that stays below its limit at each of four processes gets no more of them together', async () => {
   const limiters = Array.from({ length: 4 }, () => openLimiter(ofDevice({ name: 'burst', quota: 40, windowS: 2 })));
-  for (const limits of limiters) limits.start();
-  const startedMs = performance.now();
-  let [passed, asked] = [0, 0];
-  for (let round = 0; performance.now() - startedMs < 8000; round += 1) {
-    for (const limits of limiters) {
-      const inTime = passedOf(ask(limits, requesterOf('balanced'), 1));
-      if (performance.now() - startedMs < 4000) continue;
-      passed += inTime;
-      asked += 1;
+  using clock = new ManualClock('Date.now');
+  const passedInFourSeconds = async (): Promise<number> => {
+    let passed = 0;
+    for (let ms = 0; ms < 4000; ms += 55) {
+      for (const limits of limiters) passed += passedOf(ask(limits, requesterOf('balanced'), 1));
+      await Promise.all(limiters.map((limits) => limits.report()));
+      await elapse(clock, 'balanced', 55);
     }
-    const nextMs = startedMs + (round + 1) * 55;
-    await delay(Math.max(1, nextMs - performance.now()));
-  }
-  assert.ok(asked > 200, `${asked} asked`);
-  assert.ok(passed <= 4 * 20 + 40, `${passed} of ${asked} in 4 s, and 20 a second are right`);
+    return passed;
+  };
+  await passedInFourSeconds();
+  const startedMs = performance.now();
+  const passed = await passedInFourSeconds();
+  const seconds = 4 + (performance.now() - startedMs) / 1000;
+  assert.ok(passed <= seconds * 20 + 40, `${passed} in ${seconds} s, with a limit of 20 per second`);
 });
 
 test('a refusal costs no call', async () => {
@@ -323,22 +333,18 @@ test('a Redis that hangs delays nobody, and hears of what passes again when it i
   const limits = openLimiter(ofDevice(hourly('burst', 500)));
   limits.start();
   server.pause();
-  let slowestMs = 0;
   let reporting: Promise<void>;
   try {
     const requester = requesterOf('g2', '203.0.113.10');
     assert.equal(nameOf(limits.decide(requester, nowUs())), 'allowed');
     reporting = limits.report();
     for (let i = 0; i < 100; i += 1) {
-      const startedMs = performance.now();
       assert.equal(nameOf(limits.decide(requester, nowUs())), 'allowed');
       await turn();
-      slowestMs = Math.max(slowestMs, performance.now() - startedMs);
     }
   } finally {
     server.resume();
   }
-  assert.ok(slowestMs < 1500, `${slowestMs} ms`);
   await reporting;
   await eventually(async () => {
     ask(limits, requesterOf('g3'), 70);

@@ -50,14 +50,14 @@ test('after a pause nothing is called broken because nobody has looked, nor beca
   await prover().pass(go);
   await stores.database.query(`UPDATE proofs SET looked_at = now() - interval '1 hour'`);
   assert.equal(await broken(), 'notifier', 'nobody looks');
-  const starting = prover({ patientForMs: 60_000 }).pass(go);
-  setTimeout(() => void work(60_000), 500);
-  const seen = new Set<string | undefined>();
-  const looking = setInterval(() => void broken().then((link) => seen.add(link)), 100);
-  await starting;
-  clearInterval(looking);
-  seen.delete('notifier'); // Before it had begun.
-  assert.deepEqual([...seen], [undefined]);
+  // Each probe asks the queue. The worker comes up during the second one.
+  const seen: (string | undefined)[] = [];
+  const askQueue = async (): Promise<void> => {
+    if (seen.push(await broken()) === 2) await work(60_000);
+  };
+  await prover({ patientForMs: 60_000, askQueue }).pass(go);
+  assert.ok(seen.length >= 2);
+  assert.deepEqual(new Set(seen), new Set([undefined]));
   assert.equal(await broken(), undefined);
 });
 

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { once } from 'node:events';
 import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
@@ -103,8 +102,10 @@ test('certificates are renewed on both sides under load without a request that f
     try {
       for (const name of ['second', 'third']) {
         await Promise.all([install('broadcaster', name), install('api', name)]);
-        await eventually(async () => assert.equal(await nameOfBroadcaster(), name), 15_000);
-        await delay(200);
+        await eventually(async () => assert.equal(await nameOfBroadcaster(), name));
+        own.reload();
+        const askedBefore = asked;
+        await eventually(() => assert.ok(asked > askedBefore + 50));
       }
     } finally {
       isOver = true;

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { ServiceKeys } from '../../../platform/crypto/service-keys.ts';
 import { SERVICE_FIELD, ServiceRequests, signRequest } from '../../../platform/http/service-signature.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 import { startBroadcasterProcess } from '../../support/running-broadcaster.ts';
 import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const log = createLogger('test', 'silent');
 const REQUEST = { method: 'GET', path: '/v1/alerts/active', forwardedFor: '' };
@@ -58,32 +58,26 @@ test('keys are renewed under load without a request that fails', async () => {
   const settledMs = 300;
   const [sender, receiver] = [new ServiceKeys(folder, log, settledMs), new ServiceKeys(folder, log, settledMs)];
   const requests = new ServiceRequests(receiver, stores.redis, 'broadcaster');
+  using clock = new ManualClock('Date.now', 'setInterval');
   // Each finds out in its own time.
   const timers = [setInterval(() => sender.reload(), 20), setInterval(() => receiver.reload(), 150)];
   const used = new Set<string>();
-  let asked = 0;
-  try {
-    const stopAtMs = performance.now() + 2000;
-    const load = async (): Promise<void> => {
-      while (performance.now() < stopAtMs) {
-        const signature = signRequest(sender, 'api', 'broadcaster', REQUEST);
-        used.add(signature.split(';')[1] ?? '');
-        assert.deepEqual(await requests.verify(signature, REQUEST), { ok: true, sender: 'api' });
-        asked += 1;
-      }
-    };
-    const renew = async (): Promise<void> => {
-      await delay(300);
-      writeKey(folder, '2027');
-      await delay(1000);
-      rmSync(join(folder, '2026'));
-    };
-    await Promise.all([load(), load(), load(), renew()]);
-  } finally {
-    timers.forEach(clearInterval);
-  }
+  const loadFor = async (durationMs: number): Promise<void> => {
+    for (let ms = 0; ms < durationMs; ms += 10) {
+      const signature = signRequest(sender, 'api', 'broadcaster', REQUEST);
+      used.add(signature.split(';')[1] ?? '');
+      clock.advance(10);
+      assert.deepEqual(await requests.verify(signature, REQUEST), { ok: true, sender: 'api' });
+    }
+  };
+  await loadFor(300);
+  writeKey(folder, '2027');
+  utimesSync(join(folder, '2027'), Date.now() / 1000, Date.now() / 1000);
+  await loadFor(600);
+  rmSync(join(folder, '2026'));
+  await loadFor(300);
+  timers.forEach(clearInterval);
   assert.deepEqual([...used], ['2026', '2027']);
-  assert.ok(asked > 100, `${asked} requests`);
   assert.equal(receiver.find('2026'), undefined);
 });
 

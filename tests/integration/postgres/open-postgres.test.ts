@@ -5,6 +5,8 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const log = createLogger('test', 'silent');
 
@@ -48,8 +50,10 @@ test('a database that accepts connections and never answers fails an attempt to 
   await using _server = server;
   server.cutOff = true;
   const pool = openPostgres({ url, name: 'test', maxConnections: 1 }, log);
-  const startedAt = performance.now();
-  await assert.rejects(pool.query('SELECT 1'), /timeout/);
-  assert.ok(performance.now() - startedAt < 10_000);
+  using clock = new ManualClock('setTimeout');
+  const rejected = assert.rejects(pool.query('SELECT 1'), /timeout/);
+  await eventually(() => assert.equal(server.accepted, 1));
+  clock.advance(10_000);
+  await rejected;
   await pool.end();
 });

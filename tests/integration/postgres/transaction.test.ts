@@ -67,20 +67,20 @@ test('after a failover no connection to the old server, which is read-only, goes
   await pool.end();
 });
 
-test('a server that has fallen silent is waited for once', async () => {
+test('a server that has fallen silent is waited for once', async (t) => {
   await using database = await createTestDatabase();
   const { server, url } = await standBefore(database.url);
   await using _server = server;
   const pool = openPostgres({ url, name: 'test', maxConnections: 1, statementTimeoutMs: 100 }, log);
-  const startedMs = performance.now();
+  let countQueries = (): number => 0;
   const attempt = inTransaction(pool, async (client) => {
     server.cutOff = true;
+    const { mock } = t.mock.method(client, 'query');
+    countQueries = () => mock.callCount();
     await client.query('SELECT 1');
   });
   await assert.rejects(attempt, /read timeout/);
-  const waitedMs = performance.now() - startedMs;
-  // A statement has 2.1 s to be answered.
-  assert.ok(waitedMs < 4000, `${waitedMs} ms`);
+  assert.equal(countQueries(), 1, 'a ROLLBACK would time out as well');
   server.cutOff = false;
   assert.deepEqual((await pool.query('SELECT 1 AS one')).rows, [{ one: 1 }]);
   await pool.end();
