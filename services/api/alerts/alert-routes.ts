@@ -181,6 +181,6 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
 }
 
 function tell(reply: FastifyReply, found: Outcome<AlertDetails>): Outcome<AlertDetails> {
-  if (found.ok) tellVersion(reply, found.value.version, found.value);
+  if (found.ok) tellVersion(reply, found.value.version);
   return found;
 }

@@ -1,15 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 
-/**
- * `ETag` and `If-Match` (RFC 9110) with the versions that control/ counts: nobody overwrites what somebody else has changed.
- *
- * @param content where it changes without its version, such as by comments: caches tell it by this
- */
-export function tellVersion(reply: FastifyReply, version: number, content?: object): void {
-  const part =
-    content === undefined ? '' : `.${createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 16)}`;
-  void reply.header('etag', `"${version}${part}"`);
+/** Sets the `ETag` that a client sends back as `If-Match` (RFC 9110), so that concurrent edits do not overwrite each other. */
+export function tellVersion(reply: FastifyReply, version: number): void {
+  void reply.header('etag', `"${version}"`);
 }
 
 /**

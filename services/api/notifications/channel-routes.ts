@@ -131,7 +131,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
 }
 
 function tell(reply: FastifyReply, found: Outcome<Channel>): Outcome<Channel> {
-  if (found.ok) tellVersion(reply, found.value.version, found.value);
+  if (found.ok) tellVersion(reply, found.value.version);
   return found;
 }
 

@@ -111,6 +111,6 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
 }
 
 function tell(reply: FastifyReply, found: Outcome<ListedRoute>): Outcome<ListedRoute> {
-  if (found.ok) tellVersion(reply, found.value.version, found.value);
+  if (found.ok) tellVersion(reply, found.value.version);
   return found;
 }
