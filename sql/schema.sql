@@ -289,9 +289,12 @@ CREATE TABLE public.channels (
     failure text,
     version integer DEFAULT 1 NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
+    zones text[],
+    needs_review boolean DEFAULT false NOT NULL,
     CONSTRAINT channels_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text)),
     CONSTRAINT channels_kind_check CHECK ((kind = ANY (ARRAY['email'::text, 'webhook'::text, 'push'::text]))),
-    CONSTRAINT channels_name_check CHECK (((name <> ''::text) AND (length(name) <= 100)))
+    CONSTRAINT channels_name_check CHECK (((name <> ''::text) AND (length(name) <= 100))),
+    CONSTRAINT channels_zones_check CHECK ((cardinality(zones) > 0))
 );
 
 --
@@ -335,6 +338,36 @@ CREATE TABLE public.delivery_attempts (
     at timestamp with time zone DEFAULT now() NOT NULL,
     took_ms integer NOT NULL,
     failure text
+);
+
+--
+-- Name: demo; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.demo (
+    singleton boolean DEFAULT true NOT NULL,
+    state text NOT NULL,
+    state_changed_at timestamp with time zone DEFAULT now() NOT NULL,
+    started_at timestamp with time zone,
+    CONSTRAINT demo_singleton_check CHECK (singleton),
+    CONSTRAINT demo_state_check CHECK ((state = ANY (ARRAY['installed'::text, 'removing'::text, 'removed'::text])))
+);
+
+--
+-- Name: demo_devices; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.demo_devices (
+    device_id text NOT NULL
+);
+
+--
+-- Name: demo_rules; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.demo_rules (
+    rule_id text NOT NULL,
+    definition jsonb NOT NULL
 );
 
 --
@@ -816,6 +849,16 @@ CREATE TABLE public.stopped_mails (
 );
 
 --
+-- Name: storage_samples; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.storage_samples (
+    "time" timestamp with time zone NOT NULL,
+    bytes bigint NOT NULL,
+    demo_filling boolean NOT NULL
+);
+
+--
 -- Name: subscribers; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -979,6 +1022,27 @@ ALTER TABLE ONLY public.deliveries
 
 ALTER TABLE ONLY public.delivery_attempts
     ADD CONSTRAINT delivery_attempts_pkey PRIMARY KEY (delivery_id, attempt);
+
+--
+-- Name: demo_devices demo_devices_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.demo_devices
+    ADD CONSTRAINT demo_devices_pkey PRIMARY KEY (device_id);
+
+--
+-- Name: demo demo_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.demo
+    ADD CONSTRAINT demo_pkey PRIMARY KEY (singleton);
+
+--
+-- Name: demo_rules demo_rules_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.demo_rules
+    ADD CONSTRAINT demo_rules_pkey PRIMARY KEY (rule_id);
 
 --
 -- Name: device_clocks device_clocks_pkey; Type: CONSTRAINT; Schema: public; Owner: -
@@ -1224,6 +1288,13 @@ ALTER TABLE ONLY public.sign_in_links
 
 ALTER TABLE ONLY public.stopped_mails
     ADD CONSTRAINT stopped_mails_pkey PRIMARY KEY (route_id, account_id);
+
+--
+-- Name: storage_samples storage_samples_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.storage_samples
+    ADD CONSTRAINT storage_samples_pkey PRIMARY KEY ("time");
 
 --
 -- Name: subscribers subscribers_pkey; Type: CONSTRAINT; Schema: public; Owner: -
@@ -1594,6 +1665,13 @@ ALTER TABLE ONLY public.deliveries
 
 ALTER TABLE ONLY public.delivery_attempts
     ADD CONSTRAINT delivery_attempts_delivery_id_fkey FOREIGN KEY (delivery_id) REFERENCES public.deliveries(id) ON DELETE CASCADE;
+
+--
+-- Name: demo_devices demo_devices_device_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.demo_devices
+    ADD CONSTRAINT demo_devices_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
 
 --
 -- Name: device_keys device_keys_device_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

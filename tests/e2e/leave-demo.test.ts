@@ -96,12 +96,12 @@ test('after a restart for the LAN the demo stays removed, and a sensor, a browse
   assert.equal(new URL(start.link).origin, onLan('http', 'TELLTALE_API_PORT'));
   assert.equal((await fetch(start.link)).status, 200);
 
-  const key = join(folder, 'fridge.pem');
-  const apiKey = await telltale('devices', 'add', 'fridge', '--new-key', key);
+  const key = join(folder, 'my-sensor.pem');
+  const apiKey = await telltale('devices', 'add', 'my-sensor', '--new-key', key);
   await telltale('rules', 'apply', 'examples/too-warm.json');
   const send = [
     'send',
-    'fridge',
+    'my-sensor',
     'temperature',
     '45',
     'Cel',
@@ -116,7 +116,7 @@ test('after a restart for the LAN the demo stays removed, and a sensor, a browse
   await eventually(() => assert.match(start.output(), /alerts delivered 1/), DEADLINE_MS);
   const active = await fetch(`${onLan('http', 'TELLTALE_BROADCASTER_PORT')}/v1/alerts/active`);
   assert.equal(active.status, 200);
-  assert.doesNotMatch(await active.text(), /fridge|too-warm/);
+  assert.doesNotMatch(await active.text(), /my-sensor|too-warm/);
   await assert.rejects(
     connectAsync(onLan('mqtt', 'TELLTALE_DEV_MQTT_PORT'), { reconnectPeriod: 0 }, false),
     /Not authorized/,
