@@ -51,7 +51,7 @@ async function copyPending(source: RedisConnection, target: Redis, key: string, 
     if (pending.length === 0) return;
     await Promise.all(
       pending.map(([id, consumer, idleMs, deliveries]) =>
-        target.xclaim(key, group, consumer, 0, id, 'IDLE', idleMs, 'RETRYCOUNT', deliveries, 'FORCE', 'JUSTID'),
+        target.call('xclaim', key, group, consumer, 0, id, 'IDLE', idleMs, 'RETRYCOUNT', deliveries, 'FORCE', 'JUSTID'),
       ),
     );
     start = `(${String(pending.at(-1)?.[0])}`;

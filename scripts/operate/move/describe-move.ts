@@ -16,7 +16,7 @@ export function describeMove({ rows, redis }: Moved, folder: string, target: Tar
     redis === null
       ? 'This installation has no embedded Redis: keep the REDIS_URL that it ran with.'
       : `Copied and verified ${redis.keys} Redis keys.`,
-    `Keep ${folder}: its key ring decrypts the copied secrets.`,
+    `Keep ${folder}: it holds the keys of this installation.`,
     '',
     'Next, start on the new servers, adding your usual options and settings:',
     ...[...stores, assign('TELLTALE_DEV_DIR', folder)].map((setting) => `  ${setting} \\`),
@@ -27,6 +27,7 @@ export function describeMove({ rows, redis }: Moved, folder: string, target: Tar
     `  api, jobs, notifier  ${assign('TELLTALE_API_KEY_RING_FILE', join(folder, 'key-ring'))}`,
     `  api                  ${assign('TELLTALE_API_TOKENS_DIR', join(folder, 'tokens'))}`,
     `  broadcaster          ${assign('TELLTALE_BROADCASTER_JWKS_PATH', join(folder, 'tokens', 'jwks.json'))}`,
+    'If you gave npm start your own key ring or token keys, use those instead.',
   ];
 }
 
