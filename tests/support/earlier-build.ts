@@ -13,7 +13,7 @@ const run = promisify(execFile);
 const PROGRAMS = ['core', 'contracts', 'platform', 'control', 'services', 'cli', 'clients', 'firmware-sim', 'scripts'];
 const TREE = [...PROGRAMS, 'sql', 'package.json', 'package-lock.json', '.npmrc', 'tsconfig.json'];
 const NOT_NEEDED = ['scripts/bench', 'scripts/backtest', 'scripts/dlq', 'scripts/image', 'scripts/init'];
-const BESIDE_CODE = /\.(lua|json|mjs)$/;
+const BESIDE_CODE = /\.(lua|json|mjs|tsv)$/;
 
 const lockSchema = z.object({
   packages: z.record(z.string(), z.object({ version: z.string().optional(), dev: z.boolean().optional() })),

@@ -1,52 +1,54 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseEnv, promisify } from 'node:util';
 import { z } from 'zod';
 import { commandLineSettings } from '../../../platform/config/fragments.ts';
 import { COMMANDS } from '../../../scripts/bootstrap/commands.mjs';
 import { programIn } from '../../../scripts/bootstrap/sources.mjs';
-import { parseStackSettings } from '../../../scripts/dev-stack/settings.ts';
+import { parseStackSettings, stackSettings } from '../../../scripts/dev-stack/settings.ts';
 import { configurations } from '../../../services/configurations.ts';
+import { fixturePath, loadFixture, RELEASES } from '../../support/compat/fixtures.ts';
 import { composeVariables } from '../../support/compose-file.ts';
 
 const run = promisify(execFile);
-/** Names of the first release that promised to keep them; the files say where they come from. */
-const EARLIER = 'tests/fixtures/3046215';
-const names = z
-  .object({ npm_scripts: z.array(z.string()), programs: z.array(z.string()) })
-  .parse(JSON.parse(readFileSync(join(EARLIER, 'names.json'), 'utf8')));
-const settings = parseEnv(
-  readFileSync(join(EARLIER, 'env-example.txt'), 'utf8').replaceAll(/^#(?=[A-Z_]+=)/gm, ''),
-) as Record<string, string>;
-/** They do something at once, or ask for servers before anything else. */
+const namesSchema = z.object({
+  npm_scripts: z.array(z.string()),
+  /** By npm script. */
+  flags: z.record(z.string(), z.array(z.string())).default({}),
+  programs: z.array(z.string()),
+});
+const releases = RELEASES.map((release) => ({ release, ...namesSchema.parse(loadFixture(release, 'names.json')) }));
+/** These ignore `--help` and start their work. */
 const WITHOUT_HELP = /^(build|check|migrate|test|dashboards|format|schema:dump|database:dump|docs:.*)$/;
 
-test('every earlier setting is known where it was read, and has the meaning that it had', () => {
-  const compose = composeVariables();
-  const ours = Object.entries(settings).filter(([name]) => !compose.has(name));
-  assert.ok(ours.length > 70);
-  const all = Object.fromEntries(ours);
-  // A service that came later may ask for settings of its own.
-  const then = configurations.filter(({ name }) => names.programs.includes(`dist/services/${name}/main.js`));
-  assert.equal(then.length, 3);
-  for (const { load } of then) load(all);
-  parseStackSettings(all);
-  const known = new Set([...configurations.flatMap((each) => Object.keys(each.settings)), ...compose.keys()]);
-  const others = /^TELLTALE_DEV_/;
-  assert.deepEqual(
-    Object.keys(settings).filter((name) => !known.has(name) && !others.test(name) && !(name in commandLineSettings)),
-    [],
-  );
-});
+for (const { release, programs } of releases) {
+  test(`every setting of ${release} is known, and its example value is accepted`, () => {
+    const example = readFileSync(fixturePath(release, 'env-example.txt'), 'utf8');
+    const settings = parseEnv(example.replaceAll(/^#(?=[A-Z_]+=)/gm, '')) as Record<string, string>;
+    const compose = composeVariables();
+    const ours = Object.entries(settings).filter(([name]) => !compose.has(name));
+    assert.ok(ours.length > 70);
+    const all = Object.fromEntries(ours);
+    // A service that came later may require settings of its own.
+    const services = configurations.filter(({ name }) => programs.includes(`dist/services/${name}/main.js`));
+    assert.equal(services.length, programs.filter((program) => program.startsWith('dist/services/')).length);
+    for (const { load } of services) load(all);
+    parseStackSettings(all);
+    const shapes = [...configurations.map((each) => each.settings), commandLineSettings, stackSettings];
+    assert.deepEqual(
+      Object.keys(all).filter((name) => !shapes.some((shape) => name in shape)),
+      [],
+    );
+  });
+}
 
-test('every earlier npm script is there, and says how it is used', async () => {
+test('every released npm script exists, and its help lists the released flags', async () => {
   const manifest = z
     .object({ scripts: z.record(z.string(), z.string()) })
     .parse(JSON.parse(readFileSync('package.json', 'utf8')));
-  for (const name of names.npm_scripts) {
+  for (const name of new Set(releases.flatMap(({ npm_scripts: scripts }) => scripts))) {
     const command = manifest.scripts[name] ?? '';
     if (name !== 'format') assert.equal(command, `exec node scripts/bootstrap.mjs ${name}`);
     const { built, script } = COMMANDS[name] ?? {};
@@ -55,11 +57,13 @@ test('every earlier npm script is there, and says how it is used', async () => {
     assert.ok(existsSync(path), path);
     if (WITHOUT_HELP.test(name)) continue;
     const loader = built === true ? [] : ['--import', 'tsx'];
-    assert.match((await run(process.execPath, [...loader, path, '--help'])).stdout, /^Usage: /, name);
+    const { stdout: help } = await run(process.execPath, [...loader, path, '--help']);
+    assert.match(help, /^Usage: /, name);
+    for (const flag of releases.flatMap(({ flags }) => flags[name] ?? []))
+      assert.ok(help.includes(` ${flag} `), `${name} ${flag}`);
   }
 });
 
-test('every program that was named is there', () => {
-  // They are all in the image, whose test starts them.
-  for (const program of names.programs) assert.ok(existsSync(program), program);
+test('every released program exists', () => {
+  for (const program of releases.flatMap(({ programs }) => programs)) assert.ok(existsSync(program), program);
 });

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readRules } from '../../../cli/rules-file.ts';
+import { tryChannel } from '../../../control/channels/try-channel.ts';
+import { compareJson } from '../../support/compat/compare-json.ts';
+import { fixturePath, loadFixture } from '../../support/compat/fixtures.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { eventually } from '../../support/eventually.ts';
+import { HookReceiver, jsonOf } from '../../support/hook-receiver.ts';
+import { openNotifying } from '../../support/notifying.ts';
+import { Registry } from '../../support/registry.ts';
+import { SignedDevice } from '../../support/signed-device.ts';
+
+const PRESETS = ['standard', 'home-assistant', 'ntfy'];
+const DEVICES = ['dev-1', 'dev-2', 'dev-3', 'dev-4'];
+const ORIGIN_US = 1_795_249_990_000_000;
+const EARTHQUAKE = {
+  rule: 'earthquake',
+  rule_kind: 'quorum',
+  subject: 'event-1',
+  headline: 'Earthquake',
+  evidence: {
+    rule_version: 1,
+    fraction: 1,
+    origin: { lat: 47.5, lon: 19.04, depth_m: 10_000, time_us: ORIGIN_US, error_m: 2000 },
+    readings: DEVICES.map((device, at) => ({
+      device,
+      metric: 'ground',
+      time_us: ORIGIN_US + (at + 2) * 1e6,
+      value: at + 1,
+    })),
+  },
+};
+
+test('every webhook preset sends the fields and values that 38b2dba sent, for every event', async () => {
+  await using receiver = await new HookReceiver().start();
+  await using platform = await openNotifying();
+  const { database } = platform.stores;
+  await new Registry(database).registerDevices(DEVICES.map((id) => new SignedDevice(id).registration()));
+  await new Registry(database).applyRules(readRules(fixturePath('38b2dba', 'files/earthquake.json')));
+  for (const preset of PRESETS) {
+    await platform.addChannel({ kind: 'webhook', name: preset, preset, url: `${receiver.url}/${preset}/topic` });
+  }
+  await platform.addRoute({
+    name: 'All',
+    channels: PRESETS,
+    every_channel: true,
+    escalation: [{ after_s: 3600, to: {} }],
+  });
+  await platform.startNotifier();
+
+  const events: Readonly<Record<string, () => Promise<unknown>>> = {
+    'earthquake raised': () => platform.tell('raised', EARTHQUAKE),
+    'earthquake escalated': () => database.query(`UPDATE deliveries SET due_at = now() WHERE purpose = 'escalation'`),
+    'earthquake updated': () => platform.tell('updated', { ...EARTHQUAKE, severity: 'Extreme' }),
+    'earthquake cancelled': () => platform.tell('cancelled', { ...EARTHQUAKE, actor: 'operator:ana' }),
+    'exercise raised': () => platform.tell('raised', { status: 'Exercise' }),
+    'exercise cleared': () => platform.tell('cleared', { status: 'Exercise' }),
+    'channel tested': () => Promise.all(PRESETS.map(async (id) => valueOf(await tryChannel({ database }, ADMIN, id)))),
+  };
+  const recorded = loadFixture('38b2dba', 'webhooks.json') as Readonly<Record<string, object>>;
+  assert.deepEqual(Object.keys(recorded), Object.keys(events));
+  for (const [event, cause] of Object.entries(events)) {
+    await cause();
+    await eventually(() => assert.equal(receiver.posts.length, Object.keys(recorded[event] ?? {}).length, event));
+    const bodies = Object.fromEntries(receiver.posts.splice(0).map((post) => [post.path, jsonOf(post)]));
+    assert.deepEqual(compareJson(recorded[event], bodies, event), []);
+  }
+});
