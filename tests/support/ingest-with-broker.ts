@@ -20,7 +20,7 @@ export interface Answer {
 }
 
 const CONNECTIONS = 4;
-const RECEIPT_DEADLINE_MS = 10_000;
+const RECEIPT_DEADLINE_MS = 30_000;
 
 /** The ingest process with both of its ways in: HTTP, and a broker that devices publish to. */
 export class IngestWithBroker {

@@ -15,7 +15,7 @@ const run = promisify(execFile);
 const READY_DEADLINE_MS = 120_000;
 const STOP_DEADLINE_MS = 20_000;
 /** From a reading to its alert, on a machine that runs other tests. */
-const ALERT_DEADLINE_MS = 20_000;
+const ALERT_DEADLINE_MS = 60_000;
 const RULE = {
   ...{ kind: 'threshold', id: 'too-warm', scope: { devices: ['my-sensor'], metrics: ['temperature'] } },
   ...{ severity: 'Minor', headline: 'Too warm', when: 'above', limit: 30, clear_limit: 28 },

@@ -69,7 +69,7 @@ test('operators block networks and end blocks, theirs and those of ingest, and e
   await eventually(async () => assertAccepted(await ask('198.51.100.7'), 1), EFFECTIVE_WITHIN_MS);
 
   assert.equal((await admin(stores, 'block', '198.51.100.7', '--for', '1s'))[0], 0);
-  await eventually(async () => assert.deepEqual((await listBlocked(stores)).networks, []), 5000);
+  await eventually(async () => assert.deepEqual((await listBlocked(stores)).networks, []));
   await eventually(async () => assertAccepted(await ask('198.51.100.7'), 1), EFFECTIVE_WITHIN_MS);
 
   const apiKeys: string[] = [];
@@ -116,7 +116,7 @@ test('operators block networks and end blocks, theirs and those of ingest, and e
         'source-blocked 203.0.113.5/32',
       ],
     );
-  }, 15_000);
+  });
   const { rows } = await stores.database.query<{ text: string }>(
     `SELECT (to_jsonb(e) - 'at' - 'stored_at' - 'id')::text AS text FROM security_events e`,
   );

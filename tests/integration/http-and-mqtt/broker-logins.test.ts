@@ -3,7 +3,6 @@ import { chown, lstat, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { MqttClient } from 'mqtt';
 import { mqttTopics } from '../../../contracts/mqtt-topics.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
@@ -313,15 +312,16 @@ test('ingest comes back to a broker that did not know its password yet', async (
   await writeLogins(broker.logins.folder, { ingestHash: hashForMosquitto('another one'), devices: [] });
   process.kill(broker.running.process.pid, 'SIGHUP');
   await eventually(() => assert.rejects(broker.ingest('early')));
+  const lines: string[] = [];
   const connection = new MqttConnection({
     url: broker.ingestUrl.replace('//', `//${INGEST_LOGIN}:${encodeURIComponent(INGEST_PASSWORD)}@`),
     clientId: 'patient',
     subscription: mqttTopics.telemetry('+'),
-    log: createLogger('test', 'silent'),
+    log: createLogger('test', 'debug', { write: (line: string) => void lines.push(line) }),
     onMessage: () => Promise.resolve(true),
   });
   connection.start();
-  await delay(300);
+  await eventually(() => assert.match(lines.join(''), /not authorized/i));
   assert.equal(connection.connected, false);
   await broker.refresh();
   await eventually(() => assert.equal(connection.connected, true));

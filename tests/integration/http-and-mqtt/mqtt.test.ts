@@ -60,7 +60,7 @@ test('while Redis is away no message is refused; when it is back each has its re
   await new Promise((resolve) => setTimeout(resolve, 1500));
   assert.equal(platform.receiptsOf(device.id).length, 1);
   await platform.stores.server.restart();
-  await eventually(() => assert.equal(platform.receiptsOf(device.id).length, 13), 20_000);
+  await eventually(() => assert.equal(platform.receiptsOf(device.id).length, 13));
   assert.ok(
     statuses(device).every((status) => status === 202 || status === 409),
     String(statuses(device)),
@@ -86,7 +86,7 @@ test('kill -9 of ingest in the middle: every message has its receipt in the end,
   await publishing;
   await platform.restartIngest();
   for (const device of devices) {
-    await eventually(async () => assert.equal(await entriesOf(device), 40), 20_000);
+    await eventually(async () => assert.equal(await entriesOf(device), 40));
   }
   // A message that was admitted and not acknowledged comes again and is a replay: it, too, has a receipt.
   await eventually(() => {
@@ -107,7 +107,7 @@ test('a broker that is away does not stop HTTP, and what is published afterwards
   assert.equal((await platform.sendByHttp(device.apiKey.text, httpSignature!.seal(partsOf(device)))).status, 202);
   await platform.broker.restart();
   await platform.untilConnected();
-  await eventually(() => assert.equal(platform.mqtt.connected, true), 20_000);
+  await eventually(() => assert.equal(platform.mqtt.connected, true));
   await platform.mqtt.subscribeAsync('telltale/v1/devices/+/receipts', { qos: 1 });
   await eventually(async () => {
     const receipt = await platform.sendByMqtt(device.id, {
@@ -116,7 +116,7 @@ test('a broker that is away does not stop HTTP, and what is published afterwards
       payload: payloadOf(device),
     });
     assert.equal(receipt.status, 202);
-  }, 20_000);
+  });
 });
 
 test('SIGTERM with messages on their way: the process ends with 0, and the next one takes what is left', async () => {
@@ -127,5 +127,5 @@ test('SIGTERM with messages on their way: the process ends with 0, and the next 
   assert.equal(code, 0);
   await publishing;
   await platform.restartIngest();
-  await eventually(async () => assert.equal(await entriesOf(device), 100), 20_000);
+  await eventually(async () => assert.equal(await entriesOf(device), 100));
 });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { shardOf } from '../../../contracts/shard.ts';
 import { openIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
@@ -8,26 +7,43 @@ import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
 import type { SignedDevice } from '../../support/signed-device.ts';
 import { readSample } from '../../support/running-ingest.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const [, jws] = ENVELOPE_KINDS;
 const EVERY_MS = 50;
 const LARGE_PACK = Array.from({ length: 300 }, (_, index) => ({ n: `pga`, u: 'm/s2', v: 0.1, t: -index / 100 }));
 
+let clock: ManualClock;
 let platform: IngestWithBroker;
 let small: SignedDevice;
 let large: SignedDevice;
 before(async () => {
+  clock = new ManualClock('performance.now', 'setInterval');
   platform = await openIngestWithBroker();
   large = await platform.addDevice();
   do small = await platform.addDevice();
   while (shardOf(small.id, SHARD_COUNT) !== shardOf(large.id, SHARD_COUNT));
 });
-after(() => platform[Symbol.asyncDispose]());
+after(async () => {
+  clock[Symbol.dispose]();
+  await platform[Symbol.asyncDispose]();
+});
 
 /** As the worker does that has the shard of both devices. */
-async function reportLag(lagMs: number, holdsMs = 5000): Promise<void> {
+async function reportLag(lagMs: number): Promise<void> {
   const { redis } = platform.stores;
-  await redis.set(redisKeys.detectLag(shardOf(large.id, SHARD_COUNT)), lagMs, 'PX', holdsMs);
+  await redis.set(redisKeys.detectLag(shardOf(large.id, SHARD_COUNT)), lagMs);
+}
+
+const readRefused = () =>
+  readSample(platform.ingest.adminUrl, 'ingest_reduced_capacity_total{cause="detection-behind"}');
+
+async function untilBehind(shards: number): Promise<void> {
+  await eventually(async () => {
+    clock.advance(EVERY_MS);
+    assert.equal(await readSample(platform.ingest.adminUrl, 'ingest_behind_shards'), shards);
+  });
 }
 
 const sendSmall = () => platform.sendByHttp(small.apiKey.text, { kind: 'request', request: small.request() });
@@ -41,7 +57,7 @@ async function sendBoth(forMs: number): Promise<{ small: number[]; large: number
     answers.small.push((await sendSmall()).status);
     for (let count = 0; count < 5; count += 1) {
       answers.large.push((await sendLarge()).status);
-      await delay(EVERY_MS);
+      clock.advance(EVERY_MS);
     }
   }
   return answers;
@@ -57,15 +73,13 @@ test('while detection is behind, who sends much is told to come back and who sen
   const refused = behind.large.filter((status) => status === 503).length;
   assert.ok(refused > 5 && refused < behind.large.length, `${refused} of ${behind.large.length} were refused`);
   assert.equal(await readSample(platform.ingest.adminUrl, 'ingest_behind_shards'), 1);
-  assert.ok(
-    (await readSample(platform.ingest.adminUrl, 'ingest_reduced_capacity_total{cause="detection-behind"}')) > 5,
-  );
+  assert.equal(await readRefused(), refused);
   // A balancer would only move the load.
   assert.equal((await fetch(`${platform.ingest.adminUrl}/readyz`)).status, 200);
 
   // The worker that said so is gone.
   await platform.stores.redis.del(redisKeys.detectLag(shardOf(large.id, SHARD_COUNT)));
-  await delay(300);
+  await untilBehind(0);
   assert.deepEqual(new Set((await sendBoth(500)).large), new Set([202]));
 });
 
@@ -77,22 +91,27 @@ test('over MQTT the excess has no receipt, leaves the broker, and holds nobody u
   };
   await sendBoth(500);
   await reportLag(800);
-  await delay(300);
+  await untilBehind(1);
+  const refusedBefore = await readRefused();
   const sent = 60;
   for (let count = 0; count < sent; count += 1) await platform.publish(large.id, payloadOf(large, LARGE_PACK));
-  const startedMs = performance.now();
+  // The clock stands still, so the small device would wait forever if it queued behind the excess.
   const receipt = await platform.sendByMqtt(small.id, {
     kind: 'payload',
     mediaType: '',
     payload: payloadOf(small, [{ n: 'pga', u: 'm/s2', v: 0.1 }]),
   });
   assert.equal(receipt.status, 202);
-  const tookMs = performance.now() - startedMs;
-  assert.ok(tookMs < 3000, `the small device waited ${tookMs} ms`);
+  await eventually(async () =>
+    assert.equal((await readRefused()) - refusedBefore + platform.receiptsOf(large.id).length, sent),
+  );
   const answered = platform.receiptsOf(large.id).length;
   assert.ok(answered < sent, 'everything was taken');
   // Nothing of it comes again from the broker once there is room.
   await reportLag(0);
-  await delay(1000);
-  assert.equal(platform.receiptsOf(large.id).length, answered);
+  await untilBehind(0);
+  // One more message for each connection to the broker, which would arrive behind any redelivery.
+  for (let count = 0; count < 4; count += 1)
+    await platform.sendByMqtt(large.id, { kind: 'payload', mediaType: '', payload: payloadOf(large, LARGE_PACK) });
+  assert.equal(platform.receiptsOf(large.id).length, answered + 4);
 });

@@ -86,7 +86,7 @@ test('a renewed certificate is taken up without a restart, and a request on an o
   const old = await open();
   old.write('POST /v1/telemetry HTTP/1.1\r\nHost: x\r\nContent-Type: application/jose\r\nContent-Length: 5\r\n\r\nab');
   await install('second');
-  await eventually(async () => assert.equal(await nameOnCertificate(), 'second'), 15_000);
+  await eventually(async () => assert.equal(await nameOnCertificate(), 'second'));
   let answer = '';
   old.setEncoding('utf8').on('data', (chunk: string) => (answer += chunk));
   old.write('cde');
@@ -120,7 +120,7 @@ test('a renewal under load fails no request, but for connections that are just b
       for (let round = 0; !isOver && (round < 4 || round % 2 === 1 || asked <= 50); round += 1) {
         const name = round % 2 === 0 ? 'first' : 'second';
         await install(name);
-        await eventually(async () => assert.equal(await nameOnCertificate(), name), 15_000);
+        await eventually(async () => assert.equal(await nameOnCertificate(), name));
       }
     } finally {
       isOver = true;
@@ -141,7 +141,7 @@ test('files that do not belong together are not taken up', async () => {
   );
   assert.equal(await nameOnCertificate(), 'second');
   await install('first');
-  await eventually(async () => assert.equal(await nameOnCertificate(), 'first'), 15_000);
+  await eventually(async () => assert.equal(await nameOnCertificate(), 'first'));
 });
 
 test('a certificate without its key, and a key of another certificate, are start-up errors that name the fix', async () => {

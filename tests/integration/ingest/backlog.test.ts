@@ -10,12 +10,12 @@ import {
   MAX_BACKLOG,
   openAdmissionLogs,
 } from '../../support/admission-logs.ts';
-import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { send } from '../../support/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const UNREADY_WITHIN_MS = 9000;
 
@@ -81,6 +81,7 @@ test('while too much waits to be stored devices are told to come back and ingest
   const { redis } = platform.stores;
   const device = await platform.addDevice();
   const stream = redisKeys.readings(shardOf(device.id, SHARD_COUNT));
+  using clock = new ManualClock('performance.now');
   const ready = async () => await fetch(`${platform.ingest.adminUrl}/readyz`);
   for (let count = 0; count < 2; count += 1) assertAccepted(await send(platform.port, device.request()), 1);
   assert.equal((await ready()).status, 200);
@@ -92,10 +93,9 @@ test('while too much waits to be stored devices are told to come back and ingest
   assert.equal(await readSample(platform.ingest.adminUrl, 'ingest_full_shards'), 1);
   // As long as others are served it stays in the load balancer.
   assert.equal((await ready()).status, 200);
-  await eventually(async () => {
-    assertProblem(await send(platform.port, request), 503, 'temporary-reduced-capacity');
-    assert.match(await (await ready()).text(), /too much waits to be stored/);
-  }, UNREADY_WITHIN_MS);
+  clock.advance(UNREADY_WITHIN_MS);
+  assertProblem(await send(platform.port, request), 503, 'temporary-reduced-capacity');
+  assert.match(await (await ready()).text(), /too much waits to be stored/);
 
   await readSome(redis, stream);
   await acknowledgeFirst(redis, stream);

@@ -7,6 +7,7 @@ import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-pl
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { fieldOf, send } from '../../support/raw-http.ts';
 import { SignedDevice, type RequestParts } from '../../support/signed-device.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const LATE_S = 120;
 const EARLY_S = 10;
@@ -26,6 +27,7 @@ after(() => platform[Symbol.asyncDispose]());
 const nowS = () => Math.floor(Date.now() / 1000);
 
 test('a request from inside the window is accepted on both sides', async () => {
+  using _frozen = new ManualClock('Date.now');
   assertAccepted(await send(platform.port, device.request({ createdS: nowS() - LATE_S + 5 })), 1);
   assertAccepted(await send(platform.port, device.request({ createdS: nowS() + EARLY_S })), 1);
 });
@@ -38,6 +40,7 @@ for (const { name, offsetS, maxSkewS } of [
   { name: 'from another millennium', offsetS: 900_000_000_000_000, maxSkewS: EARLY_S },
 ]) {
   test(`a request that is ${name} is told the server's time and the limit`, async () => {
+    using _frozen = new ManualClock('Date.now');
     const beforeS = Date.now() / 1000;
     const response = await send(platform.port, device.request({ createdS: nowS() + offsetS }));
     const problem = assertProblem(response, 403, 'timestamp-skew');
@@ -55,6 +58,7 @@ const withExpires = (expires: number): Partial<RequestParts> => {
 };
 
 test('expires is honoured: a signature may end earlier than the window', async () => {
+  using _frozen = new ManualClock('Date.now');
   assertAccepted(await send(platform.port, device.request(withExpires(nowS() + 5))), 1);
   for (const expires of [nowS() - 1, 0, -1]) {
     assertProblem(await send(platform.port, device.request(withExpires(expires))), 403, 'timestamp-skew');

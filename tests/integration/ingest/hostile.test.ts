@@ -13,8 +13,9 @@ import type { ServiceSettings } from '../../support/process.ts';
 import type { SignedDevice } from '../../support/signed-device.ts';
 
 const LIMIT = 8;
-/** Long enough for a slow machine, short enough to wait for. */
-const FIRST_BLOCK_S = 2;
+/** Outlasts the tests. */
+const FIRST_BLOCK_S = 600;
+const SHORT_BLOCK_S = 2;
 const SETTINGS: ServiceSettings = {
   TELLTALE_INGEST_BLOCK_AFTER: String(LIMIT),
   TELLTALE_INGEST_BLOCK_FIRST_S: String(FIRST_BLOCK_S),
@@ -152,20 +153,30 @@ test('a wrong clock, a repeated nonce, an unfit pack and a disabled device are n
 
 test('a block ends by itself, and the next one is twice as long', async () => {
   const device = await platform.addDevice();
+  await using ingest = await startIngestHere(platform.stores.server.url, {
+    ...SETTINGS,
+    TELLTALE_INGEST_BLOCK_FIRST_S: String(SHORT_BLOCK_S),
+  });
   const address = newAddress();
-  await failUntilBlocked(address, () => badlySigned(device));
+  await failUntilBlocked(address, () => badlySigned(device), ingest.port);
   const firstMs = Date.now();
-  await eventually(async () => assert.equal((await sendFrom(address, badlySigned(device))).status, 401), 10_000);
-  assert.ok(Date.now() - firstMs < 2 * FIRST_BLOCK_S * 1000);
-  await failUntilBlocked(address, () => badlySigned(device));
+  let lastBlockedMs = firstMs;
+  await eventually(async () => {
+    const sentMs = Date.now();
+    const { status } = await sendFrom(address, badlySigned(device), ingest.port);
+    if (status !== 401) lastBlockedMs = sentMs;
+    assert.equal(status, 401);
+  });
+  assert.ok(lastBlockedMs - firstMs < 2 * SHORT_BLOCK_S * 1000);
+  await failUntilBlocked(address, () => badlySigned(device), ingest.port);
   const blocked = (await readEvents()).filter(({ kind, address: at }) => kind === 'source-blocked' && at === address);
   await eventually(async () => {
     const now = (await readEvents()).filter(({ kind, address: at }) => kind === 'source-blocked' && at === address);
     assert.deepEqual(
       now.map(({ device: about, detail }) => [about, detail.offence, detail.seconds]),
       [
-        [device.id, 1, FIRST_BLOCK_S],
-        [device.id, 2, 2 * FIRST_BLOCK_S],
+        [device.id, 1, SHORT_BLOCK_S],
+        [device.id, 2, 2 * SHORT_BLOCK_S],
       ],
     );
   });
@@ -173,20 +184,19 @@ test('a block ends by itself, and the next one is twice as long', async () => {
   await eventually(async () => {
     const ends = (await readEvents()).filter(({ kind, address: at }) => kind === 'source-unblocked' && at === address);
     assert.ok(ends.length >= 1, 'no end is reported');
-  }, 10_000);
+  });
 });
 
 test('a block holds in every process and after a restart, and an admission in one keeps the others from blocking', async () => {
   const device = await platform.addDevice();
   const [hostile, shared] = [newAddress(), newAddress()];
-  const settings = { ...SETTINGS, TELLTALE_INGEST_BLOCK_FIRST_S: '600' };
-  await using other = await startIngestHere(platform.stores.server.url, settings);
+  await using other = await startIngestHere(platform.stores.server.url, SETTINGS);
   await failUntilBlocked(hostile, () => strangerOf(device), other.port);
   // What neither counts as a failure nor is admitted.
   const probe = (): RawRequest => device.request({ createdS: 1 });
   await eventually(async () => assert.equal(codeOf(await sendFrom(hostile, probe())), 'blocked'));
   {
-    await using restarted = await startIngestHere(platform.stores.server.url, settings);
+    await using restarted = await startIngestHere(platform.stores.server.url, SETTINGS);
     assertProblem(await sendFrom(hostile, device.request(), restarted.port), 403, 'blocked');
   }
   assertAccepted(await sendFrom(shared, device.request()), 1);
@@ -259,7 +269,7 @@ test('a flood of failures makes few events, with their number and without anythi
       events.reduce((sum, { detail }) => sum + (detail.count ?? 0), 0);
     assert.equal(counted(await eventsOf('bad-signature', address)), 40);
     assert.equal(counted(await eventsOf('api-key-unknown', other)), 40);
-  }, 20_000);
+  });
   const bad = await eventsOf('bad-signature', address);
   assert.ok(bad.length <= 3, `${bad.length} events`);
   assert.deepEqual([bad[0]?.device, bad[0]?.code, bad[0]?.actor], [device.id, 'signature-invalid', 'ingest']);

@@ -12,6 +12,8 @@ import { readDevice } from '../../support/projecting.ts';
 import { send, withField, type RawRequest } from '../../support/raw-http.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { DeviceKey, malleableTwin, type SignedDevice } from '../../support/signed-device.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { startIngestHere } from '../../support/running-ingest.ts';
 
 let platform: IngestPlatform;
 let worker: AsyncDisposable;
@@ -193,17 +195,21 @@ test('a new key that is none is refused by name', async () => {
 
 test('an old API key is good during the overlap and not after it, and a revoked one not at all', async () => {
   const device = await platform.addDevice();
-  const rotated = await trust.rotateApiKey(device.id, 2);
+  const rotated = await trust.rotateApiKey(device.id, 60);
   await effective(rotated.version);
+  // A separate ingest: its rate limiter would remember the advanced clock.
+  await using ingest = await startIngestHere(platform.stores.server.url);
   const fresh = parseApiKey(rotated.text)!;
-  const endMs = Date.now() + 2000;
-  assertAccepted(await ask(device.request({ apiKey: fresh.text })), 1);
-  assertAccepted(await ask(device.request()), 1);
-  await new Promise((resolve) => setTimeout(resolve, endMs - Date.now() + 50));
-  assertProblem(await ask(device.request()), 401, 'unauthorized');
-  assertAccepted(await ask(device.request({ apiKey: fresh.text })), 1);
+  assertAccepted(await send(ingest.port, device.request({ apiKey: fresh.text })), 1);
+  assertAccepted(await send(ingest.port, device.request()), 1);
+  using clock = new ManualClock('Date.now');
+  clock.advance(60_001);
+  assertProblem(await send(ingest.port, device.request()), 401, 'unauthorized');
+  assertAccepted(await send(ingest.port, device.request({ apiKey: fresh.text })), 1);
   await effective(trust.revokeApiKey(fresh.id));
-  await eventually(async () => assertProblem(await ask(device.request({ apiKey: fresh.text })), 401, 'unauthorized'));
+  await eventually(async () =>
+    assertProblem(await send(ingest.port, device.request({ apiKey: fresh.text })), 401, 'unauthorized'),
+  );
 });
 
 test('a device that is disabled is refused, and is heard again when it is enabled', async () => {
@@ -219,15 +225,15 @@ test('changing both keys under traffic loses no honest pack', async () => {
   let apiKey = device.apiKey.text;
   let key = device.key();
   let stopped = false;
-  let sent = 0;
-  const traffic = async (): Promise<void> => {
+  const senders = [{ sent: 0 }, { sent: 0 }, { sent: 0 }];
+  const traffic = async (sender: { sent: number }): Promise<void> => {
     while (!isStopped()) {
       assertAccepted(await ask(device.request({ apiKey }, key)), 1);
-      sent += 1;
+      sender.sent += 1;
     }
   };
   const isStopped = (): boolean => stopped;
-  const running = Promise.all([traffic(), traffic(), traffic()]);
+  const running = Promise.all(senders.map(traffic));
   const change = async (): Promise<void> => {
     for (let generation = 2; generation < 5; generation += 1) {
       const fresh = new DeviceKey(String(generation));
@@ -237,8 +243,11 @@ test('changing both keys under traffic loses no honest pack', async () => {
       const next = await trust.rotateApiKey(device.id, 60);
       await effective(next.version);
       apiKey = next.text;
-      // What was signed by the old key is on its way for a moment.
-      await new Promise((resolve) => setTimeout(resolve, 300));
+      // Requests signed with the old key are answered before it is revoked.
+      for (const sender of senders) {
+        const { sent } = sender;
+        await eventually(() => assert.ok(sender.sent >= sent + 3));
+      }
       await effective(trust.revokeKey(device.id, old.id));
     }
   };
@@ -246,6 +255,7 @@ test('changing both keys under traffic loses no honest pack', async () => {
     stopped = true;
   });
   await running;
+  const sent = senders.reduce((sum, sender) => sum + sender.sent, 0);
   assert.equal((await platform.admitted(device)).length, sent);
   assert.ok(sent > 20);
 });

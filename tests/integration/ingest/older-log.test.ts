@@ -32,6 +32,7 @@ test('a Redis that comes back with an older log takes nothing again that it had 
 
   await server.stop();
   await restore();
+  const restoredMs = Date.now();
   await server.restart();
   await answers();
   // By the replay windows alone, which are as old as the log, the second one would be new.
@@ -39,7 +40,7 @@ test('a Redis that comes back with an older log takes nothing again that it had 
   assertProblem(await send(platform.port, first), 409, 'nonce-too-old');
   assertProblem(await send(platform.port, device.request()), 409, 'nonce-too-old');
   const [created, refuse] = ((await redis.get(redisKeys.epoch(shardOf(device.id, SHARD_COUNT)))) ?? '').split(':');
-  assert.ok(Math.abs(Date.now() - Number(created)) < 10_000);
+  assert.ok(Number(created) >= restoredMs && Number(created) <= Date.now());
   assert.equal(Number(refuse), Number(created) + EARLY_SKEW_MS);
 });
 

@@ -6,15 +6,21 @@ import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-pl
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { send } from '../../support/raw-http.ts';
 import { SignedDevice } from '../../support/signed-device.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const EFFECTIVE_WITHIN_MS = 2000;
 
+let clock: ManualClock;
 let platform: IngestPlatform;
 
 before(async () => {
+  clock = new ManualClock('setInterval');
   platform = await openIngestPlatform();
 });
-after(() => platform[Symbol.asyncDispose]());
+after(async () => {
+  clock[Symbol.dispose]();
+  await platform[Symbol.asyncDispose]();
+});
 
 const PAST = new Date(Date.now() - 60_000);
 
@@ -32,9 +38,9 @@ function isAborted(signal: AbortSignal): boolean {
   return signal.aborted;
 }
 
-for (const { manner, run } of [
-  { manner: 'by its announcement', run: <T>(work: () => Promise<T>) => work() },
-  { manner: 'although its announcement is lost', run: withoutAnnouncements },
+for (const { manner, pollingMs, run } of [
+  { manner: 'by its announcement', pollingMs: 0, run: <T>(work: () => Promise<T>) => work() },
+  { manner: 'although its announcement is lost', pollingMs: EFFECTIVE_WITHIN_MS, run: withoutAnnouncements },
 ]) {
   describe(`a change of the registry is effective within 2 s ${manner}:`, () => {
     test('a disabled device', () =>
@@ -42,9 +48,10 @@ for (const { manner, run } of [
         const device = await platform.addDevice();
         assertAccepted(await send(platform.port, device.request()), 1);
         await platform.registry.disable(device);
+        clock.advance(pollingMs);
         await eventually(async () => {
           assertProblem(await send(platform.port, device.request()), 403, 'device-disabled');
-        }, EFFECTIVE_WITHIN_MS);
+        });
       }));
 
     test('a revoked device key', () =>
@@ -52,9 +59,10 @@ for (const { manner, run } of [
         const device = await platform.addDevice();
         assertAccepted(await send(platform.port, device.request()), 1);
         await platform.registry.setKeyTime(device, 'device_keys', 'revoked_at', PAST);
+        clock.advance(pollingMs);
         await eventually(async () => {
           assertProblem(await send(platform.port, device.request()), 403, 'key-revoked');
-        }, EFFECTIVE_WITHIN_MS);
+        });
       }));
 
     test('a revoked API key', () =>
@@ -62,9 +70,10 @@ for (const { manner, run } of [
         const device = await platform.addDevice();
         assertAccepted(await send(platform.port, device.request()), 1);
         await platform.registry.setKeyTime(device, 'api_keys', 'revoked_at', PAST);
+        clock.advance(pollingMs);
         await eventually(async () => {
           assertProblem(await send(platform.port, device.request()), 401, 'unauthorized');
-        }, EFFECTIVE_WITHIN_MS);
+        });
       }));
 
     test('a device that was unknown when it first called', () =>
@@ -72,10 +81,8 @@ for (const { manner, run } of [
         const device = new SignedDevice(`new-${manner.length}`);
         assertProblem(await send(platform.port, device.request()), 401, 'unauthorized');
         await platform.registry.register(device);
-        await eventually(
-          async () => assertAccepted(await send(platform.port, device.request()), 1),
-          EFFECTIVE_WITHIN_MS,
-        );
+        clock.advance(pollingMs);
+        await eventually(async () => assertAccepted(await send(platform.port, device.request()), 1));
       }));
   });
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
 import { Registry } from '../../support/registry.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
@@ -14,11 +13,9 @@ import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/
 const EFFECTIVE_WITHIN_MS = 2000;
 const SEND_EVERY_MS = 10;
 /** Fewer would prove little, and a slow machine sends them too. */
-const LEAST_LATE_REPLIES = 20;
+const LEAST_REPLIES = 20;
 /** What a machine without time to spare may answer to anybody: nothing was taken. */
 const BUSY = 'temporary-reduced-capacity';
-const LOAD_BEFORE_MS = 1000;
-const LOAD_AFTER_MS = 4000;
 
 let stores: WorkerStores;
 let worker: TestService;
@@ -104,9 +101,14 @@ class Load implements Disposable {
     };
   }
 
-  /** What was sent so far. */
-  async untilAnswered(): Promise<void> {
-    await Promise.all(this.#replies);
+  /** Waits until enough requests sent after this time were accepted or refused. */
+  async untilDecided(sentAfterMs: number): Promise<void> {
+    await eventually(async () => {
+      const decided = (await Promise.all(this.#replies)).filter(
+        ({ sentMs, code }) => sentMs > sentAfterMs && code !== BUSY,
+      );
+      assert.ok(decided.length >= LEAST_REPLIES, `${decided.length} replies`);
+    });
   }
 
   async stop(): Promise<readonly Reply[]> {
@@ -148,12 +150,11 @@ for (const { what, code, revoke } of [
     }
     using load = new Load(device);
     using beside = new Load(bystander);
-    await delay(LOAD_BEFORE_MS);
-    await load.untilAnswered();
+    await load.untilDecided(0);
     const askedMs = Date.now();
     await revoke(new Registry(stores.database), device);
     const committedMs = Date.now();
-    await delay(LOAD_AFTER_MS);
+    await load.untilDecided(committedMs + EFFECTIVE_WITHIN_MS);
     assert.equal(await subscribers(), 0);
     const [replies, others] = await Promise.all([load.stop(), beside.stop()]);
 
@@ -161,7 +162,7 @@ for (const { what, code, revoke } of [
     const late = replies.filter(({ sentMs }) => sentMs > committedMs + EFFECTIVE_WITHIN_MS);
     assert.deepEqual(codes(early), ['accepted']);
     assert.deepEqual(codes(late), [code]);
-    assert.ok(late.filter((reply) => reply.code === code).length >= LEAST_LATE_REPLIES, `of ${late.length} late ones`);
+    assert.ok(late.filter((reply) => reply.code === code).length >= LEAST_REPLIES, `of ${late.length} late ones`);
     assert.deepEqual(codes(replies), ['accepted', code].sort());
     assert.deepEqual(codes(others), ['accepted'], 'a device that nobody has revoked');
 

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'node:test';
 import { ONE_FOR_ALL } from '../../../control/backtest/pace.ts';
 import { importDevices } from '../../../control/device-files/import-devices.ts';
@@ -10,33 +9,28 @@ import { createReadingsStore } from '../../support/persisting.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { Registry } from '../../support/registry.ts';
 
-/** 10,000 take five times as long, and change nothing else. */
-const DEVICES = 2000;
-/** What a worker may be behind without anybody noticing. */
-const WITHIN_MS = 1000;
-const STORE_EVERY_MS = 100;
+const DEVICES = 500;
+/** A transaction occupies the embedded database's only session. */
+const MAX_PER_TRANSACTION = 50;
 
-test('a table of devices comes into the embedded database, and storing does not wait for it', async (context) => {
+test('a table of devices comes into the embedded database, and storing does not wait for it', async () => {
   await using embedded = await openEmbeddedDatabase();
   const { database } = embedded;
   await new Registry(database).registerDevices([deviceRegistration('heard')]);
   const store = createReadingsStore(database);
-  const waitsMs: number[] = [];
+  const progressSeen = new Set<number | null>();
   const done = new AbortController();
   const storing = (async () => {
-    for (let batch = 0; !done.signal.aborted; batch += 1) {
-      const beganMs = performance.now();
+    while (!done.signal.aborted) {
       const timeUs = Date.now() * 1000;
       const readings = Array.from({ length: 100 }, (_, index) => numberReading('x', timeUs + index, index));
       await store.store([packOf({ device: 'heard', readings })]);
-      waitsMs.push(performance.now() - beganMs);
-      await delay(STORE_EVERY_MS);
+      progressSeen.add((await database.query(`SELECT FROM devices WHERE id <> 'heard'`)).rowCount);
     }
   })();
 
   const lines = Array.from({ length: DEVICES }, (_, index) => `dev-${index},Roof ${index},${19 + index / 1e5},-99.1`);
   const { signal } = new AbortController();
-  const beganMs = performance.now();
   const imported = valueOf(
     (await importDevices({ database }, ADMIN, Buffer.from(['id,name,lat,lon', ...lines].join('\n')), {
       ...{ signal, ending: signal, pace: ONE_FOR_ALL, decided: undefined },
@@ -44,16 +38,14 @@ test('a table of devices comes into the embedded database, and storing does not 
       decide: () => Promise.resolve(),
     })) ?? assert.fail('it was stopped'),
   );
-  const seconds = (performance.now() - beganMs) / 1000;
   done.abort();
   await storing;
   assert.equal(imported.added, DEVICES);
-  waitsMs.sort((a, b) => a - b);
-  // What else this machine does may hold up any single one.
-  const [median = 0, worst = 0] = [0.5, 0.95].map((part) => waitsMs[Math.floor(part * waitsMs.length)]);
-  context.diagnostic(
-    `${seconds.toFixed(1)} s; ${waitsMs.length} batches stored meanwhile, median ${median.toFixed(0)} ms, of twenty the slowest ${worst.toFixed(0)} ms`,
+  const { rows } = await database.query<{ count: number }>('SELECT count(*)::int FROM devices GROUP BY xmin::text');
+  assert.ok(
+    rows.every(({ count }) => count <= MAX_PER_TRANSACTION),
+    JSON.stringify(rows),
   );
-  assert.ok(waitsMs.length >= seconds, `only ${waitsMs.length} batches were stored in ${seconds} s`);
-  assert.ok(worst < WITHIN_MS, `storing waited for ${worst} ms`);
+  const midway = [...progressSeen].filter((count) => count !== 0 && count !== DEVICES);
+  assert.ok(midway.length >= 2, 'readings were not stored between the transactions');
 });

@@ -84,7 +84,7 @@ test('what several devices find is one alert with its evidence, and clears when 
       (await readTransitions(stores.redis)).map(({ transition: { kind, version } }) => `${kind} ${version}`),
       ['raised 1', 'cleared 2'],
     );
-  }, 10_000);
+  });
   await eventually(() => assert.equal(frames.length, 2));
   for (const frame of frames) publishedTransitionSchema.parse(JSON.parse(frame));
 });

@@ -41,14 +41,16 @@ test('what waits is counted and has an age, read or not, until it is acknowledge
   assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 0 });
   assert.deepEqual(samplesOf(backlogs.lagSeconds), { 'readings/0': 0 });
 
-  const old = `${Date.now() - 60_000}-0`;
+  const beganMs = Date.now();
+  const elapsedS = (): number => (Date.now() + 1 - beganMs) / 1000;
+  const old = `${beganMs - 60_000}-0`;
   await redis.xadd(stream, old, 'pack', '1');
   for (let count = 0; count < 4; count += 1) await redis.xadd(stream, '*', 'pack', '2');
   await redis.xadd(redisKeys.readings(1), '*', 'pack', '3');
   await backlogs.look();
   assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 5 });
   const unread = samplesOf(backlogs.lagSeconds)['readings/0'] ?? 0;
-  assert.ok(unread >= 60 && unread < 65, `${unread} s`);
+  assert.ok(unread >= 60 && unread <= 60 + elapsedS(), `${unread} s`);
 
   await redis.xreadgroup('GROUP', consumerGroups.persist, 'shard', 'COUNT', 2, 'STREAMS', stream, '>');
   await backlogs.look();
@@ -60,7 +62,7 @@ test('what waits is counted and has an age, read or not, until it is acknowledge
   await backlogs.look();
   assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 4 });
   const rest = samplesOf(backlogs.lagSeconds)['readings/0'] ?? 0;
-  assert.ok(rest > 0 && rest < 10, `${rest} s`);
+  assert.ok(rest > 0 && rest <= elapsedS(), `${rest} s`);
 });
 
 test('the other streams and the dead letters are counted by whoever has them', async () => {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'node:test';
 import type { Pool } from 'pg';
 import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/admitted-pack.ts';
@@ -49,18 +48,21 @@ test('a device whose clock is 20 s late is known as such, and one whose clock is
   const right = await platform.addDevice();
   const wild = await platform.addDevice();
   const { loop, clocks } = createPersisting(platform.stores);
+  let slowestMs = 0;
   /** A reading of now, by the device's clock, signed at once. */
-  const sample = (device: SignedDevice, behindS: number) => {
-    const clockS = Date.now() / 1000 - behindS;
+  const sample = async (device: SignedDevice, behindS: number) => {
+    const sentMs = Date.now();
+    const clockS = sentMs / 1000 - behindS;
     const body = JSON.stringify([{ n: 'pga', u: 'm/s2', v: 0.42, bt: clockS }]);
-    return send(platform.port, device.request({ body, createdS: Math.floor(clockS) }));
+    const response = await send(platform.port, device.request({ body, createdS: Math.floor(clockS) }));
+    slowestMs = Math.max(slowestMs, Date.now() - sentMs);
+    return response;
   };
   for (let interval = 0; interval < 3; interval += 1) {
     for (let count = 0; count < 5; count += 1) {
       assertAccepted(await sample(late, BEHIND_S), 1);
       assertAccepted(await sample(right, 0), 1);
       assertProblem(await sample(wild, 301), 403, 'timestamp-skew');
-      await delay(30);
     }
     await persistAll(loop, platform.stores.redis);
     await clocks.flush();
@@ -72,9 +74,9 @@ test('a device whose clock is 20 s late is known as such, and one whose clock is
   ] as const) {
     const clock = await readClock(database, device.id);
     assert.ok(clock !== undefined, `${device.id} is not known`);
-    // The device signs before it sends: never less, and the way here is short.
+    // The device signs before it sends: never less, and at most a round trip more.
     assert.ok(clock.offsetMs >= behindS * 1000 - 1, `${clock.offsetMs} ms`);
-    assert.ok(clock.offsetMs < behindS * 1000 + 900, `${clock.offsetMs} ms`);
+    assert.ok(clock.offsetMs <= behindS * 1000 + slowestMs + 1, `${clock.offsetMs} ms`);
     assert.deepEqual([clock.samples, clock.envelopes], [3, 15]);
   }
   assert.equal(await readClock(database, wild.id), undefined);

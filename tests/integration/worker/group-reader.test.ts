@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { GroupReader, type ReadableStreams } from '../../../platform/redis/group-reader.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const [GROUP, FIELD] = ['group', 'value'];
 
@@ -116,10 +116,11 @@ test("a stream that was somebody else's meanwhile is read from what that one lef
 test('what somebody read who had lost the stream without knowing, and died, is found after a while', async () => {
   await begin();
   const options = { reader: redis, group: GROUP, consumer: 'same', field: FIELD, count: () => 10, lookBackEveryMs: 50 };
+  using clock = new ManualClock('performance.now');
   const reader = new GroupReader(options);
   await drain(reader, 2);
   await add('1');
   await redis.xreadgroup('GROUP', GROUP, 'same', 'COUNT', 10, 'STREAMS', ...streams, ...streams.map(() => '>'));
-  await delay(60);
+  clock.advance(60);
   assert.deepEqual(await drain(reader, 2), [['1']]);
 });

@@ -4,8 +4,8 @@ import { formatHeard, heardField } from '../../../contracts/heard.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import type { Heard } from '../../../core/detection/quorum/heard.ts';
 import { HeardDevices } from '../../../services/worker/associate/heard-devices.ts';
-import { eventually } from '../../support/eventually.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const NOW_US = 1_800_000_000_000_000;
 const DAY_US = 86_400e6;
@@ -92,6 +92,7 @@ test('a record that does not change is read once', async () => {
 
 test('a shard whose version stays is not read again at once, and one without a version always is', async () => {
   await using stores = await openWorkerStores();
+  using clock = new ManualClock('performance.now');
   const { redis } = stores;
   const devices = new HeardDevices(redis, SHARD_COUNT);
   const hear = async (device: string, shard: number) => {
@@ -107,7 +108,8 @@ test('a shard whose version stays is not read again at once, and one without a v
   await hear('dev-2', 1);
   await hear('dev-3', 2);
   assert.deepEqual(await read(), ['dev-1', 'dev-3']);
-  await eventually(async () => assert.deepEqual(await read(), ['dev-1', 'dev-2', 'dev-3']), 10_000);
+  clock.advance(2000);
+  assert.deepEqual(await read(), ['dev-1', 'dev-2', 'dev-3']);
   await hear('dev-4', 1);
   await redis.incr(redisKeys.heardVersion(1));
   assert.deepEqual(await read(), ['dev-1', 'dev-2', 'dev-3', 'dev-4']);

@@ -7,6 +7,7 @@ import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/ope
 import { LagReports, type DetectPlace } from '../../../services/worker/detect/lag-reports.ts';
 import { RuleTimes } from '../../../services/worker/detect/rule-times.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 let server: TestRedis;
 let redis: Redis;
@@ -32,6 +33,7 @@ test('a report says how old the oldest entry is that rules have not seen, of sha
     await redis.xadd(redisKeys.readings(shard), `${nowMs - 9000}-0`, 'pack', '');
     await redis.xadd(redisKeys.readings(shard), `${nowMs - 3000}-0`, 'pack', '');
   }
+  using _frozen = new ManualClock('performance.now');
   const long = performance.now() - 11_000;
   let places: DetectPlace[] = [
     { shard: 0, position: `${nowMs - 9000}-0`, sinceMs: long },
@@ -49,7 +51,7 @@ test('a report says how old the oldest entry is that rules have not seen, of sha
   assert.deepEqual([...packUs], [['much', 40_000]]);
   assert.ok(busy > 0, 'rules have worked');
   const lagMs = (await lagOf(0)) ?? 0;
-  assert.ok(lagMs >= 3000 && lagMs < 8000, `${lagMs} ms`);
+  assert.ok(lagMs >= 3000 && lagMs <= 3001 + Date.now() - nowMs, `${lagMs} ms`);
   assert.equal(reports.longestMs, lagMs);
   assert.equal(await lagOf(1), undefined);
   assert.equal(await lagOf(2), 0);

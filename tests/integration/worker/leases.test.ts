@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import { after, before, beforeEach, test } from 'node:test';
+import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { Registry } from 'prom-client';
 import { redisKeys, type LeaseTag } from '../../../contracts/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
@@ -9,14 +9,17 @@ import { defineScript } from '../../../platform/redis/script.ts';
 import { Leases } from '../../../services/worker/lease/leases.ts';
 import { createWorkerMetrics } from '../../../services/worker/metrics.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const log = createLogger('test', 'silent');
 const TAGS: readonly LeaseTag[] = [0, 1, 2, 3, 4, 5, 6, 7, 'alerts', 'registry'];
-/** A machine that pauses this long fails what holds leases over several checks. */
-const LASTS_MS = 1500;
+/** The longest lease: it expires by `elapse`, not by real time. */
+const LASTS_MS = 60_000;
 
 let server: TestRedis;
 let redis: Redis;
+let clock: ManualClock;
 
 before(async () => {
   server = await startRedis();
@@ -26,7 +29,9 @@ before(async () => {
 });
 beforeEach(async () => {
   await redis.flushall();
+  clock = new ManualClock('performance.now');
 });
+afterEach(() => clock[Symbol.dispose]());
 after(async () => {
   redis.disconnect();
   await server[Symbol.asyncDispose]();
@@ -41,23 +46,28 @@ function worker(name: string, lastsMs = LASTS_MS): { readonly leases: Leases; re
 const heldBy = (leases: Leases): LeaseTag[] => TAGS.filter((tag) => leases.tokenOf(tag) !== undefined);
 const tokensOf = (leases: Leases): number[] => TAGS.map((tag) => leases.tokenOf(tag) ?? 0);
 
+/** Advances the workers' clock, and ages the timestamps in Redis by as much. */
+async function elapse(ms: number): Promise<void> {
+  clock.advance(ms);
+  for (const tag of TAGS) await redis.hincrby(redisKeys.lease(tag), 'until', -ms);
+  for (const name of await redis.zrangebyscore(redisKeys.workers, '-inf', '+inf'))
+    await redis.zincrby(redisKeys.workers, -ms, name);
+}
+
 async function checkInTurns(workers: readonly Leases[], rounds: number): Promise<void> {
   for (let round = 0; round < rounds; round += 1) {
     for (const leases of workers) await leases.check();
-    await delay(20);
   }
 }
 
 test('a worker that is alone has all leases, and keeps them with their tokens', async () => {
-  // Long enough for a machine that pauses between two checks.
-  const lastsMs = 3000;
-  const { leases } = worker('a', lastsMs);
+  const { leases } = worker('a');
   await leases.check();
   assert.deepEqual(heldBy(leases), TAGS);
   const tokens = tokensOf(leases);
-  await delay(lastsMs / 2);
+  await elapse(LASTS_MS / 2);
   await leases.check();
-  await delay(lastsMs / 2 + 50);
+  await elapse(LASTS_MS / 2 + 50);
   assert.deepEqual(tokensOf(leases), tokens);
 });
 
@@ -98,7 +108,7 @@ test('the leases of a worker that died go to the one that is left when they run 
   const before = tokensOf(a);
   await b.check();
   assert.deepEqual(heldBy(b), []);
-  await delay(LASTS_MS + 20);
+  await elapse(LASTS_MS + 20);
   await b.check();
   assert.deepEqual(heldBy(b), TAGS);
   for (const [index, token] of tokensOf(b).entries()) assert.ok(token > (before[index] ?? Infinity));
@@ -107,7 +117,7 @@ test('the leases of a worker that died go to the one that is left when they run 
 test('a worker that stood still knows at once that it has nothing any more, and says so', async () => {
   const { leases: a, metrics } = worker('a');
   await a.check();
-  await delay(LASTS_MS + 10);
+  await elapse(LASTS_MS + 10);
   assert.deepEqual(heldBy(a), []);
   await worker('b').leases.check();
   await a.check();
@@ -120,7 +130,7 @@ test('a lease that ran out gets a new token, also when nobody else has taken it'
   const { leases } = worker('a');
   await leases.check();
   const before = tokensOf(leases);
-  await delay(LASTS_MS + 10);
+  await elapse(LASTS_MS + 10);
   await leases.check();
   for (const [index, token] of tokensOf(leases).entries()) assert.ok(token > (before[index] ?? Infinity));
 });
@@ -130,7 +140,7 @@ test('tokens go on growing when Redis loses everything', async () => {
   await leases.check();
   const before = tokensOf(leases);
   await redis.flushall();
-  await delay(5);
+  await eventually(() => assert.ok(Date.now() > Math.max(...before), 'tokens are timestamps'));
   await leases.check();
   for (const [index, token] of tokensOf(leases).entries()) assert.ok(token > (before[index] ?? Infinity));
 });
@@ -139,16 +149,18 @@ test('a worker that listed itself and then died keeps no lease from being taken'
   const [a, b] = [worker('a').leases, worker('b').leases];
   await redis.zadd(redisKeys.workers, Date.now(), 'dead', Date.now(), 'dead too');
   await checkInTurns([a, b], 30);
-  await delay(LASTS_MS);
+  await elapse(LASTS_MS);
   await checkInTurns([a, b], 4);
   assert.deepEqual(new Set([...heldBy(a), ...heldBy(b)]), new Set(TAGS));
 });
 
 test('however workers stand still, start and stop, no two have one lease, and its tokens only grow', async () => {
+  // Real time: the invariants hold at any pace, and the test ends after a number of handovers.
+  clock[Symbol.dispose]();
   const lastsMs = 120;
   const names = ['a', 'b', 'c'];
   const workers = names.map((name) => worker(name, lastsMs).leases);
-  const stopAtMs = performance.now() + 6000;
+  const done = new AbortController();
   const highest = new Map<LeaseTag, { readonly token: number; readonly owner: number }>();
   let changes = 0;
   const look = (): void => {
@@ -169,7 +181,7 @@ test('however workers stand still, start and stop, no two have one lease, and it
     }
   };
   const live = async (leases: Leases): Promise<void> => {
-    while (performance.now() < stopAtMs) {
+    while (!done.signal.aborted) {
       const fate = Math.random();
       if (fate < 0.05) await leases.release();
       else if (fate < 0.15) await delay(lastsMs * 1.5);
@@ -178,13 +190,12 @@ test('however workers stand still, start and stop, no two have one lease, and it
     }
   };
   const watch = async (): Promise<void> => {
-    while (performance.now() < stopAtMs) {
+    while (changes < 30 * TAGS.length) {
       look();
       await delay(1);
     }
   };
-  await Promise.all([...workers.map(live), watch()]);
-  assert.ok(changes > 3 * TAGS.length, `${changes} changes of hands`);
+  await Promise.all([...workers.map(live), watch().finally(() => done.abort())]);
 });
 
 test('leases are taken, kept and taken over while Redis is full', async () => {
@@ -193,7 +204,9 @@ test('leases are taken, kept and taken over while Redis is full', async () => {
   try {
     await a.check();
     assert.deepEqual(heldBy(a), TAGS);
-    await delay(LASTS_MS + 20);
+    await redis.config('SET', 'maxmemory', '0');
+    await elapse(LASTS_MS + 20);
+    await redis.config('SET', 'maxmemory', '1');
     await b.check();
     assert.deepEqual(heldBy(b), TAGS);
     await b.release();

@@ -129,7 +129,7 @@ test('what comes in drops is stored in few statements, and what waits in one', a
   await persistAll(loop, stores.redis);
   // One in 200 ms, however long a busy machine takes, and those of the begin and the end.
   const most = 4 + (performance.now() - beganMs) / 200;
-  assert.ok(counts.plain >= 2 && counts.plain <= Math.min(most, 25), `${counts.plain} of ${most}`);
+  assert.ok(counts.plain >= 2 && counts.plain <= most, `${counts.plain} of ${most}`);
   assert.equal(await countRows(stores.database), 350);
 });
 

@@ -39,6 +39,7 @@ test('what signed devices say of their place and their time reaches the registry
     await eventually(async () => assertAccepted(await send(ingest.port, request), 3));
     assertProblem(await send(ingest.port, request), 409, 'replay-detected');
   }
+  const acceptedMs = Date.now();
   const { lat, lon, alt_m: altM } = AWAY;
   await eventually(async () => {
     assert.deepEqual(
@@ -62,7 +63,7 @@ test('what signed devices say of their place and their time reaches the registry
   });
   await eventually(async () => {
     assert.deepEqual((await readDevice(stores, 'mobile'))?.position, AWAY);
-  }, 20_000);
+  });
   assert.deepEqual((await readDevice(stores, 'fixed'))?.position, { ...HOME, alt_m: null });
 
   await eventually(async () => {
@@ -72,7 +73,7 @@ test('what signed devices say of their place and their time reaches the registry
     const [offsetMs, lowestMs, highestMs, envelopes] = admin.running.result.split(/ +/).map(Number);
     assert.equal(code, 0);
     assert.ok(offsetMs !== undefined, 'no clock is known');
-    assert.ok(offsetMs >= BEHIND_S * 1000 && offsetMs < (BEHIND_S + 8) * 1000, `${offsetMs} ms`);
+    assert.ok(offsetMs >= BEHIND_S * 1000 && offsetMs <= acceptedMs - createdS * 1000, `${offsetMs} ms`);
     assert.deepEqual([lowestMs, highestMs, envelopes], [offsetMs, offsetMs, 1]);
-  }, 20_000);
+  });
 });

@@ -164,7 +164,7 @@ test('a batch leaves what its transitions leave when they come one by one, where
   }
 });
 
-test('ten thousand transitions at once are stored in seconds', async () => {
+test('ten thousand transitions at once are stored in batches', async () => {
   await using stores = await openWorkerStores();
   const loop = await startStoring(stores);
   const appending = stores.redis.pipeline();
@@ -178,13 +178,17 @@ test('ten thousand transitions at once are stored in seconds', async () => {
     appending.xadd(redisKeys.alerts, '*', TRANSITION_FIELD, transition);
   }
   await appending.exec();
-  const begun = performance.now();
-  for (;;) {
+  const countStored = async (what: string): Promise<number> => {
+    const { rows } = await stores.database.query<{ count: string }>(`SELECT count(${what}) FROM alert_transitions`);
+    return Number(rows[0]?.count);
+  };
+  for (let passes = 0; (await countStored('*')) < 10_001; passes += 1) {
+    assert.ok(passes < 110, 'fewer than about 100 transitions per pass');
     await loop.pass(TOKEN);
-    const { rows } = await stores.database.query<{ count: number }>('SELECT count(*)::int FROM alert_transitions');
-    if (rows[0]?.count === 10_001) break;
-    assert.ok(performance.now() - begun < 20_000, `${rows[0]?.count} are stored after 20 s`);
   }
+  // Rows inserted by one statement share their transaction and command ids.
+  const statements = await countStored('DISTINCT (xmin::text, cmin::text)');
+  assert.ok(statements <= 110, `${statements} statements`);
 });
 
 test('a transition is acknowledged after its commit and not before', async () => {
