@@ -5,7 +5,7 @@ import './place-credit.css';
 export function PlaceCredit() {
   const { source, licence } = PLACE_CREDIT;
   return (
-    <p class="credit">
+    <p class="credit soft">
       {texts.value.frame.placeNames}: <a href={source.url}>{source.name}</a>, <a href={licence.url}>{licence.name}</a>
     </p>
   );

@@ -8,6 +8,7 @@ import { numberReading } from '../../support/admitted-packs.ts';
 import {
   assertForEverybody,
   openConsoleBrowser,
+  PHONE,
   says,
   textOf,
   untilLoaded,
@@ -82,4 +83,11 @@ test('a device page in the browser cache shows a key that was added since', asyn
 
 test('the console credits GeoNames', async () => {
   assert.equal(await textOf(page, '.me .credit'), 'Place names: GeoNames, CC BY 4.0');
+});
+
+test('the menu fits on a phone', async () => {
+  await page.setViewport(PHONE);
+  await page.click('.tabs summary');
+  const box = await (await page.$('.tabs .menu'))?.boundingBox();
+  assert.ok(box && box.y >= 0 && box.height > PHONE.height / 2, JSON.stringify(box));
 });
