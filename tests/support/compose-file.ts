@@ -68,6 +68,20 @@ export function readComposeFile(variables: Readonly<Record<string, string>> = {}
   return interpolate(parse(readFileSync('docker-compose.yml', 'utf8'), { merge: true }), variables);
 }
 
+/** With the example of docker-compose.override.yml in the manual. */
+export function loadOverriddenComposeFile(): ComposeFile {
+  const example = /^```yaml\n(services:.*?)^```/ms.exec(readFileSync('docs/install.md', 'utf8'))?.[1] ?? '';
+  const overrideSchema = z.object({
+    services: z.record(z.string(), serviceSchema.pick({ environment: true }).strict()),
+  });
+  const compose = loadComposeFile();
+  for (const [name, { environment }] of Object.entries(overrideSchema.parse(parse(example)).services)) {
+    const service = serviceSchema.parse(compose.services[name]);
+    compose.services[name] = { ...service, environment: { ...service.environment, ...environment } };
+  }
+  return compose;
+}
+
 export function loadComposeFile(variables: Readonly<Record<string, string>> = {}): ComposeFile {
   return composeSchema.parse(readComposeFile(variables));
 }

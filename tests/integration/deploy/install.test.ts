@@ -20,7 +20,7 @@ import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { openGuard } from '../../../scripts/process/guard.ts';
 import { startProcess, type RunningProcess } from '../../../scripts/process/running-process.ts';
 import { configurations } from '../../../services/configurations.ts';
-import { loadComposeFile } from '../../support/compose-file.ts';
+import { loadComposeFile, loadOverriddenComposeFile } from '../../support/compose-file.ts';
 import { endWithTests } from '../../support/end-with-tests.ts';
 import { eventually } from '../../support/eventually.ts';
 
@@ -28,6 +28,8 @@ const run = promisify(execFile);
 const START_MS = 10_000;
 const STOP_MS = 10_000;
 const NODES = 6;
+/** The postgis/postgis image installs these in every new database. */
+const IMAGE_EXTENSIONS = ['postgis', 'postgis_topology', 'fuzzystrmatch', 'postgis_tiger_geocoder'];
 
 let folder: string;
 let secrets: string;
@@ -148,6 +150,28 @@ test('no start leaves the Redis that has the data, and none is without the nodes
   await rm(at, { recursive: true });
 });
 
+for (const [owner, file] of [
+  ['the database', 'postgres/owner-password'],
+  ['Redis', 'redis/password'],
+  ['the broker', 'broker-logins/mqtt-password'],
+] as const) {
+  test(`the documented password change for ${owner} leaves the old password in no file`, async () => {
+    const row = (await readFile('docs/install.md', 'utf8'))
+      .split('\n')
+      .find((line) => line.startsWith(`| ${owner} | \``));
+    const patterns = row?.match(/[\w*-]+\/[\w.-]+/g) ?? assert.fail('the manual names no files');
+    const [old, names] = [await secret(file), Object.keys(await describeFiles())];
+    await run('sh', ['-c', `rm -f ${patterns.join(' ')}`], { cwd: secrets });
+    await init();
+    const files = await describeFiles();
+    assert.deepEqual(Object.keys(files).sort(), names.sort());
+    assert.deepEqual(
+      names.filter((name) => files[name]?.[0].includes(old)),
+      [],
+    );
+  });
+}
+
 const VARIABLES = [
   {},
   { REDIS_MODE: 'redis-cluster' },
@@ -172,6 +196,11 @@ for (const { name, settings, load } of configurations) {
     }
   });
 }
+
+test('the services accept the example override of the manual', () => {
+  const { services } = loadOverriddenComposeFile();
+  for (const { name, load } of configurations) load({ ...services[name]?.environment, ...environmentOf(name) });
+});
 
 test('doctor looks at the broker with the login of ingest', async () => {
   const { values, problems } = readValues(['MQTT_URL'], environmentOf('admin'));
@@ -340,12 +369,19 @@ test('a new database belongs to Telltale, who is no superuser, and shows dashboa
     [4712, inContainer, { PGHOST, PGPORT, PGPASSWORD }],
   ] as const) {
     await withClient(url, (client) => client.query('UPDATE registry_state SET version = $1', [version]));
+    const installExtensions = () =>
+      withClient(cluster.url('telltale'), async (client) => {
+        for (const name of prefix === inContainer ? IMAGE_EXTENSIONS : ['postgis']) {
+          await client.query(`CREATE EXTENSION IF NOT EXISTS ${name}`);
+        }
+      });
+    await installExtensions();
     await documentedCommand(`${prefix}pg_dump `, environment);
     await withClient(cluster.url('postgres'), async (client) => {
       await client.query('DROP DATABASE telltale');
       await client.query('CREATE DATABASE telltale OWNER telltale');
     });
-    await withClient(cluster.url('telltale'), (client) => client.query('CREATE EXTENSION postgis'));
+    await installExtensions();
     await documentedCommand(`${prefix}pg_restore `, environment);
     await withClient(url, async (client) => {
       assert.deepEqual((await client.query('SELECT version::int FROM registry_state')).rows, [{ version }]);

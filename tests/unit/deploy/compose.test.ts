@@ -265,3 +265,14 @@ test('settings of other programs go where they are read', () => {
     );
   }
 });
+
+test('one service builds the image, because parallel builds of one tag race, and none pulls it', () => {
+  assertEach(services, ({ build }, name) => (build !== undefined) === (name === 'init'));
+  const others = services.filter(([name, { image }]) => image.startsWith('telltale:') && name !== 'init');
+  assertEach(others, ({ pull_policy: policy }) => policy === 'never');
+});
+
+test('Redis volumes keep the owner that init gives them', () => {
+  const redis = services.filter(([, { command }]) => command?.[0] === 'redis-server');
+  assertEach(redis, ({ volumes }) => volumes.some((mount) => mount.endsWith(':/data:nocopy')));
+});

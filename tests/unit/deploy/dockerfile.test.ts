@@ -2,15 +2,9 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { SOURCES } from '../../../scripts/bootstrap/sources.mjs';
+import { readDockerfile } from '../../support/docker-image.ts';
 
-const dockerfile = readFileSync('deploy/docker/Dockerfile', 'utf8').replaceAll(/\\\n\s*/g, '');
-const instructions = dockerfile
-  .split('\n')
-  .filter((line) => line !== '' && !line.startsWith('#'))
-  .map((line) => {
-    const [name = '', ...words] = line.split(/\s+/);
-    return { name, words };
-  });
+const instructions = readDockerfile();
 const all = (wanted: string) => instructions.filter(({ name }) => name === wanted).map(({ words }) => words);
 
 /** Versions of the binary interface, which the names of native bindings end with. */
