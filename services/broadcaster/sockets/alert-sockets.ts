@@ -1,4 +1,5 @@
 import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { SocketOpener } from '../../../platform/http/socket-opener.ts';
 import {
   compressionOf,
   queryOf,
@@ -36,6 +37,7 @@ export class AlertSockets {
   readonly #looked = new Set<SocketSession>();
   /** Beyond the limit and about to be closed: until then every further message is reported as dropped. */
   readonly #slow = new WeakSet<WebSocket<SocketData>>();
+  readonly #opener = new SocketOpener<SocketData>((socket) => this.#open(socket));
 
   constructor(options: AlertSocketsOptions) {
     this.#options = options;
@@ -49,15 +51,7 @@ export class AlertSockets {
       idleTimeout: IDLE_TIMEOUT_S,
       sendPingsAutomatically: true,
       upgrade: (response, request, handle) => this.#upgrade(response, request, handle),
-      open: (socket) => {
-        this.#sockets.add(socket);
-        const data = socket.getUserData();
-        data.session = new SocketSession(socket, context);
-        const { token } = data;
-        data.token = undefined;
-        this.#looked.add(data.session);
-        data.session.open(token, data.isOfOurProtocol);
-      },
+      open: this.#opener.open,
       message: (socket, message, isBinary) => socket.getUserData().session?.receive(message, isBinary),
       ping: (socket) => socket.getUserData().session?.pinged(),
       drain: (socket) => socket.getUserData().session?.drained(),
@@ -70,6 +64,7 @@ export class AlertSockets {
       close: (socket, code) => {
         metrics.closed.inc({ code: labelOf(code) });
         const { session, address } = socket.getUserData();
+        this.#opener.forget(socket);
         this.#sockets.delete(socket);
         if (session !== undefined) this.#looked.delete(session);
         session?.closed();
@@ -108,6 +103,16 @@ export class AlertSockets {
     }
   }
 
+  #open(socket: WebSocket<SocketData>): void {
+    this.#sockets.add(socket);
+    const data = socket.getUserData();
+    data.session = new SocketSession(socket, this.#options.session);
+    const { token } = data;
+    data.token = undefined;
+    this.#looked.add(data.session);
+    data.session.open(token, data.isOfOurProtocol);
+  }
+
   #upgrade(response: HttpResponse, request: HttpRequest, context: Parameters<HttpResponse['upgrade']>[4]): void {
     // The request is gone once the connection has to wait.
     const offered = request
@@ -138,7 +143,7 @@ export class AlertSockets {
         };
         // A token is never told back.
         const protocol = isOfOurProtocol ? SUBPROTOCOL : '';
-        response.cork(() => response.upgrade(data, key, protocol, extensions, context));
+        this.#opener.upgrade(response, data, key, protocol, extensions, context);
       },
     });
   }
