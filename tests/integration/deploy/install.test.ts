@@ -175,6 +175,7 @@ for (const [owner, file] of [
 const VARIABLES = [
   {},
   { REDIS_MODE: 'redis-cluster' },
+  { ALERTS_PUBLIC: 'earthquakes', CONSOLE_URL: 'http://telltale.test:8082' },
   { ALERTS_PUBLIC: 'true', ALERTS_JWKS_PATH: '', TRUSTED_PROXIES: '172.18.0.1', LOG_LEVEL: 'debug' },
 ];
 

@@ -127,6 +127,10 @@ test('the demo profile registers a fleet whose readings are accepted and stored'
   z.object({ accepted: z.int().positive(), rejected: z.literal(0) }).parse(JSON.parse(fleet.result));
 });
 
+test('the admin container removes the demo', async () => {
+  assert.match(await telltale('demo', 'remove', '--yes'), /50 /);
+});
+
 for (const name of SERVICE_NAMES.toReversed()) {
   test(`${name} runs unprivileged, serves metrics, writes no file and stops cleanly`, async () => {
     const running = project.running.get(name) ?? assert.fail();
