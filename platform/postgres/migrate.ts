@@ -74,7 +74,11 @@ async function lockMigrations(databaseUrl: string): Promise<AsyncDisposable> {
     throw error;
   }
   // Unlock explicitly: the embedded database keeps its one session when a client disconnects.
-  return { [Symbol.asyncDispose]: async () => void (await client.query(unlock).finally(() => client.end())) };
+  return {
+    [Symbol.asyncDispose]: async () => {
+      await client.query(unlock).finally(() => client.end());
+    },
+  };
 }
 
 /** sql/ stands at the top of the project, which is one folder further up from the compiled code. */

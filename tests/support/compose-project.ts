@@ -35,7 +35,10 @@ export class ComposeProject {
     for (const dependency of Object.keys(dependencies)) await this.up(dependency);
     if (name === 'postgres') return this.host.translateSecrets(this.database.url);
     this.host.createMounts(name);
-    if (healthcheck === undefined) return void (await this.run(name, command));
+    if (healthcheck === undefined) {
+      await this.run(name, command);
+      return;
+    }
     const running = await startProcess(this.host.specOf(name, command), this.#guard);
     this.running.set(name, running);
     await waitUntilReady(running, () => this.#isHealthy(running, healthcheck.test.slice(1)), DEADLINE_MS);

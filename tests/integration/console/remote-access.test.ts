@@ -47,7 +47,9 @@ test('over plain HTTP on a LAN name, copy buttons, sessions and live alerts work
   assert.equal(await page.evaluate('isSecureContext'), false);
   await page.locator('.command button').click();
   await page.focus('input');
-  await page.keyboard.press('v', { commands: ['Paste'] });
+  await page.keyboard.down('Control');
+  await page.keyboard.press('v');
+  await page.keyboard.up('Control');
   assert.equal(await page.evaluate('document.activeElement.value'), await textOf(page, '.command code'));
 
   await page.goto(`${origin}/alerts#welcome=${await services.api.createLink('ana')}`);

@@ -120,7 +120,7 @@ test('the first admin signs in with the printed link, and gets the console, the 
 test('the demo profile registers a fleet whose readings are accepted and stored', async () => {
   await project.up('demo');
   await eventually(async () => {
-    assert.ok(sumMetric(await readMetrics(SERVICES.worker.adminPort), 'persist_rows_total') > 0);
+    assert.ok(sumMetric(await readMetrics(SERVICES.worker.adminPort), 'persist_rows_total') > 0, 'nothing is stored');
   }, DEADLINE_MS);
   const fleet = project.running.get('demo') ?? assert.fail();
   await fleet.stop(DEADLINE_MS);
