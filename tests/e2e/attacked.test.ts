@@ -162,7 +162,10 @@ test('every query of every panel has an answer from a platform under load, and e
       assert.ok((await database.query('SELECT FROM device_clocks')).rowCount !== 0, 'no clock'),
     );
     // Some scrapes of what has come last.
-    await delay(4000);
+    const scrapedLater = `timestamp(up) > ${Date.now() / 1000 + 3} and up == 1`;
+    await eventually(async () =>
+      assert.equal((await prometheus.instant(scrapedLater, Date.now() / 1000)).length, SERVICE_NAMES.length),
+    );
     const dashboards = new AskedDashboards(prometheus, database, fromMs, Date.now());
     for (const name of readdirSync(FOLDER)) await dashboards.run(readFileSync(`${FOLDER}/${name}`, 'utf8'));
     const { panels, expressions, statements, failures } = dashboards;

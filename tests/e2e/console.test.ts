@@ -81,17 +81,12 @@ test('whoever uses the keyboard alone takes an earthquake on as it happens, whic
   await says(other, 'Hearing');
   alert = String(await other.evaluate(`document.querySelector('.alarm h2 a').pathname`));
 
-  // The best of three: a busy machine may keep any of four processes waiting.
-  const seconds: number[] = [];
-  while (seconds.length < 3 && Math.min(...seconds) >= 1) {
-    await pressByKeyboard(page, 'I’m on it');
-    const pressedAt = performance.now();
-    await says(other, 'You are on it');
-    seconds.push((performance.now() - pressedAt) / 1000);
-    await pressByKeyboard(page, 'Undo');
-    await Promise.all([says(page, 'I’m on it'), says(other, 'I’m on it')]);
-  }
-  assert.ok(Math.min(...seconds) < 1, `it took ${seconds.join(', ')} s`);
+  // A hidden page does not poll, so only the alert stream can update it.
+  await other.evaluate(`void Object.defineProperty(document, 'visibilityState', { value: 'hidden' })`);
+  await pressByKeyboard(page, 'I’m on it');
+  await says(other, 'You are on it');
+  await pressByKeyboard(page, 'Undo');
+  await Promise.all([says(page, 'I’m on it'), says(other, 'I’m on it')]);
   await other.close();
 });
 

@@ -342,7 +342,7 @@ for (const what of ['close', 'reconnectNow'] as const) {
     await eventually(() => assert.equal(first.said.length, 1));
     first.socket.terminate();
     if (what === 'reconnectNow') (await server.connection(1)).hello();
-    await eventually(() => assert.ok(watched.states.includes('waiting')));
+    await eventually(() => assert.ok(watched.states.includes('waiting'), 'the loss went unnoticed'));
     await server.connections[1]?.flush();
     clock.advance(300);
     assert.equal(server.connections.length, what === 'close' ? 1 : 2);

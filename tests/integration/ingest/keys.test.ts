@@ -246,7 +246,7 @@ test('changing both keys under traffic loses no honest pack', async () => {
       // Requests signed with the old key are answered before it is revoked.
       for (const sender of senders) {
         const { sent } = sender;
-        await eventually(() => assert.ok(sender.sent >= sent + 3));
+        await eventually(() => assert.ok(sender.sent >= sent + 3, 'a sender is stuck'));
       }
       await effective(trust.revokeKey(device.id, old.id));
     }

@@ -105,7 +105,7 @@ test('certificates are renewed on both sides under load without a request that f
         await eventually(async () => assert.equal(await nameOfBroadcaster(), name));
         own.reload();
         const askedBefore = asked;
-        await eventually(() => assert.ok(asked > askedBefore + 50));
+        await eventually(() => assert.ok(asked > askedBefore + 50, 'too few requests since the renewal'));
       }
     } finally {
       isOver = true;
