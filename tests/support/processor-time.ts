@@ -43,12 +43,3 @@ export function readStartedCpuMs(): number {
 export function readUsedMs(pid: number): number | undefined {
   return readTimes(String(pid))?.own;
 }
-
-/** How long a process was ready to run and others had the processors; 0 where nobody counts it. */
-export function readDelayedMs(pid: number): number {
-  try {
-    return Number(readFileSync(`/proc/${pid}/schedstat`, 'latin1').split(' ')[1]) / 1e6;
-  } catch {
-    return 0;
-  }
-}
