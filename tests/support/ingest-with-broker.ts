@@ -6,7 +6,7 @@ import { IngestRegistry } from './ingest-registry.ts';
 import { startMosquitto, type TestBroker } from './mosquitto.ts';
 import { startService, type ServiceSettings, type TestService } from './process.ts';
 import { exchange, encodeRequest, type RawRequest } from './raw-http.ts';
-import { readSample } from './running-ingest.ts';
+import { readSample, startIngestHere, type RunningIngest } from './running-ingest.ts';
 import type { Sealed } from './sealed-envelopes.ts';
 import { SignedDevice } from './signed-device.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
@@ -22,16 +22,18 @@ export interface Answer {
 const CONNECTIONS = 4;
 const RECEIPT_DEADLINE_MS = 30_000;
 
-/** The ingest process with both of its ways in: HTTP, and a broker that devices publish to. */
-export class IngestWithBroker {
+type StartedIngest = TestService | RunningIngest;
+
+/** Ingest with both of its ways in: HTTP, and a broker that devices publish to. */
+export class IngestWithBroker<Ingest extends StartedIngest = TestService> {
   readonly stores: WorkerStores;
   readonly registry: IngestRegistry;
   readonly broker: TestBroker;
   readonly mqtt: MqttClient;
   readonly port: number;
-  readonly #settings: ServiceSettings;
+  readonly #start: () => Promise<Ingest>;
   readonly #receipts = new Map<string, Answer[]>();
-  #ingest: TestService;
+  #ingest: Ingest;
   #devices = 0;
 
   constructor(parts: {
@@ -39,16 +41,16 @@ export class IngestWithBroker {
     registry: IngestRegistry;
     broker: TestBroker;
     mqtt: MqttClient;
-    ingest: TestService;
+    ingest: Ingest;
     port: number;
-    settings: ServiceSettings;
+    start: () => Promise<Ingest>;
   }) {
     this.stores = parts.stores;
     this.registry = parts.registry;
     this.broker = parts.broker;
     this.mqtt = parts.mqtt;
     this.port = parts.port;
-    this.#settings = parts.settings;
+    this.#start = parts.start;
     this.#ingest = parts.ingest;
     this.mqtt.on('message', (topic, payload) => {
       const received = this.#receipts.get(topic) ?? [];
@@ -57,7 +59,7 @@ export class IngestWithBroker {
     });
   }
 
-  get ingest(): TestService {
+  get ingest(): Ingest {
     return this.#ingest;
   }
 
@@ -97,7 +99,7 @@ export class IngestWithBroker {
 
   /** Starts ingest anew, under the same names to the broker. */
   async restartIngest(): Promise<void> {
-    this.#ingest = await startService('ingest', this.#settings);
+    this.#ingest = await this.#start();
     await this.untilConnected();
   }
 
@@ -134,8 +136,21 @@ function payloadRequest(apiKey: string, sealed: Extract<Sealed, { kind: 'payload
 /** @param wayToBroker answers the URL by which ingest reaches the broker */
 export async function openIngestWithBroker(
   changes: ServiceSettings = {},
-  wayToBroker: (brokerUrl: string) => Promise<string> = (brokerUrl) => Promise.resolve(brokerUrl),
+  wayToBroker?: (brokerUrl: string) => Promise<string>,
 ): Promise<IngestWithBroker> {
+  return await open((settings) => startService('ingest', settings), changes, wayToBroker);
+}
+
+/** Runs ingest in the test's process, where a ManualClock controls it. */
+export async function openInProcessIngestWithBroker(): Promise<IngestWithBroker<RunningIngest>> {
+  return await open((settings) => startIngestHere(settings.REDIS_URL, settings));
+}
+
+async function open<Ingest extends StartedIngest>(
+  startIngest: (settings: ServiceSettings & { readonly REDIS_URL: string }) => Promise<Ingest>,
+  changes: ServiceSettings = {},
+  wayToBroker = (brokerUrl: string) => Promise.resolve(brokerUrl),
+): Promise<IngestWithBroker<Ingest>> {
   const stores = await openWorkerStores();
   const registry = new IngestRegistry(stores);
   await registry.beginLogs();
@@ -149,10 +164,11 @@ export async function openIngestWithBroker(
     TELLTALE_INGEST_MQTT_CONNECTIONS: String(CONNECTIONS),
     ...changes,
   };
-  const ingest = await startService('ingest', settings);
+  const start = () => startIngest(settings);
+  const ingest = await start();
   const mqtt = await connectAsync(broker.url, { protocolVersion: 5 });
   await mqtt.subscribeAsync('telltale/v1/devices/+/receipts', { qos: 1 });
-  const platform = new IngestWithBroker({ stores, registry, broker, mqtt, ingest, port, settings });
+  const platform = new IngestWithBroker({ stores, registry, broker, mqtt, ingest, port, start });
   await platform.untilConnected();
   return platform;
 }
