@@ -39,9 +39,10 @@ async function skipped(alert: string): Promise<readonly (string | null)[]> {
 
 /** Lets the hour until an alert's latest escalation pass, once this version of the alert is stored. */
 async function reachEscalation(alert: string, version: number): Promise<void> {
+  // The notifier caches an alert for one second, which has to pass as well.
   await eventually(async () => {
     const { rowCount } = await platform.stores.database.query(
-      `UPDATE deliveries SET due_at = due_at - interval '1 hour'
+      `UPDATE deliveries SET due_at = greatest(due_at - interval '1 hour', now() + interval '1.1 seconds')
        WHERE alert_id = $1 AND state = 'waiting' AND due_at > now() + interval '50 minutes'
          AND due_at = (SELECT max(due_at) FROM deliveries WHERE alert_id = $1)
          AND EXISTS (SELECT FROM alerts WHERE id = $1 AND version = $2)`,
