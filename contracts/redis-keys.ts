@@ -127,6 +127,8 @@ export const redisKeys = {
    * event that nobody stored in time is not worth a reading.
    */
   securityEvents: 'tt:{security}:events',
+  /** Sorted set: what each running process serves anonymously, by expiry. See platform/redis/exposure.ts. */
+  exposure: 'tt:{security}:exposure',
   /** Hash: blocked source to its block, by contracts/source-block.ts. */
   blocks: 'tt:{security}:blocks',
   /** Sorted set of the same sources by when they can be forgotten, Unix milliseconds. */

@@ -20,6 +20,7 @@ export type CheckName =
   | 'rules'
   | 'zones'
   | 'channels'
+  | 'exposure'
   | 'broker'
   | 'ingest';
 

@@ -7,6 +7,7 @@ import { terminal } from '../terminal.ts';
 import { checkBinding } from './binding-check.ts';
 import { checkBroker } from './broker-check.ts';
 import { checkDatabase } from './database-checks.ts';
+import { checkExposure } from './exposure-check.ts';
 import { isProblem, ok, problem, type Finding } from './finding.ts';
 import { judgeProjection } from './projection-check.ts';
 import { checkRedis } from './redis-checks.ts';
@@ -45,7 +46,7 @@ async function checkStores({ databaseUrl, redisUrl }: StoreUrls): Promise<readon
           });
     const answering = redis.projected === undefined ? undefined : redisUrl;
     const rules = (await database.checkRules?.(answering)) ?? [];
-    return [...redis.findings, ...database.findings, ...projection, ...rules];
+    return [...redis.findings, ...database.findings, ...projection, ...rules, ...(await checkExposure(answering))];
   } finally {
     await database.close();
   }

@@ -8,6 +8,8 @@ import { placeSchema } from './zones-and-rules.ts';
 export const publicAlertSchema = alertSchema
   .pick({
     id: true,
+    version: true,
+    status: true,
     state: true,
     severity: true,
     began_at: true,
@@ -28,6 +30,8 @@ export type PublicAlert = z.infer<typeof publicAlertSchema>;
 export const publicPageSchema = z.object({
   /** Of the last 30 days, the newest first; those that go on have the state `active`. */
   alerts: z.array(publicAlertSchema),
+  /** False while the database cannot be read: active earthquakes are current, but past ones may be missing. */
+  history_complete: z.boolean(),
   /** Devices that are heard now. */
   online: z.int(),
   /** Towns around them, the largest first. */

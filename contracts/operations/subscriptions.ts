@@ -6,7 +6,7 @@ import { emailSchema } from './account.ts';
 /** Somebody who wants to hear of earthquakes around a place. */
 export const newSubscriptionSchema = z.strictObject({
   email: emailSchema,
-  place: lineSchema(100),
+  place: lineSchema(100).optional().describe('Ignored: the server names the place from its position'),
   position: pointSchema,
   radius_km: z.number().min(1).max(500),
   language: z.enum(['en', 'es']).default('en'),

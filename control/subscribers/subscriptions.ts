@@ -9,6 +9,7 @@ import { changeWithAudit } from '../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
+import { namePlace } from './name-place.ts';
 
 const CONFIRM_WITHIN = '2 days';
 /** Nobody gets more first mails than this a day, whoever asks for them. */
@@ -34,7 +35,7 @@ function readToken(keyRing: KeyRing, token: string): string | undefined {
 /** Sends a mail with a link; only who follows it is told anything from then on. What was subscribed to before holds until then. */
 export async function subscribe(
   { database, keyRing }: ChannelStores,
-  { email, place, position, radius_km: radiusKm, language, time_zone: timeZone }: NewSubscription,
+  { email, position, radius_km: radiusKm, language, time_zone: timeZone }: NewSubscription,
   from: string | null,
 ): Promise<Outcome<null>> {
   const id = randomUUID();
@@ -60,6 +61,7 @@ export async function subscribe(
       };
     }
     const [lon, lat] = position.coordinates;
+    const place = namePlace({ lat, lon }, language);
     await client.query(
       `INSERT INTO subscribers (id, email_sealed, email_hash, place, position, radius_m, language, time_zone)
        VALUES ($1, $2, $3, $4, ST_SetSRID(ST_MakePoint($5, $6), 4326)::geography, $7, $8, $9)`,

@@ -57,7 +57,15 @@ const diskSchema = z.object({
 });
 export type DiskStressOptions = z.infer<typeof diskSchema>;
 
+const publicPageSchema = z.object({
+  viewers: count.prefault('1000'),
+  seconds: count.prefault('15'),
+  json: z.boolean().default(false),
+});
+export type PublicPageStressOptions = z.infer<typeof publicPageSchema>;
+
 export type StressOptions =
+  | ({ readonly part: 'public-page' } & PublicPageStressOptions)
   | ({ readonly part: 'disk' } & DiskStressOptions)
   | ({ readonly part: 'ingest' } & IngestStressOptions)
   | ({ readonly part: 'broadcast' } & BroadcastStressOptions)
@@ -122,6 +130,15 @@ export function parseStressOptions(argv: readonly string[]): StressOptions {
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'notify', ...parseOptions(notifySchema, given) };
+    });
+  command
+    .command('public-page')
+    .description('viewers behind one address; all must see a new earthquake while PostgreSQL is up, hanging and down')
+    .option('--viewers <n>', 'concurrent viewers (default: 1000)')
+    .option('--seconds <s>', 'over which they open the page, in each phase (default: 15)')
+    .addOption(json())
+    .action((given: unknown) => {
+      options = { part: 'public-page', ...parseOptions(publicPageSchema, given) };
     });
   try {
     command.parse(argv);

@@ -9,6 +9,7 @@ import { isBounded, stressDisk } from './disk/stress-disk.ts';
 import { isProven, reportStress } from './ingest/stress-report.ts';
 import { stressIngest } from './ingest/stress-ingest.ts';
 import { isProven as isNotifyProven, stressNotify } from './notify/stress-notify.ts';
+import { stressPublicPage } from './public-page/stress-public-page.ts';
 import { isProven as isReconnectProven, stressReconnect } from './reconnect/stress-reconnect.ts';
 import {
   parseStressOptions,
@@ -16,6 +17,7 @@ import {
   type DiskStressOptions,
   type IngestStressOptions,
   type NotifyStressOptions,
+  type PublicPageStressOptions,
   type ReconnectStressOptions,
   type StressOptions,
 } from './stress-options.ts';
@@ -50,6 +52,8 @@ async function runPart(options: StressOptions, context: BenchContext): Promise<b
       return await runBroadcast(options, context);
     case 'reconnect':
       return await runReconnect(options, context);
+    case 'public-page':
+      return await runPublicPage(options, context);
     case 'notify':
       return await runNotify(options, context);
   }
@@ -100,4 +104,15 @@ async function runNotify({ json, ...options }: NotifyStressOptions, context: Ben
     `without routes ${report.ws_p99_ms_without} ms (p99)`;
   console.log(json ? JSON.stringify(report) : text);
   return isNotifyProven(report);
+}
+
+async function runPublicPage({ json, ...options }: PublicPageStressOptions, context: BenchContext): Promise<boolean> {
+  const report = await stressPublicPage(options, context);
+  const lines = report.phases.map(
+    (phase) =>
+      `PostgreSQL ${phase.postgres}: ${phase.failed} of ${phase.requests} requests failed, poll p99 ${phase.poll_p99_ms} ms; ` +
+      `${report.viewers - phase.missed} of ${report.viewers} viewers saw the earthquake, the last after ${phase.shown_within_ms} ms`,
+  );
+  console.log(json ? JSON.stringify(report) : lines.join('\n'));
+  return report.passed;
 }

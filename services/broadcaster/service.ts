@@ -8,6 +8,7 @@ import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
+import { reportExposure } from '../../platform/redis/exposure.ts';
 import { openRedis, openSubscriber, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { ConnectQueue } from './access/connect-queue.ts';
@@ -128,6 +129,9 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   await stream.start();
   const proofs = new HeardProofs();
   await proofs.start(subscriber, log);
+
+  const exposure = { host, port, mode: publicMode, verifies_tokens: policy.tokens !== undefined };
+  await reportExposure(redis, { service: 'broadcaster', ...exposure }, { log, resources });
 
   const admin = new AdminServer({
     host: config.TELLTALE_BROADCASTER_ADMIN_HOST,

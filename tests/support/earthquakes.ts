@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { Pool } from 'pg';
 import { redisKeys } from '../../contracts/redis-keys.ts';
 import type { DeviceRecordJson } from '../../contracts/registry.ts';
 import { quorumRuleSchema } from '../../core/detection/rule.ts';
@@ -35,6 +36,21 @@ export async function projectQuorums(redis: Redis): Promise<void> {
   }
 }
 
+/** Writes the same rules and devices to PostgreSQL. */
+export async function storeQuorums(database: Pool): Promise<void> {
+  for (const rule of QUORUM_RULES) {
+    await database.query(
+      `INSERT INTO rules (id, version, kind, definition, enabled, registry_version) VALUES ($1, 1, 'quorum', $2, true, 1)`,
+      [rule.id, JSON.stringify(rule)],
+    );
+  }
+  await database.query(
+    `INSERT INTO devices (id, name, registry_version, position)
+     SELECT id, 'Home of ' || id, 1, ST_SetSRID(ST_MakePoint($1, $2), 4326) FROM unnest('{south-family,north-family}'::text[]) id`,
+    [SOUTH.lon, SOUTH.lat],
+  );
+}
+
 /** A quorum of both devices, in which the southern one triggered first. */
 export function quorumOf(ruleId: string, subject: string): Partial<TransitionRequest['transition']> {
   const rule = QUORUM_RULES.find(({ id }) => id === ruleId);
@@ -56,4 +72,4 @@ export function quorumOf(ruleId: string, subject: string): Partial<TransitionReq
 }
 
 /** Matches any device id, metric, reading or exact position of these quorums. */
-export const DEVICE_DATA = /-family|th_x|4\.567891|1\.234567|16\.71234|98\.45432|16\.68456|98\.40456/;
+export const DEVICE_DATA = /(south|north)(-family|_x)|4\.567891|1\.234567|16\.71234|98\.45432|16\.68456|98\.40456/;

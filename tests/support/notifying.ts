@@ -66,7 +66,7 @@ export class Notifying implements AsyncDisposable {
   }
 
   /** In the process of the test, with the console; answers its address. */
-  async startApi(): Promise<string> {
+  async startApi(settings: ServiceSettings = {}): Promise<string> {
     const log = createLogger('api', 'silent');
     const resources = new ResourceStack(log);
     this.#services.push(resources);
@@ -79,6 +79,7 @@ export class Notifying implements AsyncDisposable {
       TELLTALE_API_ADMIN_PORT: String(await findFreePort()),
       TELLTALE_API_TOKENS_DIR: mkdtempSync(join(tmpdir(), 'telltale-api-')),
       TELLTALE_API_PUBLIC_PAGE: 'true',
+      ...settings,
     });
     await startApi({ config, log, resources, fail: () => undefined });
     return `http://127.0.0.1:${port}`;

@@ -1,20 +1,16 @@
-import { useResource } from '../../api/use-resource.ts';
 import { texts } from '../../texts/texts.ts';
 import { Line } from './line.tsx';
-import { loadPublicPage } from './public-page.tsx';
+import { usePublicPage } from './use-public-page.ts';
 import './public.css';
 
-const EVERY_MS = 5000;
-
-/** One line for the pages of others. */
+/** One status line for other sites to embed. */
 export function EmbedPage() {
-  const page = useResource('public', loadPublicPage, EVERY_MS);
-  const known = page.data.value;
+  const { status } = usePublicPage();
   return (
-    <main id="main">
-      <h1 class="sr">{texts.value.open.over}</h1>
+    <main id="main" class="embedded">
+      <h1 class="sr">{texts.value.open.title}</h1>
       <div role="status">
-        <Line page={known} isDeaf={page.error.value !== undefined || known?.online === 0} />
+        <Line status={status} />
       </div>
     </main>
   );

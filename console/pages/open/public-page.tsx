@@ -1,10 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
-import { publicPageSchema, type PublicAlert, type PublicPage as Page } from '../../../contracts/api/public.ts';
+import type { PublicAlert, PublicPage as Page } from '../../../contracts/api/public.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { request } from '../../api/request.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
 import { Flag } from '../../app/flag.tsx';
 import { switchTheme } from '../../app/theme.ts';
 import { formatClock, formatMoment, formatZone, spanOf } from '../../format/times.ts';
@@ -22,29 +20,30 @@ import { areaOf, countMails, type Area, type Choice } from './area.ts';
 import { Line } from './line.tsx';
 import { nameOf } from './name-of.ts';
 import { Subscribe } from './subscribe.tsx';
+import { usePublicPage } from './use-public-page.ts';
 import './public.css';
 
-const EVERY_MS = 2000;
 const MOST_ARRIVALS = 4;
 const MOST_PLACES = 12;
 const NONE: readonly MapDevice[] = [];
 const PADDING = { top: 40, right: 40, bottom: 40, left: 40 };
 const EMBED = `<iframe src="${location.origin}/embed" width="320" height="40" title="Earthquake alerts"></iframe>`;
 
-export const loadPublicPage = async (signal: AbortSignal): Promise<Page> =>
-  (await request(publicPageSchema, '/v1/public', { signal })).data;
-
 /** Is it coming to me, and what do I do? */
 export function PublicPage() {
   const t = texts.value;
-  const page = useResource('public', loadPublicPage, EVERY_MS);
-  const known = page.data.value;
-  const current = known?.alerts.find(({ state }) => state === 'active');
-  const title = current === undefined ? t.open.quiet : nameOf(current, t);
+  const { page: known, status } = usePublicPage();
+  const { network, earthquake: current } = status;
+  const title = current === undefined ? t.open[network] : nameOf(current, t);
   useEffect(() => {
     document.title = `${title} · Telltale`;
   }, [title]);
-  const isDeaf = page.error.value !== undefined || known?.online === 0;
+  const hint = {
+    loading: '',
+    unavailable: t.open.unavailableHint,
+    offline: t.open.offlineHint,
+    quiet: t.open.heard(known?.online ?? 0),
+  }[network];
   const places = known?.places ?? [];
   const [choice, choose] = useState<Choice>({ radiusKm: 100 });
   const area = areaOf(choice, places, t.open.away);
@@ -74,12 +73,13 @@ export function PublicPage() {
         <section class="panel hero" aria-label={t.frame.now}>
           <div>
             <div role="status">
-              {isDeaf ? (
-                <State title={t.open.deaf} text={t.open.deafHint} />
-              ) : current === undefined ? (
-                <State title={t.open.quiet} text={t.open.heard(known?.online ?? 0)} />
-              ) : (
-                <Current alert={current} page={known} />
+              {current === undefined ? <State title={title} text={hint} /> : <Current alert={current} page={known} />}
+              {current !== undefined && network !== 'quiet' && (
+                <div class="state">
+                  <p>
+                    <b>{t.open[network]}.</b> {hint}
+                  </p>
+                </div>
               )}
             </div>
             {area !== undefined && (
@@ -97,13 +97,15 @@ export function PublicPage() {
           )}
         </section>
         <div class="cols">
-          <Past alerts={known?.alerts ?? []} />
+          {known !== undefined && (
+            <Past alerts={known.alerts} isComplete={known.history_complete && network !== 'unavailable'} />
+          )}
           <section class="panel" aria-labelledby="embed">
             <header>
               <h2 id="embed">{t.open.embed}</h2>
             </header>
             <div class="body embed">
-              <Line page={known} isDeaf={isDeaf} />
+              <Line status={status} />
               <Command text={EMBED} />
             </div>
           </section>
@@ -207,7 +209,7 @@ function Around({ alert, page, area, townId, move }: AroundProps) {
   );
 }
 
-function Past({ alerts }: { readonly alerts: readonly PublicAlert[] }) {
+function Past({ alerts, isComplete }: { readonly alerts: readonly PublicAlert[]; readonly isComplete: boolean }) {
   const t = texts.value;
   return (
     <section class="panel" aria-labelledby="past">
@@ -215,8 +217,9 @@ function Past({ alerts }: { readonly alerts: readonly PublicAlert[] }) {
         <h2 id="past">{t.open.past}</h2>
         <span class="end">{t.open.days}</span>
       </header>
+      {!isComplete && <p class="body soft">{t.open.incomplete}</p>}
       {alerts.length === 0 ? (
-        <p class="body soft">{t.open.none}</p>
+        isComplete && <p class="body soft">{t.open.none}</p>
       ) : (
         <table class="table cards past">
           <thead>
@@ -238,9 +241,7 @@ function Past({ alerts }: { readonly alerts: readonly PublicAlert[] }) {
                 </td>
                 <td>
                   {nameOf(alert, t)}
-                  <small>
-                    {agreementOf({ ...alert, device: null, strongest: null, status: 'Actual' }, t, reader.value.locale)}
-                  </small>
+                  <small>{agreementOf({ ...alert, device: null, strongest: null }, t, reader.value.locale)}</small>
                 </td>
                 <td>
                   {alert.state === 'active'

@@ -26,7 +26,7 @@ export function Subscribe({ places, area, mails, choose }: SubscribeProps) {
   useEffect(() => setSaid(undefined), [name, radiusKm]);
   const send = async (): Promise<void> => {
     const body = {
-      ...{ email, place: name, position: { type: 'Point', coordinates: [position.lon, position.lat] } },
+      ...{ email, position: { type: 'Point', coordinates: [position.lon, position.lat] } },
       radius_km: radiusKm,
       ...{ language: language.value, time_zone: reader.value.timeZone },
     };

@@ -11,7 +11,8 @@ const tag = 'Notifications';
 
 /** Mail programs send the form of RFC 8058, and nothing else here takes forms. */
 function acceptLeaveForms(server: FastifyInstance): void {
-  server.addContentTypeParser('application/x-www-form-urlencoded', { parseAs: 'string' }, ({ url }, _body, done) => {
+  const types = ['application/x-www-form-urlencoded', 'multipart/form-data'];
+  server.addContentTypeParser(types, { parseAs: 'buffer' }, ({ url }, _body, done) => {
     if (url.startsWith(LEAVE)) done(null, undefined);
     else done(Object.assign(new Error('send application/json'), { statusCode: 415 }), undefined);
   });

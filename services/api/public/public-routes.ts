@@ -4,11 +4,13 @@ import { confirmedSchema, publicPageSchema, subscriptionTokenSchema } from '../.
 import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
 import type { DeviceStores } from '../../../control/devices/contacts.ts';
-import { PublicPages } from '../../../control/subscribers/public-page.ts';
 import { confirmSubscription, subscribe } from '../../../control/subscribers/subscriptions.ts';
+import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
+import { PageCache } from './page-cache.ts';
 
 const TAG = 'Public page';
+const ACCEPTS_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 
 /** Where an operator has opened the public page; nobody has to sign in. */
 export function addPublicRoutes(
@@ -16,14 +18,24 @@ export function addPublicRoutes(
   stores: ChannelStores & DeviceStores,
   addressOf: (request: FastifyRequest) => string | null,
 ): void {
-  const pages = new PublicPages(stores);
+  const cache = new PageCache(stores);
   operations.addOpen({
     method: 'GET',
     path: '/v1/public',
     summary: 'Get earthquakes of the last 30 days and places nearby',
     tag: TAG,
     reply: publicPageSchema,
-    handle: async () => await pages.load(),
+    handle: async ({ request, reply }) => {
+      const cached = await cache.read();
+      const isGzip = ACCEPTS_GZIP.test(request.headers['accept-encoding'] ?? '');
+      void reply
+        .type('application/json; charset=utf-8')
+        .headers({ etag: cached.etag, 'cache-control': 'no-cache', vary: 'accept-encoding' })
+        .headers(isGzip ? { 'content-encoding': 'gzip' } : {})
+        // Fastify sends a Buffer from a serializer as it is, although its types allow only strings.
+        .serializer(() => (isGzip ? cached.gzip : cached.json) as unknown as string);
+      return accept(cached.page);
+    },
   });
 
   operations.addOpen({

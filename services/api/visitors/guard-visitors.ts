@@ -7,6 +7,7 @@ import type { AddressPlaces } from '../../../platform/geoip/address-places.ts';
 import type { Denial } from '../access/request-guard.ts';
 import type { Authenticate, Caller } from '../http/operation.ts';
 import { sendRefusal } from '../http/problem-reply.ts';
+import { isPublicPageView } from '../public/page-view.ts';
 import { notesOf } from './visit-notes.ts';
 import type { VisitorBlocks } from './visitor-blocks.ts';
 import type { VisitorLimits } from './visitor-limits.ts';
@@ -21,13 +22,12 @@ export interface VisitorGuardOptions {
 }
 
 const SIGN_IN = '/v1/sessions';
-/** What strangers at a blocked address may ask all the same: to sign in by a link, to stay signed in, and where the earth shakes. */
+/** What strangers at a blocked address may ask all the same: to sign in by a link, and to stay signed in. */
 const WAYS_BACK: ReadonlySet<string> = new Set([
   `POST ${SIGN_IN}`,
   `GET ${SIGN_IN}/ways`,
   `POST ${SIGN_IN}/refresh`,
   'POST /v1/recoveries',
-  'GET /v1/public',
 ]);
 
 /**
@@ -93,6 +93,7 @@ export class VisitorGuard {
     if (isHere(source)) return undefined;
     const whole = blocks.findForAll(source, places.find(source).country);
     if (whole !== undefined) return refuseBlocked(whole);
+    if (isPublicPageView(request)) return undefined;
     // Pages and their files are for everybody; who has to sign in is judged once that is known.
     const { url, schema } = request.routeOptions;
     const isOpen = request.is404 || (url?.startsWith('/v1/') === true && !isForPeople(schema));

@@ -1,6 +1,7 @@
 import type { WebhookChannel } from '../../../control/channels/stored-channel.ts';
 import type { Letter } from './letter.ts';
 import type { AlertNews } from '../messages/alert-news.ts';
+import { isFullAlert } from '../messages/recipient-alert.ts';
 import { subjectOf, type Notice } from '../messages/notice.ts';
 import { TEXTS, type Language } from '../messages/texts.ts';
 
@@ -50,7 +51,7 @@ function standardBody({ deliveries: [first], news: [only], language, notice }: L
   const event = first.purpose === 'alert' ? (first.kind ?? 'updated') : first.purpose;
   return {
     type: `alert.${event}`,
-    timestamp: alert.updated_at,
+    timestamp: isFullAlert(alert) ? alert.updated_at : timestamp,
     data: { status: alert.status, title, url, alert },
   };
 }

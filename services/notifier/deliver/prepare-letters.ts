@@ -1,5 +1,5 @@
-import type { Alert } from '../../../contracts/api/alerts.ts';
 import { isOpen } from '../../../core/detection/in-force.ts';
+import { isFullAlert, type RecipientAlert } from '../messages/recipient-alert.ts';
 import type { WrittenNews } from '../messages/written-news.ts';
 import type { Letter } from './letter.ts';
 import type { WaitingDelivery } from './load-letters.ts';
@@ -54,7 +54,8 @@ function decideAgainst(delivery: WaitingDelivery, subject: Subject): DeliveryOut
   if (subject === 'hidden') return skip(id, 'who was to be told may not see it');
   if (subject === 'none' || (purpose !== 'escalation' && purpose !== 'reminder')) return undefined;
   if (subject.state !== 'active') return skip(id, 'it was over by then');
-  if (subject.acknowledged !== null) return skip(id, `acknowledged by ${subject.acknowledged.by}`);
+  if (isFullAlert(subject) && subject.acknowledged !== null)
+    return skip(id, `acknowledged by ${subject.acknowledged.by}`);
   const { schedule } = delivery;
   if (schedule === null || isOpen(schedule, Date.now())) return undefined;
   return { ...skip(id, 'it was outside the hours of the route'), again_ms: nextReminderMs(delivery) };
@@ -63,24 +64,12 @@ function decideAgainst(delivery: WaitingDelivery, subject: Subject): DeliveryOut
 function addLetter(
   letters: Map<string, Letter>,
   delivery: WaitingDelivery,
-  alert: Alert | undefined,
+  alert: RecipientAlert | undefined,
   { news: written, publicUrl }: LetterSources,
 ): void {
   const { id, purpose, person, recipient, kind, time_zone: timeZone, route_id: route, told_as: toldAs } = delivery;
   const language = person?.language ?? delivery.subscriber?.language ?? 'en';
-  const news =
-    alert === undefined
-      ? []
-      : [
-          written.of(alert, {
-            language,
-            timeZone,
-            publicUrl,
-            purpose,
-            kind,
-            isPublic: delivery.subscriber !== undefined,
-          }),
-        ];
+  const news = alert === undefined ? [] : [written.of(alert, { language, timeZone, publicUrl, purpose, kind })];
   const together = purpose === 'summary' ? (toldAs ?? `${route} ${recipient}`) : id;
   const known = letters.get(together);
   letters.set(

@@ -1,8 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import type { Alert } from '../../../contracts/api/alerts.ts';
 import { PLATFORM, type Actor } from '../../../control/actor.ts';
 import { findAlerts } from '../../../control/alerts/find-alerts.ts';
+import { findEarthquakes } from '../../../control/subscribers/stored-earthquakes.ts';
+import type { RecipientAlert } from '../messages/recipient-alert.ts';
 import type { WaitingDelivery } from './load-letters.ts';
 import { intersectZones } from '../../../control/zone-scope.ts';
 
@@ -15,7 +16,9 @@ const GOOD_FOR_MS = 1000;
 const KEPT_MS = 2 * GOOD_FOR_MS;
 
 /** `none` for a message that is about no alert, `hidden` for an alert that its recipient may not see. */
-export type Subject = Alert | 'none' | 'hidden';
+export type Subject = RecipientAlert | 'none' | 'hidden';
+
+type Audience = Actor['zones'] | 'public';
 
 interface Known {
   readonly version: number;
@@ -27,7 +30,7 @@ interface Known {
 /** Alerts as those see them who are told of them. */
 export class SeenAlerts {
   readonly #database: Pool;
-  /** By zones and id. */
+  /** By audience and id. */
   readonly #known = new Map<string, Known>();
 
   constructor(database: Pool) {
@@ -38,7 +41,7 @@ export class SeenAlerts {
   async find(waiting: readonly WaitingDelivery[]): Promise<ReadonlyMap<WaitingDelivery, Subject>> {
     const groups = new Map<string, WaitingDelivery[]>();
     for (const delivery of waiting) {
-      const key = JSON.stringify(zonesOf(delivery));
+      const key = JSON.stringify(audienceOf(delivery));
       const group = groups.get(key);
       if (group === undefined) groups.set(key, [delivery]);
       else group.push(delivery);
@@ -64,7 +67,7 @@ export class SeenAlerts {
     const [first] = group;
     if (versions.size === 0 || first === undefined) return;
     this.#forgetOld(nowMs);
-    const reading = this.#read(zonesOf(first), versions);
+    const reading = this.#read(audienceOf(first), versions);
     for (const [id, version] of versions) {
       const name = `${key} ${id}`;
       const subject = reading.then((subjects) => subjects.get(id));
@@ -89,15 +92,18 @@ export class SeenAlerts {
 
   async #subjectOf(delivery: WaitingDelivery): Promise<Subject | undefined> {
     if (delivery.alert_id === null) return 'none';
-    return await this.#known.get(`${JSON.stringify(zonesOf(delivery))} ${delivery.alert_id}`)?.subject;
+    return await this.#known.get(`${JSON.stringify(audienceOf(delivery))} ${delivery.alert_id}`)?.subject;
   }
 
   async #read(
-    zones: Actor['zones'],
+    audience: Audience,
     versions: ReadonlyMap<string, number>,
-  ): Promise<ReadonlyMap<string, Alert | 'hidden'>> {
+  ): Promise<ReadonlyMap<string, RecipientAlert | 'hidden'>> {
     const stored = await this.#untilStored(versions);
-    const alerts = await findAlerts(this.#database, { ...PLATFORM, zones }, stored);
+    const alerts =
+      audience === 'public'
+        ? await findEarthquakes(this.#database, stored)
+        : await findAlerts(this.#database, { ...PLATFORM, zones: audience }, stored);
     return new Map(stored.map((id) => [id, alerts.get(id) ?? 'hidden']));
   }
 
@@ -118,3 +124,6 @@ export class SeenAlerts {
 /** Zones that a message may show: those of its recipient (or else its route), limited to those of the admins who control its channel. */
 export const zonesOf = ({ person, reach, channel_zones: channelZones }: WaitingDelivery): Actor['zones'] =>
   intersectZones(person === undefined ? reach : (person.zones?.map(({ id }) => id) ?? null), channelZones);
+
+const audienceOf = (delivery: WaitingDelivery): Audience =>
+  delivery.recipient.startsWith('subscriber:') ? 'public' : zonesOf(delivery);

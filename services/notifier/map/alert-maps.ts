@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { initWasm, Resvg } from '@resvg/resvg-wasm';
 import type { Pool } from 'pg';
-import type { Alert } from '../../../contracts/api/alerts.ts';
 import { PLATFORM, type Actor } from '../../../control/actor.ts';
 import { findVotes } from '../../../control/alerts/find-votes.ts';
+import { isFullAlert, type RecipientAlert } from '../messages/recipient-alert.ts';
 import { drawMap } from './draw-map.ts';
 import { loadFonts } from './fonts.ts';
 
@@ -33,21 +33,21 @@ export async function paint(svg: string): Promise<Buffer> {
 /** Maps of earthquakes for mails: one for all who see the same of an alert. */
 export class AlertMaps {
   readonly #database: Pool;
-  readonly #maps = new WeakMap<Alert, Map<string, Promise<Buffer>>>();
+  readonly #maps = new WeakMap<RecipientAlert, Map<string, Promise<Buffer>>>();
 
   constructor(database: Pool) {
     this.#database = database;
   }
 
-  /** @param zones whose devices are on it; undefined for a map without any. Undefined for what is no earthquake. */
-  async find(alert: Alert, zones: Actor['zones'] | undefined): Promise<Buffer | undefined> {
+  /** Undefined for an alert without a wave. @param zones whose devices are drawn; a public alert's map has none */
+  async find(alert: RecipientAlert, zones: Actor['zones'] = []): Promise<Buffer | undefined> {
     const { wave, id } = alert;
     if (wave === null) return undefined;
     const maps = this.#maps.get(alert) ?? new Map<string, Promise<Buffer>>();
     this.#maps.set(alert, maps);
-    const key = JSON.stringify(zones ?? 'nobody');
+    const key = JSON.stringify(zones);
     const draw = async (): Promise<Buffer> => {
-      const votes = zones === undefined ? [] : await findVotes(this.#database, { ...PLATFORM, zones }, id);
+      const votes = isFullAlert(alert) ? await findVotes(this.#database, { ...PLATFORM, zones }, id) : [];
       return await paint(drawMap(wave, votes));
     };
     const map = maps.get(key) ?? draw();

@@ -1,12 +1,12 @@
-import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import { findReachedPlaces, type ReachedPlace } from './reached-places.ts';
+import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { formatTime, TEXTS, titleOf, zoneName, type Language } from './texts.ts';
 
 /** What a message says of one alert, in the words of one language. Mails, push and simple programs say it each in their form. */
 export interface AlertNews {
-  readonly alert: Alert;
+  readonly alert: RecipientAlert;
   readonly title: string;
   readonly severity: string;
   /** Why it comes again, or that it was false; undefined for the first news. */
@@ -28,16 +28,15 @@ export interface NewsContext {
   readonly publicUrl: string;
   readonly purpose: DeliveryPurpose;
   readonly kind: TransitionKind | null;
-  /** For somebody without an account. */
-  readonly isPublic: boolean;
 }
 
 export function describeNews(
-  alert: Alert,
-  { language, timeZone, publicUrl, purpose, kind, isPublic }: NewsContext,
+  alert: RecipientAlert,
+  { language, timeZone, publicUrl, purpose, kind }: NewsContext,
 ): AlertNews {
   const texts = TEXTS[language];
-  const title = withoutControls(titleOf(alert, texts));
+  const isPublic = !isFullAlert(alert);
+  const title = withoutControls(titleOf({ device: null, ...alert }, texts));
   const isFalse = kind === 'cancelled' || alert.state === 'cancelled';
   return {
     alert,
@@ -59,12 +58,14 @@ export function describeNews(
 }
 
 /** That it is an exercise is said before anything else. */
-function insertAfterStatus(title: string, { status }: Alert, word: string): string {
+function insertAfterStatus(title: string, { status }: RecipientAlert, word: string): string {
   const end = status === 'Actual' ? 0 : title.indexOf(': ') + 2;
   return `${title.slice(0, end)}${word}: ${title.slice(end)}`;
 }
 
-function proofOf({ agreement, strongest }: Alert, language: Language): string | undefined {
+function proofOf(alert: RecipientAlert, language: Language): string | undefined {
+  const { agreement } = alert;
+  const strongest = isFullAlert(alert) ? alert.strongest : null;
   const texts = TEXTS[language];
   const number = new Intl.NumberFormat(language, { maximumSignificantDigits: 2 });
   const sentences = [

@@ -13,7 +13,7 @@ const AROUND_M = 400_000;
 const MOST = 4;
 
 /** The largest towns around and when strong shaking arrives there, the first one first; empty for what is no earthquake. */
-export function findReachedPlaces({ wave }: Alert): readonly ReachedPlace[] {
+export function findReachedPlaces({ wave }: Pick<Alert, 'wave'>): readonly ReachedPlace[] {
   if (wave === null) return [];
   const [lon, lat] = wave.origin.coordinates;
   const front = { origin: { lat, lon }, depthM: wave.depth_m, atMs: Date.parse(wave.at), slowMS: wave.slow_m_s };

@@ -57,12 +57,12 @@ test('a stranger confirms, hears of earthquakes there and of none elsewhere, and
   const wanted = newSubscriptionSchema.parse({ email: 'eva@example.org', time_zone: 'America/Mexico_City', ...area });
   valueOf(await subscribe(platform.accounts, wanted, null));
   const first = await nextMail();
-  assert.equal(headerOf(first, 'subject'), 'Earthquakes near Acapulco');
+  assert.match(partOf(first, 'text/plain'), /Earthquakes near Acapulco de Juárez/);
   for (const type of ['text/plain', 'text/html'] as const) assert.match(partOf(first, type), /GeoNames.*CC BY 4\.0/s);
   await shake('coast', OMETEPEC, 'before');
   const [, token = ''] = /#confirm=(\S+)/.exec(partOf(first, 'text/plain')) ?? [];
   assert.deepEqual(valueOf(await confirmSubscription(platform.accounts, token, null)), {
-    place: 'Acapulco',
+    place: 'Acapulco de Juárez',
     radius_km: 100,
   });
 

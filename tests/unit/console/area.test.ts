@@ -23,7 +23,7 @@ test('an area is named by the town in which its middle is, or by the nearest one
 test('somebody would have got a mail for each earthquake that was strong in the area, and two for a false one', () => {
   const quake = (lat: number, lon: number, state: PublicAlert['state'] = 'cleared'): PublicAlert => ({
     ...{ id: '', state, severity: 'Severe', headline: 'Earthquake', reason: null, agreement: null, near: null },
-    ...{ began_at: '2018-02-16T23:39:39Z', ended_at: null, strong_within_km: 80 },
+    ...{ began_at: '2018-02-16T23:39:39Z', ended_at: null, strong_within_km: 80, version: 1, status: 'Actual' },
     wave: { origin: point(lat, lon), at: '', depth_m: 0, error_m: 0, fast_m_s: 6500, slow_m_s: 3700 },
   });
   const area = areaOf({ radiusKm: 30 }, TOWNS, away);

@@ -339,10 +339,18 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
       alerts: [
         {
           ...{ id: UUID, state: 'cancelled', severity: 'Severe', began_at: AT, ended_at: AT, near: alert.near },
-          ...{ agreement, wave, headline: 'Quake', reason: 'A lorry', strong_within_km: 40 },
+          ...{
+            agreement,
+            wave,
+            headline: 'Quake',
+            reason: 'A lorry',
+            strong_within_km: 40,
+            version: 2,
+            status: 'Actual',
+          },
         },
       ],
-      ...{ online: 9, places: [place], proved_at: AT },
+      ...{ history_complete: true, online: 9, places: [place], proved_at: AT },
     },
   ],
   ['a subscription', confirmedSchema, { place: 'Budapest', radius_km: 50 }],

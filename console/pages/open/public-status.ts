@@ -1,0 +1,19 @@
+import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
+
+/** Older data says nothing about the present: a request hangs, or the tab was in the background. */
+const STALE_AFTER_MS = 10_000;
+
+export interface PublicStatus {
+  /** Only `quiet` may be shown as "no earthquake". */
+  readonly network: 'loading' | 'unavailable' | 'offline' | 'quiet';
+  /** Shown whatever the state of the network: an earthquake can take the sensors or the server down. */
+  readonly earthquake: PublicAlert | undefined;
+}
+
+/** @param ageMs since the data was requested; without data, since the page was opened */
+export function decideStatus(page: PublicPage | undefined, ageMs: number, hasFailed: boolean): PublicStatus {
+  const earthquake = page?.alerts.find(({ state }) => state === 'active');
+  if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
+  if (page === undefined) return { network: 'loading', earthquake };
+  return { network: page.online === 0 ? 'offline' : 'quiet', earthquake };
+}

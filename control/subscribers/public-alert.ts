@@ -1,0 +1,54 @@
+import type { Transition } from '../../contracts/alert-transition.ts';
+import type { PublicAlert } from '../../contracts/api/public.ts';
+import { toPublicView } from '../../core/alerts/public-view.ts';
+import type { Position } from '../../core/geo/position.ts';
+import { strongWithinM } from '../../core/notifications/strong-shaking.ts';
+import { describeAgreement, describeWave } from '../alerts/quorum-facts.ts';
+import { toMoment } from '../alerts/wire.ts';
+import { findNear } from '../places/gazetteer.ts';
+
+type DevicePositions = ReadonlyMap<string, { readonly position: Position | null }>;
+
+/**
+ * The public view of an earthquake, with what the public page and subscriber emails add to it: the nearest town, wave
+ * speeds, aggregates over all devices, and the reason for a cancellation. Needs no store.
+ *
+ * @param rule its definition, possibly written by another version
+ */
+export function toPublicAlert(transition: Transition, rule: unknown, devices: DevicePositions): PublicAlert {
+  const view = toPublicView(transition);
+  const state = view.kind === 'cleared' || view.kind === 'cancelled' ? view.kind : 'active';
+  return {
+    id: view.alert_id,
+    version: view.version,
+    state,
+    severity: view.severity,
+    status: view.status,
+    headline: view.headline,
+    began_at: toMoment((view.evidence.origin?.time_us ?? view.at_us) / 1000),
+    ended_at: state === 'active' ? null : toMoment(view.decided_us / 1000),
+    near: (view.position && findNear(view.position)) ?? null,
+    wave: describeWave(rule, view.evidence),
+    agreement: roundedAgreement(transition, rule),
+    strong_within_km: strongWithinKm(transition, devices),
+    reason: state === 'cancelled' ? (transition.note ?? null) : null,
+  };
+}
+
+/** Whole seconds: an exact travel time would give one device's distance from the epicentre. */
+function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert['agreement'] {
+  const agreement = describeAgreement(rule, evidence);
+  if (agreement === null) return null;
+  const { votes, needed, listening, within_m, took_s: tookS } = agreement;
+  return { votes, needed, listening, within_m, took_s: tookS === null ? null : Math.round(tookS) };
+}
+
+/** The radius within which subscribers are emailed; see services/notifier/plan/plan-subscribers.ts. */
+function strongWithinKm({ evidence: { origin, readings } }: Transition, devices: DevicePositions): number {
+  if (origin === undefined) return 0;
+  const felt = readings.flatMap(({ device, value }) => {
+    const position = devices.get(device)?.position;
+    return position ? [{ position, peak: value }] : [];
+  });
+  return Math.round(strongWithinM(origin, origin.depth_m, felt) / 1000);
+}

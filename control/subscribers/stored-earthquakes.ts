@@ -1,0 +1,53 @@
+import type { Pool } from 'pg';
+import type { Transition } from '../../contracts/alert-transition.ts';
+import type { PublicAlert } from '../../contracts/api/public.ts';
+import { NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../core/alerts/earthquake.ts';
+import type { Position } from '../../core/geo/position.ts';
+import { toPublicAlert } from './public-alert.ts';
+
+interface Row extends Omit<Transition, 'note'> {
+  readonly note: string | null;
+  readonly definition: unknown;
+  readonly positions: Readonly<Record<string, { readonly position: Position }>>;
+}
+
+/** The last transition of each earthquake, with its last origin. The conditions are those of `isEarthquake`. */
+const SELECT_EARTHQUAKES = `
+  SELECT a.id AS alert_id, a.rule_id AS rule, 'quorum' AS rule_kind, a.subject, a.version, a.severity, a.status, a.headline,
+    last.kind, last.actor, last.note, NULL AS position, coalesce(a.zones, '{}') AS zones, located.evidence, used.definition,
+    extract(epoch FROM last.at)::float8 * 1000000 AS at_us, extract(epoch FROM last.decided_at)::float8 * 1000000 AS decided_us,
+    (SELECT coalesce(json_object_agg(d.id, json_build_object('position',
+       json_build_object('lat', ST_Y(d.position::geometry), 'lon', ST_X(d.position::geometry)))), '{}')
+     FROM jsonb_array_elements(located.evidence->'readings') reading JOIN devices d ON d.id = reading->>'device'
+     WHERE d.position IS NOT NULL) AS positions
+  FROM alerts a
+  JOIN alert_transitions last ON last.alert_id = a.id AND last.version = a.version
+  JOIN LATERAL (
+    SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.evidence ? 'origin'
+    ORDER BY t.version DESC LIMIT 1) located ON true
+  LEFT JOIN rules r ON r.id = a.rule_id AND r.version = (located.evidence->>'rule_version')::integer
+  CROSS JOIN LATERAL (SELECT coalesce(a.rule, r.definition) AS definition) used
+  WHERE coalesce(a.rule_kind, 'quorum') = 'quorum' AND (used.definition IS NULL OR (
+    (used.definition#>>'{wave,fast_m_s}')::float8 BETWEEN ${SEISMIC_SPEED.min} AND ${SEISMIC_SPEED.max}
+    AND coalesce(used.definition#>>'{cap,category}', '') <> ALL($1)))`;
+
+/** Actual earthquakes: active ones first, then the newest. */
+export async function listEarthquakes(database: Pool, since: Date, limit: number): Promise<readonly PublicAlert[]> {
+  const rest = `a.status = 'Actual' AND a.raised_at >= $2 ORDER BY a.state = 'active' DESC, a.raised_at DESC LIMIT $3`;
+  return await query(database, rest, [since, limit]);
+}
+
+/** By id, without the alerts that are not earthquakes. */
+export async function findEarthquakes(
+  database: Pool,
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, PublicAlert>> {
+  return new Map((await query(database, 'a.id = ANY($2)', [ids])).map((alert) => [alert.id, alert]));
+}
+
+async function query(database: Pool, rest: string, values: readonly unknown[]): Promise<readonly PublicAlert[]> {
+  const { rows } = await database.query<Row>(`${SELECT_EARTHQUAKES} AND ${rest}`, [NON_SEISMIC_CATEGORIES, ...values]);
+  return rows.map(({ note, definition, positions, ...transition }) =>
+    toPublicAlert({ ...transition, note: note ?? undefined }, definition, new Map(Object.entries(positions))),
+  );
+}

@@ -1,0 +1,56 @@
+import { hostname } from 'node:os';
+import { z } from 'zod';
+import { redisKeys } from '../../contracts/redis-keys.ts';
+import type { ServiceContext } from '../lifecycle/run-service.ts';
+import type { Redis } from './open-redis.ts';
+
+const listener = { host: z.string(), port: z.int() };
+const exposureSchema = z.discriminatedUnion('service', [
+  z.object({
+    service: z.literal('broadcaster'),
+    ...listener,
+    mode: z.literal([true, false, 'earthquakes']),
+    verifies_tokens: z.boolean(),
+  }),
+  z.object({ service: z.literal('api'), ...listener, public_page: z.boolean() }),
+]);
+/** What a running process serves to anonymous clients. */
+export type Exposure = z.infer<typeof exposureSchema>;
+
+const REPORT_EVERY_MS = 20_000;
+/** The report of a killed process disappears after this time. */
+const TTL_MS = 3 * REPORT_EVERY_MS;
+
+/** Publishes a process's exposure while it runs, for `doctor`, which may not have its environment or reach its port. */
+export async function reportExposure(
+  redis: Redis,
+  exposure: Exposure,
+  { log, resources }: Pick<ServiceContext<unknown>, 'log' | 'resources'>,
+): Promise<void> {
+  const member = JSON.stringify({ ...exposure, machine: hostname() });
+  const onError = (error: unknown): void => log.debug({ err: error }, 'cannot report the exposure');
+  const report = async (): Promise<void> => {
+    const nowMs = await readClock(redis);
+    await Promise.all([
+      redis.zadd(redisKeys.exposure, nowMs + TTL_MS, member),
+      redis.zremrangebyscore(redisKeys.exposure, 0, nowMs),
+    ]);
+  };
+  const timer = setInterval(() => void report().catch(onError), REPORT_EVERY_MS);
+  resources.defer('exposure report', async () => {
+    clearInterval(timer);
+    await redis.zrem(redisKeys.exposure, member).catch(onError);
+  });
+  await report().catch(onError);
+}
+
+export async function readExposures(redis: Redis): Promise<readonly Exposure[]> {
+  const members = await redis.zrangebyscore(redisKeys.exposure, await readClock(redis), '+inf');
+  return members.flatMap((json) => exposureSchema.safeParse(JSON.parse(json)).data ?? []);
+}
+
+/** Redis's clock, so that skew between machines cannot hide a report. */
+async function readClock(redis: Redis): Promise<number> {
+  const [seconds] = await redis.time();
+  return Number(seconds) * 1000;
+}

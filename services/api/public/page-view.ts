@@ -1,0 +1,9 @@
+import type { FastifyRequest } from 'fastify';
+
+const ROUTES: ReadonlySet<string> = new Set(['/v1/public', '/public', '/embed']);
+
+/**
+ * Views of the public page are neither rate-limited nor logged: a school or a mobile network shares one address, and a
+ * view must cost the stores nothing.
+ */
+export const isPublicPageView = ({ routeOptions }: FastifyRequest): boolean => ROUTES.has(routeOptions.url ?? '');

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { decideStatus } from '../../../console/pages/open/public-status.ts';
+import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
+
+const page: PublicPage = { alerts: [], history_complete: true, online: 5, places: [], proved_at: null };
+
+test('the public page says "no earthquake" only from fresh data with sensors online', () => {
+  assert.equal(decideStatus(page, 2000, false).network, 'quiet');
+  assert.equal(decideStatus(undefined, 0, false).network, 'loading');
+  assert.equal(decideStatus(undefined, 11_000, false).network, 'unavailable');
+  assert.equal(decideStatus(page, 11_000, false).network, 'unavailable');
+  assert.equal(decideStatus(page, 2000, true).network, 'unavailable');
+  assert.equal(decideStatus({ ...page, online: 0 }, 2000, false).network, 'offline');
+});
+
+test('an earthquake stays on the page when it takes the sensors or the server down', () => {
+  const earthquake = { state: 'active' } as PublicAlert;
+  const shaking = { ...page, alerts: [earthquake], online: 0 };
+  assert.deepEqual(decideStatus(shaking, 0, false), { network: 'offline', earthquake });
+  assert.deepEqual(decideStatus(shaking, 0, true), { network: 'unavailable', earthquake });
+});
