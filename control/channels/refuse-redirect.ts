@@ -17,6 +17,6 @@ export function refuseRedirect(stored: ChannelConfiguration, change: ChannelChan
 }
 
 function requireAgain(secret: string, field: string): Outcome<never> {
-  const detail = `is required when ${field} changes: enter it again, or set it to null to remove it`;
+  const detail = `is required when ${field} changes: enter it again`;
   return refuse('schema-invalid', `${secret} ${detail}`, [{ pointer: `/${secret}`, detail }]);
 }
