@@ -82,6 +82,6 @@ test('an admin of some zones gives no rights beyond them', async () => {
   assert.equal(await change('beside', { role: 'operator' }), 200);
   assert.equal(await change('beside', { zones: null }), 403);
   assert.equal(await change('local', { zones: null }), 403);
-  assert.equal(await change('root', { disabled: true }), 403);
-  assert.equal((await add(local, { name: 'wide', account: 'root' })).status, 403);
+  assert.equal(await change('root', { disabled: true }), 404);
+  assert.equal((await add(local, { name: 'wide', account: 'root' })).status, 404);
 });

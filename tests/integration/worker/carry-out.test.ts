@@ -19,6 +19,7 @@ import { addAwaitedDevice } from '../../../control/devices/add-awaited-device.ts
 import { makeEnrolmentToken } from '../../../control/enrolment/create-enrolment-token.ts';
 import { actorWith, ADMIN, resultOf } from '../../support/control.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
+import { deviceIdSchema } from '../../../contracts/enrolment.ts';
 
 const base64url = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url');
 
@@ -161,7 +162,7 @@ test('a token of one zone cannot claim a device that another zone adds later', a
     ['south', 'refused'],
     ['north', 'done'],
   ] as const) {
-    const device = `${zone}-2`;
+    const device = deviceIdSchema.parse(`${zone}-2`);
     const wanted = { device, class: 'fixed', site: null, owner: null, ttl_s: 3600, ...PLACES.north } as const;
     const { token } = resultOf(await makeEnrolmentToken(stores, northerner, wanted));
     resultOf(await addAwaitedDevice(stores, ADMIN, { device, keys: [], ...PLACES[zone] }));

@@ -142,7 +142,14 @@ const imported = {
 };
 const channel = {
   ...{ ...harbour, kind: 'email', version: 1, where: 'smtp.example.org', disabled: false, state: 'failing' },
-  ...{ failing_since: AT, failure: 'no answer', last: { at: AT, failure: 'no answer' }, recent: [true] },
+  ...{
+    zones: null,
+    needs_review: false,
+    failing_since: AT,
+    failure: 'no answer',
+    last: { at: AT, failure: 'no answer' },
+    recent: [true],
+  },
   half_within_s: 2,
   settings: {
     ...{ host: 'smtp.example.org', port: 587, security: 'starttls', user: 'ana', from: 'a@example.org' },

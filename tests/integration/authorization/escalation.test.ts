@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { recoverByMail } from '../../../control/accounts/mail-sign-in-link.ts';
+import { PLACES } from '../../support/observed-region.ts';
+import { openPlatform, type Platform } from './platform.ts';
+import { raiseQuake, seedTwoZones } from './two-zones.ts';
+
+let platform: Platform;
+let root: string;
+let north: string;
+before(async () => {
+  platform = await openPlatform();
+  ({ root, north } = await seedTwoZones(platform));
+});
+after(async () => await platform[Symbol.asyncDispose]());
+
+async function expect(status: number, token: string, request: string, body?: object) {
+  const [method = '', path = ''] = request.split(' ');
+  const reply = await platform.api.ask(method, path, { token, body });
+  assert.equal(reply.status, status, `${request}: ${JSON.stringify(reply.body)}`);
+  return reply.body;
+}
+
+/** `north`, with its southern border at another latitude than 18.4. */
+const downTo = (lat: number) => ({
+  type: 'Polygon',
+  coordinates: [
+    [
+      [-100.1, lat],
+      [-98.1, lat],
+      [-98.1, 20.4],
+      [-100.1, 20.4],
+      [-100.1, lat],
+    ],
+  ],
+});
+
+test("sign-in links do not go through a zone admin's mail server", async () => {
+  await recoverByMail(platform.api.accounts, 'root@example.org');
+  await platform.deliver();
+  assert.deepEqual(platform.northMail.mails, []);
+  assert.deepEqual(
+    platform.sharedMail.mails.map(({ recipients }) => recipients),
+    [['root@example.org']],
+  );
+});
+
+test('a queued sign-in link is not sent after its channel gets fixed recipients', async () => {
+  const { delivery } = await expect(202, root, 'POST /v1/accounts/root/invitation');
+  await expect(200, root, 'PATCH /v1/channels/mail', { to: ['list@example.org'] });
+  await platform.deliver();
+  await expect(200, root, 'PATCH /v1/channels/mail', { to: [] });
+  const { state, reason } = await expect(200, root, `GET /v1/deliveries/${String(delivery)}`);
+  assert.deepEqual([state, reason], ['failed', 'sign-in links go only through shared email channels']);
+});
+
+test('a zone admin repoints their own channels, and no shared one', async () => {
+  const url = `${platform.hooks.url}/elsewhere`;
+  await expect(403, north, 'PATCH /v1/channels/mail', { port: platform.northMail.port, password: 'new' });
+  await expect(403, north, 'PATCH /v1/channels/siren', { url, token: 'new' });
+  await expect(403, north, 'POST /v1/channels', { kind: 'push', name: 'Push', contact: 'mailto:a@example.org' });
+  await expect(200, north, 'PATCH /v1/channels/north-hook', { url });
+  const { delivery } = await expect(202, north, 'POST /v1/channels/north-hook/test');
+  await expect(200, north, `GET /v1/deliveries/${String(delivery)}`);
+});
+
+test('a new destination requires the stored credential again, even from a global admin', async () => {
+  const url = `${platform.hooks.url}/moved`;
+  for (const change of [{ host: 'localhost' }, { port: platform.northMail.port }, { security: 'tls' }]) {
+    assert.match(
+      String((await expect(422, root, 'PATCH /v1/channels/mail', change))['detail']),
+      /^password is required/,
+    );
+  }
+  assert.match(String((await expect(422, root, 'PATCH /v1/channels/siren', { url }))['detail']), /^token is required/);
+  await expect(200, root, 'PATCH /v1/channels/mail', { name: 'Renamed', port: platform.sharedMail.port });
+  await expect(200, root, 'PATCH /v1/channels/mail', { host: 'localhost', password: 'new' });
+  await expect(200, root, 'PATCH /v1/channels/siren', { url, token: null });
+});
+
+test("a zone's channel is never part of a wider route", async () => {
+  await expect(422, root, 'POST /v1/routes', { id: 'wide', channels: ['north-spare'] });
+  await expect(409, root, 'PATCH /v1/channels/siren', { zones: ['north'] });
+  await expect(200, root, 'PATCH /v1/channels/north-spare', { zones: null });
+  await expect(201, root, 'POST /v1/routes', { id: 'wide', channels: ['north-spare'] });
+  await expect(403, north, 'POST /v1/channels/north-spare/secret', {});
+});
+
+test('cancelling an earthquake requires its origin and all its votes', async () => {
+  const cancel = async (status: number, token: string, id: string) =>
+    await expect(status, token, `POST /v1/alerts/${id}/cancellation`, { reason: 'A lorry.' });
+  const local = { voters: ['north-1'], zones: ['north'] };
+  const both = await platform.api.signInAs({ handle: 'regional', role: 'operator', zones: ['north', 'south'] });
+  for (const quake of [
+    { origin: PLACES.south },
+    { origin: PLACES.north },
+    { ...local, origin: PLACES.south },
+    { voters: ['north-1'], origin: PLACES.north },
+  ]) {
+    const id = await raiseQuake(platform, quake);
+    await cancel(403, north, id);
+    await cancel(200, both, id);
+  }
+  await cancel(200, north, await raiseQuake(platform, { ...local, origin: { lat: 19.4, lon: -101 } }));
+  await platform.succeed(root, 'PUT /v1/zones/country', { name: 'Country', area: downTo(10) });
+  await cancel(200, north, await raiseQuake(platform, { ...local, zones: ['country', 'north'], origin: PLACES.north }));
+});
+
+test('a token that a zone admin created for somebody does not grow with that account', async () => {
+  const { secret } = await expect(201, north, 'POST /v1/tokens', { name: 'planted', account: 'northerner' });
+  await expect(200, root, 'PATCH /v1/accounts/northerner', { zones: null });
+  await expect(200, String(secret), 'GET /v1/devices/north-1');
+  await expect(404, String(secret), 'GET /v1/devices/canary-device');
+});
+
+test('an admin who loses a zone cannot regain it with an earlier invitation', async () => {
+  const token = await platform.api.signInAs({ handle: 'demoted', role: 'admin' });
+  const lost = await expect(201, token, 'POST /v1/invitations', { role: 'admin', zones: ['south'] });
+  const kept = await expect(201, token, 'POST /v1/invitations', { role: 'admin', zones: ['north'] });
+  await expect(200, root, 'PATCH /v1/accounts/demoted', { zones: ['north'] });
+  const person = { handle: 'again', password: 'a long walk by the sea' };
+  await expect(401, token, 'POST /v1/accounts/join', { ...person, code: lost['code'] });
+  await expect(201, token, 'POST /v1/accounts/join', { ...person, code: kept['code'] });
+});
+
+test('a shared rule shows only the mutes of own devices', async () => {
+  const { definition, read_only: isReadOnly } = await expect(200, north, 'GET /v1/rules/shared-rule');
+  const { mutes } = definition as { mutes: { devices: string[] }[] };
+  assert.deepEqual([mutes.map(({ devices }) => devices), isReadOnly], [[['north-1']], true]);
+});
+
+test('a zone admin can shrink their zone, but not enlarge or recreate it', async () => {
+  await expect(403, north, 'PUT /v1/zones/north', { name: 'North', area: downTo(16) });
+  await expect(403, north, 'POST /v1/zones/imports', {
+    name: 'north.geojson',
+    content: btoa(JSON.stringify(downTo(16))),
+  });
+  await expect(200, north, 'PUT /v1/zones/north', { name: 'North', area: downTo(18.399_999) });
+  const { rows } = await platform.api.stores.database.query(
+    `SELECT ST_YMin(area) AS lat FROM zones WHERE id = 'north'`,
+  );
+  assert.deepEqual(rows, [{ lat: 18.4 }], 'a rounding error is clipped');
+  await expect(200, north, 'PUT /v1/zones/north', { name: 'North', area: downTo(19) });
+
+  await platform.succeed(root, 'PUT /v1/zones/town', { name: 'Town', area: downTo(20) });
+  const town = await platform.api.signInAs({ handle: 'mayor', role: 'admin', zones: ['town'] });
+  await expect(200, town, 'DELETE /v1/zones/town');
+  await expect(403, town, 'PUT /v1/zones/town', { name: 'Town', area: downTo(16) });
+});

@@ -1,0 +1,196 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { mayDo } from '../../../control/actor.ts';
+import { eventually } from '../../support/eventually.ts';
+import { partOf, type ReceivedMail } from '../../support/mail-server.ts';
+import { PLACES } from '../../support/observed-region.ts';
+import { runJobs } from '../../support/running-jobs.ts';
+import { CASES } from '../api/all-cases.ts';
+import { createCallers, signInAgain, type Caller } from './callers.ts';
+import { findMarkers, snapshotOutside } from './detect-leaks.ts';
+import {
+  generateRequests,
+  loadOperations,
+  SUBSCRIPTION,
+  type GeneratedRequest,
+  type Operation,
+} from './generate-requests.ts';
+import { listen } from './listen.ts';
+import { openPlatform, type Platform } from './platform.ts';
+import { seedTargets, type Targets } from './targets.ts';
+import { raiseDeviceAlert, raiseQuake, seedTwoZones } from './two-zones.ts';
+
+let platform: Platform;
+let root: Caller;
+let callers: readonly Caller[];
+let targets: Targets;
+let operations: readonly Operation[];
+
+before(async () => {
+  platform = await openPlatform();
+  const { api } = platform;
+  platform.own(await runJobs(api));
+  const admins = await seedTwoZones(platform);
+  root = { name: 'root', token: admins.root };
+  assert.equal((await api.ask('POST', '/v1/public/subscriptions', { body: SUBSCRIPTION })).status, 204);
+  await api.stores.database.query('UPDATE subscribers SET confirmed_at = now()');
+  const alerts = { own: [] as string[], foreign: [] as string[] };
+  await platform.deliver(async () => {
+    alerts.foreign = [await raiseDeviceAlert(platform, 'south')];
+    alerts.own = [await raiseDeviceAlert(platform, 'north'), ...(await raiseQuakes())];
+    return alerts.own;
+  });
+  await api.stores.database.query(
+    `UPDATE channels SET failing_since = now(), failure = 'canary-failure' WHERE id = 'canary-hook';
+     DELETE FROM proofs;
+     INSERT INTO proofs (link, failure, looked_at) VALUES ('channels', 'canary-hook: canary-failure', now() + interval '1 hour')`,
+  );
+  targets = await seedTargets(platform, admins, alerts);
+  callers = await createCallers(platform);
+  operations = await loadOperations(api);
+});
+after(async () => await platform[Symbol.asyncDispose]());
+
+const raiseQuakes = async () => [await raiseQuake(platform), await raiseQuake(platform, { origin: PLACES.south })];
+const requestsOf = (operation: Operation) => generateRequests(operation, targets, platform.hooks.url);
+const withMethod = (...methods: string[]) =>
+  methods.flatMap((each) => operations.filter(({ method }) => method === each));
+
+/** The text includes the headers, and the result of a job that the request started. */
+async function send({ token }: Caller, method: string, { path, body }: GeneratedRequest) {
+  const options = token === undefined ? {} : { token };
+  const reply = await platform.api.ask(method, path, { ...options, body });
+  const parts: unknown[] = [[...reply.headers], reply.body];
+  if (reply.status === 202 && 'kind' in { ...reply.body }) {
+    await eventually(async () => {
+      const job = await platform.api.ask('GET', `/v1/jobs/${String(reply.body['id'])}`, options);
+      assert.match(String(job.body['state']), /done|failed/);
+      parts.push(job.body);
+    });
+  }
+  return { status: reply.status, text: JSON.stringify(parts) };
+}
+
+/** The status with which the declaration alone refuses a caller. */
+function declaredRefusal({ 'x-role': needs, 'x-scope': scope }: Operation, { role }: Caller): number | undefined {
+  if (needs === undefined) return undefined;
+  if (role === undefined) return 401;
+  return scope === 'global' || !mayDo({ role }, needs) ? 403 : undefined;
+}
+
+/** Calls an operation in every generated way as every caller, and returns the violations. */
+async function sweep(operation: Operation): Promise<readonly string[]> {
+  const { name, method, 'x-scope': scope } = operation;
+  const violations: string[] = [];
+  let isReached = scope === 'global';
+  for (const caller of callers) {
+    const refusal = declaredRefusal(operation, caller);
+    for (const request of requestsOf(operation).slice(refusal === undefined ? 0 : -1)) {
+      const { status, text } = await send(caller, method, request);
+      const report = (what: string) => violations.push(`${caller.name}: ${method} ${request.path}: ${what}`);
+      const sent = request.body?.replace(/"content":"(.*?)"/, (_, file: string) => atob(file));
+      for (const marker of findMarkers(text, `${request.path} ${sent}`)) report(`reveals ${marker}`);
+      const isOffLimits = request.target === 'foreign' || (request.target === 'shared' && method !== 'GET');
+      if (status >= 500 || status === 429 || status !== (refusal ?? status) || (isOffLimits && status < 400))
+        report(`status ${status}`);
+      // Public operations get made-up codes: it is enough that they pass validation.
+      const isHandled =
+        scope === 'public' ? ![400, 422].includes(status) : status < 300 || status === CASES[name]?.right.status;
+      isReached ||= refusal === undefined && isHandled;
+    }
+    if (name.startsWith('DELETE /v1/sessions') && caller.handle !== undefined)
+      caller.token = await signInAgain(platform.api, caller.handle);
+  }
+  return isReached ? violations : [...violations, `${name}: no request succeeded, so it is not tested`];
+}
+
+test('control: the same requests show a global admin every marker except stored credentials', async () => {
+  const found = new Set<string>();
+  for (const operation of withMethod('GET')) {
+    for (const request of requestsOf(operation)) {
+      const { text } = await send(root, 'GET', request);
+      for (const marker of findMarkers(text, request.path)) found.add(marker.replace('canary-', ''));
+    }
+  }
+  const planted = [
+    ...['device', 'home', 'site', 'owner', 'tag', 'metric', '16.8374', '-99.8631', 'zone', 'rule', 'comment', 'file'],
+    ...['account', 'person', 'address', 'token', 'siren', 'hook', 'failure', 'route', 'own-route', 'drill'],
+  ];
+  assert.deepEqual(
+    [...planted, 'password', 'bearer'].filter((marker) => !found.has(marker)),
+    ['password', 'bearer'],
+  );
+});
+
+test('no operation reveals or changes anything outside the zone', async () => {
+  const snapshot = async () => await snapshotOutside(platform.api.stores.database, targets);
+  const original = await snapshot();
+  const writes = withMethod('POST', 'PUT', 'PATCH');
+  // Whatever ends a resource comes last, and children before their parents.
+  const endings = [
+    ...withMethod('DELETE').sort((a, b) => b.path.length - a.path.length),
+    ...writes.filter(({ path }) => path.endsWith('/cancellation')),
+  ];
+  // Reads follow the writes, so that they also show any access that a write has gained.
+  const rest = [...writes.filter((each) => !endings.includes(each)), ...withMethod('GET'), ...endings];
+  // Setting a password would leave no other session to end.
+  const ordered = [...new Set([...operations.filter(({ name }) => name === 'DELETE /v1/sessions/{id}'), ...rest])];
+  assert.equal(ordered.length, operations.length);
+  const violations: string[] = [];
+  for (const operation of ordered) violations.push(...(await sweep(operation)));
+  const current = await snapshot();
+  violations.push(
+    ...original.filter((row) => !current.includes(row)).map((row) => `changed or deleted: ${row}`),
+    ...current.filter((row) => !original.includes(row)).map((row) => `written: ${row}`),
+  );
+  assert.equal(violations.length, 0, [...new Set(violations)].join('\n'));
+});
+
+test('no stream, feed or CAP message reveals anything outside the zone', async () => {
+  // Machine tokens cannot connect to streams.
+  const listeners = callers.filter(({ handle, token }) => token === undefined || handle?.startsWith('north-'));
+  const [control, ...others] = await Promise.all(
+    [root, ...listeners].map(async ({ token }) => await listen(platform, token)),
+  );
+  const alerts = [...(targets['alerts']?.foreign ?? []), ...(await raiseQuakes())];
+  const leaks: string[] = [];
+  for (const [index, collect] of others.entries()) {
+    for (const [source, text] of await collect(alerts)) {
+      leaks.push(...findMarkers(text).map((marker) => `${listeners[index]?.name}: ${source}: ${marker}`));
+    }
+  }
+  const everything = await control?.(alerts);
+  assert.deepEqual(leaks, []);
+  for (const source of ['socket', 'relay', 'events', 'active', 'feed.atom', `${alerts[0]}/cap`]) {
+    assert.match(everything?.get(source) ?? '', /canary-device/, `control: ${source}`);
+  }
+});
+
+test('no email or webhook reveals anything outside the zone', async () => {
+  await platform.deliver(raiseQuakes);
+  const { sharedMail, northMail, hooks } = platform;
+  const textOf = (mail: ReceivedMail) => [mail.headers, partOf(mail, 'text/plain'), partOf(mail, 'text/html')].join();
+  const mailsTo = (name: string) =>
+    sharedMail.mails
+      .filter(({ recipients }) => recipients.includes(`${name}@example.org`))
+      .map(textOf)
+      .join();
+  const postsTo = (id: string) =>
+    hooks.posts
+      .filter(({ path }) => path.startsWith(`/${id}`))
+      .map(({ headers, body }) => JSON.stringify([headers, body.toString()]))
+      .join();
+  const received = {
+    account: mailsTo('northerner'),
+    mailServer: northMail.mails.map(textOf).join(),
+    webhook: postsTo('north-'),
+    subscriber: mailsTo('subscriber'),
+  };
+  for (const [who, text] of Object.entries(received)) {
+    assert.match(text, /Earthquake/, who);
+    assert.deepEqual({ who, markers: findMarkers(text) }, { who, markers: [] });
+  }
+  assert.doesNotMatch(received.mailServer, /#welcome=|subscriber@/);
+  assert.match(mailsTo('root'), /canary-home/, 'control');
+  assert.match(postsTo('siren'), /canary-bearer.*canary-device/, 'control');
+});

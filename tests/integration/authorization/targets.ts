@@ -1,0 +1,85 @@
+import { mailTokenOf } from '../../../control/routes/stop-mails.ts';
+import { PUSH_KEYS } from '../../support/told-people.ts';
+import type { Platform } from './platform.ts';
+import type { seedTwoZones } from './two-zones.ts';
+
+/** Ids as seen from `north`. */
+export interface Ids {
+  readonly own?: readonly string[];
+  /** Visible, but not to be changed. */
+  readonly shared?: readonly string[];
+  /** Invisible. */
+  readonly foreign?: readonly string[];
+}
+
+/** By the path segment that precedes an id. */
+export type Targets = Readonly<Record<string, Ids>>;
+
+/** Adds the remaining kinds of resource to both zones, and lists all ids. */
+export async function seedTargets(
+  { api, succeed, hooks }: Platform,
+  { root, north, south }: Awaited<ReturnType<typeof seedTwoZones>>,
+  alerts: Ids,
+): Promise<Targets> {
+  for (const [token, name, zones, people] of [
+    [north, 'north', ['north'], ['northerner']],
+    [south, 'canary', ['south'], ['canary-account']],
+    [root, 'shared', null, ['northerner', 'canary-account']],
+  ] as const) {
+    await succeed(token, 'POST /v1/tokens', { name: token === north ? 'north-token' : 'canary-token' });
+    await succeed(token, 'POST /v1/invitations', { zones });
+    await succeed(token, 'POST /v1/me/push', {
+      endpoint: `${hooks.url}/${name}`,
+      keys: PUSH_KEYS,
+      label: `${name}-phone`,
+    });
+    await succeed(token, 'POST /v1/drills', {
+      name: `${name}-drill`,
+      to: { people },
+      channels: ['mail'],
+      time_zone: 'UTC',
+      at_night: true,
+    });
+  }
+  await succeed(root, 'POST /v1/blocks', { whom: '192.0.2.99', for_s: 3600 });
+  await succeed(south, `POST /v1/alerts/${alerts.foreign?.[0]}/comments`, { text: 'canary-comment' });
+  const job = await succeed(south, 'POST /v1/devices/imports', { name: 'canary-file', content: btoa('id\n') });
+
+  const ids = async (from: string) =>
+    (await api.stores.database.query<{ id: string }>(`SELECT id FROM ${from}`)).rows.map(({ id }) => id);
+  const split = async (table: string, isOwn: string) => ({
+    own: await ids(`${table} WHERE ${isOwn}`),
+    foreign: await ids(`${table} WHERE (${isOwn}) IS NOT TRUE`),
+  });
+  const ofNorth = `account_id IN (SELECT id FROM accounts WHERE zones = '{north}')`;
+  const [northerner = ''] = await ids(`accounts WHERE handle = 'northerner'`);
+  return {
+    alerts,
+    devices: { own: ['north-1'], foreign: ['canary-device', 'nowhere-1'] },
+    keys: { own: ['spare', '1'] },
+    metrics: { own: ['x'] },
+    zones: { own: ['north'], foreign: ['south'] },
+    rules: { own: ['shaking'], shared: ['shared-rule', 'both-devices', 'quake'], foreign: ['canary-rule'] },
+    accounts: { own: ['northerner'], foreign: ['canary-account', 'root', 'both-zones'] },
+    channels: { own: ['north-spare'], shared: ['mail', 'siren'], foreign: ['canary-siren', 'canary-hook'] },
+    routes: { own: ['night'], shared: ['shared-route'], foreign: ['canary-route', 'canary-own-route'] },
+    leave: { own: [mailTokenOf(api.accounts.keyRing, 'north-route', northerner)] },
+    jobs: { foreign: [String(job['id'])] },
+    blocks: { foreign: await ids('api_blocks') },
+    'api-keys': await split('api_keys', `device_id = 'north-1'`),
+    tokens: await split('machine_tokens', ofNorth),
+    sessions: await split('sessions', ofNorth),
+    push: await split('push_subscriptions', ofNorth),
+    invitations: await split('invitations', `zones = '{north}'`),
+    drills: {
+      own: await ids(`drills WHERE name = 'north-drill'`),
+      shared: await ids(`drills WHERE name = 'shared-drill'`),
+      foreign: await ids(`drills WHERE name = 'canary-drill'`),
+    },
+    deliveries: {
+      own: await ids(`deliveries WHERE channel_id = 'north-hook'`),
+      shared: await ids(`deliveries WHERE channel_id = 'siren' AND severity = 'Extreme'`),
+      foreign: await ids(`deliveries WHERE route_id = 'canary-route'`),
+    },
+  };
+}
