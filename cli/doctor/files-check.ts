@@ -2,11 +2,12 @@ import { readFileSync } from 'node:fs';
 import { readValues, type Environment } from '../../platform/config/read-values.ts';
 import { readJwksFile } from '../../platform/crypto/jwks-file.ts';
 import { explainUnreadable } from '../../platform/files/read-text-file.ts';
+import { GEOIP_FIX, parseGeoIpDatabase } from '../../platform/geoip/geoip-database.ts';
 import { explainUnusable } from '../../platform/http/tls-files.ts';
 import { StartupError } from '../../platform/lifecycle/startup-error.ts';
 import { configurations } from '../../services/configurations.ts';
 import { requireWholeTls, tlsFilesIn } from '../../services/ingest/config.ts';
-import { problem, type Finding } from './finding.ts';
+import { problem, warning, type Finding } from './finding.ts';
 
 /** Settings whose names end so name a file; `NAME_FILE` is read with the settings themselves. */
 const NAMES_A_FILE = /_PATH$/;
@@ -15,6 +16,7 @@ const PATH_SETTINGS = configurations
   .filter((name) => NAMES_A_FILE.test(name));
 const JWKS = 'TELLTALE_BROADCASTER_JWKS_PATH';
 const JWKS_FIX = '"telltale token" makes one, and says where it is';
+const GEOIP = 'TELLTALE_API_GEOIP_PATH';
 const TLS = /^TELLTALE_INGEST_TLS_/;
 const CERT = 'TELLTALE_INGEST_TLS_CERT_PATH';
 
@@ -27,10 +29,12 @@ export function checkFiles(environment: Environment): readonly Finding[] {
     if (finding !== undefined) unreadable.set(setting, finding);
   }
   const jwksPath = values[JWKS];
+  const geoIpPath = values[GEOIP];
   const isTlsReadable = ![...unreadable.keys()].some((setting) => TLS.test(setting));
   return [
     ...unreadable.values(),
     ...(jwksPath === undefined || unreadable.has(JWKS) ? [] : checkJwks(jwksPath)),
+    ...(geoIpPath === undefined || unreadable.has(GEOIP) ? [] : checkGeoIp(geoIpPath)),
     ...(isTlsReadable ? checkTls(values) : []),
   ];
 }
@@ -61,6 +65,13 @@ function checkJwks(path: string): readonly Finding[] {
     const found = `${JWKS}: ${path} is no JWKS of P-256 keys with a kid each (${messageOf(error)})`;
     return [problem('settings', found, `correct ${JWKS} or the file; ${JWKS_FIX}`)];
   }
+}
+
+function checkGeoIp(path: string): readonly Finding[] {
+  const parsed = parseGeoIpDatabase(readFileSync(path));
+  if (!parsed.ok) return [problem('settings', `${GEOIP}: ${path} ${parsed.error}`, GEOIP_FIX)];
+  const gap = parsed.value.warning;
+  return gap === undefined ? [] : [warning('settings', `${GEOIP}: ${path} ${gap}`, GEOIP_FIX)];
 }
 
 function checkTls(values: Readonly<Record<string, string>>): readonly Finding[] {

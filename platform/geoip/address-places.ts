@@ -1,21 +1,20 @@
 import { readFile, stat } from 'node:fs/promises';
-import { Reader, type CityResponse } from 'mmdb-lib';
+import { reject } from '../../core/result.ts';
+import { explainUnreadable } from '../files/read-text-file.ts';
 import type { Logger } from '../log/logger.ts';
-
-/** Where an address is, as far as a file of the operator knows. */
-export interface AddressPlace {
-  /** ISO 3166-1, two letters. */
-  readonly country: string | null;
-  readonly city: string | null;
-}
-
-const UNKNOWN: AddressPlace = { country: null, city: null };
+import {
+  GEOIP_FIX,
+  parseGeoIpDatabase,
+  UNKNOWN_PLACE,
+  type AddressPlace,
+  type GeoIpDatabase,
+} from './geoip-database.ts';
 
 /** Countries and cities of addresses by a MaxMind DB file, which is read again when it has changed. */
 export class AddressPlaces {
   readonly #path: string | undefined;
   readonly #log: Logger;
-  #reader: Reader<CityResponse> | undefined;
+  #database: GeoIpDatabase | undefined;
   #version = '';
 
   /** @param path undefined for none: then all is unknown */
@@ -26,7 +25,7 @@ export class AddressPlaces {
 
   /** Whether anything is known. */
   get isKnown(): boolean {
-    return this.#reader !== undefined;
+    return this.#database !== undefined;
   }
 
   /** To be called now and then. A file that cannot be read leaves what is known. */
@@ -36,19 +35,24 @@ export class AddressPlaces {
     const version = file === undefined ? 'missing' : `${file.mtimeMs}:${file.size}:${file.ino}`;
     if (version === this.#version) return;
     this.#version = version;
-    try {
-      this.#reader = new Reader<CityResponse>(await readFile(this.#path));
-      this.#log.info({ path: this.#path, type: this.#reader.metadata.databaseType }, 'countries of addresses are read');
-    } catch (error) {
-      this.#log.error({ err: error, path: this.#path }, 'this is no MaxMind DB file that can be read');
+    const path = this.#path;
+    const parsed = await readFile(path).then(parseGeoIpDatabase, (error: unknown) =>
+      reject(`cannot be read (${explainUnreadable(error)})`),
+    );
+    if (!parsed.ok) {
+      const effect = this.isKnown ? 'the previous file stays in use' : 'country blocks have no effect';
+      this.#log.error({ path }, `the GeoIP file ${parsed.error}, so ${effect}: ${GEOIP_FIX}`);
+      return;
     }
+    this.#database = parsed.value;
+    const { type, warning } = parsed.value;
+    if (warning === undefined) this.#log.info({ path, type }, 'GeoIP file loaded');
+    else this.#log.warn({ path, type }, `the GeoIP file ${warning}: ${GEOIP_FIX}`);
   }
 
   /** @param source an address, or the network that it counts as */
   find(source: string | null): AddressPlace {
-    if (source === null || this.#reader === undefined) return UNKNOWN;
-    const found = this.#reader.get(source.split('/')[0] ?? '');
-    const country = found?.country ?? found?.registered_country;
-    return { country: country?.iso_code ?? null, city: found?.city?.names.en ?? null };
+    if (source === null || this.#database === undefined) return UNKNOWN_PLACE;
+    return this.#database.find(source.split('/')[0] ?? '');
   }
 }

@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import ipaddr from 'ipaddr.js';
 
 type Value = string | number | { readonly [name: string]: Value };
 
@@ -32,18 +33,31 @@ export function writeMmdb(
   path: string,
   networks: Readonly<Record<string, { readonly country: string; readonly city?: string }>>,
 ): void {
+  const records = Object.entries(networks).map(([network, { country, city }]): [string, Value] => [
+    network,
+    {
+      country: { iso_code: country, names: { en: country } },
+      ...(city !== undefined && { city: { names: { en: city } } }),
+    },
+  ]);
+  writeMmdbRecords(path, Object.fromEntries(records));
+}
+
+/** Like `writeMmdb`, with records of any layout. The networks are either all IPv4 or all IPv6. */
+export function writeMmdbRecords(path: string, networks: Readonly<Record<string, Value>>): void {
+  const ipVersion = Object.keys(networks).some((network) => network.includes(':')) ? 6 : 4;
   // Each node has a record for the next bit 0 and one for 1: another node, or undefined for what is unknown.
   type Node = [Node | number | undefined, Node | number | undefined];
   const root: Node = [undefined, undefined];
   const nodes: Node[] = [root];
   const data: Buffer[] = [];
   let size = 0;
-  for (const [network, { country, city }] of Object.entries(networks)) {
+  for (const [network, fields] of Object.entries(networks)) {
     const [address = '', bits = '32'] = network.split('/');
-    const number = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+    const bytes = ipaddr.parse(address).toByteArray();
     let node = root;
     for (let bit = 0; bit < Number(bits); bit += 1) {
-      const side = Math.floor(number / 2 ** (31 - bit)) % 2;
+      const side = ((bytes[bit >> 3] ?? 0) >> (7 - (bit % 8))) & 1;
       if (bit === Number(bits) - 1) node[side] = size;
       else {
         const next = node[side];
@@ -56,10 +70,7 @@ export function writeMmdb(
         }
       }
     }
-    const record = encode({
-      country: { iso_code: country, names: { en: country } },
-      ...(city !== undefined && { city: { names: { en: city } } }),
-    });
+    const record = encode(fields);
     data.push(record);
     size += record.length;
   }
@@ -76,7 +87,7 @@ export function writeMmdb(
     }
   }
   const about = {
-    ...{ node_count: nodes.length, record_size: 32, ip_version: 4, database_type: 'Telltale-Test-City' },
+    ...{ node_count: nodes.length, record_size: 32, ip_version: ipVersion, database_type: 'Telltale-Test-City' },
     ...{ binary_format_major_version: 2, binary_format_minor_version: 0, build_epoch: 1_700_000_000 },
     ...{ description: { en: 'test' } },
   };

@@ -12,6 +12,7 @@ import { runTelltale } from '../../support/command-line.ts';
 import { assertFinds, diagnose } from '../../support/doctor.ts';
 import type { ServiceSettings } from '../../support/process.ts';
 import { startPostgres } from '../../support/restartable-postgres.ts';
+import { writeMmdbRecords } from '../../support/mmdb-file.ts';
 
 const run = promisify(execFile);
 const JWKS = 'TELLTALE_BROADCASTER_JWKS_PATH';
@@ -133,4 +134,14 @@ test('a database whose certificate nobody has signed: psql connects, and doctor 
   });
   assert.equal((await databaseFindings('uselibpqcompat=true&sslmode=require')).database?.level, 'ok');
   await rm(folderOfServer, { recursive: true });
+});
+
+test('a GeoIP file without countries is a problem, and one without IPv6 a warning', async () => {
+  for (const [record, level, found] of [
+    [{ asn: 64_500 }, 'problem', /has no country codes/],
+    [{ country_code: 'MX' }, 'warning', /has no IPv6 networks/],
+  ] as const) {
+    writeMmdbRecords(path('geoip.mmdb'), { '203.0.113.0/24': record });
+    assertFinds(await lookAt({ [PLACES]: path('geoip.mmdb') }), 'settings', level, { found, fix: /GeoLite2/ });
+  }
 });
