@@ -43,6 +43,15 @@ export const OPERATOR_REFUSALS = {
   'second-factor-missing': 403,
   /** An admin without one comes from another machine. */
   'password-missing': 503,
+  /** The change affects how the account signs in, and the session is too old to authorize it. */
+  'reauthentication-needed': 403,
+  /** The identity at the provider is linked to another account. */
+  'identity-in-use': 409,
+  /** Single sign-on is not configured. */
+  'no-provider': 409,
+  'provider-unavailable': 502,
+  /** Unlinking would leave the account without a password or an identity. */
+  'last-sign-in-method': 409,
   /** An old refresh token came again: somebody else has it. */
   'session-stolen': 401,
   /** Too often; `retry_after_s` says when again. */

@@ -13,7 +13,8 @@ import { findConsole, formatLink } from './sign-in-link.ts';
 
 export interface AccountOptions extends OutputOptions {
   readonly name?: string;
-  readonly email?: string;
+  readonly email?: string | false;
+  readonly sso?: boolean;
   readonly role?: string;
   readonly zone?: readonly string[];
   readonly everywhere?: boolean;
@@ -23,10 +24,19 @@ export interface AccountOptions extends OutputOptions {
 
 const NAMES = { handle: '', zones: '--zone' };
 
-function readMembers({ name, email, role, zone, everywhere = false, secondFactor = true }: AccountOptions): object {
+function readMembers({
+  name,
+  email,
+  role,
+  zone,
+  everywhere = false,
+  secondFactor = true,
+  sso = true,
+}: AccountOptions): object {
   if (everywhere && zone !== undefined) throw new UsageFailure('give --everywhere or --zone, not both');
   const members = {
-    ...{ name, email, role, zones: everywhere ? null : zone },
+    ...{ name, email: email === false ? null : email, role, zones: everywhere ? null : zone },
+    ...(!sso && { sso: false }),
     ...(!secondFactor && { second_factor: false }),
   };
   return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined));

@@ -37,6 +37,8 @@ export function addAccountCommands(program: Command): void {
       examples: ['accounts set maria --role admin --everywhere', 'accounts set maria --no-second-factor'],
     }),
   )
+    .option('--no-email', 'remove the e-mail address')
+    .option('--no-sso', 'unlink the single sign-on identity and end its sessions')
     .option(
       '--no-second-factor',
       'remove the second factor of somebody who has lost the authenticator and all recovery codes',
@@ -62,6 +64,13 @@ export function addAccountCommands(program: Command): void {
     examples: ['accounts sign-out maria'],
   }).action(async (handle: string, options: OutputOptions) =>
     (await import('./change-accounts.ts')).signOut(handle, options),
+  );
+  addCommand(accounts, {
+    usage: 'reset-password <handle>',
+    description: 'print a link with which somebody chooses a new password, valid once within an hour',
+    examples: ['accounts reset-password maria'],
+  }).action(async (handle: string, options: OutputOptions) =>
+    (await import('./sign-in-link.ts')).printSignInLink(handle, options, 'reset'),
   );
   addCommand(accounts, {
     usage: 'link [handle]',

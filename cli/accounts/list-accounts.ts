@@ -17,10 +17,17 @@ export async function listAccounts(options: OutputOptions): Promise<void> {
       accounts.push(...page);
       if (page.length < PAGE) break;
     }
-    const rows = accounts.map(({ handle, name, email, role, zones, disabled, last_seen_at: seenAt }) => [
-      ...[handle, name, email ?? '', disabled ? `${role}, disabled` : role],
-      ...[zones === null ? 'everywhere' : zones.map(({ id }) => id).join(', ') || 'nowhere', seenAt ?? 'never'],
-    ]);
+    const rows = accounts.map(
+      ({ handle, name, email, pending_email: pending, role, zones, disabled, last_seen_at: seenAt }) => [
+        ...[
+          handle,
+          name,
+          email ?? (pending === null ? '' : `${pending} (unconfirmed)`),
+          disabled ? `${role}, disabled` : role,
+        ],
+        ...[zones === null ? 'everywhere' : zones.map(({ id }) => id).join(', ') || 'nowhere', seenAt ?? 'never'],
+      ],
+    );
     const heads = ['account', 'name', 'e-mail', 'role', 'sees', 'signed in'];
     tellResult(options, { accounts }, accounts.length === 0 ? ['no accounts'] : formatTable(heads, rows));
   });

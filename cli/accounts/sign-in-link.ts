@@ -28,12 +28,16 @@ export function formatLink(console: string, { code }: SignInLink): string {
   return `${new URL('/', console).href}#welcome=${code}`;
 }
 
-export async function printSignInLink(handle: string | undefined, options: OutputOptions): Promise<void> {
+export async function printSignInLink(
+  handle: string | undefined,
+  options: OutputOptions,
+  method: 'link' | 'reset' = 'link',
+): Promise<void> {
   const console = await findConsole();
   await withAccounts(async (stores) => {
     const made = await (handle === undefined
       ? createWelcomeLink(stores, localOperator())
-      : createSignInLink(stores, localOperator(), handle));
+      : createSignInLink(stores, localOperator(), handle, { method }));
     const link = takeOutcome(made);
     const { handle: whose, expires_at } = link;
     tellResult(options, { handle: whose, expires_at, link: formatLink(console, link) }, [formatLink(console, link)]);

@@ -40,6 +40,7 @@ function forget(): void {
   access = undefined;
   mayAsk.value = false;
   localStorage.removeItem(SECRET);
+  owed.value = undefined;
   me.value = null;
 }
 
@@ -80,23 +81,24 @@ async function renew(): Promise<void> {
   }
 }
 
-async function learnWho(): Promise<void> {
+export async function loadMe(): Promise<void> {
   const token = await accessToken();
   const { data } = await request(meSchema, '/v1/me', { headers: { authorization: `Bearer ${token}` } });
-  me.value = data;
+  // The user may have signed out while the request was in flight.
+  if (hasSession()) me.value = data;
 }
 
 export async function signIn(how: SignIn): Promise<void> {
   const body = { ...how, client: 'browser' } satisfies SignIn;
   keep((await request(sessionSchema, '/v1/sessions', { method: 'POST', body })).data);
-  await learnWho();
+  await loadMe();
 }
 
 /** Makes an account, and is signed in. */
 export async function join(person: Join): Promise<void> {
   const body = { ...person, client: 'browser' } satisfies Join;
   keep((await request(sessionSchema, '/v1/accounts/join', { method: 'POST', body })).data);
-  await learnWho();
+  await loadMe();
 }
 
 /** Whether somebody may be signed in here, before the API has been asked. */
@@ -108,7 +110,7 @@ export async function resume(): Promise<void> {
     me.value = null;
     return;
   }
-  await learnWho();
+  await loadMe();
 }
 
 export async function signOut(): Promise<void> {

@@ -1,6 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { me, owed } from '../api/session.ts';
 import { listen, stopListening } from '../live/live-alerts.ts';
+import { ResetDialog } from '../pages/profile/reset-dialog.tsx';
 import { SignInPage } from '../pages/sign-in/sign-in-page.tsx';
 import { Sprite } from '../pieces/sprite.tsx';
 import { language, texts } from '../texts/texts.ts';
@@ -10,10 +11,10 @@ import { openPage } from './open-pages.tsx';
 import { lazy } from './lazy.tsx';
 import { findPage, mayOpen } from './pages.tsx';
 import { address } from './router.ts';
-import { start, startFailure, wasSignedIn } from './start.ts';
+import { finishSignIn, start, startFailure, wasSignedIn } from './start.ts';
 import { Toasts } from './toast.tsx';
 
-const OwedPage = lazy(async () => (await import('../pages/people/owed-page.tsx')).OwedPage);
+const OwedPage = lazy(async () => (await import('../pages/profile/owed-page.tsx')).OwedPage);
 
 export function App() {
   useEffect(() => void start(), []);
@@ -27,6 +28,9 @@ export function App() {
     if (isIn) listen();
     else stopListening();
   }, [isIn]);
+  useEffect(() => {
+    if (who) finishSignIn();
+  }, [who?.id]);
   return (
     <>
       <Sprite />
@@ -35,6 +39,9 @@ export function App() {
       ) : isIn ? (
         <Frame>
           <Page />
+          {who?.is_resetting_password === true && owed.value !== 'password-missing' && (
+            <ResetDialog username={who.handle} />
+          )}
         </Frame>
       ) : (
         <SignInPage />

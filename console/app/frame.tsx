@@ -153,6 +153,7 @@ function Preferences() {
           {texts.value.push.here}
         </button>
       )}
+      <a href="/settings/profile">{texts.value.profile.title}</a>
       <a href={findManual(address.value.pathname)}>{t.manual}</a>
       <a href="/drills">{texts.value.drills.title}</a>
       <label class="field">

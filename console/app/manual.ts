@@ -9,6 +9,7 @@ const PAGES = {
   '/security/audit': 'people.html#who-changed-what',
   '/settings/channels': 'notifications.html',
   '/settings/people': 'people.html',
+  '/settings/profile': 'sign-in.html',
   '/settings/zones': 'rules.html#zones',
   '/statistics': 'monitoring.html',
 } as const satisfies Readonly<Record<string, string>>;

@@ -77,6 +77,12 @@ export const PAGES: readonly ConsolePage[] = [
     Page: lazy(async () => (await import('../pages/people/people-page.tsx')).PeoplePage),
   },
   {
+    path: '/settings/profile',
+    section: 'settings',
+    name: (texts) => texts.profile.title,
+    Page: lazy(async () => (await import('../pages/profile/profile-page.tsx')).ProfilePage),
+  },
+  {
     path: '/settings/zones',
     section: 'settings',
     name: (texts) => texts.zones.title,

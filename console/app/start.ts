@@ -2,7 +2,9 @@ import { signal } from '@preact/signals';
 import { ApiError } from '../api/api-error.ts';
 import { loadPlatform } from '../api/load-platform.ts';
 import { hasSession, me, resume, signIn } from '../api/session.ts';
+import { redeemEmailCode, saveEmailCode } from './confirm-email.ts';
 import { findPage } from './pages.tsx';
+import { go } from './router.ts';
 
 /** Why nobody is signed in, where that is not simply so. */
 export const startFailure = signal<'link-used' | 'unreachable' | undefined>(undefined);
@@ -14,18 +16,37 @@ export const challenge = signal<string | undefined>(undefined);
 
 const WELCOME = /^#welcome=(.+)$/;
 const JOIN = /^#join=(.+)$/;
+const CONFIRM_EMAIL = /^#confirm-email=(.+)$/;
 const TRY_AGAIN_MS = 3000;
 
 /** Somebody was signed in here, and no link says otherwise: pages show themselves while it is found out whether that still holds. */
 export const wasSignedIn = hasSession() && !WELCOME.test(location.hash) && !JOIN.test(location.hash);
 
+// A link pasted into an open tab changes only the fragment, which does not load the page again.
+addEventListener('hashchange', () => {
+  if ([WELCOME, JOIN, CONFIRM_EMAIL].some((link) => link.test(location.hash))) location.reload();
+});
+
+/** Clears the state of the sign-in forms, so that signing out leads to the password form. */
+export function finishSignIn(): void {
+  invitation.value = undefined;
+  challenge.value = undefined;
+  startFailure.value = undefined;
+  if (location.pathname === '/sign-in') go('/', 'replace');
+  void redeemEmailCode();
+}
+
 /** Signs in by the link that brought somebody here, or goes on with the session of this browser. */
-export async function start(): Promise<void> {
-  const code = WELCOME.exec(location.hash)?.[1];
+export async function start(code = WELCOME.exec(location.hash)?.[1]): Promise<void> {
+  const emailCode = CONFIRM_EMAIL.exec(location.hash)?.[1];
+  if (emailCode !== undefined) {
+    saveEmailCode(emailCode);
+    history.replaceState(null, '', location.pathname);
+  }
   const invited = JOIN.exec(location.hash)?.[1];
   if (invited !== undefined) {
     history.replaceState(null, '', location.pathname);
-    invitation.value = decodeURIComponent(invited);
+    invitation.value = invited;
     me.value = null;
     return;
   }
@@ -34,7 +55,7 @@ export async function start(): Promise<void> {
     else {
       // It works once, and has no business in the history.
       history.replaceState(null, '', location.pathname);
-      await signIn({ method: 'link', code: decodeURIComponent(code) });
+      await signIn({ method: 'link', code });
     }
     startFailure.value = undefined;
   } catch (error) {
@@ -43,10 +64,10 @@ export async function start(): Promise<void> {
       startFailure.value = code === undefined || challenge.value !== undefined ? undefined : 'link-used';
       me.value = null;
       // Whoever is signed in already does not need the link.
-      if (code !== undefined) await resume().catch(() => undefined);
+      if (startFailure.value === 'link-used') await resume().catch(() => undefined);
     } else {
       startFailure.value = 'unreachable';
-      setTimeout(() => void start(), TRY_AGAIN_MS);
+      setTimeout(() => void start(code), TRY_AGAIN_MS);
       return;
     }
   }

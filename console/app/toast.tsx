@@ -22,6 +22,7 @@ export function explain(error: unknown): string {
   const t = texts.value.problem;
   if (!(error instanceof ApiError)) return t.failed(error instanceof Error ? error.message : String(error));
   if (error.problem === undefined) return t.unreachable;
+  if (error.problem.code === 'reauthentication-needed') return texts.value.profile.signInAgain;
   if (error.status === 404) return t.notFound;
   return error.status === 403 ? t.notAllowed : t.failed(error.message);
 }

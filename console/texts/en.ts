@@ -5,6 +5,7 @@ import { JOINED } from '../format/measures.ts';
 import type { Span } from '../format/times.ts';
 import { enManage } from './en-manage.ts';
 import { telling } from './telling/en.ts';
+import { profile, signIn } from './account/en.ts';
 import { people } from './people-en.ts';
 import { security } from './security/en.ts';
 
@@ -16,6 +17,8 @@ export const en = {
   ...enManage,
   language: 'English',
   people,
+  profile,
+  signIn,
   security,
   span,
   ago: (since: Span) => (since.unit === 's' && since.count < 1 ? 'now' : `${span(since)} ago`),
@@ -66,20 +69,6 @@ export const en = {
     noAccessHint: 'It needs a higher role or access to all zones. Ask a global admin.',
     lostHint: 'Check the address.',
     toNow: 'Go to the first page',
-  },
-
-  signIn: {
-    title: 'Sign in',
-    email: 'E-mail',
-    password: 'Password',
-    submit: 'Sign in',
-    linkInstead: 'I have no password',
-    linkHint: 'Whoever runs Telltale can make you a link that signs you in once:',
-    always: 'Alerts go out whether or not anybody is signed in.',
-    wrong: 'Wrong e-mail or password.',
-    tooMany: (seconds: number) => `Too many tries. The next one is possible in ${seconds} s.`,
-    linkUsed: 'This link has been used, or is more than an hour old. This makes another one:',
-    opening: 'Signing in',
   },
 
   problem: {

@@ -6,6 +6,7 @@ import type { Span } from '../format/times.ts';
 import type { Texts } from './en.ts';
 import { esManage } from './es-manage.ts';
 import { telling } from './telling/es.ts';
+import { profile, signIn } from './account/es.ts';
 import { people } from './people-es.ts';
 import { security } from './security/es.ts';
 
@@ -19,6 +20,8 @@ export const es: Texts = {
   ...esManage,
   language: 'Español',
   people,
+  profile,
+  signIn,
   security,
   span,
   ago: (since) => (since.unit === 's' && since.count < 1 ? 'ahora' : `hace ${span(since)}`),
@@ -71,20 +74,6 @@ export const es: Texts = {
     noAccessHint: 'Requiere un rol superior o acceso a todas las zonas. Un administrador global puede concederlo.',
     lostHint: 'Quizá sobra una letra en la dirección.',
     toNow: 'Ir a la primera página',
-  },
-
-  signIn: {
-    title: 'Iniciar sesión',
-    email: 'Correo electrónico',
-    password: 'Contraseña',
-    submit: 'Entrar',
-    linkInstead: 'No tengo contraseña',
-    linkHint: 'Quien administra Telltale puede darle un enlace que sirve para entrar una vez:',
-    always: 'Las alertas salen aunque nadie haya iniciado sesión.',
-    wrong: 'El correo y la contraseña no coinciden.',
-    tooMany: (seconds) => `Demasiados intentos. El próximo será posible en ${seconds} s.`,
-    linkUsed: 'Este enlace ya se usó o tiene más de una hora. Así se hace otro:',
-    opening: 'Iniciando sesión',
   },
 
   problem: {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { handleSchema } from '../operations/account.ts';
+import { emailSchema, handleSchema } from '../operations/account.ts';
 import { lineSchema, momentSchema, namedSchema, pageOf } from './parts.ts';
 
 /** `/v1/sessions`, `/v1/me` and `/v1/accounts`. */
@@ -61,12 +61,16 @@ export const accountSchema = z.object({
   name: z.string(),
   /** Null for whoever asks and is neither an admin nor the account itself. */
   email: z.string().nullable(),
+  /** Entered by the user and not yet confirmed; it receives only the confirmation link. */
+  pending_email: z.string().nullable(),
   role: roleSchema,
   /** Null for all; empty for none. */
   zones: z.array(namedSchema).nullable(),
   disabled: z.boolean(),
   /** Whether signing in asks for a code too. */
   has_second_factor: z.boolean(),
+  /** Whether a single sign-on identity is linked. */
+  has_sso: z.boolean(),
   created_at: momentSchema,
   last_seen_at: momentSchema.nullable(),
 });
@@ -79,6 +83,10 @@ export const signInLinkSchema = z.object({ handle: z.string(), code: z.string(),
 /** `GET /v1/me` */
 export const meSchema = accountSchema.extend({
   has_password: z.boolean(),
+  /** What this session needs to change the password, the address or single sign-on: nothing, `current`, or a new sign-in. */
+  reauthentication: z.enum(['none', 'password', 'sign-in']),
+  /** The session has just been opened by a password reset link, and no password has been set since. */
+  is_resetting_password: z.boolean(),
   /** Of the console; null for that of the browser. */
   language: z.enum(['en', 'es']).nullable(),
 });
@@ -139,8 +147,15 @@ export const joinSchema = z.strictObject({
   code: z.string().min(1).max(200).optional(),
   handle: handleSchema,
   name: lineSchema(100).optional(),
+  /** Pending until it is confirmed. */
+  email: emailSchema.optional(),
   password: z.string().min(12, '12 characters at least').max(1000),
 });
+
+/** `POST /v1/accounts/join/sso` */
+export const joinWithSsoSchema = joinSchema.pick({ code: true, handle: true, name: true });
+/** The provider's login page, to be opened in the browser that made the request. */
+export const ssoRedirectSchema = z.object({ url: z.string() });
 
 export type Join = z.input<typeof joinSchema>;
 
@@ -148,13 +163,28 @@ export type Join = z.input<typeof joinSchema>;
 export const signInWaysSchema = z.object({
   /** Whether anybody may make an account. */
   sign_up: z.boolean(),
+  /** Whether there is an email channel for `POST /v1/recoveries`. */
+  password_reset: z.boolean(),
   /** A provider of OpenID Connect, at `/v1/sessions/provider`. */
   provider: z.object({ name: z.string() }).nullable(),
 });
 
-/** `PUT /v1/me/password` */
-export const changePasswordSchema = z.strictObject({
-  /** Not needed by whoever has none yet. */
+/** `POST` and `DELETE /v1/me/sso` */
+export const reauthenticationSchema = z.strictObject({
+  /** The current password, if `reauthentication` of `GET /v1/me` asks for it. */
   current: password.optional(),
+});
+
+/** `PUT /v1/me/email`: null removes the address; the pending address resends its confirmation link. */
+export const changeEmailSchema = reauthenticationSchema.extend({ email: emailSchema.nullable() });
+export const changedEmailSchema = z.object({
+  /** False if there is nothing to confirm, or no email channel. */
+  confirmation_sent: z.boolean(),
+});
+/** `POST /v1/me/email/confirmation`: the code of the link `/settings/profile#confirm-email=<code>`. */
+export const confirmEmailSchema = z.strictObject({ code: z.string().min(1).max(200) });
+
+/** `PUT /v1/me/password` */
+export const changePasswordSchema = reauthenticationSchema.extend({
   password: z.string().min(12, '12 characters at least').max(1000),
 });

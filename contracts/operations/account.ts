@@ -45,5 +45,7 @@ export const accountChangeSchema = z.strictObject({
   language: z.enum(['en', 'es']).nullable().optional(),
   /** For whoever has lost the authenticator and all recovery codes. */
   second_factor: z.literal(false).optional(),
+  /** Unlinks the single sign-on identity and ends its sessions. */
+  sso: z.literal(false).optional(),
 });
 export type AccountChange = z.output<typeof accountChangeSchema>;

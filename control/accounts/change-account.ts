@@ -1,4 +1,3 @@
-import type { PoolClient } from 'pg';
 import type { AccountChange } from '../../contracts/operations/account.ts';
 import { accept } from '../../core/result.ts';
 import { mayDo, type Actor } from '../actor.ts';
@@ -7,17 +6,18 @@ import { changeWithAudit } from '../change-with-audit.ts';
 import { withdrawExcessInvitations } from '../invitations/change-invitations.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
+import { removeIdentities } from '../sso/stored-identity.ts';
 import { refuseUnknownZones, refuseWithoutAdmin, rightsOf } from './change-accounts.ts';
 import { refuseWider } from './refuse-wider.ts';
 import {
   findAccountBy,
   findAccountInScope,
   noSuchAccount,
-  sealEmail,
   subjectOfAccount,
   type AccountStores,
   type KnownAccount,
 } from './stored-account.ts';
+import { writeEmail } from './write-email.ts';
 
 /** What people change of their own accounts; all else is for admins. */
 const OWN_MEMBERS: readonly string[] = ['name', 'language'] satisfies (keyof AccountChange)[];
@@ -53,19 +53,27 @@ export async function changeAccount(
     const zones = await refuseUnknownZones(client, change.zones);
     if (!zones.ok) return zones;
     const { name, email, language, has_second_factor: hasFactor } = before;
-    const facts = { name, email, language, second_factor: hasFactor, ...rightsOf(before) };
-    const after = { ...facts, ...withoutUndefined(change) };
+    const facts = {
+      name,
+      email,
+      language,
+      pending_email: before.pending_email,
+      second_factor: hasFactor,
+      sso: before.has_sso,
+      ...rightsOf(before),
+    };
+    const after = { ...facts, ...withoutUndefined(change), ...(change.email !== undefined && { pending_email: null }) };
     const compared = compareMembers(facts, after);
     if (compared === undefined) return accept({ result: before, facts: [] });
-    const { sealed, hash } = sealEmail(keyRing, before.id, after.email ?? null);
-    if (await isTaken(client, before.id, hash)) {
-      return refuse('account-exists', 'another account has this e-mail address');
+    if (change.email !== undefined) {
+      const written = await writeEmail(client, keyRing, before, change.email);
+      if (!written.ok) return written;
     }
     await client.query(
-      `UPDATE accounts SET name = $2, email_sealed = $3, email_hash = $4, role = $5, zones = $6, disabled = $7, language = $8,
-         version = version + 1 WHERE id = $1`,
-      [before.id, after.name, sealed, hash, after.role, after.zones, after.disabled, after.language],
+      'UPDATE accounts SET name = $2, role = $3, zones = $4, disabled = $5, language = $6, version = version + 1 WHERE id = $1',
+      [before.id, after.name, after.role, after.zones, after.disabled, after.language],
     );
+    if (before.has_sso && !after.sso) await removeIdentities(client, before.id);
     if (hasFactor && !after.second_factor) await removeSecondFactor(client, before.id);
     const admin = mayDo(before, 'admin') ? await refuseWithoutAdmin(client) : accept(undefined);
     if (!admin.ok) return admin;
@@ -85,11 +93,6 @@ export async function changeAccount(
       facts: [{ action: 'account.change', subject: subjectOfAccount(handle), ...compared }, ...withdrawn],
     });
   });
-}
-
-async function isTaken(client: PoolClient, id: string, hash: Buffer | null): Promise<boolean> {
-  const { rowCount } = await client.query('SELECT FROM accounts WHERE email_hash = $1 AND id <> $2', [hash, id]);
-  return rowCount !== 0;
 }
 
 function withoutUndefined(change: AccountChange): Partial<AccountChange> {

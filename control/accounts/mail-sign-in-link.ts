@@ -12,9 +12,9 @@ import {
   subjectOfAccount,
   type AccountStores,
 } from './stored-account.ts';
-import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
+import { SENDS_ACCOUNT_MAIL } from './account-mail-channels.ts';
 
-export type AccountMail = 'invitation' | 'recovery' | 'new-country';
+type AccountMail = 'invitation' | 'recovery' | 'new-country' | 'confirm-email' | 'email-change';
 
 /** What a mail to an account is about. */
 interface AboutMail {
@@ -75,8 +75,8 @@ export async function planAccountMail(
     `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about)
      SELECT $1, 'account', ids[1], ids[2:], $2, $3 FROM (
        SELECT array_agg(id ORDER BY failing_since IS NOT NULL, id) AS ids FROM channels
-       WHERE ${IS_SHARED_MAIL_SERVER} AND NOT needs_review) c
-     WHERE ids IS NOT NULL AND ($4 = 'invitation' OR NOT EXISTS (
+       WHERE ${SENDS_ACCOUNT_MAIL}) c
+     WHERE ids IS NOT NULL AND ($4 IN ('invitation', 'confirm-email') OR NOT EXISTS (
        SELECT FROM deliveries d WHERE d.purpose = 'account' AND d.recipient = $2 AND d.about->>'mail' = $4 AND d.created_at > now() - interval '${ONE_IN}'))
      RETURNING id`,
     [randomUUID(), `account:${accountId}`, JSON.stringify(about), about.mail],

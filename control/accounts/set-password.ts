@@ -3,7 +3,9 @@ import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type Outcome } from '../outcome.ts';
-import { findAccountBy, noSuchAccount, subjectOfAccount, type AccountStores } from './stored-account.ts';
+import { reauthenticate } from '../sessions/reauthentication.ts';
+import { revokeLinks } from './create-sign-in-link.ts';
+import { findOwnAccount, subjectOfAccount, type AccountStores } from './stored-account.ts';
 
 export interface PasswordStores extends AccountStores {
   readonly passwords: Passwords;
@@ -17,54 +19,55 @@ export interface Passwords {
 }
 
 export interface NewPassword {
-  /** Not needed by whoever has none yet. */
+  /** Not needed for a first password, or shortly after signing in by a link. */
   readonly current?: string | undefined;
   readonly password: string;
 }
 
 /**
- * Sets the actor's own password. Who holds another session of the account has to sign in again.
+ * Sets the actor's own password. Revokes unused sign-in links, ends the other sessions and returns their ids.
  *
  * @param session that goes on
  */
 export async function setOwnPassword(
-  { database, keyRing, passwords }: PasswordStores,
+  stores: PasswordStores,
   actor: Actor,
   { current, password }: NewPassword,
   session: string | undefined,
-): Promise<Outcome<undefined>> {
-  const handle = actor.name.replace(/^operator:/, '');
-  const account = await findAccountBy(database, keyRing, 'handle', handle);
-  if (account === undefined) return noSuchAccount(handle);
+): Promise<Outcome<readonly string[]>> {
+  const { database, passwords } = stores;
+  const own = await findOwnAccount(stores, actor);
+  if (!own.ok) return own;
+  const account = own.value;
   const weak = explainWeakPassword(password, [account.handle, account.name, account.email ?? '']);
   if (weak !== undefined) return refuse('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
-  const { rows } = await database.query<{ password_hash: string | null }>(
-    'SELECT password_hash FROM accounts WHERE id = $1',
-    [account.id],
-  );
-  const before = rows[0]?.password_hash ?? null;
-  if (before !== null && !(await passwords.verify(before, current ?? ''))) {
-    const detail = 'this is not your present password';
-    return refuse('schema-invalid', detail, [{ pointer: '/current', detail }]);
-  }
+  const before = await reauthenticate(stores, account, { session, current });
+  if (!before.ok) return before;
   const hash = await passwords.hash(password);
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     // Another change that came first wins: what was verified is no longer the password.
     const { rowCount } = await client.query(
       `UPDATE accounts SET password_hash = $2, version = version + 1
        WHERE id = $1 AND password_hash IS NOT DISTINCT FROM $3`,
-      [account.id, hash, before],
+      [account.id, hash, before.value],
     );
     if (rowCount === 0) return refuse('version-mismatch', 'the password was changed in the meantime');
-    await client.query(
+    await revokeLinks(client, account.id);
+    // A link replaces the current password only once.
+    await client.query(`UPDATE sessions SET method = 'password' WHERE id = $1 AND method IN ('link', 'reset')`, [
+      session ?? null,
+    ]);
+    const { rows: ended } = await client.query<{ id: string }>(
       `UPDATE sessions SET ended_at = now(), ended_why = 'password-changed'
-       WHERE account_id = $1 AND ended_at IS NULL AND id IS DISTINCT FROM $2`,
+       WHERE account_id = $1 AND ended_at IS NULL AND id IS DISTINCT FROM $2 RETURNING id`,
       [account.id, session ?? null],
     );
     const members = { password: null };
     return accept({
-      result: undefined,
-      facts: [{ action: 'account.password', subject: subjectOfAccount(handle), before: members, after: members }],
+      result: ended.map(({ id }) => id),
+      facts: [
+        { action: 'account.password', subject: subjectOfAccount(account.handle), before: members, after: members },
+      ],
     });
   });
 }

@@ -16,6 +16,8 @@ export interface KnownAccount {
   readonly handle: string;
   readonly name: string;
   readonly email: string | null;
+  /** Entered by the user and not yet confirmed. */
+  readonly pending_email: string | null;
   readonly role: Role;
   /** Null for everywhere. */
   readonly zones: readonly { readonly id: string; readonly name: string }[] | null;
@@ -23,13 +25,15 @@ export interface KnownAccount {
   readonly version: number;
   readonly has_password: boolean;
   readonly has_second_factor: boolean;
+  readonly has_sso: boolean;
   readonly language: 'en' | 'es' | null;
   readonly created_at: string;
   readonly last_seen_at: string | null;
 }
 
-type AccountRow = Omit<KnownAccount, 'email' | 'created_at' | 'last_seen_at'> & {
+type AccountRow = Omit<KnownAccount, 'email' | 'pending_email' | 'created_at' | 'last_seen_at'> & {
   readonly email_sealed: string | null;
+  readonly pending_email_sealed: string | null;
   readonly created_at: Date;
   readonly last_seen_at: Date | null;
 };
@@ -38,6 +42,7 @@ type AccountRow = Omit<KnownAccount, 'email' | 'created_at' | 'last_seen_at'> & 
 const ACCOUNT = `
   a.id, a.handle, a.name, a.email_sealed, a.role, a.disabled, a.version, a.password_hash IS NOT NULL AS has_password,
   a.totp_sealed IS NOT NULL AS has_second_factor, a.language, a.created_at, a.last_seen_at,
+  a.pending_email_sealed, EXISTS (SELECT FROM account_identities i WHERE i.account_id = a.id) AS has_sso,
   CASE WHEN a.zones IS NULL THEN NULL ELSE coalesce((
     SELECT jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id)
     FROM unnest(a.zones) own (id) LEFT JOIN zones z ON z.id = own.id), '[]') END AS zones`;
@@ -67,6 +72,24 @@ export async function findAccountInScope(
   return coversZones(actor.zones, account?.zones?.map(({ id }) => id) ?? null) ? account : undefined;
 }
 
+export async function findOwnAccount(
+  { database, keyRing }: AccountStores,
+  actor: Actor,
+): Promise<Outcome<KnownAccount>> {
+  if (!actor.name.startsWith('operator:')) return refuse('forbidden', 'this needs an account, not a machine token');
+  const handle = actor.name.slice('operator:'.length);
+  const account = await findAccountBy(database, keyRing, 'handle', handle);
+  return account === undefined ? noSuchAccount(handle) : { ok: true, value: account };
+}
+
+/** Reads an account that is known to exist, and locks it until the transaction ends. */
+export async function lockAccount(client: PoolClient, keyRing: KeyRing, id: string): Promise<KnownAccount> {
+  await client.query('SELECT FROM accounts WHERE id = $1 FOR UPDATE', [id]);
+  const account = await findAccountBy(client, keyRing, 'id', id);
+  if (account === undefined) throw new Error(`account ${id} does not exist`);
+  return account;
+}
+
 export async function loadAccounts(
   database: Pick<PoolClient, 'query'>,
   keyRing: KeyRing,
@@ -91,15 +114,23 @@ export async function listAccountsAfter(
 }
 
 function openAccount(row: AccountRow, keyRing: KeyRing): KnownAccount {
-  const { email_sealed: sealed, created_at: createdAt, last_seen_at: seenAt, ...account } = row;
+  const {
+    email_sealed: sealed,
+    pending_email_sealed: pending,
+    created_at: createdAt,
+    last_seen_at: seenAt,
+    ...account
+  } = row;
   return {
     ...account,
     email: sealed === null ? null : keyRing.open(sealed, placeOfEmail(row.id)),
+    pending_email: pending === null ? null : keyRing.open(pending, placeOfPendingEmail(row.id)),
     created_at: createdAt.toISOString(),
     last_seen_at: seenAt?.toISOString() ?? null,
   };
 }
 
+export const placeOfPendingEmail = (id: string) => ({ table: 'accounts', column: 'pending_email_sealed', row: id });
 const placeOfEmail = (id: string) => ({ table: 'accounts', column: 'email_sealed', row: id });
 
 /** The two columns that an address is kept in: one to read it, one to find it. */

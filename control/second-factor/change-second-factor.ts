@@ -13,6 +13,7 @@ import {
 import type { Actor } from '../actor.ts';
 import { changeWithAudit, type Change } from '../change-with-audit.ts';
 import type { Outcome } from '../outcome.ts';
+import { findRecentSignIn, refuseOldSession } from '../sessions/reauthentication.ts';
 import { checkCode, hashOfRecoveryCode, placeOfSecret, refuseCode } from './check-code.ts';
 
 const SECRET_BYTES = 20;
@@ -26,9 +27,15 @@ export interface FactorSecret {
 }
 
 /** A secret for the actor's authenticator. It counts once a code has proved that somebody has it. */
-export async function beginSecondFactor(stores: AccountStores, actor: Actor): Promise<Outcome<FactorSecret>> {
+export async function beginSecondFactor(
+  stores: AccountStores,
+  actor: Actor,
+  session?: string,
+): Promise<Outcome<FactorSecret>> {
   const secret = randomBytes(SECRET_BYTES);
-  return await changeOwn(stores, actor, 'begin', async (client, { id, handle }) => {
+  return await changeOwn(stores, actor, 'begin', async (client, { id, handle, has_second_factor: isReplacing }) => {
+    // A recent sign-in has passed the authenticator that is being replaced.
+    if (isReplacing && (await findRecentSignIn(client, session)) === undefined) return refuseOldSession();
     const sealed = stores.keyRing.seal(secret.toString('base64url'), placeOfSecret('totp_next_sealed', id));
     await client.query('UPDATE accounts SET totp_next_sealed = $2 WHERE id = $1', [id, sealed]);
     return accept({ secret: toBase32(secret), uri: otpauthUri(secret, { issuer: ISSUER, account: handle }) });

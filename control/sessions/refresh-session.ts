@@ -49,7 +49,8 @@ export async function refreshSession(
     }
     if (decision.kind === 'rotated') {
       await client.query(
-        `UPDATE sessions SET generation = $2, replaced_at_ms = $3, refreshed_at = now(), expires_at = now() + $4 * interval '1 day'
+        `UPDATE sessions SET generation = $2, replaced_at_ms = $3, refreshed_at = now(),
+           expires_at = least(now() + $4 * interval '1 day', max_expires_at)
          WHERE id = $1`,
         [session, decision.state.generation, decision.state.replacedAtMs, SESSION_DAYS],
       );
@@ -63,7 +64,7 @@ export async function refreshSession(
 async function lockSession(client: PoolClient, id: string): Promise<SessionRow | undefined> {
   const { rows } = await client.query<SessionRow>(
     `SELECT account_id, client, generation, replaced_at_ms FROM sessions
-     WHERE id = $1 AND ended_at IS NULL AND expires_at > now() FOR UPDATE`,
+     WHERE id = $1 AND ended_at IS NULL AND least(expires_at, max_expires_at) > now() FOR UPDATE`,
     [id],
   );
   return rows[0];

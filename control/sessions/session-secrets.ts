@@ -1,5 +1,6 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
+import { SIGN_IN_METHODS, type SignInMethod } from './open-session.ts';
 
 /** What a refresh token says once it is proved. */
 export interface RefreshClaim {
@@ -35,10 +36,10 @@ export const isBrowserSecret = (keyRing: KeyRing, session: string, secret: strin
 /** Who has proved one factor, and how. */
 export interface HalfSession {
   readonly account: string;
-  readonly by: 'password' | 'link';
+  readonly by: SignInMethod;
 }
 
-const CHALLENGE = /^tc_([0-9a-f-]{36})_(password|link)_(\d{1,12})_([A-Za-z0-9_-]{43})$/;
+const CHALLENGE = /^tc_([0-9a-f-]{36})_([a-z]+)_(\d{1,12})_([A-Za-z0-9_-]{43})$/;
 const CHALLENGE_GOOD_FOR_MS = 5 * 60_000;
 
 /** What somebody holds between the password and the code: it opens nothing else. */
@@ -51,8 +52,24 @@ export function readChallenge(keyRing: KeyRing, challenge: string, nowMs: number
   const [, account, by, expiresS, proof] = CHALLENGE.exec(challenge) ?? [];
   if (account === undefined || proof === undefined || Number(expiresS) * 1000 < nowMs) return undefined;
   if (!isSame(proof, prove(keyRing, 'second-factor', `${account}.${by}.${expiresS}`))) return undefined;
-  return { account, by: by === 'link' ? 'link' : 'password' };
+  const method = SIGN_IN_METHODS.find((each) => each === by);
+  return method && { account, by: method };
 }
+
+const EMAIL_CODE_TTL_S = 3 * 86_400;
+
+/** Proves access to a mailbox, for one account. It cannot be used to sign in. */
+export function makeEmailCode(keyRing: KeyRing, account: string, email: string, nowMs: number): string {
+  return signEmail(keyRing, account, email, Math.ceil(nowMs / 1000) + EMAIL_CODE_TTL_S);
+}
+
+export function isEmailCode(keyRing: KeyRing, account: string, email: string, code: string, nowMs: number): boolean {
+  const expiresS = Number.parseInt(code, 10);
+  return expiresS * 1000 > nowMs && isSame(code, signEmail(keyRing, account, email, expiresS));
+}
+
+const signEmail = (keyRing: KeyRing, account: string, email: string, expiresS: number): string =>
+  `${expiresS}_${prove(keyRing, 'confirm-email', `${account} ${expiresS} ${email}`)}`;
 
 const prove = (keyRing: KeyRing, purpose: string, text: string): string =>
   keyRing.hash(purpose, text).toString('base64url');

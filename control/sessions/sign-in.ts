@@ -12,7 +12,14 @@ import {
 import { changeWithAudit, type Change } from '../change-with-audit.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import { checkCode } from '../second-factor/check-code.ts';
-import { accountActor, openSession, type OpenedSession, type SignInSource } from './open-session.ts';
+import {
+  accountActor,
+  describeMethod,
+  openSession,
+  type OpenedSession,
+  type SignInMethod,
+  type SignInSource,
+} from './open-session.ts';
 import type { HalfSession } from './session-secrets.ts';
 
 /** A session, or what is proved so far where a code of the second factor has to follow. */
@@ -71,15 +78,17 @@ export async function signInByLink(
   const account = id === undefined ? undefined : await findAccountBy(database, keyRing, 'id', id);
   if (account === undefined) return refuseLink();
   return await changeWithAudit(database, accountActor(account, source.address), 'viewer', async (client) => {
-    const used = await client.query('DELETE FROM sign_in_links WHERE code_hash = $1 AND expires_at > now()', [
-      codeHash,
-    ]);
     const { rows: enabled } = await client.query<FactorRow>(
       `SELECT ${HAS_SECOND_FACTOR} FROM accounts WHERE id = $1 AND NOT disabled FOR UPDATE`,
       [account.id],
     );
-    if (used.rowCount === 0 || enabled[0] === undefined) return refuseLink();
-    return accept(await proceed(client, account, source, 'link', enabled[0]));
+    // Lock order: the account, then its links.
+    const { rows: used } = await client.query<{ method: SignInMethod }>(
+      'DELETE FROM sign_in_links WHERE code_hash = $1 AND expires_at > now() RETURNING method',
+      [codeHash],
+    );
+    if (used[0] === undefined || enabled[0] === undefined) return refuseLink();
+    return accept(await proceed(client, account, source, used[0].method, enabled[0]));
   });
 }
 
@@ -96,7 +105,12 @@ async function proceed(
     return { result: { opened: result }, facts };
   }
   const subject = subjectOfAccount(account.handle);
-  const fact = { action: 'session.begin', subject, before: null, after: { client: source.client, by } } as const;
+  const fact = {
+    action: 'session.begin',
+    subject,
+    before: null,
+    after: { client: source.client, ...describeMethod(by) },
+  } as const;
   return { result: { half: { account: account.id, by } }, facts: [fact] };
 }
 
@@ -119,7 +133,7 @@ export async function signInByCode(
 const refuseLink = () =>
   refuse(
     'unauthorized',
-    'this link was used already or is over an hour old; "telltale accounts link" makes another one',
+    'this link was used already or has expired; "Forgot password?" or "telltale accounts link <username>" makes another one',
   );
 
 async function loadPasswordHash(

@@ -1,7 +1,9 @@
 import { pino } from 'pino';
 import { z } from 'zod';
 import { addAccountRoutes } from '../../services/api/accounts/account-routes.ts';
+import { addProfileRoutes } from '../../services/api/accounts/profile-routes.ts';
 import { addSecondFactorRoutes } from '../../services/api/accounts/second-factor-routes.ts';
+import { addSsoRoutes } from '../../services/api/accounts/sso-routes.ts';
 import { addAlertRoutes } from '../../services/api/alerts/alert-routes.ts';
 import { addPackRoutes } from '../../services/api/devices/pack-routes.ts';
 import { describeApi } from '../../services/api/http/api-document.ts';
@@ -38,7 +40,9 @@ export async function createApiDocument(): Promise<ApiDocument> {
   const stores = unasked as never;
   const operations = new Operations(server, stores);
   addSessionRoutes(operations, stores);
-  addAccountRoutes(operations, stores, stores);
+  addProfileRoutes(operations, stores, stores);
+  addSsoRoutes(operations, stores);
+  addAccountRoutes(operations, stores);
   addSecondFactorRoutes(operations, stores, stores);
   addVisitorRoutes(operations, stores);
   addAlertRoutes(operations, stores, stores);

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
+import { DEFAULT_PROVIDER_SESSION_MAX_AGE_S } from '../../control/sessions/open-session.ts';
 import { isCapSender } from '../../core/alerts/cap.ts';
 import {
   foreignPrefixes,
@@ -116,6 +117,13 @@ export const apiSettings = {
     .describe('OpenID Connect provider with which people can sign in'),
   TELLTALE_API_OIDC_CLIENT_ID: z.string().min(1).default('telltale').describe('client id at that provider'),
   TELLTALE_API_OIDC_CLIENT_SECRET: z.string().min(1).optional().describe('client secret at that provider'),
+  TELLTALE_API_OIDC_CLIENT_AUTH: z
+    .enum(['auto', 'client_secret_basic', 'client_secret_post'])
+    .default('auto')
+    .describe('`client_secret_basic` or `client_secret_post`; `auto` posts the secret if the provider offers that'),
+  TELLTALE_API_OIDC_SESSION_MAX_AGE_S: integer(300, 31_622_400)
+    .default(DEFAULT_PROVIDER_SESSION_MAX_AGE_S)
+    .describe('time after which a single sign-on session ends, even while it is in use'),
   TELLTALE_API_OIDC_NAME: z
     .string()
     .min(1)

@@ -17,6 +17,7 @@ import { signRequest } from '../../platform/http/service-signature.ts';
 import { openJobQueue } from '../../platform/jobs/job-queues.ts';
 import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
+import type { Logger } from '../../platform/log/logger.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
@@ -27,7 +28,9 @@ import { isExposed, RequestGuard } from './access/request-guard.ts';
 import { RightsCache } from './access/rights-cache.ts';
 import { sendDenial } from './access/send-denial.ts';
 import { addAccountRoutes } from './accounts/account-routes.ts';
+import { addProfileRoutes } from './accounts/profile-routes.ts';
 import { addSecondFactorRoutes } from './accounts/second-factor-routes.ts';
+import { addSsoRoutes } from './accounts/sso-routes.ts';
 import { addAlertRoutes } from './alerts/alert-routes.ts';
 import { ALERTS_PATH, AlertRelay } from './alert-sockets/alert-relay.ts';
 import type { ApiConfig } from './config.ts';
@@ -47,6 +50,7 @@ import { addNotificationRoutes } from './notifications/notification-routes.ts';
 import { addPublicRoutes } from './public/public-routes.ts';
 import { addResources } from './resources.ts';
 import { Provider } from './sessions/provider.ts';
+import { ProviderFlow } from './sessions/provider-flow.ts';
 import { addProviderRoutes } from './sessions/provider-routes.ts';
 import { openSessionCookie } from './sessions/session-cookie.ts';
 import { addSessionRoutes } from './sessions/session-routes.ts';
@@ -131,19 +135,23 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   const operations = new Operations(server, visitors.guard.limited(createAuthentication(access)));
   const attempts = new Attempts({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
   const maySignUp = config.TELLTALE_API_SIGN_UP === 'open';
-  const provider = openProvider(config);
+  const provider = openProvider(config, log);
   const people = { stores, maySignUp, provider, addressOf: ({ raw }: Pick<FastifyRequest, 'raw'>) => addressOf(raw) };
-  addSessionRoutes(operations, { ...people, tokens, rights, cookie, attempts });
-  if (provider !== undefined) {
-    addProviderRoutes(server, {
-      ...people,
+  const providerMaxAgeS = config.TELLTALE_API_OIDC_SESSION_MAX_AGE_S;
+  addSessionRoutes(operations, { ...people, tokens, rights, cookie, attempts, providerMaxAgeS });
+  const flow =
+    provider &&
+    new ProviderFlow({
       provider,
+      keyRing: stores.keyRing,
       port,
       log,
       publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl),
     });
-  }
-  addAccountRoutes(operations, stores, { attempts, rights });
+  if (flow !== undefined) addProviderRoutes(server, { ...people, flow, log });
+  addProfileRoutes(operations, stores, { attempts, rights });
+  addSsoRoutes(operations, { ...people, flow, attempts });
+  addAccountRoutes(operations, stores);
   addVisitorRoutes(operations, { stores, rights, places: visitors.places });
   addSecondFactorRoutes(operations, stores, { attempts, rights });
   addAlertRoutes(operations, stores, {
@@ -196,11 +204,12 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   log.info({ host, port }, 'listening');
 }
 
-function openProvider(config: ApiConfig): Provider | undefined {
+function openProvider(config: ApiConfig, log: Logger): Provider | undefined {
   const { TELLTALE_API_OIDC_ISSUER: issuer, TELLTALE_API_OIDC_NAME: name } = config;
   if (issuer === undefined) return undefined;
   return new Provider({
-    ...{ issuer: new URL(issuer), name },
+    ...{ issuer: new URL(issuer), name, log },
+    clientAuth: config.TELLTALE_API_OIDC_CLIENT_AUTH,
     clientId: config.TELLTALE_API_OIDC_CLIENT_ID,
     clientSecret: config.TELLTALE_API_OIDC_CLIENT_SECRET,
   });

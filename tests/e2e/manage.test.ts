@@ -164,7 +164,7 @@ test('a table of devices says which line is wrong, and once it is mended each de
 test('whoever is invited for one zone sees that zone alone, in every page, search, export and in what is heard', async () => {
   await browser.go(ana, '/settings/people');
   await (await ana.waitForSelector('::-p-xpath(//label[normalize-space(.)="North"]//input)'))?.click();
-  await press(ana, 'Make a link');
+  await press(ana, 'Create invitation link');
   await ana.waitForSelector('[role=status] .command code');
   const invitation = await textOf(ana, '[role=status] .command code');
 
@@ -173,9 +173,9 @@ test('whoever is invited for one zone sees that zone alone, in every page, searc
   await viewer.goto('about:blank');
   await viewer.goto(invitation);
   await type(viewer, 'Name', 'Vera');
-  await type(viewer, 'Short name', 'vera');
+  await type(viewer, 'Username', 'vera');
   await type(viewer, 'Password', 'a long walk by the sea');
-  await press(viewer, 'Come in');
+  await press(viewer, 'Create account');
   await says(viewer, 'Hearing');
   await eventually(async () => {
     await measure(OTHER, 12);

@@ -10,6 +10,7 @@ import { Icon } from '../../pieces/icon.tsx';
 import { Empty } from '../../pieces/loaded.tsx';
 import { Switch } from '../../pieces/switch.tsx';
 import { texts } from '../../texts/texts.ts';
+import { AccountDialog } from './account-dialog.tsx';
 import { ZonesDialog } from './zones-dialog.tsx';
 
 type Accounts = readonly Account[];
@@ -94,8 +95,8 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
   );
 }
 
-const namesOf = ({ name, handle, zones }: Account): string =>
-  [name, handle, ...(zones ?? []).map((zone) => zone.name)].join(' ');
+const namesOf = ({ name, handle, email, pending_email: pending, zones }: Account): string =>
+  [name, handle, email, pending, ...(zones ?? []).map((zone) => zone.name)].join(' ');
 
 /** Names of zones, or what none and all are called. */
 export function zonesText(zones: Account['zones']): string {
@@ -106,9 +107,10 @@ export function zonesText(zones: Account['zones']): string {
 
 function AccountRow({ account, loaded }: { readonly account: Account; readonly loaded: Resource<Accounts> }) {
   const t = texts.value;
-  const { name, handle, role, zones, disabled, last_seen_at: seenAt } = account;
+  const { name, handle, email, pending_email: pending, role, zones, disabled, last_seen_at: seenAt } = account;
   const isOwn = handle === me.value?.handle;
   const [isChoosing, setChoosing] = useState(false);
+  const [isEditing, setEditing] = useState(false);
   const send = async (body: object): Promise<void> => {
     try {
       await ask(accountSchema, `/v1/accounts/${encodeURIComponent(handle)}`, { method: 'PATCH', body });
@@ -126,8 +128,12 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
       <td>
         <span class="who">
           <span class="name">{name}</span>
+          <small>{email ?? (pending === null ? t.people.noEmail : t.people.unconfirmed(pending))}</small>
           <small>
             {[handle, isOwn && t.people.you, disabled && t.people.disabled].filter(Boolean).join(', ')}{' '}
+            <button class="link" aria-label={t.people.editAccount(name)} onClick={() => setEditing(true)}>
+              {t.people.edit}
+            </button>{' '}
             {!isOwn && (
               <button class="link" onClick={() => void change({ disabled: !disabled })}>
                 {disabled ? t.people.enable : t.people.disable}
@@ -135,6 +141,15 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
             )}
           </small>
         </span>
+        {isEditing && (
+          <AccountDialog
+            account={account}
+            closed={() => {
+              setEditing(false);
+              loaded.reload();
+            }}
+          />
+        )}
       </td>
       <td class="role">
         <select

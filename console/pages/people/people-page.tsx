@@ -7,9 +7,6 @@ import { Loaded } from '../../pieces/loaded.tsx';
 import { texts } from '../../texts/texts.ts';
 import { AccountPanel } from './account-panel.tsx';
 import { InvitePanel } from './invite-panel.tsx';
-import { FactorPanel } from './factor-panel.tsx';
-import { PasswordPanel } from './password-panel.tsx';
-import { SessionPanel } from './session-panel.tsx';
 import { TokenPanel } from './token-panel.tsx';
 import './people.css';
 
@@ -37,12 +34,7 @@ export function PeoplePage() {
           {isAdmin && <Loaded from={accounts}>{(all) => <AccountPanel accounts={all} loaded={accounts} />}</Loaded>}
           <TokenPanel />
         </div>
-        <div>
-          {isAdmin && <InvitePanel />}
-          <PasswordPanel />
-          <FactorPanel />
-          <SessionPanel />
-        </div>
+        <div>{isAdmin && <InvitePanel />}</div>
       </div>
     </main>
   );

@@ -1,40 +1,18 @@
-import { textOf } from '../../format/text-of.ts';
-import { useState } from 'preact/hooks';
 import { signIn } from '../../api/session.ts';
-import { Icon } from '../../pieces/icon.tsx';
+import { textOf } from '../../format/text-of.ts';
 import { texts } from '../../texts/texts.ts';
-import { explainRefusal } from './explain-refusal.ts';
+import { AuthForm } from './auth-form.tsx';
 
-/** After the password, or the link. */
+/** The second factor, after a password, a link or single sign-on. */
 export function CodeForm({ challenge }: { readonly challenge: string }) {
-  const t = texts.value.people;
-  const [problem, setProblem] = useState<string | undefined>(undefined);
-  const submit = async (form: HTMLFormElement): Promise<void> => {
-    try {
-      await signIn({ method: 'code', challenge, code: textOf(new FormData(form), 'code') });
-    } catch (error) {
-      setProblem(explainRefusal(error));
-    }
-  };
+  const { signIn: t, people } = texts.value;
+  const submit = (data: FormData) => signIn({ method: 'code', challenge, code: textOf(data, 'code') });
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        void submit(event.currentTarget);
-      }}
-    >
-      <h1>{t.codeTitle}</h1>
-      {problem !== undefined && (
-        <p class="problem" role="alert">
-          <Icon name="cross" />
-          <span>{problem}</span>
-        </p>
-      )}
+    <AuthForm title={t.codeTitle} action={people.send} submit={submit} messages={{ unauthorized: t.codeExpired }}>
       <label class="field">
-        {t.code} <input class="input code" name="code" autocomplete="one-time-code" required autofocus />
+        {people.code} <input class="input code" name="code" autocomplete="one-time-code" required />
         <small>{t.codeHint}</small>
       </label>
-      <button class="btn main">{t.send}</button>
-    </form>
+    </AuthForm>
   );
 }

@@ -1,12 +1,18 @@
 import { ApiError } from '../../api/api-error.ts';
+import { address } from '../../app/router.ts';
 import { explain } from '../../app/toast.tsx';
 import { texts } from '../../texts/texts.ts';
 
-/** Why somebody is not signed in. */
-export function explainRefusal(error: unknown): string {
-  const t = texts.value.signIn;
+/** @param messages by problem code, whose meaning depends on the form */
+export function explainRefusal(error: unknown, messages: Readonly<Record<string, string>>): string {
   if (!(error instanceof ApiError) || error.problem === undefined) return explain(error);
   const { code, retry_after_s: retryAfterS, detail } = error.problem;
-  if (error.status === 429) return t.tooMany(Math.ceil(retryAfterS ?? 60));
-  return code === 'unauthorized' ? t.wrong : (detail ?? explain(error));
+  if (error.status === 429) return texts.value.signIn.tooMany(Math.ceil(retryAfterS ?? 60));
+  return messages[code] ?? detail ?? explain(error);
+}
+
+/** Explains the `?refused=` with which the API redirects after a failed single sign-on. */
+export function explainSsoRefusal(): string | undefined {
+  const reason = address.value.searchParams.get('refused');
+  return Object.entries(texts.value.signIn.refused).find(([code]) => code === reason)?.[1];
 }

@@ -1,64 +1,68 @@
-import { textOf } from '../../format/text-of.ts';
 import { useState } from 'preact/hooks';
+import { ssoRedirectSchema } from '../../../contracts/api/sessions.ts';
+import { request } from '../../api/request.ts';
 import { join } from '../../api/session.ts';
-import { Icon } from '../../pieces/icon.tsx';
+import { tell } from '../../app/toast.tsx';
+import { textOf } from '../../format/text-of.ts';
 import { texts } from '../../texts/texts.ts';
+import { NewPasswordField } from '../profile/credential-fields.tsx';
+import { AuthForm, Problem } from './auth-form.tsx';
 import { explainRefusal } from './explain-refusal.ts';
 
 const HANDLE = '[a-z0-9][a-z0-9._\\-]{0,31}';
-const SHORTEST_PASSWORD = 12;
 
-/** Whoever was invited, or signs up, makes an account. @param code of the invitation */
-export function JoinForm({ code }: { readonly code: string | undefined }) {
-  const t = texts.value.people;
-  const [problem, setProblem] = useState<string | undefined>(undefined);
-  const submit = async (form: HTMLFormElement): Promise<void> => {
-    const given = new FormData(form);
-    const text = (member: string): string => textOf(given, member);
+interface JoinFormProps {
+  /** Invitation code; undefined for open sign-up. */
+  readonly code: string | undefined;
+  readonly provider: string | undefined;
+  readonly canSend: boolean;
+}
+
+export function JoinForm({ code, provider, canSend }: JoinFormProps) {
+  const { signIn: t, people, profile } = texts.value;
+  const [ssoProblem, setSsoProblem] = useState<string>();
+  const messages = { unauthorized: t.refused['invitation-invalid'], 'account-exists': t.usernameTaken };
+  const registrationOf = (data: FormData) => ({ code, handle: textOf(data, 'handle'), name: textOf(data, 'name') });
+  const submit = async (data: FormData): Promise<void> => {
+    const email = textOf(data, 'email').trim() || undefined;
+    await join({ ...registrationOf(data), email, password: textOf(data, 'password') });
+    if (email !== undefined) tell(canSend ? profile.confirmationSent : profile.pendingNoChannel);
+  };
+  const joinWithSso = async (form: HTMLFormElement | null): Promise<void> => {
+    if (form === null) return;
+    const required = form.querySelectorAll<HTMLInputElement>('[name=name], [name=handle]');
+    if (![...required].every((input) => input.reportValidity())) return;
     try {
-      await join({
-        ...(code !== undefined && { code }),
-        ...{ handle: text('handle'), name: text('name'), password: text('password') },
-      });
+      const body = registrationOf(new FormData(form));
+      location.assign((await request(ssoRedirectSchema, '/v1/accounts/join/sso', { method: 'POST', body })).data.url);
     } catch (error) {
-      setProblem(explainRefusal(error));
+      setSsoProblem(explainRefusal(error, messages));
     }
   };
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        void submit(event.currentTarget);
-      }}
-    >
-      <h1>{t.joinTitle}</h1>
-      <p>{t.joinHint}</p>
-      {problem !== undefined && (
-        <p class="problem" role="alert">
-          <Icon name="cross" />
-          <span>{problem}</span>
-        </p>
+    <AuthForm title={t.joinTitle} action={t.join} submit={submit} messages={messages}>
+      <label class="field">
+        {people.name} <input class="input" name="name" autocomplete="name" maxLength={100} required />
+      </label>
+      <label class="field">
+        {t.username}{' '}
+        <input class="input" name="handle" autocomplete="username" autocapitalize="none" pattern={HANDLE} required />
+        <small>{t.usernameHint}</small>
+      </label>
+      {provider !== undefined && (
+        <>
+          <Problem text={ssoProblem} />
+          <button type="button" class="btn" onClick={(event) => void joinWithSso(event.currentTarget.form)}>
+            {t.joinWithProvider(provider)}
+          </button>
+          <p class="or">{t.orPassword}</p>
+        </>
       )}
       <label class="field">
-        {t.name} <input class="input" name="name" autocomplete="name" maxLength={100} required autofocus />
+        {t.email} <input class="input" name="email" inputMode="email" autocomplete="email" />
+        <small>{t.emailHint}</small>
       </label>
-      <label class="field">
-        {t.handle} <input class="input" name="handle" autocomplete="username" pattern={HANDLE} required />
-        <small>{t.handleHint}</small>
-      </label>
-      <label class="field">
-        {texts.value.signIn.password}{' '}
-        <input
-          class="input"
-          name="password"
-          type="password"
-          autocomplete="new-password"
-          minLength={SHORTEST_PASSWORD}
-          required
-        />
-        <small>{t.passwordHint}</small>
-      </label>
-      <button class="btn main">{t.join}</button>
-    </form>
+      <NewPasswordField label={t.password} />
+    </AuthForm>
   );
 }

@@ -1,86 +1,20 @@
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
-import {
-  accountSchema,
-  accountsSchema,
-  changeMeSchema,
-  changePasswordSchema,
-  meSchema,
-  signInLinkSchema,
-  type Account,
-} from '../../../contracts/api/sessions.ts';
+import { accountSchema, accountsSchema, signInLinkSchema, type Account } from '../../../contracts/api/sessions.ts';
 import { pageQuerySchema } from '../../../contracts/api/parts.ts';
 import { accountChangeSchema, newAccountSchema } from '../../../contracts/operations/account.ts';
 import { addAccount } from '../../../control/accounts/add-account.ts';
 import { changeAccount } from '../../../control/accounts/change-account.ts';
 import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
 import { findAccount, listAccounts } from '../../../control/accounts/find-accounts.ts';
-import { setOwnPassword, type PasswordStores } from '../../../control/accounts/set-password.ts';
-import type { KnownAccount } from '../../../control/accounts/stored-account.ts';
-import { refuse, type Outcome } from '../../../control/outcome.ts';
-import type { Attempts } from '../access/attempts.ts';
-import type { RightsCache } from '../access/rights-cache.ts';
-import type { Caller, Operations } from '../http/operation.ts';
+import type { AccountStores, KnownAccount } from '../../../control/accounts/stored-account.ts';
+import type { Outcome } from '../../../control/outcome.ts';
+import type { Operations } from '../http/operation.ts';
 import { readVersion, tellVersion } from '../http/versions.ts';
 
 const TAG = 'Accounts';
 
-export function addAccountRoutes(
-  operations: Operations,
-  stores: PasswordStores,
-  { attempts, rights }: { readonly attempts: Attempts; readonly rights: RightsCache },
-): void {
-  operations.add({
-    method: 'GET',
-    path: '/v1/me',
-    summary: 'Get your own account',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'self',
-    reply: meSchema,
-    handle: async (caller, { reply }) => withVersion(reply, await findOwn(stores, caller), toMe),
-  });
-
-  operations.add({
-    method: 'PATCH',
-    path: '/v1/me',
-    summary: 'Change your name or the language of the console',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'self',
-    body: changeMeSchema,
-    reply: meSchema,
-    handle: async (caller, { body, request, reply }) => {
-      const own = await findOwn(stores, caller);
-      if (!own.ok) return own;
-      const changed = await changeAccount(stores, caller.actor, own.value.handle, body, readVersion(request));
-      return withVersion(reply, changed, toMe);
-    },
-  });
-
-  operations.add({
-    method: 'PUT',
-    path: '/v1/me/password',
-    summary: 'Set your password; your other sessions end',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'self',
-    body: changePasswordSchema,
-    reply: z.null(),
-    status: 204,
-    handle: async (caller, { body }) => {
-      const own = await findOwn(stores, caller);
-      if (!own.ok) return own;
-      // Nobody finds the present one out by trying, also not with somebody else's session.
-      const set = await attempts.guardSignedIn(`password of ${caller.actor.name}`, async () =>
-        setOwnPassword(stores, caller.actor, body, caller.session),
-      );
-      // Who was refused for having none goes on at once.
-      if (caller.session !== undefined) rights.forget(caller.session);
-      return set.ok ? { ok: true, value: null } : set;
-    },
-  });
-
+export function addAccountRoutes(operations: Operations, stores: AccountStores): void {
   operations.add({
     method: 'GET',
     path: '/v1/accounts',
@@ -109,7 +43,7 @@ export function addAccountRoutes(
     body: newAccountSchema,
     reply: accountSchema,
     status: 201,
-    handle: async ({ actor }, { body, reply }) => withVersion(reply, await addAccount(stores, actor, body), toAccount),
+    handle: async ({ actor }, { body, reply }) => withVersion(reply, await addAccount(stores, actor, body)),
   });
 
   const params = z.object({ handle: z.string().max(64) });
@@ -123,29 +57,30 @@ export function addAccountRoutes(
     params,
     reply: accountSchema,
     handle: async ({ actor }, { params: { handle }, reply }) =>
-      withVersion(reply, await findAccount(stores, actor, handle), toAccount),
+      withVersion(reply, await findAccount(stores, actor, handle)),
   });
 
   operations.add({
     method: 'POST',
     path: '/v1/accounts/:handle/links',
-    summary: 'Make a link that signs somebody in once, within an hour',
+    summary: 'Make a link that signs somebody in once, within an hour; with `purpose=reset` it asks for a new password',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
     params,
+    query: z.object({ purpose: z.enum(['sign-in', 'reset']).default('sign-in') }),
     reply: signInLinkSchema,
     status: 201,
-    handle: async ({ actor }, { params: { handle }, reply }) => {
+    handle: async ({ actor }, { params: { handle }, query: { purpose }, reply }) => {
       void reply.header('cache-control', 'no-store');
-      return await createSignInLink(stores, actor, handle);
+      return await createSignInLink(stores, actor, handle, { method: purpose === 'reset' ? 'reset' : 'link' });
     },
   });
 
   operations.add({
     method: 'PATCH',
     path: '/v1/accounts/:handle',
-    summary: 'Change the role or zones of an account, or disable it',
+    summary: 'Change the name, email address, role or zones of an account, or disable it',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
@@ -153,32 +88,17 @@ export function addAccountRoutes(
     body: accountChangeSchema,
     reply: accountSchema,
     handle: async ({ actor }, { params: { handle }, body, request, reply }) =>
-      withVersion(reply, await changeAccount(stores, actor, handle, body, readVersion(request)), toAccount),
+      withVersion(reply, await changeAccount(stores, actor, handle, body, readVersion(request))),
   });
 }
 
-async function findOwn(stores: PasswordStores, { actor }: Caller): Promise<Outcome<KnownAccount>> {
-  if (!actor.name.startsWith('operator:')) return refuse('forbidden', 'this needs an account, not a machine token');
-  return await findAccount(stores, actor, actor.name.slice('operator:'.length));
-}
-
-function withVersion<T>(
-  reply: FastifyReply,
-  found: Outcome<KnownAccount>,
-  map: (account: KnownAccount) => T,
-): Outcome<T> {
+function withVersion(reply: FastifyReply, found: Outcome<KnownAccount>): Outcome<Account> {
   if (!found.ok) return found;
   tellVersion(reply, found.value.version);
-  return { ok: true, value: map(found.value) };
+  return { ok: true, value: toAccount(found.value) };
 }
 
 function toAccount(account: KnownAccount): Account {
   const { version: _version, has_password: _hasPassword, language: _language, zones, ...rest } = account;
   return { ...rest, zones: zones === null ? null : [...zones] };
 }
-
-const toMe = (account: KnownAccount): z.infer<typeof meSchema> => ({
-  ...toAccount(account),
-  has_password: account.has_password,
-  language: account.language,
-});

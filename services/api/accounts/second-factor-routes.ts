@@ -36,9 +36,9 @@ export function addSecondFactorRoutes(
     summary: 'Get a secret for your authenticator; PUT a code of it to switch it on',
     reply: factorSecretSchema,
     status: 201,
-    handle: async ({ actor }, { reply }) => {
+    handle: async ({ actor, session }, { reply }) => {
       void reply.header('cache-control', 'no-store');
-      return await limited(actor, async () => beginSecondFactor(stores, actor));
+      return await limited(actor, async () => beginSecondFactor(stores, actor, session));
     },
   });
 

@@ -17,7 +17,18 @@ interface Tile {
 }
 
 /** What addresses of its pages begin with. */
-const SECTIONS = ['alerts', 'devices', 'drills', 'leave', 'public', 'rules', 'security', 'settings', 'statistics'];
+const SECTIONS = [
+  'alerts',
+  'devices',
+  'drills',
+  'leave',
+  'public',
+  'rules',
+  'security',
+  'settings',
+  'sign-in',
+  'statistics',
+];
 
 /**
  * The console, at every address that is no other route. Its pages are one document, which finds the right one by itself.

@@ -7,6 +7,8 @@ export interface PrivateCookieOptions {
   readonly goodForS: number;
   readonly port: number;
   readonly isSecure: boolean;
+  /** `Lax` for a cookie that must survive a redirect from another site. */
+  readonly sameSite?: 'Strict' | 'Lax';
 }
 
 /**
@@ -18,10 +20,10 @@ export class PrivateCookie {
   readonly #goodForS: number;
   readonly #attributes: string;
 
-  constructor({ name, path, goodForS, port, isSecure }: PrivateCookieOptions) {
+  constructor({ name, path, goodForS, port, isSecure, sameSite = 'Strict' }: PrivateCookieOptions) {
     this.name = `${name}-${port}`;
     this.#goodForS = goodForS;
-    this.#attributes = `Path=${path}; HttpOnly; SameSite=Strict${isSecure ? '; Secure' : ''}`;
+    this.#attributes = `Path=${path}; HttpOnly; SameSite=${sameSite}${isSecure ? '; Secure' : ''}`;
   }
 
   read({ headers }: Pick<FastifyRequest, 'headers'>): string | undefined {

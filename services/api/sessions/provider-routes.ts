@@ -1,68 +1,70 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { AccountStores } from '../../../control/accounts/stored-account.ts';
-import { signInByIdentity } from '../../../control/sessions/sign-in-by-identity.ts';
+import type { Refusal } from '../../../control/outcome.ts';
+import { findSessionRights } from '../../../control/sessions/find-rights.ts';
+import { linkOwnIdentity } from '../../../control/sso/link-identity.ts';
+import { signInByIdentity } from '../../../control/sso/sign-in-by-identity.ts';
+import type { Identity } from '../../../control/sso/stored-identity.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { checksSchema, type Checks, type Provider } from './provider.ts';
-
-const BEGIN = '/v1/sessions/provider';
-const CALLBACK = `${BEGIN}/callback`;
+import { BEGIN_PATH, CALLBACK_PATH, type Intent, type ProviderFlow } from './provider-flow.ts';
+import { describeProviderError } from './provider.ts';
 
 export interface ProviderRouteOptions {
-  readonly provider: Provider;
+  readonly flow: ProviderFlow;
   readonly stores: AccountStores;
-  readonly publicUrl: URL | undefined;
-  readonly port: number;
   readonly maySignUp: boolean;
   readonly addressOf: (request: FastifyRequest) => string | null;
   readonly log: Logger;
 }
 
-/** Pages that send a browser to the provider and take it back. The session itself begins in the console, by a code that works once. */
+const SIGN_IN = '/sign-in';
+const PROFILE = '/settings/profile';
+/** Values of `?refused=` that differ from the refusal's code. */
+const REASONS: Partial<Record<Refusal['code'], string>> = {
+  'not-found': 'unknown',
+  unauthorized: 'invitation-invalid',
+};
+
+/** Redirects to the provider and back. The console then opens the session with a one-time code. */
 export function addProviderRoutes(server: FastifyInstance, options: ProviderRouteOptions): void {
-  const { provider, stores, publicUrl, port, maySignUp, addressOf, log } = options;
-  const cookie = `telltale-provider-${port}`;
-  const place = { table: 'cookies', column: 'provider', row: String(port) };
-  const attributes = `Path=${BEGIN}; HttpOnly; SameSite=Lax${publicUrl?.protocol === 'https:' ? '; Secure' : ''}`;
-  const own = (request: FastifyRequest, path: string): URL =>
-    new URL(path, publicUrl ?? `http://${request.headers.host ?? ''}`);
-  const readChecks = ({ headers }: FastifyRequest): Checks | undefined => {
-    const sealed = (headers.cookie ?? '').split(';').find((pair) => pair.trim().startsWith(`${cookie}=`));
-    if (sealed === undefined) return undefined;
-    try {
-      const checks = checksSchema.parse(JSON.parse(stores.keyRing.open(sealed.trim().slice(cookie.length + 1), place)));
-      return checks.ends_at_ms < Date.now() ? undefined : checks;
-    } catch {
-      return undefined;
-    }
-  };
-  const refuse = async (reply: FastifyReply, why: string): Promise<FastifyReply> =>
-    await reply.redirect(`/sign-in?refused=${why}`);
+  const { flow, addressOf, log } = options;
   const hidden = { schema: { hide: true }, config: { access: 'public' } } as const;
 
-  server.get(BEGIN, hidden, async (request, reply) => {
-    try {
-      const { url, checks } = await provider.begin(own(request, CALLBACK));
-      const sealed = stores.keyRing.seal(JSON.stringify(checks), place);
-      void reply.header('set-cookie', `${cookie}=${sealed}; Max-Age=600; ${attributes}`);
-      return await reply.header('cache-control', 'no-store').redirect(url.href);
-    } catch (error) {
-      log.warn({ err: error }, 'the provider of identities does not answer');
-      return await refuse(reply, 'provider-away');
-    }
+  server.get(BEGIN_PATH, hidden, async (_request, reply) => {
+    const begun = await flow.begin(reply, {});
+    return await reply.redirect(begun.ok ? begun.value.url : `${SIGN_IN}?refused=provider-away`);
   });
 
-  server.get(CALLBACK, hidden, async (request, reply) => {
-    // What was begun is used up, whatever comes of it.
-    void reply.header('set-cookie', `${cookie}=; Max-Age=0; ${attributes}`).header('cache-control', 'no-store');
-    const checks = readChecks(request);
-    if (checks === undefined) return await refuse(reply, 'not-begun');
+  server.get(CALLBACK_PATH, hidden, async (request, reply) => {
+    const state = flow.takeState(reply);
+    if (state === undefined) return await reply.redirect(`${SIGN_IN}?refused=not-begun`);
     try {
-      const identity = await provider.finish(own(request, request.url), checks);
-      const code = await signInByIdentity(stores, identity, addressOf(request), maySignUp);
-      return await (code.ok ? reply.redirect(`/#welcome=${code.value}`) : refuse(reply, 'unknown'));
+      const identity = await flow.finish(request, state);
+      return await reply.redirect(await handleIdentity(options, identity, state, addressOf(request)));
     } catch (error) {
-      log.warn({ err: error }, 'an identity was refused');
-      return await refuse(reply, 'not-proved');
+      log.warn({ reason: describeProviderError(error) }, 'single sign-on failed');
+      return await reply.redirect(`${state.linkToSession === undefined ? SIGN_IN : PROFILE}?refused=not-proved`);
     }
   });
+}
+
+/** Returns the console page to redirect to. */
+async function handleIdentity(
+  { stores, maySignUp, log }: ProviderRouteOptions,
+  identity: Identity,
+  { linkToSession, registration }: Intent,
+  address: string | null,
+): Promise<string> {
+  const refused = (page: string, { code, detail }: Refusal): string => {
+    log.warn({ issuer: identity.issuer, reason: detail }, 'single sign-on refused');
+    return `${page}?refused=${REASONS[code] ?? code}`;
+  };
+  if (linkToSession === undefined) {
+    const code = await signInByIdentity(stores, identity, { address, maySignUp, registration });
+    return code.ok ? `/#welcome=${code.value}` : refused(SIGN_IN, code.error);
+  }
+  const rights = await findSessionRights(stores, linkToSession);
+  if (!rights.ok) return `${PROFILE}?refused=not-begun`;
+  const linked = await linkOwnIdentity(stores, { ...rights.value, via: 'api', from: address }, identity);
+  return linked.ok ? PROFILE : refused(PROFILE, linked.error);
 }

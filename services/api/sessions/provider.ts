@@ -3,20 +3,28 @@ import {
   authorizationCodeGrant,
   buildAuthorizationUrl,
   calculatePKCECodeChallenge,
+  ClientSecretBasic,
+  ClientSecretPost,
   discovery,
   fetchUserInfo,
+  None,
   randomNonce,
   randomPKCECodeVerifier,
   randomState,
+  type ClientAuth,
   type Configuration,
 } from 'openid-client';
 import { z } from 'zod';
-import type { Identity } from '../../../control/sessions/sign-in-by-identity.ts';
+import type { Identity } from '../../../control/sso/stored-identity.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import { parseIdentity } from './identity-claims.ts';
 
 export interface ProviderOptions {
   readonly issuer: URL;
   readonly clientId: string;
   readonly clientSecret: string | undefined;
+  readonly clientAuth: 'auto' | 'client_secret_basic' | 'client_secret_post';
+  readonly log: Logger;
   /** What people call it. */
   readonly name: string;
 }
@@ -69,24 +77,25 @@ export class Provider {
     });
     const claims = tokens.claims();
     if (claims === undefined) throw new Error('the provider has sent no identity');
-    const hasMore = configuration.serverMetadata().userinfo_endpoint !== undefined;
-    const more = hasMore ? await fetchUserInfo(configuration, tokens.access_token, claims.sub) : {};
-    const told: Readonly<Record<string, unknown>> = { ...claims, ...more };
-    const { email, email_verified: isVerified, name } = told;
-    return {
-      issuer: claims.iss,
-      subject: claims.sub,
-      verifiedEmail:
-        typeof email === 'string' && isVerified === true ? email.normalize('NFC').toLowerCase() : undefined,
-      name: typeof name === 'string' ? name : undefined,
-    };
+    if (configuration.serverMetadata().userinfo_endpoint === undefined) return parseIdentity(claims, {});
+    const userInfo = await fetchUserInfo(configuration, tokens.access_token, claims.sub).catch((error: unknown) => {
+      this.#options.log.warn(
+        { reason: describeProviderError(error) },
+        'the userinfo request failed; using the ID token alone',
+      );
+      return {};
+    });
+    return parseIdentity(claims, userInfo);
   }
 
   async #discover(): Promise<Configuration> {
     const { issuer, clientId, clientSecret } = this.#options;
     // oxlint-disable-next-line typescript/no-deprecated -- It is marked so to stand out: settings allow http:// on this machine alone.
     const execute = issuer.protocol === 'http:' ? [allowInsecureRequests] : [];
-    this.#configuration ??= discovery(issuer, clientId, clientSecret, undefined, { execute, timeout: TIMEOUT_S });
+    this.#configuration ??= discovery(issuer, clientId, clientSecret, createClientAuth(this.#options), {
+      execute,
+      timeout: TIMEOUT_S,
+    });
     try {
       return await this.#configuration;
     } catch (error) {
@@ -95,4 +104,21 @@ export class Provider {
       throw error;
     }
   }
+}
+
+/** Message and OAuth error code only: the library's errors also carry tokens and claims, which must not be logged. */
+export function describeProviderError(error: unknown): string {
+  if (!(error instanceof Error)) return 'unknown error';
+  const code = 'error' in error && typeof error.error === 'string' ? error.error : undefined;
+  const cause = error.cause instanceof Error ? error.cause.message : undefined;
+  return [error.message, code, cause].filter((part) => part !== undefined).join(': ');
+}
+
+function createClientAuth({ clientSecret, clientAuth }: ProviderOptions): ClientAuth {
+  if (clientSecret === undefined) return None();
+  return (server, ...request) => {
+    const offered = server.token_endpoint_auth_methods_supported ?? ['client_secret_basic'];
+    const usePost = (clientAuth === 'auto' ? offered : [clientAuth]).includes('client_secret_post');
+    (usePost ? ClientSecretPost : ClientSecretBasic)(clientSecret)(server, ...request);
+  };
 }

@@ -10,6 +10,7 @@ import {
   signInWaysSchema,
   type Session,
 } from '../../../contracts/api/sessions.ts';
+import { canSendAccountMail } from '../../../control/accounts/account-mail-channels.ts';
 import type { PasswordStores } from '../../../control/accounts/set-password.ts';
 import { refuse, type Outcome } from '../../../control/outcome.ts';
 import { joinPlatform } from '../../../control/accounts/join.ts';
@@ -45,13 +46,14 @@ export interface SessionOptions {
   readonly maySignUp: boolean;
   /** Of OpenID Connect, where people sign in elsewhere too. */
   readonly provider: { readonly name: string } | undefined;
+  readonly providerMaxAgeS: number;
 }
 
 const TAG = 'Sessions';
 const nothingSchema = z.null();
 
 export function addSessionRoutes(operations: Operations, options: SessionOptions): void {
-  const { stores, tokens, rights, attempts, cookie, addressOf, maySignUp, provider } = options;
+  const { stores, tokens, rights, attempts, cookie, addressOf, maySignUp, provider, providerMaxAgeS } = options;
 
   const openSession = async (body: z.output<typeof signInSchema>, source: SignInSource): Promise<Outcome<SignedIn>> => {
     switch (body.method) {
@@ -89,7 +91,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     reply: sessionSchema,
     status: 201,
     handle: async ({ body, request, reply }) => {
-      const source = { client: body.client, address: addressOf(request) };
+      const source = { client: body.client, address: addressOf(request), providerMaxAgeS };
       const key = `${source.address ?? ''} ${nameOf(body, stores.keyRing)}`;
       const signedIn = await attempts.guard(key, async () => await openSession(body, source));
       if (!signedIn.ok) {
@@ -129,7 +131,11 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     summary: 'List the ways to sign in',
     tag: TAG,
     reply: signInWaysSchema,
-    handle: () => Promise.resolve({ ok: true, value: { sign_up: maySignUp, provider: provider ?? null } }),
+    handle: async () => {
+      // No email can be queued while the database is down; the other fields do not depend on it.
+      const canReset = await canSendAccountMail(stores).catch(() => false);
+      return { ok: true, value: { sign_up: maySignUp, password_reset: canReset, provider: provider ?? null } };
+    },
   });
 
   operations.add({

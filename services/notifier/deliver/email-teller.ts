@@ -7,6 +7,7 @@ import { writeAlertMail } from '../messages/alert-mail.ts';
 import { writeNoticeMail } from '../messages/notice-mail.ts';
 import { writeSummaryMail } from '../messages/summary-mail.ts';
 import { TEXTS } from '../messages/texts.ts';
+import { accountAddressOf } from './account-notice.ts';
 import type { Letter, Teller } from './letter.ts';
 import { zonesOf } from './seen-alerts.ts';
 
@@ -26,10 +27,13 @@ export class EmailTeller implements Teller, Disposable {
 
   async tell(channel: StoredChannel, letter: Letter): Promise<Sent> {
     const configuration = configurationOf(channel);
-    const [{ person, subscriber }] = letter.deliveries;
-    const address = person?.email ?? subscriber?.email;
+    const [delivery] = letter.deliveries;
+    const address = accountAddressOf(delivery) ?? delivery.subscriber?.email;
     const to = configuration.to.length > 0 ? configuration.to : address === undefined ? [] : [address];
-    if (to.length === 0) return failed('there is no e-mail address', 'recipient', { isFinal: true });
+    if (to.length === 0)
+      return failed('the account has no confirmed email address: add one in Settings, Profile or People', 'recipient', {
+        isFinal: true,
+      });
     const from = { name: 'Telltale', address: configuration.from };
     const images = await this.#drawMap(letter);
     const mail = this.#write(letter, images?.[0]?.id);

@@ -46,8 +46,6 @@ export interface Texts {
   readonly works: string;
   readonly drill: string;
   readonly subscription: (place: string) => NoticeTexts;
-  readonly accountMails: Readonly<Record<'invitation' | 'recovery', NoticeTexts>>;
-  readonly newCountry: (country: string) => NoticeTexts;
 }
 
 const en: Texts = {
@@ -95,23 +93,6 @@ const en: Texts = {
     action: 'Tell me',
   }),
   drill: 'This is a drill. Press the button, so that we see that messages reach you.',
-  accountMails: {
-    invitation: {
-      title: 'You are invited to Telltale',
-      text: 'Somebody has made an account for you. The link signs you in once, within three days.',
-      action: 'Sign in',
-    },
-    recovery: {
-      title: 'Sign in without your password',
-      text: 'The link signs you in once, within an hour; set a new password then. Did you not ask for it? Nothing has changed, and you need do nothing.',
-      action: 'Sign in',
-    },
-  },
-  newCountry: (country) => ({
-    title: `Your account was used from ${country}`,
-    text: `That is new. Was it you? Then you need do nothing. If not, sign in by this link, which works once within an hour, set a new password and sign out everywhere else.`,
-    action: 'It was not me',
-  }),
 };
 
 const es: Texts = {
@@ -155,23 +136,6 @@ const es: Texts = {
     action: 'Avísame',
   }),
   drill: 'Esto es un simulacro. Pulsa el botón para que veamos que los avisos te llegan.',
-  accountMails: {
-    invitation: {
-      title: 'Te invitan a Telltale',
-      text: 'Alguien ha creado una cuenta para ti. El enlace te deja entrar una vez, en los próximos tres días.',
-      action: 'Entrar',
-    },
-    recovery: {
-      title: 'Entra sin tu contraseña',
-      text: 'El enlace te deja entrar una vez, durante una hora; pon entonces una contraseña nueva. ¿No lo has pedido? No ha cambiado nada y no tienes que hacer nada.',
-      action: 'Entrar',
-    },
-  },
-  newCountry: (country) => ({
-    title: `Tu cuenta se ha usado desde ${country}`,
-    text: `Es la primera vez. ¿Has sido tú? Entonces no tienes que hacer nada. Si no, entra con este enlace, que funciona una vez durante una hora, pon una contraseña nueva y cierra las demás sesiones.`,
-    action: 'No he sido yo',
-  }),
 };
 
 export const TEXTS: Readonly<Record<Language, Texts>> = { en, es };

@@ -134,7 +134,10 @@ export const ACCOUNT_CASES: Readonly<Record<string, RouteCases>> = {
   },
   'GET /v1/sessions/ways': {
     needs: 'nobody',
-    right: { path: '/v1/sessions/ways', check: (body) => assert.deepEqual(body, { sign_up: false, provider: null }) },
+    right: {
+      path: '/v1/sessions/ways',
+      check: (body) => assert.deepEqual(body, { sign_up: false, password_reset: true, provider: null }),
+    },
   },
   'GET /v1/sessions': {
     needs: 'viewer',
@@ -164,6 +167,32 @@ export const ACCOUNT_CASES: Readonly<Record<string, RouteCases>> = {
       path: '/v1/sessions/alerts-token',
       check: ({ expires_in_s: forS }: { expires_in_s: number }) => assert.equal(forS, 60),
     },
+  },
+  'PUT /v1/me/email': {
+    needs: 'viewer',
+    right: { path: '/v1/me/email', body: { email: 'new@example.org' } },
+    bad: { path: '/v1/me/email', body: { email: 'new' }, pointer: '/email' },
+  },
+  // The next three succeed only with a mail server or a provider: see account-recovery.test.ts and provider.test.ts.
+  'POST /v1/me/email/confirmation': {
+    needs: 'viewer',
+    right: { path: '/v1/me/email/confirmation', body: { code: 'unknown' }, status: 422 },
+    bad: { path: '/v1/me/email/confirmation', body: {}, pointer: '/code' },
+  },
+  'POST /v1/accounts/join/sso': {
+    needs: 'nobody',
+    right: { path: '/v1/accounts/join/sso', body: { handle: 'guest' }, status: 409 },
+    bad: { path: '/v1/accounts/join/sso', body: { handle: 'A Guest' }, pointer: '/handle' },
+  },
+  'POST /v1/me/sso': {
+    needs: 'viewer',
+    right: { path: '/v1/me/sso', body: {}, status: 409 },
+    bad: { path: '/v1/me/sso', body: { current: '' }, pointer: '/current' },
+  },
+  'DELETE /v1/me/sso': {
+    needs: 'viewer',
+    right: { path: '/v1/me/sso', body: {}, status: 204 },
+    bad: { path: '/v1/me/sso', body: { current: '' }, pointer: '/current' },
   },
   // These end sessions: the others of the account, that which asks, and all.
   'PUT /v1/me/password': {

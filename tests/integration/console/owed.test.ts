@@ -16,17 +16,17 @@ test('an admin from elsewhere is led to a password and a second factor, and from
   const page = await browser.open(`/#welcome=${await api.createLink('ana')}`);
   await says(page, 'needs a password here');
   await assertForEverybody(page);
-  await type(page, 'The new one', 'a long walk by the sea');
-  await press(page, 'Choose one');
-  await press(page, 'Go on');
+  await type(page, 'New password', 'a long walk by the sea');
+  await press(page, 'Set password');
+  await press(page, 'Continue');
 
   await says(page, 'needs a second factor here');
   await press(page, 'Add an authenticator');
   await page.waitForSelector('svg.qr');
   const secret = await textOf(page, '.form code');
   await type(page, 'Code', new Authenticator(secret).code());
-  await press(page, 'Send');
-  await press(page, 'Go on');
+  await press(page, 'Verify');
+  await press(page, 'Continue');
   await page.waitForSelector('main.now');
 
   const { body } = await api.ask('POST', '/v1/sessions', {

@@ -30,7 +30,11 @@ import {
   renewRecoveryCodes,
 } from '../../../control/second-factor/change-second-factor.ts';
 import { resealSecrets } from '../../../control/secrets/reseal.ts';
-import { signInByIdentity } from '../../../control/sessions/sign-in-by-identity.ts';
+import { changeOwnEmail, confirmOwnEmail } from '../../../control/accounts/change-own-email.ts';
+import { findOwnAccount } from '../../../control/accounts/stored-account.ts';
+import { makeEmailCode } from '../../../control/sessions/session-secrets.ts';
+import { linkOwnIdentity, unlinkOwnIdentity } from '../../../control/sso/link-identity.ts';
+import { signInByIdentity } from '../../../control/sso/sign-in-by-identity.ts';
 import { addToken, revokeToken } from '../../../control/tokens/change-tokens.ts';
 import { addComment } from '../../../control/alerts/comments.ts';
 import { addAwaitedDevice } from '../../../control/devices/add-awaited-device.ts';
@@ -291,8 +295,22 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     valueOf(await withdrawInvitation(people, ADMIN, id));
   },
   signInByIdentity: async () => {
-    const identity = { issuer: 'https://id.example.org', subject: '1', verifiedEmail: undefined, name: 'Ana' };
-    valueOf(await signInByIdentity(people, identity, SOURCE.address, true));
+    const identity = { issuer: 'https://id.example.org', subject: '1', email: undefined, name: 'Ana' };
+    valueOf(await signInByIdentity(people, identity, { address: SOURCE.address, maySignUp: true }));
+  },
+  linkOwnIdentity: async () => {
+    const identity = { issuer: 'https://id.example.org', subject: '2', email: undefined, name: undefined };
+    valueOf(await linkOwnIdentity(people, MARIA, identity));
+  },
+  unlinkOwnIdentity: async () =>
+    valueOf(await unlinkOwnIdentity(people, MARIA, { session: undefined, current: PASSWORD })),
+  changeOwnEmail: async () =>
+    valueOf(await changeOwnEmail(people, MARIA, 'new@example.org', { session: undefined, current: PASSWORD })),
+  confirmOwnEmail: async () => {
+    const code = makeEmailCode(people.keyRing, valueOf(await findOwnAccount(people, MARIA)).id, 'new@example.org', 0);
+    const expiresMs = 3 * 86_400_000;
+    assert.equal((await confirmOwnEmail(people, MARIA, code, expiresMs)).ok, false);
+    valueOf(await confirmOwnEmail(people, MARIA, code, expiresMs - 1));
   },
   exportRequests: async () => void valueOf(await exportRequests(stores, ADMIN, {})),
   blockVisitor: async () => {
@@ -409,6 +427,10 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
   signInByCode: ['operator:maria', 'api'],
   renewRecoveryCodes: ['operator:maria', 'api'],
   disableSecondFactor: ['operator:maria', 'api'],
+  linkOwnIdentity: ['operator:maria', 'api'],
+  unlinkOwnIdentity: ['operator:maria', 'api'],
+  changeOwnEmail: ['operator:maria', 'api'],
+  confirmOwnEmail: ['operator:maria', 'api'],
   joinPlatform: ['operator:guest', 'api'],
   signInByIdentity: ['operator:provider', 'api'],
 };

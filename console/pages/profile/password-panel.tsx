@@ -1,11 +1,9 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import { ask } from '../../api/api.ts';
 import { me } from '../../api/session.ts';
-import { explain, tell } from '../../app/toast.tsx';
-import { textOf } from '../../format/text-of.ts';
+import { explain } from '../../app/toast.tsx';
 import { Icon } from '../../pieces/icon.tsx';
 import { texts } from '../../texts/texts.ts';
+import { NewPasswordField, ReauthenticationField, savePassword } from './credential-fields.tsx';
 
 /** @param isOpen whether it asks at once */
 export function PasswordPanel({ isOpen = false }: { readonly isOpen?: boolean }) {
@@ -14,17 +12,14 @@ export function PasswordPanel({ isOpen = false }: { readonly isOpen?: boolean })
   const [problem, setProblem] = useState<string | undefined>(undefined);
   const has = me.value?.has_password === true;
   const send = async (given: FormData): Promise<void> => {
-    const body = { password: textOf(given, 'password'), ...(has && { current: textOf(given, 'current') }) };
     try {
-      await ask(z.unknown(), '/v1/me/password', { method: 'PUT', body });
+      await savePassword(given);
     } catch (error) {
       setProblem(explain(error));
       return;
     }
     setProblem(undefined);
     setAsking(false);
-    tell(t.passwordSet);
-    if (me.value) me.value = { ...me.value, has_password: true };
   };
   return (
     <section class="panel" aria-labelledby="password">
@@ -40,17 +35,8 @@ export function PasswordPanel({ isOpen = false }: { readonly isOpen?: boolean })
           }}
         >
           {problem !== undefined && <p role="alert">{problem}</p>}
-          {has && (
-            <label class="field">
-              {t.passwordNow}{' '}
-              <input class="input" type="password" name="current" autocomplete="current-password" required />
-            </label>
-          )}
-          <label class="field">
-            {t.passwordNew}{' '}
-            <input class="input" type="password" name="password" autocomplete="new-password" required minLength={12} />
-            <small>{t.passwordHint}</small>
-          </label>
+          <ReauthenticationField />
+          <NewPasswordField label={t.passwordNew} />
           <div class="do">
             <button type="button" class="btn" onClick={() => setAsking(false)}>
               {texts.value.frame.cancel}

@@ -4,7 +4,7 @@ import { start } from '../../app/start.ts';
 import { texts } from '../../texts/texts.ts';
 import { FactorPanel } from './factor-panel.tsx';
 import { PasswordPanel } from './password-panel.tsx';
-import './people.css';
+import '../people/people.css';
 
 /** In place of every page, until an admin has what the platform asks for. */
 export function OwedPage({ what }: { readonly what: Owed }) {

@@ -1,0 +1,24 @@
+import { z } from 'zod';
+import { ask } from '../api/api.ts';
+import { loadMe } from '../api/session.ts';
+import { texts } from '../texts/texts.ts';
+import { tell, tellFailure } from './toast.tsx';
+
+/** The code waits in sessionStorage until the user has signed in, possibly by way of the identity provider. */
+const KEY = 'telltale-confirm-email';
+
+export const saveEmailCode = (code: string): void => sessionStorage.setItem(KEY, code);
+export const hasEmailCode = (): boolean => sessionStorage.getItem(KEY) !== null;
+
+export async function redeemEmailCode(): Promise<void> {
+  const code = sessionStorage.getItem(KEY);
+  if (code === null) return;
+  sessionStorage.removeItem(KEY);
+  try {
+    await ask(z.unknown(), '/v1/me/email/confirmation', { method: 'POST', body: { code } });
+    await loadMe();
+    tell(texts.value.profile.confirmed);
+  } catch (error) {
+    tellFailure(error);
+  }
+}

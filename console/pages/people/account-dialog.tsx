@@ -1,0 +1,76 @@
+import { useState } from 'preact/hooks';
+import { accountSchema, signInLinkSchema, type Account } from '../../../contracts/api/sessions.ts';
+import { ask } from '../../api/api.ts';
+import { explain } from '../../app/toast.tsx';
+import { textOf } from '../../format/text-of.ts';
+import { Command } from '../../pieces/command.tsx';
+import { Dialog } from '../../pieces/dialog.tsx';
+import { texts } from '../../texts/texts.ts';
+
+/** An admin edits an account's name and address, or helps its owner back in. */
+export function AccountDialog({ account, closed }: { readonly account: Account; readonly closed: () => void }) {
+  const { people: t, signIn } = texts.value;
+  const path = `/v1/accounts/${encodeURIComponent(account.handle)}`;
+  const save = async (data: FormData): Promise<void> => {
+    const email = textOf(data, 'email').trim() || null;
+    const body = {
+      name: textOf(data, 'name'),
+      // Sending an unchanged address would discard the pending one.
+      ...(email !== account.email && { email }),
+      ...(data.has('reset-factor') && { second_factor: false }),
+      ...(data.has('unlink-sso') && { sso: false }),
+    };
+    await ask(accountSchema, path, { method: 'PATCH', body });
+  };
+  return (
+    <Dialog title={t.editAccount(account.name)} action={t.save} run={save} closed={closed}>
+      <label class="field">
+        {t.name} <input class="input" name="name" maxLength={100} required defaultValue={account.name} />
+      </label>
+      <label class="field">
+        {signIn.email}{' '}
+        <input class="input" name="email" inputMode="email" autocomplete="off" defaultValue={account.email ?? ''} />
+        {account.pending_email !== null && <small>{t.requestedEmail(account.pending_email)}</small>}
+        <small>{t.emailHint}</small>
+      </label>
+      {account.has_second_factor && (
+        <label>
+          <input type="checkbox" name="reset-factor" /> {t.resetFactor}
+        </label>
+      )}
+      {account.has_sso && (
+        <label>
+          <input type="checkbox" name="unlink-sso" /> {t.unlinkSso}
+        </label>
+      )}
+      {!account.disabled && <ResetLink accountPath={path} />}
+    </Dialog>
+  );
+}
+
+function ResetLink({ accountPath }: { readonly accountPath: string }) {
+  const t = texts.value.people;
+  const [code, setCode] = useState<string>();
+  const [failure, setFailure] = useState<string>();
+  const create = async (): Promise<void> => {
+    try {
+      setCode((await ask(signInLinkSchema, `${accountPath}/links?purpose=reset`, { method: 'POST' })).code);
+    } catch (error) {
+      setFailure(explain(error));
+    }
+  };
+  return code === undefined ? (
+    <>
+      <button type="button" class="btn" onClick={() => void create()}>
+        {t.createResetLink}
+      </button>
+      {failure !== undefined && <p role="alert">{failure}</p>}
+    </>
+  ) : (
+    <div class="field" role="status">
+      {t.sendLink}
+      <Command text={`${location.origin}/#welcome=${code}`} />
+      <small>{t.resetLinkHint}</small>
+    </div>
+  );
+}

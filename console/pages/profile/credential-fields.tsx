@@ -1,0 +1,50 @@
+import { z } from 'zod';
+import { ask } from '../../api/api.ts';
+import { loadMe, me } from '../../api/session.ts';
+import { tell } from '../../app/toast.tsx';
+import { textOf } from '../../format/text-of.ts';
+import { texts } from '../../texts/texts.ts';
+
+export function NewPasswordField({ label }: { readonly label: string }) {
+  return (
+    <label class="field">
+      {label}{' '}
+      <input class="input" type="password" name="password" autocomplete="new-password" required minLength={12} />
+      <small>{texts.value.people.passwordHint}</small>
+    </label>
+  );
+}
+
+/** Asks for what the session needs before it may change a credential. */
+export function ReauthenticationField() {
+  const { people, profile } = texts.value;
+  if (me.value?.reauthentication === 'sign-in') return <p>{profile.signInAgain}</p>;
+  if (me.value?.reauthentication !== 'password') return null;
+  return (
+    <label class="field">
+      {people.passwordNow}{' '}
+      <input class="input" type="password" name="current" autocomplete="current-password" required />
+    </label>
+  );
+}
+
+/** Sends a change with the value of `ReauthenticationField`. */
+export async function changeCredential<Schema extends z.ZodType>(
+  schema: Schema,
+  method: 'POST' | 'PUT' | 'DELETE',
+  path: string,
+  data: FormData,
+  fields: object = {},
+): Promise<z.output<Schema>> {
+  try {
+    return await ask(schema, path, { method, body: { ...fields, current: textOf(data, 'current') || undefined } });
+  } finally {
+    // Also after a refusal: the sign-in may no longer be recent, and the form then has to ask for the password.
+    await loadMe().catch(() => undefined);
+  }
+}
+
+export async function savePassword(data: FormData): Promise<void> {
+  await changeCredential(z.unknown(), 'PUT', '/v1/me/password', data, { password: textOf(data, 'password') });
+  tell(texts.value.people.passwordSet);
+}

@@ -1,0 +1,72 @@
+import { useState } from 'preact/hooks';
+import { changedEmailSchema, type Me } from '../../../contracts/api/sessions.ts';
+import { tell, tellFailure } from '../../app/toast.tsx';
+import { textOf } from '../../format/text-of.ts';
+import { Dialog } from '../../pieces/dialog.tsx';
+import { Icon } from '../../pieces/icon.tsx';
+import { texts } from '../../texts/texts.ts';
+import { changeCredential, ReauthenticationField } from './credential-fields.tsx';
+
+async function saveEmail(email: string | null, data = new FormData()): Promise<void> {
+  const saved = await changeCredential(changedEmailSchema, 'PUT', '/v1/me/email', data, { email });
+  if (saved.confirmation_sent) tell(texts.value.profile.confirmationSent);
+}
+
+export function EmailPanel({ account, canSend }: { readonly account: Me; readonly canSend: boolean }) {
+  const { profile: t, signIn, people } = texts.value;
+  const { email, pending_email: pending } = account;
+  const [isEditing, setEditing] = useState(false);
+  const action = (email ?? pending) === null ? t.addEmail : t.changeEmail;
+  return (
+    <section class="panel" aria-labelledby="email">
+      <header>
+        <h2 id="email">{signIn.email}</h2>
+      </header>
+      <div class="row">
+        <Icon name={email === null ? 'late' : 'check'} />
+        <div>
+          <h3>{email ?? t.noEmail}</h3>
+          <p>{email === null ? t.noEmailHint : t.emailHint}</p>
+        </div>
+        <button class="link act" onClick={() => setEditing(true)}>
+          {action}
+        </button>
+      </div>
+      {pending !== null && (
+        <div class="row">
+          <Icon name="clock" />
+          <div>
+            <h3>{pending}</h3>
+            <p>{canSend ? t.pendingHint : t.pendingNoChannel}</p>
+          </div>
+          {canSend && (
+            <button class="link act" onClick={() => void saveEmail(pending).catch(tellFailure)}>
+              {t.resend}
+            </button>
+          )}
+        </div>
+      )}
+      {isEditing && (
+        <Dialog
+          title={action}
+          action={people.save}
+          run={(data) => saveEmail(textOf(data, 'email').trim() || null, data)}
+          closed={() => setEditing(false)}
+        >
+          <label class="field">
+            {signIn.email}{' '}
+            <input
+              class="input"
+              name="email"
+              inputMode="email"
+              autocomplete="email"
+              defaultValue={pending ?? email ?? ''}
+            />
+            <small>{t.changeEmailHint}</small>
+          </label>
+          <ReauthenticationField />
+        </Dialog>
+      )}
+    </section>
+  );
+}

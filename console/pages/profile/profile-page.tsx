@@ -1,0 +1,45 @@
+import { useEffect } from 'preact/hooks';
+import { loadMe, me } from '../../api/session.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { useSignInWays } from '../../api/use-sign-in-ways.ts';
+import { texts } from '../../texts/texts.ts';
+import { EmailPanel } from './email-panel.tsx';
+import { FactorPanel } from './factor-panel.tsx';
+import { PasswordPanel } from './password-panel.tsx';
+import { SessionPanel } from './session-panel.tsx';
+import { SsoPanel } from './sso-panel.tsx';
+import '../people/people.css';
+
+/** The address is usually confirmed in another tab. */
+const REFRESH_MS = 15_000;
+
+export function ProfilePage() {
+  const t = texts.value.profile;
+  const ways = useSignInWays();
+  useResource('me', loadMe, REFRESH_MS);
+  useEffect(() => {
+    document.title = `${t.title} · Telltale`;
+  }, [t]);
+  const account = me.value;
+  return (
+    <main id="main" class="page people" tabIndex={-1}>
+      <header class="page-head">
+        <h1>{t.title}</h1>
+        {account && <span class="soft">{`${account.name} (${account.handle})`}</span>}
+      </header>
+      {account && (
+        <div class="cols">
+          <div>
+            <EmailPanel account={account} canSend={ways?.password_reset !== false} />
+            <PasswordPanel />
+            <FactorPanel />
+            {ways?.provider && <SsoPanel provider={ways.provider.name} isLinked={account.has_sso} />}
+          </div>
+          <div>
+            <SessionPanel />
+          </div>
+        </div>
+      )}
+    </main>
+  );
+}

@@ -1,0 +1,48 @@
+import { useState } from 'preact/hooks';
+import { z } from 'zod';
+import { ssoRedirectSchema } from '../../../contracts/api/sessions.ts';
+import { Dialog } from '../../pieces/dialog.tsx';
+import { Icon } from '../../pieces/icon.tsx';
+import { texts } from '../../texts/texts.ts';
+import { explainSsoRefusal } from '../sign-in/explain-refusal.ts';
+import { changeCredential, ReauthenticationField } from './credential-fields.tsx';
+
+const PATH = '/v1/me/sso';
+
+export function SsoPanel({ provider, isLinked }: { readonly provider: string; readonly isLinked: boolean }) {
+  const { profile: t, people } = texts.value;
+  const [isConfirming, setConfirming] = useState(false);
+  const action = isLinked ? t.unlink(provider) : t.link(provider);
+  const refusal = explainSsoRefusal();
+  const run = async (data: FormData): Promise<void> => {
+    if (isLinked) await changeCredential(z.unknown(), 'DELETE', PATH, data);
+    else location.assign((await changeCredential(ssoRedirectSchema, 'POST', PATH, data)).url);
+  };
+  return (
+    <section class="panel" aria-labelledby="sso">
+      <header>
+        <h2 id="sso">{t.sso}</h2>
+      </header>
+      <div class="row">
+        <Icon name={isLinked ? 'check' : 'late'} />
+        <div>
+          <h3>{isLinked ? t.linked : t.notLinked}</h3>
+          <p>{isLinked ? t.linkedHint(provider) : t.linkHint(provider)}</p>
+          {refusal !== undefined && (
+            <p class="lacks" role="alert">
+              {refusal}
+            </p>
+          )}
+        </div>
+        <button class="link act" onClick={() => setConfirming(true)}>
+          {action}
+        </button>
+      </div>
+      {isConfirming && (
+        <Dialog title={action} action={people.goOn} run={run} closed={() => setConfirming(false)}>
+          <ReauthenticationField />
+        </Dialog>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,33 @@
+import { ApiError } from '../../api/api-error.ts';
+import { signIn } from '../../api/session.ts';
+import { hasEmailCode } from '../../app/confirm-email.ts';
+import { challenge, startFailure } from '../../app/start.ts';
+import { textOf } from '../../format/text-of.ts';
+import { texts } from '../../texts/texts.ts';
+import { AuthForm } from './auth-form.tsx';
+import { explainSsoRefusal } from './explain-refusal.ts';
+
+async function submit(data: FormData): Promise<void> {
+  try {
+    await signIn({ method: 'password', email: textOf(data, 'email'), password: textOf(data, 'password') });
+  } catch (error) {
+    if (error instanceof ApiError) challenge.value = error.problem?.challenge;
+    throw error;
+  }
+}
+
+export function PasswordForm() {
+  const t = texts.value.signIn;
+  const problem = startFailure.value === 'link-used' ? t.linkUsed : explainSsoRefusal();
+  return (
+    <AuthForm title={t.title} action={t.submit} submit={submit} messages={{ unauthorized: t.wrong }} problem={problem}>
+      {hasEmailCode() && <p>{t.toConfirm}</p>}
+      <label class="field">
+        {t.login} <input class="input" name="email" autocomplete="username" autocapitalize="none" required />
+      </label>
+      <label class="field">
+        {t.password} <input class="input" name="password" type="password" autocomplete="current-password" required />
+      </label>
+    </AuthForm>
+  );
+}
