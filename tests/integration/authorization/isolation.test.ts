@@ -129,12 +129,11 @@ test('no operation reveals or changes anything outside the zone', async () => {
   // Whatever ends a resource comes last, and children before their parents.
   const endings = [
     ...withMethod('DELETE').sort((a, b) => b.path.length - a.path.length),
-    ...writes.filter(({ path }) => path.endsWith('/cancellation')),
+    // A new password ends the account's other sessions.
+    ...writes.filter(({ path }) => /\/(cancellation|password)$/.test(path)),
   ];
   // Reads follow the writes, so that they also show any access that a write has gained.
-  const rest = [...writes.filter((each) => !endings.includes(each)), ...withMethod('GET'), ...endings];
-  // Setting a password would leave no other session to end.
-  const ordered = [...new Set([...operations.filter(({ name }) => name === 'DELETE /v1/sessions/{id}'), ...rest])];
+  const ordered = [...writes.filter((each) => !endings.includes(each)), ...withMethod('GET'), ...endings];
   assert.equal(ordered.length, operations.length);
   const violations: string[] = [];
   for (const operation of ordered) violations.push(...(await sweep(operation)));
