@@ -43,6 +43,8 @@ export const OPERATOR_REFUSALS = {
   'second-factor-missing': 403,
   /** An admin without one comes from another machine. */
   'password-missing': 503,
+  /** A store that the answer depends on is down. */
+  'temporary-reduced-capacity': 503,
   /** The change affects how the account signs in, and the session is too old to authorize it. */
   'reauthentication-needed': 403,
   /** The identity at the provider is linked to another account. */

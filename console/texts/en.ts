@@ -179,7 +179,8 @@ export const en = {
     howLong: 'For how long',
     cancel: 'Cancel alert…',
     cancelTitle: 'Cancel this alert?',
-    cancelHint: 'Everybody who was told learns that it was false, and why.',
+    cancelHint:
+      'Everybody who was told learns that it was false, and why. For an earthquake, the reason also appears on the public page, if that is enabled.',
     cancelReason: 'Why it was false',
     cancelDo: 'Cancel the alert',
     keep: 'Keep it',

@@ -181,7 +181,8 @@ export const es: Texts = {
     howLong: 'Cuánto tiempo',
     cancel: 'Anular la alerta…',
     cancelTitle: '¿Anular esta alerta?',
-    cancelHint: 'A todos los que fueron avisados se les dice que no era nada, y por qué.',
+    cancelHint:
+      'A todos los que fueron avisados se les dice que no era nada, y por qué. Si es un terremoto, el motivo también aparece en la página pública, si está activada.',
     cancelReason: 'Por qué no era nada',
     cancelDo: 'Anular la alerta',
     keep: 'Mantenerla',

@@ -20,6 +20,7 @@ import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { reportExposure } from '../../platform/redis/exposure.ts';
 import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { AccessTokens } from './access/access-tokens.ts';
 import { Attempts } from './access/attempts.ts';
@@ -47,6 +48,7 @@ import { addQueueRoutes } from './jobs/queue-routes.ts';
 import { createApiMetrics, observeDatabase, observeRequests, registerApiSizes } from './metrics.ts';
 import { addLeaveRoutes } from './notifications/leave-routes.ts';
 import { addNotificationRoutes } from './notifications/notification-routes.ts';
+import { PageCache } from './public/page-cache.ts';
 import { addPublicRoutes } from './public/public-routes.ts';
 import { addResources } from './resources.ts';
 import { Provider } from './sessions/provider.ts';
@@ -162,7 +164,10 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   addNotificationRoutes(operations, stores, addressOfRequest);
   addLeaveRoutes(server, operations, stores, addressOfRequest);
   if (config.TELLTALE_API_PUBLIC_PAGE) {
-    addPublicRoutes(operations, { ...stores, contacts: new Contacts(redis) }, addressOfRequest);
+    const cache = new PageCache({ ...stores, contacts: new Contacts(redis) }, log);
+    resources.defer('public page', () => cache.close());
+    await cache.start();
+    addPublicRoutes(operations, { ...stores, cache }, addressOfRequest);
   }
   const broadcaster = new URL(config.TELLTALE_API_ALERTS_URL);
   const { keys, certificate } = openServiceTrust({ config, log, resources });
@@ -190,6 +195,9 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   resources.defer('subscribers', () => relay.close());
   relay.listenTo(server.server);
   registerApiSizes(registry, { sockets: () => relay.size });
+
+  const exposure = { host, port, public_page: config.TELLTALE_API_PUBLIC_PAGE };
+  await reportExposure(redis, { service: 'api', ...exposure }, { log, resources });
 
   const admin = new AdminServer({
     host: config.TELLTALE_API_ADMIN_HOST,

@@ -17,6 +17,6 @@ export function listPageFiles(page: 'public' | 'embed'): readonly string[] {
     for (const [, imported = ''] of readFileSync(join(ASSETS, file), 'utf8').matchAll(STATIC_IMPORT))
       files.add(imported);
   }
-  const extras = page === 'public' ? ['/app.webmanifest', ...TILES] : [];
+  const extras = page === 'public' ? ['/app.webmanifest', '/favicon.ico', ...TILES] : [];
   return [`/${page}`, '/load-failure.js', ...[...files].map((file) => `/assets/${file}`), ...extras];
 }

@@ -30,6 +30,9 @@ const SECTIONS = [
   'statistics',
 ];
 
+/** Browsers request these unasked. As 404s they would get an address with many viewers blocked for scanning. */
+const IMPLICIT_ICONS = ['/favicon.ico', '/apple-touch-icon.png', '/apple-touch-icon-precomposed.png'];
+
 /**
  * The console, at every address that is no other route. Its pages are one document, which finds the right one by itself.
  *
@@ -61,6 +64,7 @@ async function addConsoleRoutes(server: FastifyInstance, folder: string, mayBeEm
     const tile = join(z, x, `${y}.pbf`);
     return await (tiles.has(tile) ? reply.sendFile(join(MAP, tile)) : reply.callNotFound());
   });
+  for (const path of IMPLICIT_ICONS) server.get(path, page, async (_request, reply) => await reply.status(204).send());
   const paths = SECTIONS.flatMap((section) => [`/${section}`, `/${section}/*`]);
   for (const path of ['/', ...paths]) {
     server.get(

@@ -3,11 +3,11 @@ import { z } from 'zod';
 import { confirmedSchema, publicPageSchema, subscriptionTokenSchema } from '../../../contracts/api/public.ts';
 import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
-import type { DeviceStores } from '../../../control/devices/contacts.ts';
+import { refuse } from '../../../control/outcome.ts';
 import { confirmSubscription, subscribe } from '../../../control/subscribers/subscriptions.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
-import { PageCache } from './page-cache.ts';
+import type { PageCache } from './page-cache.ts';
 
 const TAG = 'Public page';
 const ACCEPTS_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
@@ -15,10 +15,9 @@ const ACCEPTS_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 /** Where an operator has opened the public page; nobody has to sign in. */
 export function addPublicRoutes(
   operations: Operations,
-  stores: ChannelStores & DeviceStores,
+  stores: ChannelStores & { readonly cache: Pick<PageCache, 'read'> },
   addressOf: (request: FastifyRequest) => string | null,
 ): void {
-  const cache = new PageCache(stores);
   operations.addOpen({
     method: 'GET',
     path: '/v1/public',
@@ -26,7 +25,11 @@ export function addPublicRoutes(
     tag: TAG,
     reply: publicPageSchema,
     handle: async ({ request, reply }) => {
-      const cached = await cache.read();
+      const cached = await stores.cache.read();
+      if (cached === undefined) {
+        const { error } = refuse('temporary-reduced-capacity', 'the current earthquake status is unavailable');
+        return { ok: false, error: { ...error, retryAfterS: 2 } };
+      }
       const isGzip = ACCEPTS_GZIP.test(request.headers['accept-encoding'] ?? '');
       void reply
         .type('application/json; charset=utf-8')

@@ -62,9 +62,8 @@ export class EmailTeller implements Teller, Disposable {
     const [only, ...others] = news;
     if (only === undefined || others.length > 0 || first.purpose === 'summary' || only.places.length === 0)
       return undefined;
-    const zones = first.subscriber === undefined ? zonesOf(first) : undefined;
     // Without its map it says the same.
-    const png = await this.#maps.find(only.alert, zones).catch(() => undefined);
+    const png = await this.#maps.find(only.alert, zonesOf(first)).catch(() => undefined);
     return png && [{ id: MAP_ID, name: 'map.png', png }];
   }
 

@@ -40,7 +40,7 @@ export class AlertMaps {
   }
 
   /** Undefined for an alert without a wave. @param zones whose devices are drawn; a public alert's map has none */
-  async find(alert: RecipientAlert, zones: Actor['zones'] = []): Promise<Buffer | undefined> {
+  async find(alert: RecipientAlert, zones: Actor['zones']): Promise<Buffer | undefined> {
     const { wave, id } = alert;
     if (wave === null) return undefined;
     const maps = this.#maps.get(alert) ?? new Map<string, Promise<Buffer>>();

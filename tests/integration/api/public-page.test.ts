@@ -65,6 +65,8 @@ test('viewers behind one address are not rate-limited or logged, and other anony
   await eventually(async () => assert.ok((await burst('/v1/sessions/ways')).has(429), 'no request was limited'));
   assert.deepEqual(await burst('/v1/public'), new Set([200]));
   for (const path of ['/public', '/embed', '/']) assert.equal(await visit(path), 200);
+  // Browsers request these on their own.
+  for (const path of ['/favicon.ico', '/apple-touch-icon.png']) assert.equal(await visit(path), 204);
   await eventually(async () => {
     const { rows } = await platform.stores.database.query('SELECT DISTINCT route FROM api_requests ORDER BY route');
     assert.deepEqual(rows, [{ route: '/' }, { route: '/v1/sessions/ways' }]);

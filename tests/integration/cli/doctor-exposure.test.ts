@@ -39,6 +39,7 @@ test('doctor reports what the running services expose, whatever its own environm
     const onLan = { service: 'broadcaster', host: '0.0.0.0', port: 8081, mode: true, verifies_tokens: true } as const;
     await reportExposure(redis, onLan, { log, resources });
     const text = await report();
+    assert.match(text, /^ok api .* public page shows anyone earthquakes/m);
     assert.match(text, /^ok broadcaster .* every alert needs a token$/m);
     assert.match(text, /^ok broadcaster .* only earthquakes without device data \(rules: earthquake\)$/m);
     assert.match(text, /^ok broadcaster .* exact positions and readings \(loopback only/m);
