@@ -71,6 +71,7 @@ CREATE TABLE public.accounts (
     totp_sealed text,
     totp_next_sealed text,
     totp_step bigint,
+    pending_email_sealed text,
     CONSTRAINT accounts_check CHECK (((email_sealed IS NULL) = (email_hash IS NULL))),
     CONSTRAINT accounts_handle_check CHECK ((handle ~ '^[a-z0-9][a-z0-9._-]{0,31}$'::text)),
     CONSTRAINT accounts_language_check CHECK ((language = ANY (ARRAY['en'::text, 'es'::text]))),
@@ -824,6 +825,8 @@ CREATE TABLE public.sessions (
     expires_at timestamp with time zone NOT NULL,
     ended_at timestamp with time zone,
     ended_why text,
+    method text,
+    max_expires_at timestamp with time zone,
     CONSTRAINT sessions_client_check CHECK ((client = ANY (ARRAY['browser'::text, 'script'::text])))
 );
 
@@ -835,7 +838,8 @@ CREATE TABLE public.sign_in_links (
     code_hash bytea NOT NULL,
     account_id text NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
-    expires_at timestamp with time zone NOT NULL
+    expires_at timestamp with time zone NOT NULL,
+    method text DEFAULT 'link'::text NOT NULL
 );
 
 --

@@ -185,6 +185,8 @@ const block = {
 };
 const account = {
   ...{ id: 'a', handle: 'ana', name: 'Ana', email: 'ana@example.org', role: 'operator', zones: [harbour] },
+  pending_email: 'new@example.org',
+  has_sso: true,
   ...{ disabled: false, has_second_factor: true, created_at: AT, last_seen_at: AT },
 };
 const invitation = { id: 'i', role: 'viewer', zones: [harbour], by: 'ana', created_at: AT, expires_at: AT };
@@ -410,7 +412,11 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['a token for alerts', alertsTokenSchema, { token: 't', expires_in_s: 60 }],
   ['accounts', accountsSchema, page(account)],
   ['a link that signs in', signInLinkSchema, { handle: 'ana', code: 'c', expires_at: AT }],
-  ['oneself', meSchema, { ...account, has_password: true, language: 'es' }],
+  [
+    'oneself',
+    meSchema,
+    { ...account, has_password: true, reauthentication: 'password', is_resetting_password: false, language: 'es' },
+  ],
   ['the secret of an authenticator', factorSecretSchema, { secret: 's', uri: 'otpauth://x' }],
   ['recovery codes', recoveryCodesSchema, { recovery_codes: ['a'] }],
   [
@@ -420,7 +426,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ],
   ['invitations', invitationsSchema, page(invitation)],
   ['a new invitation', addedInvitationSchema, { invitation, code: 'c' }],
-  ['ways to sign in', signInWaysSchema, { sign_up: true, provider: { name: 'School' } }],
+  ['ways to sign in', signInWaysSchema, { sign_up: true, password_reset: true, provider: { name: 'School' } }],
   [
     'statistics',
     statisticsSchema,
