@@ -114,5 +114,5 @@ export const people = {
   resetFactor: 'Remove two-factor authentication',
   unlinkSso: 'Unlink single sign-on',
   createResetLink: 'Create password reset link',
-  resetLinkHint: 'It works once, within an hour.',
+  resetLinkHint: 'It works once, within an hour. Replacing the email address revokes it.',
 };

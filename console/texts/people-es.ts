@@ -114,5 +114,5 @@ export const people: typeof english = {
   resetFactor: 'Quitar la autenticación en dos pasos',
   unlinkSso: 'Desvincular el inicio de sesión único',
   createResetLink: 'Crear enlace de restablecimiento',
-  resetLinkHint: 'Funciona una vez, durante una hora.',
+  resetLinkHint: 'Funciona una vez, durante una hora. Se revoca al sustituir el correo.',
 };

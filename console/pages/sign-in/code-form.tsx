@@ -8,7 +8,12 @@ export function CodeForm({ challenge }: { readonly challenge: string }) {
   const { signIn: t, people } = texts.value;
   const submit = (data: FormData) => signIn({ method: 'code', challenge, code: textOf(data, 'code') });
   return (
-    <AuthForm title={t.codeTitle} action={people.send} submit={submit} messages={{ unauthorized: t.codeExpired }}>
+    <AuthForm
+      title={t.codeTitle}
+      action={people.send}
+      submit={submit}
+      messages={{ unauthorized: t.codeExpired, 'code-wrong': t.codeWrong }}
+    >
       <label class="field">
         {people.code} <input class="input code" name="code" autocomplete="one-time-code" required />
         <small>{t.codeHint}</small>

@@ -22,10 +22,11 @@ export const signIn = {
   cannotSend: 'This server cannot send password reset emails.',
   noEmail: 'No email?',
   askAdmin: 'Ask an admin for a reset link. Admins create one in Settings, People, or on the server with:',
-  firstAdmin: 'The username of the first account is “admin”.',
+  firstAdmin: 'By default, the first account’s username is “admin”.',
 
   codeTitle: 'Two-factor authentication',
   codeHint: 'From your authenticator app, or a recovery code. If you have lost both, ask an admin.',
+  codeWrong: 'Wrong or already used code. Wait for the next one, and check the clock of your phone.',
   codeExpired: 'This took too long. Go back and sign in again, or request a new link.',
 
   joinTitle: 'Create your account',

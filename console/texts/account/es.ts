@@ -23,11 +23,12 @@ export const signIn: typeof english.signIn = {
   cannotSend: 'Este servidor no puede enviar correos de restablecimiento.',
   noEmail: '¿No recibe el correo?',
   askAdmin: 'Pida un enlace a un administrador. Puede crearlo en la página Personas, o en el servidor con:',
-  firstAdmin: 'El nombre de usuario de la primera cuenta es «admin».',
+  firstAdmin: 'Por defecto, el usuario de la primera cuenta es «admin».',
 
   codeTitle: 'Autenticación en dos pasos',
   codeHint:
     'De su aplicación de autenticación, o un código de recuperación. Si ha perdido ambos, consulte a un administrador.',
+  codeWrong: 'Código incorrecto o ya usado. Espere al siguiente y compruebe la hora de su teléfono.',
   codeExpired: 'Ha pasado demasiado tiempo. Vuelva a iniciar sesión o solicite otro enlace.',
 
   joinTitle: 'Cree su cuenta',
