@@ -45,6 +45,7 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   'accounts enable': ['PATCH /v1/accounts/{handle}'],
   'accounts sign-out': ['DELETE /v1/accounts/{handle}/sessions'],
   'accounts link': ['POST /v1/accounts/{handle}/links', 'POST /v1/accounts/{handle}/invitation'],
+  'accounts reset-password': ['POST /v1/accounts/{handle}/links'],
   'invitations add': ['POST /v1/invitations'],
   'invitations withdraw': ['DELETE /v1/invitations/{id}'],
   'machine-tokens add': ['POST /v1/tokens'],
@@ -58,7 +59,12 @@ const ROUTES =
   /^(POST|PUT|PATCH|DELETE) \/v1\/(devices|api-keys|enrolment-tokens|rules|zones|alerts|accounts|invitations|tokens)\b/;
 const ONLY_READ = /^\S+ (list|show|tail|clocks|export|test)$/;
 /** People do it for themselves, or nothing is changed by it. */
-const OTHERS = ['POST /v1/accounts/join', 'POST /v1/rules/checks', 'POST /v1/rules/backtests'];
+const OTHERS = [
+  'POST /v1/accounts/join',
+  'POST /v1/accounts/join/sso',
+  'POST /v1/rules/checks',
+  'POST /v1/rules/backtests',
+];
 
 function leavesOf(command: Command, path = ''): readonly string[] {
   if (command.commands.length === 0) return [path];
