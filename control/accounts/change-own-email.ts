@@ -7,7 +7,7 @@ import { refuse, type Outcome } from '../outcome.ts';
 import { reauthenticate, type Reauthentication } from '../sessions/reauthentication.ts';
 import { isEmailCode } from '../sessions/session-secrets.ts';
 import { planAccountMail } from './mail-sign-in-link.ts';
-import type { PasswordStores } from './set-password.ts';
+import type { PasswordStores } from './password-stores.ts';
 import {
   findOwnAccount,
   lockAccount,

@@ -4,7 +4,7 @@ import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import { accountActor, openSession, type OpenedSession, type SignInSource } from '../sessions/open-session.ts';
 import { registerAccount } from './register-account.ts';
-import type { PasswordStores } from './set-password.ts';
+import type { PasswordStores } from './password-stores.ts';
 import { writePendingEmail } from './write-email.ts';
 
 export interface NewPerson {

@@ -5,18 +5,8 @@ import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import { reauthenticate } from '../sessions/reauthentication.ts';
 import { revokeLinks } from './create-sign-in-link.ts';
-import { findOwnAccount, subjectOfAccount, type AccountStores } from './stored-account.ts';
-
-export interface PasswordStores extends AccountStores {
-  readonly passwords: Passwords;
-}
-
-/** Slow on purpose: see platform/crypto/password-hashes.ts. */
-export interface Passwords {
-  hash(password: string): Promise<string>;
-  /** @param hash undefined where there is none to compare with: takes as long, and answers false */
-  verify(hash: string | undefined, password: string): Promise<boolean>;
-}
+import type { PasswordStores } from './password-stores.ts';
+import { findOwnAccount, subjectOfAccount } from './stored-account.ts';
 
 export interface NewPassword {
   /** Not needed for a first password, or shortly after signing in by a link. */

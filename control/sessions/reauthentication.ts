@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import type { Me } from '../../contracts/api/sessions.ts';
 import { accept } from '../../core/result.ts';
-import type { PasswordStores } from '../accounts/set-password.ts';
+import type { PasswordStores } from '../accounts/password-stores.ts';
 import type { KnownAccount } from '../accounts/stored-account.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { SignInMethod } from './open-session.ts';

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../core/result.ts';
 import { hashOfCode } from '../accounts/create-sign-in-link.ts';
-import type { PasswordStores } from '../accounts/set-password.ts';
+import type { PasswordStores } from '../accounts/password-stores.ts';
 import {
   findAccountBy,
   hashEmail,

@@ -1,5 +1,5 @@
 import { accept } from '../../core/result.ts';
-import type { PasswordStores } from '../accounts/set-password.ts';
+import type { PasswordStores } from '../accounts/password-stores.ts';
 import { findOwnAccount, subjectOfAccount, type AccountStores } from '../accounts/stored-account.ts';
 import type { Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';

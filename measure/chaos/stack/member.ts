@@ -1,8 +1,8 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExitStatus } from '../../../scripts/process/exit-status.ts';
 import { describeExit } from '../../../scripts/process/exit-status.ts';
 import type { RunningProcess } from '../../../scripts/process/running-process.ts';
+import { findDescendants } from '../../process-tree.ts';
 import type { Breakable } from './chaos-redis.ts';
 
 const STOP_DEADLINE_MS = 10_000;
@@ -78,7 +78,7 @@ export class Member implements Breakable {
 
   #signalAll(signal: NodeJS.Signals): void {
     if (this.#running === undefined || this.#running.hasExited) return;
-    for (const pid of [this.#running.pid, ...childrenOf(this.#running.pid)]) {
+    for (const pid of [this.#running.pid, ...findDescendants(this.#running.pid)]) {
       try {
         process.kill(pid, signal);
       } catch {
@@ -86,21 +86,4 @@ export class Member implements Breakable {
       }
     }
   }
-}
-
-/** PostgreSQL gives each child a process group of its own. */
-function childrenOf(pid: number): number[] {
-  const children: number[] = [];
-  for (const entry of readdirSync('/proc')) {
-    if (!/^\d+$/.test(entry)) continue;
-    try {
-      const stat = readFileSync(`/proc/${entry}/stat`, 'utf8');
-      // The name in parentheses may have spaces in it; the state and the parent follow.
-      const parent = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[1]);
-      if (parent === pid) children.push(Number(entry), ...childrenOf(Number(entry)));
-    } catch {
-      continue;
-    }
-  }
-  return children;
 }

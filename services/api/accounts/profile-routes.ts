@@ -11,7 +11,8 @@ import {
 } from '../../../contracts/api/sessions.ts';
 import { changeAccount } from '../../../control/accounts/change-account.ts';
 import { changeOwnEmail, confirmOwnEmail } from '../../../control/accounts/change-own-email.ts';
-import { setOwnPassword, type PasswordStores } from '../../../control/accounts/set-password.ts';
+import type { PasswordStores } from '../../../control/accounts/password-stores.ts';
+import { setOwnPassword } from '../../../control/accounts/set-password.ts';
 import { findOwnAccount, type KnownAccount } from '../../../control/accounts/stored-account.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { decideReauthentication, findRecentSignIn } from '../../../control/sessions/reauthentication.ts';

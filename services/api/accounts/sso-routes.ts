@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { joinWithSsoSchema, reauthenticationSchema, ssoRedirectSchema } from '../../../contracts/api/sessions.ts';
 import { checkRegistration } from '../../../control/accounts/register-account.ts';
-import type { PasswordStores } from '../../../control/accounts/set-password.ts';
+import type { PasswordStores } from '../../../control/accounts/password-stores.ts';
 import { findOwnAccount } from '../../../control/accounts/stored-account.ts';
 import { refuse } from '../../../control/outcome.ts';
 import { reauthenticate } from '../../../control/sessions/reauthentication.ts';

@@ -11,7 +11,7 @@ import {
   type Session,
 } from '../../../contracts/api/sessions.ts';
 import { canSendAccountMail } from '../../../control/accounts/account-mail-channels.ts';
-import type { PasswordStores } from '../../../control/accounts/set-password.ts';
+import type { PasswordStores } from '../../../control/accounts/password-stores.ts';
 import { refuse, type Outcome } from '../../../control/outcome.ts';
 import { joinPlatform } from '../../../control/accounts/join.ts';
 import { endSessions } from '../../../control/sessions/end-session.ts';

@@ -16,7 +16,8 @@ import { addAccount } from '../../../control/accounts/add-account.ts';
 import { changeAccount } from '../../../control/accounts/change-account.ts';
 import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
 import { inviteByMail, recoverByMail } from '../../../control/accounts/mail-sign-in-link.ts';
-import { setOwnPassword, type PasswordStores } from '../../../control/accounts/set-password.ts';
+import type { PasswordStores } from '../../../control/accounts/password-stores.ts';
+import { setOwnPassword } from '../../../control/accounts/set-password.ts';
 import { joinPlatform } from '../../../control/accounts/join.ts';
 import {
   addInvitation,
