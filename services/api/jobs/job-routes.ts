@@ -10,7 +10,7 @@ export function addJobRoutes(operations: Operations, desk: JobDesk): void {
   operations.add({
     method: 'GET',
     path: '/v1/jobs',
-    summary: 'List your jobs, newest first; admins see all jobs',
+    summary: 'List your jobs, newest first; global admins see all jobs',
     tag: TAG,
     needs: 'viewer',
     scope: 'self',

@@ -219,7 +219,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       summary,
       tag: TAG,
       needs: 'viewer',
-      scope: 'zone',
+      scope: 'self',
       reply: nothingSchema,
       status: 204,
       handle: async ({ actor, session }, { reply }) => {

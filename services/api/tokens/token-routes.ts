@@ -14,7 +14,7 @@ export function addTokenRoutes(operations: Operations, stores: DatabaseStore, re
   operations.add({
     method: 'GET',
     path: '/v1/tokens',
-    summary: 'List your machine tokens; admins see all',
+    summary: 'List your machine tokens; admins also see those of the accounts they manage',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
 import { mayDo } from '../../../control/actor.ts';
+import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
 import { eventually } from '../../support/eventually.ts';
 import { partOf, type ReceivedMail } from '../../support/mail-server.ts';
 import { PLACES } from '../../support/observed-region.ts';
@@ -122,6 +124,15 @@ test('control: the same requests show a global admin every marker except stored 
   );
 });
 
+test("operations on the caller's own account and sessions declare the scope self", () => {
+  const own = operations.filter(({ name }) => / \/v1\/me\b|^(GET|DELETE) \/v1\/sessions(?!\/ways)/.test(name));
+  assert.ok(own.length > 10);
+  assert.deepEqual(
+    own.filter((each) => each['x-scope'] !== 'self').map(({ name }) => name),
+    [],
+  );
+});
+
 test('no operation reveals or changes anything outside the zone', async () => {
   const snapshot = async () => await snapshotOutside(platform.api.stores.database, targets);
   const original = await snapshot();
@@ -145,8 +156,30 @@ test('no operation reveals or changes anything outside the zone', async () => {
   assert.equal(violations.length, 0, [...new Set(violations)].join('\n'));
 });
 
+test('no stream accepts an API token, and the relay accepts no anonymous client', async () => {
+  const { api, broadcasterUrl } = platform;
+  const socketAt = (url: string) => `${url.replace('http', 'ws')}/ws/alerts`;
+  await assert.rejects(openSubscriber(socketAt(api.url)), /401/);
+  const apiTokens = callers.flatMap(({ handle, token }) => (handle === undefined ? (token ?? []) : []));
+  assert.equal(apiTokens.length, 3);
+  for (const token of apiTokens) {
+    assert.equal((await api.ask('POST', '/v1/sessions/alerts-token', { token })).status, 403);
+    const protocols = [SUBPROTOCOL, `bearer.${token}`];
+    await assert.rejects(openSubscriber(socketAt(api.url), protocols), /401/);
+    // The broadcaster checks a token after the upgrade.
+    using socket = await openSubscriber(socketAt(broadcasterUrl), protocols);
+    socket.say({ type: 'subscribe', filters: ALL });
+    await socket.told('error');
+    assert.deepEqual([await socket.closed, socket.frames], [1008, []]);
+    for (const path of ['alerts/stream', 'v1/alerts/active', 'v1/alerts/feed.atom']) {
+      const response = await fetch(`${broadcasterUrl}/${path}`, { headers: { authorization: `Bearer ${token}` } });
+      await response.body?.cancel();
+      assert.equal(response.status, 401, path);
+    }
+  }
+});
+
 test('no stream, feed or CAP message reveals anything outside the zone', async () => {
-  // Machine tokens cannot connect to streams.
   const listeners = callers.filter(({ handle, token }) => token === undefined || handle?.startsWith('north-'));
   const [control, ...others] = await Promise.all(
     [root, ...listeners].map(async ({ token }) => await listen(platform, token)),
