@@ -93,6 +93,27 @@ test('while PostgreSQL hangs, the page keeps its history and shows a new earthqu
   await eventually(async () => assert.deepEqual(statesOf(await loadPage()), [`${id} cancelled`, `${past} cleared`]));
 });
 
+test('1,000 views from one address share cached loads while PostgreSQL hangs', async (t) => {
+  postgres.server.cutOff = true;
+  t.after(() => void (postgres.server.cutOff = false));
+  // Each load scans the alert records once per earthquake rule.
+  const countScans = async () =>
+    Number(/cmdstat_hscan:calls=(\d+)/.exec(await platform.stores.redis.info('commandstats'))?.[1]);
+  const startedAtMs = performance.now();
+  const scansBefore = await countScans();
+  await Promise.all(
+    Array.from({ length: 50 }, async () => {
+      for (let view = 0; view < 20; view += 1) {
+        const response = await fetch(`${origin}/v1/public`, { headers: { 'x-forwarded-for': '203.0.113.8' } });
+        assert.match(await response.text(), new RegExp(past));
+      }
+    }),
+  );
+  const scans = (await countScans()) - scansBefore;
+  const cachePeriods = Math.ceil((performance.now() - startedAtMs) / 500);
+  assert.ok(scans <= 2 * (cachePeriods + 1), `${scans} scans in ${cachePeriods} cache periods`);
+});
+
 test('an API that starts without PostgreSQL shows the current earthquake and says that history is missing', async () => {
   const { alert_id: id } = await platform.tell('raised', quorumOf('earthquake', 'cold'));
   const cold = await platform.startApi({ DATABASE_URL: `postgres://nobody@127.0.0.1:${await findFreePort()}/none` });
