@@ -50,6 +50,11 @@ export class RunningApi {
     this.#log = log;
   }
 
+  /** Everything that the API has logged so far. */
+  get log(): string {
+    return this.#log.join('');
+  }
+
   async ask(method: string, path: string, { token, body, headers }: AskOptions = {}): Promise<Answer> {
     plantPasswords(body);
     const response = await fetch(`${this.url}${path}`, {

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { ageSessions } from '../../support/age-sessions.ts';
 import { Authenticator } from '../../support/authenticator.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -178,6 +181,8 @@ test('an address that the provider has not verified takes over nothing, and stra
     const visitor = new Visitor();
     assert.equal(await arrive(visitor, await visitor.untilCallback(login)), '/sign-in?refused=unknown', login);
   }
+  assert.match(api.log, /no account has its email address/);
+  assert.match(api.log, /the provider sent no verified email address/);
 });
 
 test('an answer counts only for the browser that has asked, with its own state, issuer and code', async () => {
@@ -304,6 +309,25 @@ test('provider sessions end after 12 hours despite refreshes, also behind a seco
   const accessToken = String(sessions[1]?.body['access_token']);
   assert.deepEqual(await refreshAfter('61 minutes'), [200, 401, 401]);
   assert.equal((await api.ask('GET', '/v1/me', { token: accessToken })).status, 401);
+});
+
+test('the migration limits browser sessions that an earlier release may have opened through a provider', async () => {
+  await using upgraded = await openApi();
+  const { database } = upgraded.stores;
+  for (const handle of ['linked', 'unlinked']) {
+    await upgraded.signInAs({ handle });
+    await upgraded.signInByLink(handle, 'browser');
+  }
+  await database.query(
+    `INSERT INTO account_identities (issuer, subject, account_id) SELECT 'issuer', handle, id FROM accounts WHERE handle = 'linked'`,
+  );
+  const [up, down] = readFileSync(join(migrationsDirectory(), '0045_sign_in.sql'), 'utf8').split('-- Down Migration');
+  await database.query(`${down}${up}`);
+  const { rows } = await database.query(
+    `SELECT handle, client, round(extract(epoch FROM max_expires_at - now()) / 3600)::int AS hours
+     FROM sessions JOIN accounts a ON a.id = account_id WHERE max_expires_at IS NOT NULL`,
+  );
+  assert.deepEqual(rows, [{ handle: 'linked', client: 'browser', hours: 12 }]);
 });
 
 test('a provider that accepts only Basic client authentication works, even with an unusable name', async () => {
