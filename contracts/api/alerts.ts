@@ -42,7 +42,7 @@ export const agreementSchema = z.object({
   listening: z.int().nullable(),
   /** How far away a vote may be, metres. */
   within_m: z.number(),
-  /** From where it began to the vote that was enough; without an origin from the first vote. */
+  /** From where it began to the vote that was enough; without an origin from the first vote. Whole seconds if a voter is hidden. */
   took_s: z.number().nullable(),
 });
 
@@ -117,7 +117,10 @@ export const noVoteSchema = z.enum([
 ]);
 export type NoVote = z.infer<typeof noVoteSchema>;
 
-/** A device around, nearest first. Of those outside one's zones `id`, `name` and `position` are null. */
+/**
+ * A nearby device, nearest first. Devices outside the caller's zones come last and have only `vote.order` or `no_vote.reason`: their
+ * `vote.at` is the alert's `began_at`, `vote.peak` is 0, and every other field is null.
+ */
 export const witnessSchema = z.object({
   id: z.string().nullable(),
   name: z.string().nullable(),

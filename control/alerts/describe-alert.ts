@@ -42,7 +42,7 @@ export function describeAlert(stored: StoredAlert, seen: SeenDevices): Alert {
         ? null
         : { by, at: toMoment(acknowledgedMs ?? stored.updated_ms), until: momentOrNull(stored.until_ms) },
     cause: cause === null ? null : { text: cause, by: causeBy ?? '', at: toMoment(stored.cause_ms ?? 0) },
-    agreement: describeAgreement(stored.rule, evidence),
+    agreement: describeAgreement(stored.rule, evidence, (voter) => seen.has(voter)),
     strongest: findStrongest(stored, seen),
     wave,
   };

@@ -9,19 +9,29 @@ const quorumSchema = z.looseObject({
   wave: z.looseObject({ fast_m_s: z.number(), slow_m_s: z.number() }).optional(),
 });
 
-/** Null for what a single device has found, and where nobody knows the rule any more. */
-export function describeAgreement(rule: unknown, evidence: Evidence): Alert['agreement'] {
+/**
+ * Null for a single-device alert, and if the rule is no longer known.
+ *
+ * @param isVisible whether the reader may see a device. `took_s` is a voter's travel time, and so its distance from the epicentre: it
+ * is rounded to whole seconds unless all voters are visible.
+ */
+export function describeAgreement(
+  rule: unknown,
+  evidence: Evidence,
+  isVisible: (device: string) => boolean,
+): Alert['agreement'] {
   const quorum = quorumSchema.safeParse(rule);
   const { limit: needed, measure: votes, fraction, origin, readings } = evidence;
   if (!quorum.success || needed === undefined || votes === undefined) return null;
   const onsets = readings.map(({ time_us: timeUs }) => timeUs).sort((a, b) => a - b);
   const [beganUs, enoughUs] = [origin?.time_us ?? onsets[0], onsets[needed - 1]];
+  const tookS = beganUs === undefined || enoughUs === undefined ? null : (enoughUs - beganUs) / 1e6;
   return {
     votes,
     needed,
     listening: fraction === undefined || fraction === 0 ? null : Math.round(votes / fraction),
     within_m: quorum.data.within_m,
-    took_s: beganUs === undefined || enoughUs === undefined ? null : (enoughUs - beganUs) / 1e6,
+    took_s: tookS === null || readings.every(({ device }) => isVisible(device)) ? tookS : Math.round(tookS),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { PossibleVoter } from '../../core/detection/quorum/notice-time.ts';
+import { coarsenDevicePosition } from '../../core/geo/coarsen.ts';
 import { isSeenBy } from '../actor.ts';
 import type { DeviceStores } from '../devices/contacts.ts';
 
@@ -20,7 +21,12 @@ interface VoterRow {
   readonly is_seen: boolean;
 }
 
-/** Everybody's devices notice something. @param zones of who asks */
+/**
+ * Devices of all zones contribute to coverage. Hidden ones get a rounded position, because the detection times of a few cells would
+ * locate them.
+ *
+ * @param zones the caller's
+ */
 export async function loadVoters(
   { database, contacts }: DeviceStores,
   metrics: readonly string[],
@@ -36,6 +42,7 @@ export async function loadVoters(
   );
   return rows.map(({ id, name, site, owner, disabled, lat, lon, is_seen: isSeen }) => {
     const state = fleet.stateOf({ id, disabled });
-    return { device: id, name, site, owner, position: { lat, lon }, state, isSeen };
+    const position = isSeen ? { lat, lon } : coarsenDevicePosition({ lat, lon });
+    return { device: id, name, site, owner, position, state, isSeen };
   });
 }

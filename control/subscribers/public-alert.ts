@@ -37,10 +37,10 @@ export function toPublicAlert(transition: Transition, rule: unknown, devices: De
 
 /** Whole seconds: an exact travel time would give one device's distance from the epicentre. */
 function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert['agreement'] {
-  const agreement = describeAgreement(rule, evidence);
+  const agreement = describeAgreement(rule, evidence, () => false);
   if (agreement === null) return null;
-  const { votes, needed, listening, within_m, took_s: tookS } = agreement;
-  return { votes, needed, listening, within_m, took_s: tookS === null ? null : Math.round(tookS) };
+  const { votes, needed, listening, within_m, took_s } = agreement;
+  return { votes, needed, listening, within_m, took_s };
 }
 
 /** The radius within which subscribers are emailed; see services/notifier/plan/plan-subscribers.ts. */

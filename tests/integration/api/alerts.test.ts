@@ -154,7 +154,7 @@ test('a quorum explains itself, and says of devices outside of one’s zones not
   const { alert_id: id } = await tell('raised', { ...quorum, subject: 'quake-1' });
   const answer = await api.ask('GET', `/v1/alerts/${id}`, { token: viewer });
   const alert = alertDetailsSchema.parse(answer.body);
-  assert.deepEqual(alert.agreement, { votes: 3, needed: 3, listening: 4, within_m: 20_000, took_s: 2.5 });
+  assert.deepEqual(alert.agreement, { votes: 3, needed: 3, listening: 4, within_m: 20_000, took_s: 3 });
   assert.deepEqual(alert.strongest, { device: { id: 'dev-2', name: 'dev-2' }, value: 12, unit: 'm/s2' });
   assert.deepEqual(
     alert.witnesses.map(({ id: device, vote }) => [device, vote?.order]),

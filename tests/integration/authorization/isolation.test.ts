@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
 import { mayDo } from '../../../control/actor.ts';
+import { loadVoters } from '../../../control/blind-spots/load-voters.ts';
+import { Contacts } from '../../../control/devices/contacts.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
 import { eventually } from '../../support/eventually.ts';
 import { partOf, type ReceivedMail } from '../../support/mail-server.ts';
@@ -20,7 +22,7 @@ import {
 import { listen } from './listen.ts';
 import { openPlatform, type Platform } from './platform.ts';
 import { seedTargets, type Targets } from './targets.ts';
-import { raiseDeviceAlert, raiseQuake, seedTwoZones } from './two-zones.ts';
+import { MARKED_POSITION, raiseDeviceAlert, raiseQuake, seedTwoZones } from './two-zones.ts';
 
 let platform: Platform;
 let root: Caller;
@@ -154,6 +156,55 @@ test('no operation reveals or changes anything outside the zone', async () => {
     ...current.filter((row) => !original.includes(row)).map((row) => `written: ${row}`),
   );
   assert.equal(violations.length, 0, [...new Set(violations)].join('\n'));
+});
+
+test('an earthquake looks the same wherever a foreign witness is, and whatever it measured', async () => {
+  const { api, notifying } = platform;
+  const token = await signInAgain(api, 'north-admin');
+  const atUs = Math.floor(Date.now() / 1000) * 1e6;
+  const observe = async (foreign: { distanceM: number; afterUs: number; peak: number }) => {
+    const { alert_id: id } = await notifying.tell('raised', {
+      ...{ rule: 'quake', rule_kind: 'quorum', subject: `quake-${foreign.distanceM}`, headline: 'Earthquake' },
+      ...{ at_us: atUs, zones: ['north', 'south'], position: PLACES.south },
+      evidence: {
+        ...{ rule_version: 1, limit: 2, measure: 2 },
+        origin: { ...PLACES.south, depth_m: 10_000, time_us: atUs, error_m: 5000 },
+        readings: [
+          { device: 'north-1', metric: 'x', time_us: atUs + 1e6, value: 11 },
+          { device: 'canary-device', metric: 'x', time_us: atUs + foreign.afterUs, value: foreign.peak },
+        ],
+      },
+    });
+    const get = async (path: string) => (await api.ask('GET', `/v1/alerts${path}`, { token })).body;
+    await get(`/${id}`);
+    const noVote = { reason: 'clock', since: new Date(foreign.afterUs).toISOString(), behind_ms: foreign.afterUs };
+    await api.stores.database.query(
+      `WITH delayed AS (UPDATE alerts SET delay = $4 WHERE id = $1)
+       INSERT INTO alert_witnesses (alert_id, device_id, distance_m, no_vote)
+       VALUES ($1, 'north-1', 20000, NULL), ($1, 'canary-device', $2, NULL), ($1, 'south-1', $2, $3)`,
+      [id, foreign.distanceM, noVote, { devices: ['north-1'], s: foreign.afterUs / 1e6 }],
+    );
+    const details = await get(`/${id}`);
+    assert.equal((details['witnesses'] as unknown[]).length, 3);
+    const listed = ((await get('?rule=quake'))['items'] as { id: string }[]).find((each) => each.id === id);
+    return JSON.stringify([details, listed, await get(`/${id}/waveforms`)], undefined, 1)
+      .replaceAll(id, 'id')
+      .replaceAll(/"(raised|updated|decided)_at": ".*"/g, 'wall clock');
+  };
+  assert.equal(
+    await observe({ distanceM: 14_321, afterUs: 2_812_000, peak: 12.5 }),
+    await observe({ distanceM: 23_456, afterUs: 3_245_000, peak: 17.5 }),
+  );
+});
+
+test('coverage is computed from rounded positions of foreign devices', async () => {
+  const { database, redis } = platform.api.stores;
+  const positionFor = async (zones: string[] | null) => {
+    const voters = await loadVoters({ database, redis, contacts: new Contacts(redis) }, ['x'], zones);
+    return voters.find(({ device }) => device === 'canary-device')?.position;
+  };
+  assert.deepEqual(await positionFor(['north']), { lat: 16.8, lon: -99.9 });
+  assert.deepEqual(await positionFor(null), MARKED_POSITION);
 });
 
 test('no stream accepts an API token, and the relay accepts no anonymous client', async () => {

@@ -208,8 +208,8 @@ test('whoever sees one zone is told of devices elsewhere that they were there, a
   assert.deepEqual(
     hidden.map(({ name, position, vote }) => [name, position, vote?.order ?? null]),
     [
-      [null, null, null],
       [null, null, 3],
+      [null, null, null],
       [null, null, null],
     ],
   );
