@@ -5,6 +5,7 @@ import { refuseBelow, type Actor } from '../actor.ts';
 import { changeRegistry, type Written } from '../change-registry.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
+import { checkScope } from './check-scope.ts';
 import { lookAtRules } from './look-at-rules.ts';
 import { writeRules, type SeenVersions } from './write-rules.ts';
 
@@ -39,6 +40,10 @@ export async function applyRules(
   }
   const warnings = found.flatMap(([rule, { doubts }]) => doubts.map((warning) => ({ rule, warning })));
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
+    for (const rule of rules) {
+      const refusal = await checkScope(client, actor, rule);
+      if (refusal !== undefined) return { ok: false, error: refusal };
+    }
     const facts = await writeRules(client, actor, rules, version, seen);
     return facts.ok ? accept({ result: { applied: rules.map(({ id }) => id), warnings }, facts: facts.value }) : facts;
   });

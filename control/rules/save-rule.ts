@@ -5,6 +5,7 @@ import type { Actor } from '../actor.ts';
 import type { Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { applyRules } from './apply-rules.ts';
+import { checkScope, DEVICES_POINTER } from './check-scope.ts';
 import { lookAtRules } from './look-at-rules.ts';
 
 type RuleStores = DatabaseStore & { readonly redis: Redis };
@@ -23,7 +24,8 @@ export async function saveRule(
   const applied = await applyRules(stores, actor, [rule], seen === undefined ? undefined : new Map([[rule.id, seen]]));
   if (applied.ok) return accept(applied.value.result.warnings.map(({ warning }) => warning));
   const { errors, ...refusal } = applied.error;
-  return { ok: false, error: errors === undefined ? refusal : { ...refusal, errors: errors.map(ofUnit) } };
+  const located = errors?.map((error) => (error.pointer === DEVICES_POINTER ? error : ofUnit(error)));
+  return { ok: false, error: located === undefined ? refusal : { ...refusal, errors: located } };
 }
 
 export interface RuleCheck {
@@ -34,7 +36,8 @@ export interface RuleCheck {
 /** What `saveRule` would say of it, without saving it. */
 export async function checkRule(stores: RuleStores, actor: Actor, rule: Rule): Promise<RuleCheck> {
   const { misfits = [], doubts = [] } = (await lookAtRules([rule], stores, actor.zones)).get(rule.id) ?? {};
-  return { errors: misfits.map((detail) => ofUnit({ detail })), warnings: doubts };
+  const scopeErrors = (await checkScope(stores.database, actor, rule))?.errors ?? [];
+  return { errors: [...scopeErrors, ...misfits.map((detail) => ofUnit({ detail }))], warnings: doubts };
 }
 
 /** Whatever does not fit the metrics that there are is the unit. */

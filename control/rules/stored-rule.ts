@@ -64,15 +64,22 @@ export const isRuleWithin = (zones: string): string => `(${zones}::text[] IS NUL
 /** Whoever has some zones writes rules for them, or for devices in them, alone. */
 export async function refuseForeign(
   client: PoolClient,
-  { name, zones: own }: Actor,
+  { zones: own }: Actor,
   id: string,
-  definition: unknown,
+  definition: RuleDefinition,
 ): Promise<Refusal | undefined> {
   if (own === null) return undefined;
   const { rowCount } = await client.query(
     `SELECT FROM (SELECT $2::jsonb AS definition) r WHERE ${isRuleWithin('$1')}`,
     [own, JSON.stringify(definition)],
   );
-  if (rowCount === 1) return undefined;
-  return refuse('forbidden', `the rule ${id} looks at more than the zones of ${name}`).error;
+  return rowCount === 1 ? undefined : refuseBeyondZones({ id, kind: definition['kind'] });
+}
+
+export function refuseBeyondZones({ id, kind }: { readonly id: string; readonly kind: unknown }): Refusal {
+  const detail =
+    kind === 'quorum'
+      ? `quorum rules need access to all zones: ask a global admin to create or change the rule ${id}`
+      : `the rule ${id} is not limited to your zones: its scope must name only your zones, or devices in them`;
+  return refuse('forbidden', detail).error;
 }

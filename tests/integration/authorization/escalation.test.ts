@@ -147,3 +147,42 @@ test('a zone admin can shrink their zone, but not enlarge or recreate it', async
   await expect(200, town, 'DELETE /v1/zones/town');
   await expect(403, town, 'PUT /v1/zones/town', { name: 'Town', area: downTo(16) });
 });
+
+const northRule = (id: string, scope: object) => ({
+  ...{ id, kind: 'threshold', headline: 'High', severity: 'Minor', when: 'above', limit: 10, clear_limit: 5 },
+  scope: { metrics: ['x'], ...scope },
+});
+
+test('a rule that names an unknown or foreign device is refused alike, and nothing changes', async () => {
+  const before = await expect(200, root, 'GET /v1/rules');
+  for (const scope of [{}, { zones: ['north'] }]) {
+    for (const own of [[], ['north-1']]) {
+      const replies = new Set<string>();
+      for (const device of ['north-typo', 'canary-device']) {
+        const rule = (id: string) => northRule(id, { ...scope, devices: [...own, device] });
+        for (const { errors } of [
+          await expect(422, north, 'PUT /v1/rules/north-rule', rule('north-rule')),
+          await expect(422, north, 'POST /v1/rules', rule('new-rule')),
+          await expect(200, north, 'POST /v1/rules/checks', rule('new-rule')),
+        ])
+          replies.add(JSON.stringify(errors).replace(device, 'ID'));
+      }
+      assert.deepEqual([...replies], ['[{"pointer":"/scope/devices","detail":"no such device in your zones: ID"}]']);
+    }
+  }
+  for (const zone of ['south', 'north-typo']) {
+    const rule = northRule('north-rule', { zones: [zone], devices: ['north-1'] });
+    await expect(403, north, 'PUT /v1/rules/north-rule', rule);
+  }
+  assert.deepEqual(await expect(200, root, 'GET /v1/rules'), before);
+});
+
+test('a zone admin is told that quorum rules need access to all zones', async () => {
+  await expect(201, north, 'POST /v1/rules', { ...northRule('north-trigger', { zones: ['north'] }), emits: 'trigger' });
+  const quorum = {
+    ...{ id: 'north-quake', kind: 'quorum', headline: 'Earthquake', severity: 'Severe' },
+    ...{ triggers: ['north-trigger'], k: 2, within_m: 40_000, window_s: 1 },
+  };
+  const { detail } = await expect(403, north, 'POST /v1/rules', quorum);
+  assert.match(String(detail), /quorum rules need access to all zones.*global admin/);
+});
