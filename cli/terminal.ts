@@ -1,4 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { withSettingsFile } from '../platform/config/settings-file.ts';
+import type { Environment } from '../platform/config/read-values.ts';
 
 interface Output {
   write(text: string): unknown;
@@ -22,4 +24,14 @@ export function runAt<T>(terminal: Terminal, run: () => Promise<T>): Promise<T> 
 /** The one of the command line that runs now. */
 export function terminal(): Terminal {
   return terminals.getStore() ?? process;
+}
+
+const environments = new WeakMap<Terminal, Environment>();
+
+/** The command's environment, completed from the settings file. The file is read on first use, so help never needs it. */
+export function commandEnvironment(): Environment {
+  const current = terminal();
+  const env = environments.get(current) ?? withSettingsFile(current.env);
+  environments.set(current, env);
+  return env;
 }

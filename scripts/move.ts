@@ -1,13 +1,14 @@
 import { tellResult, type OutputOptions } from '../cli/output/tell.ts';
 import { createProgram } from '../cli/program.ts';
 import { runCommandLine } from '../cli/run-command-line.ts';
+import { withSettingsFile } from '../platform/config/settings-file.ts';
 import { parseStackSettings } from './dev-stack/settings.ts';
 import { describeMove } from './operate/move/describe-move.ts';
 import { moveInstallation } from './operate/move/move-installation.ts';
 import { CommandFailure } from './process/failure.ts';
 
 async function move(options: OutputOptions): Promise<void> {
-  const settings = parseStackSettings(process.env);
+  const settings = parseStackSettings(withSettingsFile(process.env));
   const { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, TELLTALE_DEV_DIR: folder } = settings;
   if (databaseUrl === undefined || redisUrl === undefined) {
     throw new CommandFailure('set DATABASE_URL and REDIS_URL to the target servers: see docs/move-to-production.md');

@@ -5,6 +5,7 @@ import pg from 'pg';
 import { compiledProgram } from './dev-stack/compiled.ts';
 import { plainEnvironment } from './dev-stack/environment.ts';
 import { loadRunFile } from '../platform/config/run-file.ts';
+import { withSettingsFile } from '../platform/config/settings-file.ts';
 import { parseStackSettings } from './dev-stack/settings.ts';
 import { CommandFailure, runMain } from './process/failure.ts';
 import { runAttached } from './process/run-attached.ts';
@@ -58,7 +59,7 @@ await runMain(async () => {
   if (process.argv.includes('--help')) return runAttached(process.execPath, [simulator, 'run', '--help'], env, stop);
 
   const args = parseSimArguments(process.argv.slice(2));
-  const settings = parseStackSettings(process.env);
+  const settings = parseStackSettings(withSettingsFile(process.env));
   const running = await loadRunFile(settings.TELLTALE_DEV_DIR);
   const url = args.url ?? running?.ingest_url;
   const databaseUrl = settings.DATABASE_URL ?? running?.database_url;

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { judgeRun, type RunSummary } from './audit/run-summary.ts';
 import { withLanDefaults } from './dev-stack/lan-access.ts';
+import { refuseMovedData } from './dev-stack/moved-marker.ts';
 import { PlatformRun, type StartedRun } from './dev-stack/platform-run.ts';
 import { formatReadyMessage } from './dev-stack/ready-message.ts';
 import { parseStackSettings } from './dev-stack/settings.ts';
@@ -9,6 +10,7 @@ import { Stack } from './dev-stack/stack.ts';
 import { parseStartOptions, type StartOptions } from './dev-stack/start-options.ts';
 import { StatusLine } from './dev-stack/status-line.ts';
 import { runMain } from './process/failure.ts';
+import { withSettingsFile } from '../platform/config/settings-file.ts';
 import { explainUnreadFile } from '../platform/config/unread-file.ts';
 import { describeFault, loadBinding } from '../platform/http/load-binding.ts';
 import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
@@ -60,8 +62,9 @@ async function runPlatform(options: StartOptions, stack: Stack, stop: AbortSigna
 
 await runMain(async () => {
   const options = parseStartOptions(process.argv);
-  Object.assign(process.env, withLanDefaults(process.env));
+  Object.assign(process.env, withLanDefaults(withSettingsFile(process.env)));
   const settings = parseStackSettings(process.env);
+  refuseMovedData(settings);
   const stop = createStopRequest();
   const stack = new Stack(settings, options.json ? console.error : console.log);
   for (const note of [explainUnreadFile(), describeFault(loadBinding())]) {

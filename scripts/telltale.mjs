@@ -34,7 +34,8 @@ async function moveInstallation() {
 
 /** The same as `npm start` in a clone. */
 async function startPlatform() {
-  if (!process.env.REDIS_URL) await requireRedisServer();
+  const { hasExternalRedis } = await import('./bootstrap/system-packages.mjs');
+  if (!hasExternalRedis()) await requireRedisServer();
   const { runScript } = await import('./bootstrap/run-script.mjs');
   process.exitCode = await runScript([programIn(dist, 'scripts/start.js'), ...args], {});
 }

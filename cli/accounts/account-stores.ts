@@ -6,7 +6,7 @@ import { KeyRing, KeyRingError } from '../../platform/crypto/key-ring.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { withStores } from '../stores/with-stores.ts';
-import { terminal } from '../terminal.ts';
+import { commandEnvironment } from '../terminal.ts';
 
 const settings = {
   TELLTALE_API_KEY_RING: z.string().optional(),
@@ -23,7 +23,7 @@ export async function withAccounts<T>(
 function readKeyRing(): KeyRing {
   const { TELLTALE_API_KEY_RING: text, TELLTALE_DEV_DIR: folder } = loadConfig(
     { shape: settings, foreignPrefixes: ['TELLTALE_'] },
-    terminal().env,
+    commandEnvironment(),
   );
   const path = join(resolve(folder), 'key-ring');
   try {

@@ -7,7 +7,7 @@ import { localOperator } from '../operator.ts';
 import { tellResult, type OutputOptions } from '../output/tell.ts';
 import { loadRunning } from '../stores/find-stores.ts';
 import { takeOutcome } from '../take-outcome.ts';
-import { terminal } from '../terminal.ts';
+import { commandEnvironment } from '../terminal.ts';
 import { withAccounts } from './account-stores.ts';
 
 const settings = {
@@ -18,7 +18,7 @@ const settings = {
 /** Where people reach the console. */
 export async function findConsole(): Promise<string> {
   const shape = { shape: settings, foreignPrefixes: ['TELLTALE_'] };
-  const { TELLTALE_API_PUBLIC_URL: publicUrl, TELLTALE_API_PORT: port } = loadConfig(shape, terminal().env);
+  const { TELLTALE_API_PUBLIC_URL: publicUrl, TELLTALE_API_PORT: port } = loadConfig(shape, commandEnvironment());
   const running = await loadRunning();
   return publicUrl ?? running?.console_url ?? `http://127.0.0.1:${port}`;
 }

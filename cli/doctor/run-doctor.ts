@@ -3,7 +3,7 @@ import { readValues } from '../../platform/config/read-values.ts';
 import { tellResult, type OutputOptions } from '../output/tell.ts';
 import { lookForStores, type StoreUrls } from '../stores/find-stores.ts';
 import { withRedis } from '../stores/with-stores.ts';
-import { terminal } from '../terminal.ts';
+import { commandEnvironment, terminal } from '../terminal.ts';
 import { checkBinding } from './binding-check.ts';
 import { checkBroker } from './broker-check.ts';
 import { checkDatabase } from './database-checks.ts';
@@ -23,7 +23,7 @@ const ANSWER_WITHIN_MS = 4000;
 export async function runDoctor(options: OutputOptions): Promise<void> {
   const stores = await lookForStores();
   const [broker, ingest, stored] = await Promise.all([checkBroker(stores), checkIngest(stores), checkStores(stores)]);
-  const checks = [...checkSettings(terminal().env, stores), ...checkBinding(), ...stored, ...broker, ...ingest];
+  const checks = [...checkSettings(commandEnvironment(), stores), ...checkBinding(), ...stored, ...broker, ...ingest];
   const isWell = !checks.some(isProblem);
   tellResult(options, { ok: isWell, checks }, checks.map(formatFinding));
   if (!isWell) terminal().exitCode = FAILED;
@@ -31,7 +31,7 @@ export async function runDoctor(options: OutputOptions): Promise<void> {
 
 async function checkStores({ databaseUrl, redisUrl }: StoreUrls): Promise<readonly Finding[]> {
   const [redis, database] = await Promise.all([
-    checkRedis(redisUrl, readValues(['TELLTALE_SHARDS'], terminal().env).values['TELLTALE_SHARDS']),
+    checkRedis(redisUrl, readValues(['TELLTALE_SHARDS'], commandEnvironment()).values['TELLTALE_SHARDS']),
     checkDatabase(databaseUrl),
   ]);
   try {

@@ -5,7 +5,7 @@ import { loadConfig } from '../../platform/config/load-config.ts';
 import { formatTable } from '../output/table.ts';
 import { tellResult, type OutputOptions } from '../output/tell.ts';
 import { withStores } from '../stores/with-stores.ts';
-import { terminal } from '../terminal.ts';
+import { commandEnvironment } from '../terminal.ts';
 import { formatBytes, isoDay } from './format-size.ts';
 
 const DAY_MS = 86_400_000;
@@ -30,7 +30,9 @@ interface ShownPartition {
 }
 
 export async function showRetention(options: OutputOptions): Promise<void> {
-  const keepDays = retentionDaysOf(loadConfig({ shape: keepSettings, foreignPrefixes: ['TELLTALE_'] }, terminal().env));
+  const keepDays = retentionDaysOf(
+    loadConfig({ shape: keepSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment()),
+  );
   const stored = await withStores((stores) => listGrowingTables(stores));
   const tables = stored.map((table) => describe(table, keepDays[table.table] ?? null));
   tellResult(options, { tables }, format(tables));

@@ -12,7 +12,7 @@ import { withAccounts } from '../accounts/account-stores.ts';
 import { localOperator } from '../operator.ts';
 import { tellDone, type OutputOptions } from '../output/tell.ts';
 import { takeOutcome } from '../take-outcome.ts';
-import { terminal } from '../terminal.ts';
+import { commandEnvironment } from '../terminal.ts';
 
 const REDIS_TIMEOUT_MS = 15_000;
 
@@ -33,7 +33,7 @@ async function withJobs<T>(
 ): Promise<T> {
   const { TELLTALE_JOBS_REDIS_URL: own } = loadConfig(
     { shape: jobsSettings, foreignPrefixes: ['TELLTALE_'] },
-    terminal().env,
+    commandEnvironment(),
   );
   const url = own ?? redisUrl;
   if (url === undefined) return await use(undefined);

@@ -1,6 +1,6 @@
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
-import { terminal } from '../terminal.ts';
+import { commandEnvironment } from '../terminal.ts';
 
 export interface ApiKeyOptions {
   readonly apiKey?: string;
@@ -19,7 +19,7 @@ export function readApiKey({ apiKey, apiKeyFile }: ApiKeyOptions): string {
     if (!ONE_WORD.test(text)) throw new CommandFailure(`${apiKeyFile} is no file with an API key alone`);
     return text;
   }
-  const text = (apiKey ?? terminal().env['API_KEY'] ?? '').trim();
+  const text = (apiKey ?? commandEnvironment()['API_KEY'] ?? '').trim();
   if (text === '') {
     throw new UsageFailure('--api-key-file or --api-key is missing: give one, or set the environment variable API_KEY');
   }

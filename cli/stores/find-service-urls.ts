@@ -2,7 +2,7 @@ import { commandLineSettings } from '../../platform/config/fragments.ts';
 import { ConfigError, loadConfig } from '../../platform/config/load-config.ts';
 import type { RunFile } from '../../platform/config/run-file.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
-import { terminal } from '../terminal.ts';
+import { commandEnvironment } from '../terminal.ts';
 import { loadRunning, lookForStores, type StoreUrls } from './find-stores.ts';
 
 /** Where ingest and the broadcaster are when nobody says it, and nothing else is named. */
@@ -55,7 +55,7 @@ function isOn({ database_url: database, redis_url: redis }: RunFile, { databaseU
 
 function readSettings(): ReturnType<typeof loadConfig<typeof commandLineSettings>> {
   try {
-    return loadConfig({ shape: commandLineSettings, foreignPrefixes: ['TELLTALE_'] }, terminal().env);
+    return loadConfig({ shape: commandLineSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());
   } catch (error) {
     throw error instanceof ConfigError ? new CommandFailure(error.problems.join('\n')) : error;
   }

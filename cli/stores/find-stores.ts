@@ -4,7 +4,8 @@ import { redisUrl } from '../../platform/config/fragments.ts';
 import { ConfigError, loadConfig } from '../../platform/config/load-config.ts';
 import { loadRunFile, type RunFile } from '../../platform/config/run-file.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
-import { terminal } from '../terminal.ts';
+import { isAlive } from '../../platform/lifecycle/is-alive.ts';
+import { commandEnvironment } from '../terminal.ts';
 
 const settings = {
   DATABASE_URL: z.url().optional(),
@@ -22,13 +23,18 @@ export interface StoreUrls {
   readonly running: RunFile | undefined;
 }
 
-/** Those of the environment, else those of the platform that runs in this folder. */
+/** The configured stores, completed from the platform that runs in this folder unless they belong to another one. */
 export async function lookForStores(): Promise<StoreUrls> {
   const { DATABASE_URL: databaseUrl, REDIS_URL: redis, MQTT_URL: mqttUrl } = readSettings();
-  if (databaseUrl !== undefined || redis !== undefined) {
-    return { databaseUrl, redisUrl: redis, mqttUrl, running: undefined };
-  }
   const running = await loadRunning();
+  if (databaseUrl !== undefined || redis !== undefined) {
+    const isSame =
+      running !== undefined &&
+      (databaseUrl ?? running.database_url) === running.database_url &&
+      (redis ?? running.redis_url) === running.redis_url &&
+      isAlive(running.pid);
+    if (!isSame) return { databaseUrl, redisUrl: redis, mqttUrl, running: undefined };
+  }
   return {
     databaseUrl: running?.database_url,
     redisUrl: running?.redis_url,
@@ -50,7 +56,7 @@ export async function loadRunning(): Promise<RunFile | undefined> {
 /** What other names say is for the services to judge. */
 function readSettings(): z.infer<z.ZodObject<typeof settings>> {
   try {
-    return loadConfig({ shape: settings, foreignPrefixes: ['TELLTALE_'] }, terminal().env);
+    return loadConfig({ shape: settings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());
   } catch (error) {
     throw error instanceof ConfigError ? new CommandFailure(error.problems.join('\n')) : error;
   }

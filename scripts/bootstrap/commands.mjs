@@ -1,4 +1,4 @@
-import { systemPackages } from './system-packages.mjs';
+import { hasExternalRedis, systemPackages } from './system-packages.mjs';
 
 const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx } =
   systemPackages;
@@ -6,7 +6,7 @@ const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtl
 /** What each command needs; `script` is relative to the compiled tree, or to the source tree without `built`. */
 export const COMMANDS = {
   build: { built: true, packages: [] },
-  start: { built: true, script: 'scripts/start.js', packages: process.env.REDIS_URL === undefined ? [redis] : [] },
+  start: { built: true, script: 'scripts/start.js', packages: hasExternalRedis() ? [] : [redis] },
   sim: { built: true, script: 'scripts/sim.js', packages: [] },
   bench: {
     built: true,

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { BootstrapFailure } from './failure.mjs';
 import { runCommand } from './run-command.mjs';
@@ -21,6 +21,18 @@ function hasPostgis() {
       existsSync(join(home, version, 'bin', 'initdb')) &&
       existsSync(join('/usr/share/postgresql', version, 'extension', 'postgis.control')),
   );
+}
+
+/** Whether `npm start` is given a Redis. Runs before the build, so it cannot use platform/config/settings-file.ts. */
+export function hasExternalRedis() {
+  const { REDIS_URL: url, REDIS_URL_FILE: file, TELLTALE_DEV_DIR: folder } = process.env;
+  if ((url ?? file) !== undefined) return Boolean(url || file);
+  try {
+    const settings = readFileSync(join(folder || '.telltale', 'settings.env'), 'utf8');
+    return /^\s*(export\s+)?REDIS_URL(_FILE)? *= *["']?[^\s"']/m.test(settings);
+  } catch {
+    return false;
+  }
 }
 
 export const systemPackages = {

@@ -1,15 +1,7 @@
 import { open, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isAlive } from '../../platform/lifecycle/is-alive.ts';
 import { CommandFailure } from '../process/failure.ts';
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
-  }
-}
 
 /** One platform to a data folder: the embedded database would be damaged by a second one. */
 export async function lockFolder(folder: string): Promise<AsyncDisposable> {

@@ -27,7 +27,7 @@ export function parseStartOptions(argv: readonly string[]): StartOptions {
     .addOption(new Option('--json', 'count the readings of this run; the summary is the last line').default(false))
     .addHelpText(
       'after',
-      '\nDATABASE_URL and REDIS_URL switch to real servers; all other settings are in .env.example.',
+      '\nSettings come from the environment and from .telltale/settings.env.\nDATABASE_URL and REDIS_URL switch to real servers; all other settings are in .env.example.',
     );
   command.parse(argv);
   return optionsSchema.parse(command.opts());

@@ -83,6 +83,11 @@ test('an embedded installation moves to PostgreSQL and Redis, also after an inte
   assert.equal(moved.code, 0, moved.stderr);
   assert.match(moved.stdout, /devices: 8, alerts: 1, accounts: 2/);
   assert.ok(!moved.stdout.includes(new URL(stores.server.url).password));
+  const stale = await runTelltale(['--no-sim', '--exit-after', '1'], settings, {
+    program: compiledProgram('scripts/start.js'),
+  });
+  assert.equal(stale.code, 1);
+  assert.match(stale.stderr, /was moved to PostgreSQL and Redis, but DATABASE_URL and REDIS_URL are not set/);
   await assert.rejects(move(), /target database is not empty/);
   await using otherDatabase = await createEmptyDatabase();
   await assert.rejects(move(otherDatabase.url), /target Redis already contains Telltale data/);

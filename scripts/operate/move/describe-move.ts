@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { settingsFileIn } from '../../../platform/config/settings-file.ts';
 import type { Moved, TargetUrls } from './move-installation.ts';
 
 /** What was copied, and how to start on the new servers. */
@@ -21,7 +22,7 @@ export function describeMove({ rows, redis }: Moved, folder: string, target: Tar
     'Next, start on the new servers, adding your usual options and settings:',
     ...[...stores, assign('TELLTALE_DEV_DIR', folder)].map((setting) => `  ${setting} \\`),
     '  npm start',
-    'Without these URLs, npm start opens the old embedded data.',
+    `Save the URLs and your other settings in ${settingsFileIn(folder)}: without the URLs, npm start refuses to start.`,
     '',
     'Or run the services on their own, with the same URLs and these files (see docs/move-to-production.md):',
     `  api, jobs, notifier  ${assign('TELLTALE_API_KEY_RING_FILE', join(folder, 'key-ring'))}`,

@@ -5,6 +5,7 @@ import { withRedis } from '../../../cli/stores/with-stores.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { recordMove } from '../../dev-stack/moved-marker.ts';
 import type { StackSettings } from '../../dev-stack/settings.ts';
 import { CommandFailure } from '../../process/failure.ts';
 import { openGuard } from '../../process/guard.ts';
@@ -36,6 +37,8 @@ export async function moveInstallation(settings: StackSettings, { databaseUrl, r
   const moved = await withRedis(redisUrl, async (redis) => {
     if (hasEmbeddedRedis(settings.TELLTALE_DEV_DIR)) await reserveRedis(redis, settings.TELLTALE_DEV_DIR);
     const copied = await copyStores(settings, database, redis).catch(failUnfinished);
+    // Before the commit, so that a crash cannot leave a finished copy beside an unmarked source.
+    await recordMove(settings.TELLTALE_DEV_DIR);
     await database.query('COMMIT');
     if (copied.redis !== null) await releaseRedis(redis, copied.redis.shardCount);
     return copied;

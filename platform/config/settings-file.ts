@@ -1,0 +1,51 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { parseEnv } from 'node:util';
+import { readTextFile } from '../files/read-text-file.ts';
+import { CommandFailure } from '../lifecycle/command-failure.ts';
+import { readValues, type Environment } from './read-values.ts';
+
+const ASSIGNMENT = /^(?:export\s+)?([A-Za-z_]\w*)\s*=\s*(.*)$/;
+/** Quoted or unquoted, with an optional comment after a space. */
+const VALUE = /^(?:"[^"]*"|'[^']*'|[^"'`#][^#]*|)(?:\s+#.*)?$/;
+
+export function dataFolderOf(env: Environment): string {
+  return resolve(readValues(['TELLTALE_DEV_DIR'], env).values['TELLTALE_DEV_DIR'] ?? '.telltale');
+}
+
+export function settingsFileIn(folder: string): string {
+  return resolve(folder, 'settings.env');
+}
+
+/** Adds the settings in the data folder's `settings.env`. A variable in `env` overrides both NAME and NAME_FILE. */
+export function withSettingsFile(env: Environment): Environment {
+  const isOverridden = (name: string): boolean => {
+    const base = name.replace(/_FILE$/, '');
+    return env[base] !== undefined || env[`${base}_FILE`] !== undefined;
+  };
+  const saved = Object.entries(readSettingsFile(dataFolderOf(env))).filter(([name]) => !isOverridden(name));
+  return { ...env, ...Object.fromEntries(saved) };
+}
+
+/** Empty if there is no file. */
+export function readSettingsFile(folder: string): Environment {
+  const path = settingsFileIn(folder);
+  if (!existsSync(path)) return {};
+  const settings = {};
+  // `parseEnv` reports no errors, and on Node 20 a malformed line swallows the next one: validate and parse each line.
+  for (const [index, text] of readTextFile(path).split('\n').entries()) {
+    const line = text.trim();
+    if (line === '' || line.startsWith('#')) continue;
+    const [, name, value = ''] = ASSIGNMENT.exec(line) ?? [];
+    const error = validateAssignment(name, value);
+    if (error !== undefined) throw new CommandFailure(`${path}, line ${index + 1}: ${error}`);
+    Object.assign(settings, parseEnv(`${name}=${value}\n`));
+  }
+  return settings;
+}
+
+function validateAssignment(name: string | undefined, value: string): string | undefined {
+  if (name === undefined) return 'expected NAME=value';
+  if (name.startsWith('TELLTALE_DEV_DIR')) return `${name} locates this file, so set it in the environment`;
+  return VALUE.test(value) ? undefined : `close the quotes around ${name} on the same line, and quote a value with #`;
+}
