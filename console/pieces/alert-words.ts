@@ -15,7 +15,8 @@ export function titleOf({ headline, near, device, status }: Told, t: Texts): str
 export function agreementOf({ agreement }: Told, t: Texts, locale: string, digits = 0): string | undefined {
   if (agreement === null) return undefined;
   const { votes, listening, within_m: withinM, took_s: tookS } = agreement;
-  const took = tookS === null ? null : `${formatNumber(tookS, locale, digits)}${JOINED}s`;
+  // The API rounds to whole seconds if a voter is hidden: "3.0 s" would overstate the precision.
+  const took = tookS === null ? null : `${formatNumber(tookS, locale, Number.isInteger(tookS) ? 0 : digits)}${JOINED}s`;
   return t.alert.agreed(votes, listening, formatKm(withinM, locale), took);
 }
 

@@ -36,7 +36,9 @@ export function Band({ alert, says = false }: { readonly alert: Alert; readonly 
         <span class={`status status-${alert.status.toLowerCase()}`}>{t.status[alert.status]}</span>
       )}
       <Icon name={severityIcon(alert.severity, alert.status)} /> {t.severity[alert.severity]}{' '}
-      {(says || !isOpen) && <span class="on">{whoIsOnIt(alert, t, read)}</span>}
+      {(says || !isOpen) && (
+        <span class={alert.state === 'active' ? 'on' : 'outcome'}>{whoIsOnIt(alert, t, read)}</span>
+      )}
       <time dateTime={alert.raised_at}>
         {clock}, {t.ago(spanOf((now.value - raisedMs) / 1000))}
       </time>

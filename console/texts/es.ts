@@ -214,7 +214,10 @@ export const es: Texts = {
         'same-owner': 'Mismo dueño que un voto',
         'no-position': 'Sin posición',
       })[reason],
-    outside: 'Fuera de sus zonas',
+    foreignVotes: (count) =>
+      count === 1
+        ? 'Se activó 1 dispositivo fuera de sus zonas'
+        : `Se activaron ${count} dispositivos fuera de sus zonas`,
     sooner: (names, time) => `Con ${names} en línea, esta alerta habría llegado ${time} antes.`,
     rule: 'Regla',
     version: (version) => `versión ${version}`,
@@ -234,9 +237,9 @@ export const es: Texts = {
     plusMinus: (distance) => `± ${distance}`,
     happened: 'Qué pasó',
     itBegins: 'Empieza',
-    feels: (device) => `${device} lo siente`,
-    feelMore: (count) => `${count} más lo sienten`,
-    feelsEnough: (device, votes) => `${device} lo siente: ${votes} votos`,
+    feels: (device) => `${device} se activó`,
+    feelMore: (count) => `${count} más se activaron`,
+    feelsEnough: (device, votes) => `${device} se activó: ${votes} votos`,
     raisedAs: (severity) => `Se da la alerta: ${severity.toLowerCase()}`,
     isOnIt: (who) => `${who} se ocupa`,
     ended: 'Ha terminado',

@@ -30,14 +30,17 @@ export function happeningsOf({ alert, places, halfToldMs }: Known, t: Texts, loc
     found.push({ atMs: typeof at === 'string' ? Date.parse(at) : at, text, isKey, more });
   };
   if (wave !== null) tell(wave.at, t.one.itBegins);
-  const votes = witnesses.flatMap(({ name, id, vote }) => (vote === null ? [] : { ...vote, device: name ?? id }));
+  const votes = witnesses.flatMap(({ name, id, vote }) =>
+    vote === null || id === null ? [] : { ...vote, device: name ?? id },
+  );
+  // Votes from other zones have no time of their own, so the first transition carries their count.
+  const foreignVotes = witnesses.filter(({ id, vote }) => id === null && vote !== null).length;
   const needed = agreement?.needed ?? 0;
   const more = votes.filter(({ order }) => order > needed);
   // In a dense network each one by itself would hide what else has happened.
   const isCrowd = more.length > MOST_MORE;
   for (const { at, order, device } of isCrowd ? votes.filter((vote) => !more.includes(vote)) : votes) {
-    const name = device ?? t.one.outside;
-    tell(at, order === needed ? t.one.feelsEnough(name, order) : t.one.feels(name));
+    tell(at, order === needed ? t.one.feelsEnough(device, order) : t.one.feels(device));
   }
   if (isCrowd) tell(Math.max(...more.map(({ at }) => Date.parse(at))), t.one.feelMore(more.length));
   transitions.forEach((transition, index) => {
@@ -48,7 +51,8 @@ export function happeningsOf({ alert, places, halfToldMs }: Known, t: Texts, loc
     const more = isWorse
       ? t.one.upTo(formatMeasure(strongest, unit ?? alert.strongest?.unit ?? null, locale))
       : undefined;
-    if (text !== '') tell(transition.decided_at, text, isKey, transition.note ?? more);
+    const foreign = index === 0 && foreignVotes > 0 ? t.one.foreignVotes(foreignVotes) : undefined;
+    if (text !== '') tell(transition.decided_at, text, isKey, transition.note ?? more ?? foreign);
   });
   if (halfToldMs !== undefined) tell(halfToldMs, t.told.halfTold);
   const [place] = places;

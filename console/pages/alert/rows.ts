@@ -13,12 +13,13 @@ export interface Row {
 
 const MOST_ROWS = 40;
 
-/** Nearest first, those with a vote in any case. */
+/** Nearest first; voters are always included. Devices of other zones have nothing to plot. */
 export function rowsOf(alert: AlertDetails, waveforms: Waveforms | undefined): readonly Row[] {
   const { wave, witnesses, device, began_at: beganAt } = alert;
   const beganMs = Date.parse(wave?.at ?? beganAt);
   const kept = new Map(waveforms?.items.map((item) => [item.device, item]));
-  const told = witnesses.length > 0 ? witnesses : device === null ? [] : [aloneWith(device)];
+  const told =
+    witnesses.length > 0 ? witnesses.filter(({ id }) => id !== null) : device === null ? [] : [aloneWith(device)];
   const shown = told.filter(({ vote }, index) => vote !== null || index < MOST_ROWS);
   return shown.map((witness) => {
     const { whole = null, unit = null } = kept.get(witness.id ?? '') ?? {};

@@ -23,6 +23,9 @@ interface SectionRowProps {
 }
 
 const HALF = 17;
+const NAME_X = 16;
+/** Pixels reserved between the name and the trace, enough for "1,000 km". */
+const DISTANCE_WIDTH = 76;
 /** A shorter warning is no band that one could see. */
 const LEAST_WARNING_S = 3;
 
@@ -36,12 +39,15 @@ export function SectionRow({ row, reason, middle, scale }: SectionRowProps) {
   const isWarned = isHeard && shakingS !== undefined && shakingS > raisedS + LEAST_WARNING_S && shakingS < endS;
   const vote = witness.vote === null ? undefined : (Date.parse(witness.vote.at) - beganMs) / 1000;
   const under = !isHeard || vote !== undefined ? [vote === undefined ? '' : km, reason].filter(Boolean).join(', ') : km;
+  const name = witness.name ?? witness.id ?? '';
+  const label = truncate(name, left - NAME_X - (isSmall ? 0 : DISTANCE_WIDTH));
   return (
     <g>
-      <text class={`name${isHeard ? '' : ' off'}`} x={16} y={middle + (isSmall ? -2 : 4)}>
-        {witness.name ?? witness.id ?? t.one.outside}
+      <text class={`name${isHeard ? '' : ' off'}`} x={NAME_X} y={middle + (isSmall ? -2 : 4)}>
+        {label !== name && <title>{name}</title>}
+        {label}
       </text>
-      <text x={isSmall ? 16 : left - 12} y={middle + (isSmall ? 12 : 4)} text-anchor={isSmall ? 'start' : 'end'}>
+      <text x={isSmall ? NAME_X : left - 12} y={middle + (isSmall ? 12 : 4)} text-anchor={isSmall ? 'start' : 'end'}>
         {isSmall ? under.toLowerCase() : km}
       </text>
       {isWarned && (
@@ -78,6 +84,19 @@ export function SectionRow({ row, reason, middle, scale }: SectionRowProps) {
       )}
     </g>
   );
+}
+
+const ruler = document.createElement('canvas').getContext('2d');
+
+/** SVG text has no `text-overflow`, so names are measured in the font of `.name` and shortened here. */
+function truncate(name: string, maxWidth: number): string {
+  if (ruler === null) return name;
+  ruler.font = `500 12px ${getComputedStyle(document.body).fontFamily}`;
+  let label = name;
+  for (let end = name.length - 1; end > 0 && ruler.measureText(label).width > maxWidth; end -= 1) {
+    label = `${name.slice(0, end).trimEnd()}…`;
+  }
+  return label;
 }
 
 /** m/s²: of an accelerometer that lies still. Noise is not drawn as high as an earthquake. */

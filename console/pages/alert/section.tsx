@@ -35,7 +35,7 @@ export function Section({ alert, waveforms }: SectionProps) {
         <Plot label={isQuorum ? t.one.everyLabel : t.one.readings} height={TOP + rows.length * ROW + 6}>
           {(width) => {
             const isSmall = width < NARROW;
-            const left = isSmall ? 120 : 172;
+            const left = isSmall ? 120 : 232;
             const right = isSmall ? 12 : 148;
             const x = (s: number): number => left + ((s + BEFORE_S) / (endS + BEFORE_S)) * (width - left - right);
             const scale: SectionScale = { x, left, right, width, isSmall, raisedS, endS, beganMs };

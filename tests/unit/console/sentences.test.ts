@@ -25,7 +25,7 @@ test('a quorum is a sentence', () => {
   const some = { ...QUAKE, agreement: { ...QUAKE.agreement, votes: 5, listening: 7, within_m: 30_000, took_s: 4 } };
   assert.equal(said(agreementOf(some, en, 'en-GB')), '5 of 7 devices within 30 km felt it in 4 s.');
   assert.equal(said(strongestOf(QUAKE, en, 'en-GB')), 'Strongest at Ometepec: 1.9 m/s².');
-  assert.equal(said(agreementOf(some, es, 'es', 1)), '5 de 7 dispositivos a menos de 30 km lo sintieron en 4,0 s.');
+  assert.equal(said(agreementOf(some, es, 'es', 1)), '5 de 7 dispositivos a menos de 30 km lo sintieron en 4 s.');
 });
 
 test('an exercise says so before anything else', () => {
