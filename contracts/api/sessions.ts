@@ -152,6 +152,11 @@ export const joinSchema = z.strictObject({
   password: z.string().min(12, '12 characters at least').max(1000),
 });
 
+/** `POST /v1/accounts/join/preview`: the code is in the body, so that it stays out of logs. */
+export const previewInvitationSchema = z.strictObject({ code: joinSchema.shape.code.unwrap() });
+export const invitationPreviewSchema = invitationSchema.pick({ role: true, zones: true });
+export type InvitationPreview = z.infer<typeof invitationPreviewSchema>;
+
 /** `POST /v1/accounts/join/sso` */
 export const joinWithSsoSchema = joinSchema.pick({ code: true, handle: true, name: true });
 /** The provider's login page, to be opened in the browser that made the request. */

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
+import type { InvitationPreview } from '../../contracts/api/sessions.ts';
 import { accept } from '../../core/result.ts';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import type { Change } from '../change-with-audit.ts';
@@ -28,6 +29,21 @@ const VALID_INVITATION = 'FROM invitations WHERE code_hash = $1 AND expires_at >
 const refuseInvitation = () =>
   refuse('unauthorized', 'this invitation was used or withdrawn, or has expired: ask for another one');
 const refuseHandle = (handle: string) => refuse('account-exists', `the username ${handle} is taken: choose another`);
+
+/** What an invitation grants, without using it up. */
+export async function previewInvitation(
+  { database }: DatabaseStore,
+  code: string,
+): Promise<Outcome<InvitationPreview>> {
+  const { rows } = await database.query<InvitationPreview>(
+    `SELECT role, CASE WHEN zones IS NOT NULL THEN (
+       SELECT coalesce(jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id), '[]')
+       FROM unnest(invitations.zones) own (id) LEFT JOIN zones z ON z.id = own.id) END AS zones
+     ${VALID_INVITATION}`,
+    [hashOfCode(code)],
+  );
+  return rows[0] === undefined ? refuseInvitation() : accept(rows[0]);
+}
 
 /** Reports what `registerAccount` would refuse, without using up the invitation. */
 export async function checkRegistration(

@@ -30,7 +30,10 @@ A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rig
 - **Role and scope** of each request are listed below, and in OpenAPI as \`x-role\` and \`x-scope\`. \`global\` needs access to all zones, \`zone\` is
   [limited to yours](people.md#zones), \`self\` concerns your own account, sessions or jobs, and \`public\` needs no token.
 - **Errors** are \`application/problem+json\` (RFC 9457) with a stable \`code\`, a \`detail\` for people, and \`errors\` that name each wrong member.
-- **Live alerts** come over \`/ws/alerts\`, as the [alert stream](alerts.md) describes. Get a token for it from \`POST /v1/sessions/alerts-token\`.
+- **Live alerts** come over \`/ws/alerts\`, as the [alert stream](alerts.md) describes. A signed-in user gets a token for it from \`POST /v1/sessions/alerts-token\`.
+- **Machine tokens** get 403 from \`POST /v1/sessions/alerts-token\` and \`GET /v1/me\`, which need a signed-in user. For live alerts, a program
+  connects to the broadcaster with a token from \`telltale token\`. To check its machine token, it can call \`GET /v1/zones\`, which lists the
+  zones that it sees.
 `;
 
 /** What a caller wants to know beyond the words of the code. */

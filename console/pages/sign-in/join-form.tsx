@@ -1,5 +1,5 @@
-import { useState } from 'preact/hooks';
-import { ssoRedirectSchema } from '../../../contracts/api/sessions.ts';
+import { useEffect, useState } from 'preact/hooks';
+import { invitationPreviewSchema, ssoRedirectSchema, type InvitationPreview } from '../../../contracts/api/sessions.ts';
 import { request } from '../../api/request.ts';
 import { join } from '../../api/session.ts';
 import { tell } from '../../app/toast.tsx';
@@ -41,6 +41,7 @@ export function JoinForm({ code, provider, canSend }: JoinFormProps) {
   };
   return (
     <AuthForm title={t.joinTitle} action={t.join} submit={submit} messages={messages}>
+      {code !== undefined && <InvitationGrant code={code} />}
       <label class="field">
         {people.name} <input class="input" name="name" autocomplete="name" maxLength={100} required />
       </label>
@@ -65,4 +66,19 @@ export function JoinForm({ code, provider, canSend }: JoinFormProps) {
       <NewPasswordField label={t.password} />
     </AuthForm>
   );
+}
+
+function InvitationGrant({ code }: { readonly code: string }) {
+  const { signIn: t, people } = texts.value;
+  const [preview, setPreview] = useState<InvitationPreview>();
+  useEffect(() => {
+    request(invitationPreviewSchema, '/v1/accounts/join/preview', { method: 'POST', body: { code } }).then(
+      ({ data }) => setPreview(data),
+      // Submitting the form reports an invalid invitation.
+      () => setPreview(undefined),
+    );
+  }, [code]);
+  if (preview === undefined) return null;
+  const zones = preview.zones?.map(({ name }) => name).join(', ') ?? people.everywhere;
+  return <p>{t.invitationGrant(people.role[preview.role], zones || people.nowhere)}</p>;
 }

@@ -30,6 +30,7 @@ export const signIn = {
   codeExpired: 'This took too long. Go back and sign in again, or request a new link.',
 
   joinTitle: 'Create your account',
+  invitationGrant: (role: string, zones: string) => `Role: ${role}. Zones: ${zones}.`,
   username: 'Username',
   usernameHint: 'Lowercase letters, digits and . _ -',
   usernameTaken: 'This username is taken. Choose another one.',

@@ -32,6 +32,7 @@ export const signIn: typeof english.signIn = {
   codeExpired: 'Ha pasado demasiado tiempo. Vuelva a iniciar sesión o solicite otro enlace.',
 
   joinTitle: 'Cree su cuenta',
+  invitationGrant: (role, zones) => `Rol: ${role}. Zonas: ${zones}.`,
   username: 'Nombre de usuario',
   usernameHint: 'Minúsculas, cifras y . _ -',
   usernameTaken: 'Este nombre de usuario ya existe. Elija otro.',

@@ -2,7 +2,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import {
   alertsTokenSchema,
+  invitationPreviewSchema,
   joinSchema,
+  previewInvitationSchema,
   refreshSchema,
   sessionSchema,
   sessionsSchema,
@@ -14,6 +16,7 @@ import { canSendAccountMail } from '../../../control/accounts/account-mail-chann
 import type { PasswordStores } from '../../../control/accounts/password-stores.ts';
 import { refuse, type Outcome } from '../../../control/outcome.ts';
 import { joinPlatform } from '../../../control/accounts/join.ts';
+import { previewInvitation } from '../../../control/accounts/register-account.ts';
 import { endSessions } from '../../../control/sessions/end-session.ts';
 import { listSessions } from '../../../control/sessions/list-sessions.ts';
 import type { OpenedSession, SignInSource } from '../../../control/sessions/open-session.ts';
@@ -123,6 +126,18 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       );
       return joined.ok ? { ok: true, value: await answer(joined.value, reply) } : joined;
     },
+  });
+
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/accounts/join/preview',
+    summary: 'Get the role and zones of an invitation without using it',
+    tag: TAG,
+    body: previewInvitationSchema,
+    reply: invitationPreviewSchema,
+    // Its own counter: a successful preview must not reset the limit on joining.
+    handle: async ({ body: { code }, request }) =>
+      await attempts.guard(`${addressOf(request) ?? ''} preview`, async () => await previewInvitation(stores, code)),
   });
 
   operations.addOpen({

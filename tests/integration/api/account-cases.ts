@@ -122,6 +122,11 @@ export const ACCOUNT_CASES: Readonly<Record<string, RouteCases>> = {
     right: { path: '/v1/sessions', body: { method: 'link', code: '{link}' }, status: 201, check: isSession },
     bad: { path: '/v1/sessions', body: { method: 'guess' }, pointer: '/method' },
   },
+  'POST /v1/accounts/join/preview': {
+    needs: 'nobody',
+    right: { path: '/v1/accounts/join/preview', body: { code: '{join}' } },
+    bad: { path: '/v1/accounts/join/preview', body: { code: '' }, pointer: '/code' },
+  },
   'POST /v1/accounts/join': {
     needs: 'nobody',
     right: {

@@ -61,6 +61,7 @@ const ONLY_READ = /^\S+ (list|show|tail|clocks|export|test)$/;
 /** People do it for themselves, or nothing is changed by it. */
 const OTHERS = [
   'POST /v1/accounts/join',
+  'POST /v1/accounts/join/preview',
   'POST /v1/accounts/join/sso',
   'POST /v1/rules/checks',
   'POST /v1/rules/backtests',
