@@ -103,7 +103,7 @@ function HearingSign() {
       <Icon name={heard.state === 'live' ? 'online' : 'silent'} />
       <span>
         <b>{word}</b>
-        {provedAt !== null && (
+        {heard.state === 'live' && provedAt !== null && (
           <span class="more">
             {texts.value.proof.ago(texts.value.span(spanOf((now.value - Date.parse(provedAt)) / 1000)))}
           </span>

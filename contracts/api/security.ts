@@ -53,7 +53,7 @@ export const newVisitorBlockSchema = z.strictObject({
     .nullable()
     .default(null),
   /** Seconds; null until it is ended. */
-  for_s: z.number().positive('is more than 0').max(3.2e9).nullable().default(null),
+  for_s: z.number().positive('must be more than 0').max(3.2e9).nullable().default(null),
 });
 export type NewVisitorBlock = z.output<typeof newVisitorBlockSchema>;
 

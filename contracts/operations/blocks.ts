@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-const forError = 'is more than 0s';
+const forError = 'must be a duration of more than 0 seconds';
 
 export const newBlockSchema = z.strictObject({
   /** An address or a network: judged by what reads it. */

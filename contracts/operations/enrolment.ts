@@ -3,7 +3,7 @@ import { deviceClassSchema, deviceSchema, HALF_POSITION, hasWholePosition, posit
 
 /** A token that is found later on must not let anybody in. */
 const LONGEST_S = 30 * 86_400;
-const ttlError = 'is more than 0s and at most 30d';
+const ttlError = 'must be more than 0s and at most 30d';
 
 /** What the device becomes that a token lets in. */
 export const newEnrolmentTokenSchema = z

@@ -1,12 +1,16 @@
 import { z } from 'zod';
 import { explainDeviceName } from '../../core/detection/rule-mistakes.ts';
 
-const forError = 'is more than 0s';
+const forError = 'must be a duration of more than 0 seconds';
 
 /** Nobody is told of what a rule finds, for a time. */
 export const muteRequestSchema = z.strictObject({
   /** How long, seconds. */
-  for_s: z.number(forError).positive(forError),
+  for_s: z
+    .number({
+      error: ({ input }) => (input === undefined ? 'is required: the duration of the mute in seconds' : forError),
+    })
+    .positive(forError),
   /** Of these devices alone; left out for all. */
   devices: z
     .array(

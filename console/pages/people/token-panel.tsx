@@ -90,7 +90,7 @@ function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: (
         </span>
       </td>
       <td>
-        {t.people.scope[scope]}, {zonesText(zones).toLowerCase()}
+        {t.people.scope[scope]}, {zones === null ? t.people.sameZonesAs(token.account) : zonesText(zones)}
       </td>
       <td class="until soft">
         {expiresAt === null ? t.people.neverEnds : formatLongDay(Date.parse(expiresAt), reader.value)}

@@ -88,7 +88,7 @@ export function FactorPanel() {
       )}
       {codes.length > 0 && (
         <div class="form" role="status">
-          <p>{t.recoveryHint}</p>
+          <p>{t.saveCodes}</p>
           <ol class="codes mono">
             {codes.map((code) => (
               <li key={code}>{code}</li>

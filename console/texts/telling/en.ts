@@ -11,7 +11,7 @@ export const telling = (span: (of: Span) => string) => ({
   },
   /** Whether an alert would reach people now. */
   proof: {
-    ago: (time: string) => `, proved ${time} ago`,
+    ago: (time: string) => `, checked ${time} ago`,
     broken: {
       ingest: 'Readings do not come in',
       worker: 'Nothing is detected',
@@ -39,7 +39,8 @@ export const telling = (span: (of: Span) => string) => ({
   },
   channels: {
     title: 'Channels and routes',
-    well: (count: number) => many(count, 'The channel works.', `All ${count} channels work.`),
+    well: (count: number) =>
+      count === 2 ? 'Both channels work.' : many(count, 'The channel works.', `All ${count} channels work.`),
     failing: (count: number, all: number) =>
       `${count} of ${all} ${many(all, 'channel', 'channels')} ${many(count, 'fails', 'fail')}.`,
     heading: 'Channels',
@@ -211,7 +212,7 @@ export const telling = (span: (of: Span) => string) => ({
     email: 'E-mail',
     subscribe: 'Tell me',
     would: (mails: number) =>
-      `In the last 30 days that would have been ${mails === 0 ? 'no' : mails} ${many(mails, 'mail', 'mails')}.`,
+      `In the last 30 days you would have received ${mails === 0 ? 'no' : mails} ${many(mails, 'email', 'emails')}.`,
     twice: 'You confirm once, and leave with one click.',
     away: (km: number, place: string) => `a place ${km} km from ${place}`,
     middle: (place: string) => `Middle of your area: ${place}. Drag it, or move it with the arrow keys.`,
@@ -238,7 +239,7 @@ export const telling = (span: (of: Span) => string) => ({
     goesOn: 'Ongoing',
     over: 'Earthquake',
     wrong: (reason: string | null) => (reason === null ? 'False alarm' : `False: ${reason}`),
-    official: 'Run by neighbours. Official warnings come from the authorities.',
+    official: 'Official warnings come from the authorities.',
   },
   got: {
     title: 'Exercise. Nothing has happened.',

@@ -37,7 +37,8 @@ export const telling = (span: (of: Span) => string): ReturnType<typeof english> 
   },
   channels: {
     title: 'Canales y rutas',
-    well: (count) => many(count, 'El canal funciona.', `Los ${count} canales funcionan.`),
+    well: (count) =>
+      count === 2 ? 'Ambos canales funcionan.' : many(count, 'El canal funciona.', `Los ${count} canales funcionan.`),
     failing: (count, all) => `${many(count, 'Falla', 'Fallan')} ${count} de ${all} ${many(all, 'canal', 'canales')}.`,
     heading: 'Canales',
     add: 'Añadir un canal',
@@ -209,8 +210,8 @@ export const telling = (span: (of: Span) => string): ReturnType<typeof english> 
     subscribe: 'Avísame',
     would: (mails) =>
       mails === 0
-        ? 'En los últimos 30 días no habría sido ningún correo.'
-        : `En los últimos 30 días ${many(mails, 'habría sido 1 correo', `habrían sido ${mails} correos`)}.`,
+        ? 'En los últimos 30 días no habrías recibido ningún correo.'
+        : `En los últimos 30 días habrías recibido ${mails} ${many(mails, 'correo', 'correos')}.`,
     twice: 'Confirmas una vez y te das de baja con un clic.',
     away: (km, place) => `un lugar a ${km} km de ${place}`,
     middle: (place) => `Centro de tu zona: ${place}. Arrástralo o muévelo con las flechas.`,
@@ -237,7 +238,7 @@ export const telling = (span: (of: Span) => string): ReturnType<typeof english> 
     goesOn: 'En curso',
     over: 'Terremoto',
     wrong: (reason) => (reason === null ? 'Falsa alarma' : `Falsa: ${reason}`),
-    official: 'La llevan vecinos. Los avisos oficiales vienen de las autoridades.',
+    official: 'Los avisos oficiales vienen de las autoridades.',
   },
   got: {
     title: 'Simulacro. No ha pasado nada.',

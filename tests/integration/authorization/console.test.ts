@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openConsoleBrowser, press, says } from '../../support/console-browser.ts';
+import { openConsoleBrowser, press, says, textOf, WIDE } from '../../support/console-browser.ts';
+import { PLACES } from '../../support/observed-region.ts';
 import { openPlatform } from './platform.ts';
 import { raiseQuake, seedTwoZones } from './two-zones.ts';
 
@@ -35,5 +36,49 @@ test('the console offers a zone admin only what the API allows', async () => {
 
   await browser.go(page, '/security');
   await says(page, 'You do not have access to this page');
+  assert.deepEqual(browser.faults, []);
+});
+
+test('the console shows a zone admin accurate, readable labels', async () => {
+  await using platform = await openPlatform();
+  const { api, succeed } = platform;
+  const { root, north } = await seedTwoZones(platform);
+  await succeed(north, 'POST /v1/tokens', { name: 'script', scopes: ['administer'] });
+  await api.stores.database.query(
+    `UPDATE devices SET name = 'Escuela Primaria Benito Juárez, aula 12' WHERE id = 'north-1'`,
+  );
+  await using browser = await openConsoleBrowser(api.url, 'full');
+  const page = await browser.open(`/settings/people#welcome=${await api.createLink('north-admin')}`);
+  await page.waitForSelector('.tokens tbody tr');
+  assert.match(await textOf(page, '.tokens tbody tr'), /Do everything, same zones as north-admin/);
+
+  const id = await raiseQuake(platform, { origin: PLACES.south });
+  await browser.go(page, `/alerts/${id}`);
+  await says(page, '1 device outside your zones triggered');
+  assert.doesNotMatch(await textOf(page, 'main'), /Outside your zones/);
+  const isOverprinted = `[...document.querySelectorAll('.section text.name')].some(
+    (name) => name.getBoundingClientRect().right > name.nextElementSibling.getBoundingClientRect().left)`;
+  await page.waitForSelector('.section text.name');
+  assert.equal(await page.evaluate(isOverprinted), false);
+
+  const visitor = await browser.open('/public');
+  await visitor.setViewport(WIDE);
+  await visitor.waitForSelector('.reach li span');
+  const isClipped = `[...document.querySelectorAll('.reach li span')].some((town) => town.scrollWidth > town.clientWidth)`;
+  assert.equal(await visitor.evaluate(isClipped), false);
+
+  const invitation = await api.ask('POST', '/v1/invitations', {
+    token: north,
+    body: { role: 'operator', zones: ['north'] },
+  });
+  const guest = await browser.open(`/#join=${String(invitation.body['code'])}`);
+  await says(guest, 'Role: Operator. Zones: The north.');
+
+  await succeed(root, `POST /v1/alerts/${id}/cancellation`, { reason: 'False alarm' });
+  await page.bringToFront();
+  await page.setViewport({ width: 375, height: 740 });
+  await browser.load(page, `/alerts/${id}`);
+  await page.waitForSelector('.band');
+  assert.match(String(await page.evaluate(`document.querySelector('.band').innerText`)), /Cancelled/);
   assert.deepEqual(browser.faults, []);
 });

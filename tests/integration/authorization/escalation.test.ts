@@ -186,3 +186,8 @@ test('a zone admin is told that quorum rules need access to all zones', async ()
   const { detail } = await expect(403, north, 'POST /v1/rules', quorum);
   assert.match(String(detail), /quorum rules need access to all zones.*global admin/);
 });
+
+test('a mute without a duration says that one is required', async () => {
+  const { detail } = await expect(422, north, 'POST /v1/rules/north-rule/mutes', {});
+  assert.match(String(detail), /for_s is required/);
+});

@@ -182,7 +182,7 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
     `[...document.querySelectorAll('.area option')].find(({ text }) => text === 'Ometepec')?.value`,
   );
   await page.select('.area select', String(place));
-  await says(page, 'that would have been no mails');
+  await says(page, 'you would have received no emails');
   const email = await page.waitForSelector('.area input[type=email]');
   await email?.type('eva@example.org');
   await press(page, 'Tell me');
@@ -204,10 +204,10 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
   const grip = await page.waitForSelector('.map .grip');
   await grip?.focus();
   await page.keyboard.press('ArrowDown');
-  await says(page, 'that would have been 1 mail.');
+  await says(page, 'you would have received 1 email.');
   // Far out at sea nobody would have heard of it.
   for (let steps = 0; steps < 40; steps += 1) await page.keyboard.press('ArrowDown');
-  await says(page, 'that would have been no mails');
+  await says(page, 'you would have received no emails');
   assert.match(await chosenPlace(page), /^a place \d+ km from /);
 
   const leaving = await browser.open(linkIn(told, /https:\S+\/leave\/\S+/));
