@@ -129,6 +129,8 @@ export const redisKeys = {
   securityEvents: 'tt:{security}:events',
   /** Sorted set: what each running process serves anonymously, by expiry. See platform/redis/exposure.ts. */
   exposure: 'tt:{security}:exposure',
+  /** String with a TTL: the retention periods of a running worker. See platform/redis/retention-report.ts. */
+  retention: 'tt:{security}:retention',
   /** Hash: blocked source to its block, by contracts/source-block.ts. */
   blocks: 'tt:{security}:blocks',
   /** Sorted set of the same sources by when they can be forgotten, Unix milliseconds. */

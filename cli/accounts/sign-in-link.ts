@@ -20,7 +20,7 @@ export async function findConsole(): Promise<string> {
   const shape = { shape: settings, foreignPrefixes: ['TELLTALE_'] };
   const { TELLTALE_API_PUBLIC_URL: publicUrl, TELLTALE_API_PORT: port } = loadConfig(shape, commandEnvironment());
   const running = await loadRunning();
-  return publicUrl ?? running?.console_url ?? `http://127.0.0.1:${port}`;
+  return publicUrl ?? running?.public_url ?? running?.console_url ?? `http://127.0.0.1:${port}`;
 }
 
 /** The code stands behind the `#`, which browsers send to nobody. */

@@ -24,7 +24,10 @@ export interface DatabaseLook {
   readonly close: () => Promise<void>;
 }
 
-export async function checkDatabase(url: string | undefined): Promise<DatabaseLook> {
+export async function checkDatabase(
+  url: string | undefined,
+  readingsDays: Promise<number | undefined>,
+): Promise<DatabaseLook> {
   if (url === undefined) {
     const found = 'it is not known where the database is: no platform runs here, and DATABASE_URL is not set';
     return unreachable(problem('database', found, 'start one with "npm start", or set DATABASE_URL'));
@@ -45,7 +48,11 @@ export async function checkDatabase(url: string | undefined): Promise<DatabaseLo
     const checkAreas = isProblem(postgis) ? () => Promise.resolve([]) : checkZones;
     const devices = findings.some(isProblem)
       ? []
-      : [await checkStorage(database, url), await checkDeviceClocks(database), ...(await checkChannels(database))];
+      : [
+          await checkStorage(database, url, await readingsDays),
+          await checkDeviceClocks(database),
+          ...(await checkChannels(database)),
+        ];
     return {
       findings: [answers, await checkClock(database), postgis, ...findings, ...devices],
       readVersion: isMigrated ? () => readVersion(database) : undefined,

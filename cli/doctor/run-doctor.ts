@@ -1,6 +1,7 @@
 import { redisKeys } from '../../contracts/redis-keys.ts';
 import { readValues } from '../../platform/config/read-values.ts';
 import { tellResult, type OutputOptions } from '../output/tell.ts';
+import { findRetention } from '../retention/find-retention.ts';
 import { lookForStores, type StoreUrls } from '../stores/find-stores.ts';
 import { withRedis } from '../stores/with-stores.ts';
 import { commandEnvironment, terminal } from '../terminal.ts';
@@ -29,11 +30,21 @@ export async function runDoctor(options: OutputOptions): Promise<void> {
   if (!isWell) terminal().exitCode = FAILED;
 }
 
-async function checkStores({ databaseUrl, redisUrl }: StoreUrls): Promise<readonly Finding[]> {
-  const [redis, database] = await Promise.all([
-    checkRedis(redisUrl, readValues(['TELLTALE_SHARDS'], commandEnvironment()).values['TELLTALE_SHARDS']),
-    checkDatabase(databaseUrl),
-  ]);
+async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promise<readonly Finding[]> {
+  // Running services have already verified their shard count against Redis.
+  const shards =
+    running?.settings === undefined
+      ? readValues(['TELLTALE_SHARDS'], commandEnvironment()).values['TELLTALE_SHARDS']
+      : undefined;
+  const redisCheck = checkRedis(redisUrl, shards);
+  const readingsDays = redisCheck
+    .then(({ projected }) => findRetention(projected === undefined ? undefined : redisUrl))
+    // Invalid retention settings are reported by the settings check.
+    .then(
+      ({ days }) => days.readings,
+      () => undefined,
+    );
+  const [redis, database] = await Promise.all([redisCheck, checkDatabase(databaseUrl, readingsDays)]);
   try {
     const { readVersion } = database;
     const projection =

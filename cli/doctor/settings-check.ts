@@ -1,7 +1,16 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { SERVICES } from '../../contracts/services.ts';
 import { isConfigError } from '../../platform/config/load-config.ts';
 import type { Environment } from '../../platform/config/read-values.ts';
+import {
+  dataFolderOf,
+  digestSettingsFile,
+  readSettingsFile,
+  settingsFileIn,
+} from '../../platform/config/settings-file.ts';
 import { explainUnreadFile } from '../../platform/config/unread-file.ts';
+import { isAlive } from '../../platform/lifecycle/is-alive.ts';
 import { configurations } from '../../services/configurations.ts';
 import type { StoreUrls } from '../stores/find-stores.ts';
 import { checkFiles } from './files-check.ts';
@@ -14,8 +23,24 @@ const SOMEWHERE = { REDIS_URL: 'redis://127.0.0.1', DATABASE_URL: 'postgres://12
 /** What `npm start` gives the services for people by itself. */
 const MADE_BY_START = { TELLTALE_API_KEY_RING: 'made' };
 
-/** What each service would say of this environment if it started with it. */
+/** Checks the settings of the running `npm start` installation if there is one, and else those of this command. */
 export function checkSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
+  const { running } = stores;
+  if (running?.settings === undefined || !isAlive(running.pid)) return validateSettings(environment, stores);
+  const files = checkFiles(running.settings.paths);
+  const findings = files.length === 0 ? [ok('settings', 'the running services accepted their settings')] : files;
+  const folder = dataFolderOf(environment);
+  if (digestSettingsFile(folder) === running.settings.file_digest) return findings;
+  const pending = validateSettings({ ...readSettingsFile(folder), TELLTALE_DEV_DIR: folder }, stores);
+  return [
+    ...findings,
+    warning('settings', `${settingsFileIn(folder)} has changed since the start`, 'restart "npm start" to apply it'),
+    ...pending.filter(({ level }) => level !== 'ok'),
+  ];
+}
+
+/** What each service would say of this environment if it started with it. */
+function validateSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
   const complete = completeEnvironment(environment, stores);
   const findings = new Map<string, Finding>();
   for (const { name, load } of configurations) {
@@ -43,11 +68,15 @@ function completeEnvironment(environment: Environment, { running, databaseUrl, r
     DATABASE_URL_FILE: _d,
     ...rest
   } = environment;
-  // As `npm start` does, where nobody says who may listen.
-  const isPublic = running !== undefined && (environment['TELLTALE_BROADCASTER_JWKS_PATH'] ?? '') === '';
+  // Mirrors the defaults of `npm start`, which is the only reader of the settings file.
+  const folder = dataFolderOf(environment);
+  const isNpmStart = running !== undefined || existsSync(settingsFileIn(folder));
+  const hasDefaultAccess = isNpmStart && !hasSettings(environment, 'TELLTALE_BROADCASTER_JWKS_PATH');
+  const jwksPath = join(folder, 'tokens', 'jwks.json');
   return {
-    ...(isPublic && { TELLTALE_BROADCASTER_PUBLIC: 'true' }),
-    ...(running !== undefined && !hasSettings(environment, 'TELLTALE_API_KEY_RING') && MADE_BY_START),
+    ...(hasDefaultAccess && { TELLTALE_BROADCASTER_PUBLIC: 'true' }),
+    ...(hasDefaultAccess && existsSync(jwksPath) && { TELLTALE_BROADCASTER_JWKS_PATH: jwksPath }),
+    ...(isNpmStart && !hasSettings(environment, 'TELLTALE_API_KEY_RING') && MADE_BY_START),
     ...rest,
     REDIS_URL: redisUrl ?? SOMEWHERE.REDIS_URL,
     DATABASE_URL: databaseUrl ?? SOMEWHERE.DATABASE_URL,

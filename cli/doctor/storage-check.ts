@@ -11,27 +11,33 @@ const PROBLEM_DAYS = 3;
 const RELIABLE_AFTER_S = 3600;
 const MIN_FREE_BYTES = 200_000_000;
 const LOOPBACK = new Set(['127.0.0.1', 'localhost', '[::1]']);
-const FIX =
-  'add disk space, or set a retention period (docs/storage.md); "telltale retention" shows the size of each table';
 
-export async function checkStorage(database: Pool, url: string): Promise<Finding> {
+export async function checkStorage(database: Pool, url: string, readingsDays?: number): Promise<Finding> {
   const folder = await findDataFolder(database, url);
   const disk = folder === undefined ? undefined : await statfs(folder).catch(() => undefined);
-  return judgeStorage(await loadStorageGrowth({ database }), disk && disk.bavail * disk.bsize);
+  return judgeStorage(await loadStorageGrowth({ database }), disk && disk.bavail * disk.bsize, readingsDays);
 }
 
-/** @param freeBytes undefined if the database's disk is not visible from this machine */
-export function judgeStorage(growth: StorageGrowth, freeBytes: number | undefined): Finding {
+/**
+ * @param freeBytes undefined if the database's disk is not visible from this machine
+ * @param readingsDays retention period of readings, if there is one
+ */
+export function judgeStorage(growth: StorageGrowth, freeBytes: number | undefined, readingsDays?: number): Finding {
+  const retention =
+    readingsDays === undefined
+      ? 'set a retention period'
+      : `shorten the retention periods: readings are kept for ${readingsDays} ${readingsDays === 1 ? 'day' : 'days'}`;
+  const fix = `add disk space, or ${retention} (docs/storage.md); "telltale retention" shows the size of each table`;
   const size = describeGrowth(growth);
   if (freeBytes === undefined) return ok('storage', `${size}; its free disk space is not visible from here`);
   const found = `${size}; ${formatBytes(freeBytes)} free`;
-  if (freeBytes < MIN_FREE_BYTES) return problem('storage', found, FIX);
+  if (freeBytes < MIN_FREE_BYTES) return problem('storage', found, fix);
   const { rate } = growth;
   if (rate === undefined || rate.isTemporary || rate.bytesPerDay <= 0) return ok('storage', found);
   const days = freeBytes / rate.bytesPerDay;
   const forecast = `${found}, ${describeDays(days)} left at this rate`;
   if (days >= WARNING_DAYS) return ok('storage', forecast);
-  return (days < PROBLEM_DAYS && rate.measuredS >= RELIABLE_AFTER_S ? problem : warning)('storage', forecast, FIX);
+  return (days < PROBLEM_DAYS && rate.measuredS >= RELIABLE_AFTER_S ? problem : warning)('storage', forecast, fix);
 }
 
 function describeGrowth({ bytes, rate }: StorageGrowth): string {

@@ -1,11 +1,8 @@
 import { listGrowingTables, type StoredTable } from '../../control/retention/list-tables.ts';
-import { retentionDaysOf } from '../../control/retention/policies.ts';
-import { keepSettings } from '../../platform/config/fragments.ts';
-import { loadConfig } from '../../platform/config/load-config.ts';
 import { formatTable } from '../output/table.ts';
-import { tellResult, type OutputOptions } from '../output/tell.ts';
+import { tellAside, tellResult, type OutputOptions } from '../output/tell.ts';
 import { withStores } from '../stores/with-stores.ts';
-import { commandEnvironment } from '../terminal.ts';
+import { findRetention } from './find-retention.ts';
 import { formatBytes, isoDay } from './format-size.ts';
 
 const DAY_MS = 86_400_000;
@@ -25,17 +22,19 @@ interface ShownPartition {
   readonly ends: string;
   readonly bytes: number;
   readonly estimated_rows: number;
-  /** Whether the worker drops it at its next check, where it has the settings of this environment. */
+  /** Whether the worker drops it at its next check. */
   readonly due: boolean;
 }
 
 export async function showRetention(options: OutputOptions): Promise<void> {
-  const keepDays = retentionDaysOf(
-    loadConfig({ shape: keepSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment()),
+  const [stored, { days, source }] = await withStores((stores) =>
+    Promise.all([listGrowingTables(stores), findRetention(stores.redisUrl)]),
   );
-  const stored = await withStores((stores) => listGrowingTables(stores));
-  const tables = stored.map((table) => describe(table, keepDays[table.table] ?? null));
+  const tables = stored.map((table) => describe(table, days[table.table] ?? null));
   tellResult(options, { tables }, format(tables));
+  if (source === 'settings' && options.json !== true) {
+    tellAside("note: no running worker reported its retention periods, so these are from this command's settings");
+  }
 }
 
 function describe({ table, bytes, partitions }: StoredTable, keepDays: number | null): ShownTable {

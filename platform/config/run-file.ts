@@ -8,6 +8,10 @@ const runFileSchema = z.object({
   alerts_url: z.url(),
   /** Of a platform that has one. */
   console_url: z.url().optional(),
+  /** `TELLTALE_API_PUBLIC_URL`, if set. */
+  public_url: z.url().optional(),
+  /** For `doctor`: a digest of the settings file at startup, and the absolute value of each `*_PATH` setting. */
+  settings: z.object({ file_digest: z.string(), paths: z.record(z.string(), z.string()) }).optional(),
   database_url: z.url(),
   /** Data folder of the embedded database. */
   database_folder: z.string().optional(),

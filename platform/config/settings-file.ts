@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
@@ -42,6 +43,13 @@ export function readSettingsFile(folder: string): Environment {
     Object.assign(settings, parseEnv(`${name}=${value}\n`));
   }
   return settings;
+}
+
+/** Changes when a setting in the file does; comments do not count. */
+export function digestSettingsFile(folder: string): string {
+  return createHash('sha256')
+    .update(JSON.stringify(readSettingsFile(folder)))
+    .digest('hex');
 }
 
 function validateAssignment(name: string | undefined, value: string): string | undefined {

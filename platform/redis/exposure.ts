@@ -17,6 +17,9 @@ const exposureSchema = z.discriminatedUnion('service', [
 /** What a running process serves to anonymous clients. */
 export type Exposure = z.infer<typeof exposureSchema>;
 
+const addressSchema = z.object({ ...listener, machine: z.string() });
+const WILDCARDS = new Set(['0.0.0.0', '::']);
+
 const REPORT_EVERY_MS = 20_000;
 /** The report of a killed process disappears after this time. */
 const TTL_MS = 3 * REPORT_EVERY_MS;
@@ -41,7 +44,18 @@ export async function reportExposure(
     clearInterval(timer);
     await redis.zrem(redisKeys.exposure, member).catch(onError);
   });
+  await removeSuperseded(redis, exposure).catch(onError);
   await report().catch(onError);
+}
+
+/** Removes the report of a killed predecessor on the same address, which would contradict ours until it expires. */
+async function removeSuperseded(redis: Redis, { host, port }: Exposure): Promise<void> {
+  const superseded = (await redis.zrange(redisKeys.exposure, 0, '-1')).filter((json) => {
+    const other = addressSchema.safeParse(JSON.parse(json)).data;
+    if (other?.machine !== hostname() || other.port !== port) return false;
+    return other.host === host || WILDCARDS.has(host) || WILDCARDS.has(other.host);
+  });
+  if (superseded.length > 0) await redis.zrem(redisKeys.exposure, ...superseded);
 }
 
 export async function readExposures(redis: Redis): Promise<readonly Exposure[]> {

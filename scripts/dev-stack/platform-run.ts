@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { createLocalTokenSource } from '../../cli/tokens/sign-token.ts';
 import { makeWelcomeLink } from './welcome-link.ts';
 import { countRaised, readAlertCursor } from '../audit/raised-alerts.ts';
@@ -10,6 +10,8 @@ import { startDemoFleet, type DemoFleet } from './demo-fleet.ts';
 import { prepareDemo, type DemoChoice, type DemoPlan } from './prepare-demo.ts';
 import type { Stores } from './environment.ts';
 import { writeRunFile } from '../../platform/config/run-file.ts';
+import { readValues } from '../../platform/config/read-values.ts';
+import { digestSettingsFile } from '../../platform/config/settings-file.ts';
 import type { Stack } from './stack.ts';
 import { listenUrl } from './urls.ts';
 
@@ -31,6 +33,7 @@ export class PlatformRun {
 
   async start(): Promise<StartedRun> {
     const { settings } = this.#stack;
+    const fileDigest = digestSettingsFile(settings.TELLTALE_DEV_DIR);
     const stores = await this.#stack.start();
     const ingestUrl = listenUrl('http', settings.services.ingest);
     const alertsUrl = `${listenUrl('ws', settings.services.broadcaster)}/ws/alerts`;
@@ -39,11 +42,14 @@ export class PlatformRun {
     const access = await findAlertAccess(process.env, stores);
     const alerts = await this.#listen(alertsUrl, access);
     const consoleUrl = listenUrl('http', settings.services.api);
+    const publicUrl = readValues(['TELLTALE_API_PUBLIC_URL'], process.env).values['TELLTALE_API_PUBLIC_URL'];
     const urls = { ingest_url: ingestUrl, alerts_url: alertsUrl, console_url: consoleUrl };
     this.#stack.onClose(
       await writeRunFile(settings.TELLTALE_DEV_DIR, {
         ...urls,
         pid: process.pid,
+        public_url: publicUrl,
+        settings: { file_digest: fileDigest, paths: resolvePathSettings(process.env) },
         database_url: stores.databaseUrl,
         database_folder: settings.DATABASE_URL === undefined ? join(settings.TELLTALE_DEV_DIR, 'pglite') : undefined,
         alert_tokens: access.tokens,
@@ -54,7 +60,7 @@ export class PlatformRun {
     const { counted } = this.#options;
     const fleet =
       'fleetFolder' in demo ? await startDemoFleet(this.#stack, { ...demo, ingestUrl, stores, counted }) : undefined;
-    const welcome = await makeWelcomeLink(stores, consoleUrl);
+    const welcome = await makeWelcomeLink(stores, publicUrl === undefined ? consoleUrl : new URL(publicUrl).origin);
     await fetch(consoleUrl);
     const readyAtMs = performance.now();
     const consoleReadyS = Math.round(readyAtMs / 100) / 10;
@@ -93,6 +99,14 @@ export class PlatformRun {
       console_ready_s: run.consoleReadyS,
     };
   }
+}
+
+function resolvePathSettings(env: NodeJS.ProcessEnv): Record<string, string> {
+  const { values } = readValues(
+    Object.keys(env).filter((name) => /^TELLTALE_\w+_PATH$/.test(name)),
+    env,
+  );
+  return Object.fromEntries(Object.entries(values).map(([name, path]) => [name, resolve(path)]));
 }
 
 export interface StartedRun {

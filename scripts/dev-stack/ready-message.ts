@@ -33,7 +33,7 @@ export function formatReadyMessage(settings: StackSettings, run: StartedRun, mqt
         ]),
     'Ctrl-C stops everything.',
     '',
-    `Console  ${onLan(run.welcome)}`,
+    `Console  ${run.welcome}`,
     '',
   ].join('\n');
 }

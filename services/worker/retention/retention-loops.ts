@@ -1,6 +1,7 @@
 import { retentionDaysOf } from '../../../control/retention/policies.ts';
 import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/retention/storage-growth.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { reportRetention, RETENTION_REPORT_INTERVAL_MS } from '../../../platform/redis/retention-report.ts';
 import { DemoCleaner } from '../demo/demo-cleaner.ts';
 import { passUnderLease } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
@@ -23,6 +24,7 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
   const demo = new DemoCleaner({ database, redis }, shards, demoCapMinutes);
   return [
     { name: 'retention', pauseMs: RETENTION_INTERVAL_MS, pass: () => partitions.check(Date.now()) },
+    { name: 'report retention', pauseMs: RETENTION_REPORT_INTERVAL_MS, pass: () => reportRetention(redis, keepDays) },
     { name: 'aged rows', pauseMs: RETENTION_INTERVAL_MS, pass: (signal) => rows.check(Date.now(), signal) },
     {
       name: 'clean up demo',

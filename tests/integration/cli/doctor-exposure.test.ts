@@ -45,6 +45,10 @@ test('doctor reports what the running services expose, whatever its own environm
     assert.match(text, /^ok broadcaster .* exact positions and readings \(loopback only/m);
     assert.match(text, /^warning broadcaster .* so do token holders/m);
     assert.match(text, /^warning broadcaster on 0.0.0.0 .* exact positions and readings$/m);
+
+    // A restart after a kill: the predecessor's report has not expired yet.
+    await reportExposure(redis, { ...onLan, host: '127.0.0.1', mode: false }, { log, resources });
+    assert.doesNotMatch(await report(), /on 0\.0\.0\.0/);
   } finally {
     await resources.close();
   }

@@ -269,7 +269,11 @@ test('what the database keeps is shown, and dropped when somebody says so', asyn
     `ALTER TABLE readings ATTACH PARTITION readings_p20200101 FOR VALUES FROM ('2020-01-01') TO ('2020-01-02')`,
   );
   const args = ['retention', 'show', '--json'];
-  const { stdout } = await runTelltale(args, { ...settings, TELLTALE_WORKER_KEEP_READINGS_DAYS: '90' });
+  // Without Redis there is no worker report, so the command's own settings apply.
+  const { stdout } = await runTelltale(args, {
+    DATABASE_URL: stores.databaseUrl,
+    TELLTALE_WORKER_KEEP_READINGS_DAYS: '90',
+  });
   const { tables } = JSON.parse(stdout) as {
     tables: { table: string; keep_days: number | null; partitions: { partition: string; due: boolean }[] }[];
   };

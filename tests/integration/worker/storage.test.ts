@@ -103,3 +103,9 @@ test('a filling disk is a warning and then a problem, but a demo below its cap i
     ['warning', 'ok', 'problem'],
   );
 });
+
+test('doctor advises a retention period only if readings have none', () => {
+  const advise = (days?: number) => JSON.stringify(judgeStorage({ bytes: 1, rate: undefined }, 0, days));
+  assert.match(advise(), /set a retention period/);
+  assert.match(advise(2), /shorten the retention periods: readings are kept for 2 days/);
+});
