@@ -59,7 +59,7 @@ function createProgram(onDone: (exitCode: number) => void): Command {
         ...['devices', 'rate', 'scenario', 'samples', 'quakeAfter', 'quakeEvery'],
       ]),
     )
-    .option('--speed <x>', 'how much faster than recorded (default: 1)')
+    .option('--speed <x>', 'how much faster than recorded; for load tests, as it defeats detection (default: 1)')
     .option('--skip <s>', 'seconds of the recording to leave out at its beginning (default: 0)')
     .addOption(
       new Option('--pack <n>', 'readings of a pack, in place of whole samples').conflicts(['samples', 'replay']),

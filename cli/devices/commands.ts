@@ -4,7 +4,7 @@ import type { addDevice } from './add-device.ts';
 import type { describeDevice } from './describe-device.ts';
 import type { listDevices } from './list-devices.ts';
 import type { printClocks } from './print-clocks.ts';
-import type { enableDevice } from './switch-device.ts';
+import type { SwitchOptions } from './switch-device.ts';
 import type { OutputOptions } from '../output/tell.ts';
 
 export function addDeviceCommands(program: Command): void {
@@ -64,29 +64,32 @@ export function addDeviceCommands(program: Command): void {
   }).action(async (device: string, options: OutputOptions) =>
     (await import('./show-device.ts')).showDevice(device, options),
   );
-  addCommand(devices, {
-    usage: 'disable <device>',
-    description: 'refuse everything that a device sends',
-    examples: ['devices disable dev-101'],
-  }).action(async (device: string, options: OutputOptions) =>
-    (await import('./switch-device.ts')).disableDevice(device, options),
+  addBulkCommand(devices, {
+    usage: 'disable [device...]',
+    description: 'refuse everything that these devices send',
+    examples: ['devices disable dev-101', 'devices disable --tag roof'],
+  }).action(async (ids: string[], options: SwitchOptions) =>
+    (await import('./switch-device.ts')).disableDevices(ids, options),
   );
-  addCommand(devices, {
-    usage: 'enable <device>',
-    description: 'accept a device again',
+  addBulkCommand(devices, {
+    usage: 'enable [device...]',
+    description: 'accept devices again',
     examples: ['devices enable dev-101'],
   })
-    .option('--retired', 'even if it is retired')
-    .action(async (device: string, options: Parameters<typeof enableDevice>[1]) =>
-      (await import('./switch-device.ts')).enableDevice(device, options),
+    .option('--retired', 'even if they are retired')
+    .action(async (ids: string[], options: SwitchOptions) =>
+      (await import('./switch-device.ts')).enableDevices(ids, options),
     );
-  addCommand(devices, {
-    usage: 'retire <device>',
-    description: 'take a device out of service for good; its history stays, and its id and keys cannot be used again',
-    examples: ['devices retire dev-101'],
-  }).action(async (device: string, options: OutputOptions) =>
-    (await import('./switch-device.ts')).retireDevice(device, options),
-  );
+  addBulkCommand(devices, {
+    usage: 'retire [device...]',
+    description:
+      'take devices out of service for good; their history stays, and their ids and keys cannot be used again',
+    examples: ['devices retire dev-101 dev-102', 'devices retire --prefix openeew-'],
+  })
+    .option('--yes', 'do not ask before retiring by --tag or --prefix')
+    .action(async (ids: string[], options: SwitchOptions) =>
+      (await import('./switch-device.ts')).retireDevices(ids, options),
+    );
   addCommand(devices, {
     usage: 'describe <device>',
     description: 'change the name, status or tags of a device',
@@ -119,4 +122,10 @@ export function addDeviceCommands(program: Command): void {
     .action(async (options: Parameters<typeof printClocks>[0]) =>
       (await import('./print-clocks.ts')).printClocks(options),
     );
+}
+
+function addBulkCommand(...args: Parameters<typeof addCommand>): Command {
+  return addCommand(...args)
+    .option('--tag <tag>', 'instead of ids: all devices with this tag')
+    .option('--prefix <text>', 'instead of ids: all devices whose id starts with this');
 }

@@ -21,6 +21,11 @@ export async function runSimulation(options: RunOptions): Promise<number> {
     attack,
     devices: deviceCount,
   } = options;
+  if (options.speed !== undefined && options.speed !== 1) {
+    process.stderr.write(
+      `firmware-sim: warning: --speed ${options.speed} rescales the timestamps, so earthquake rules may miss the event. To test detection, leave it out and shorten the wait with --skip.\n`,
+    );
+  }
   const stopRequests = listenForStop();
   const { fleet, devices, attackers, reserved, survey } =
     replay === undefined

@@ -6,7 +6,7 @@ import { writeBrokerLogins } from '../../cli/broker-logins/write-broker-logins.t
 import { addDevice } from '../../cli/devices/add-device.ts';
 import { describeDevice } from '../../cli/devices/describe-device.ts';
 import { printClocks } from '../../cli/devices/print-clocks.ts';
-import { disableDevice, enableDevice } from '../../cli/devices/switch-device.ts';
+import { disableDevices, enableDevices, type SwitchOptions } from '../../cli/devices/switch-device.ts';
 import { printEnrolmentToken } from '../../cli/enrolment/create-enrolment-token.ts';
 import { registerFleet } from '../../cli/fleet/register-fleet.ts';
 import { revokeKey } from '../../cli/keys/change-keys.ts';
@@ -44,8 +44,12 @@ export function createAdminProgram(): Command {
     .command('disable')
     .argument('<device>')
     .description('refuse everything that a device sends')
-    .action(disableDevice);
-  device.command('enable').argument('<device>').description('accept a device again').action(enableDevice);
+    .action((id: string, options: SwitchOptions) => disableDevices([id], options));
+  device
+    .command('enable')
+    .argument('<device>')
+    .description('accept a device again')
+    .action((id: string, options: SwitchOptions) => enableDevices([id], options));
 
   program
     .command('describe')

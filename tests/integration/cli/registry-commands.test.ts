@@ -314,3 +314,21 @@ test('a store that does not answer, or is not known, is one line that names what
     assert.match(stderr, message);
   }
 });
+
+test('devices are retired and enabled in bulk, by ids, tag or prefix', async () => {
+  const ids = ['bulk-1', 'bulk-2'];
+  for (const id of ids) await json('devices', 'add', id, '--new-key', `${id}.pem`, '--tag', 'bulk');
+  await json('devices', 'add', 'not-bulk-1', '--new-key', 'not-bulk-1.pem');
+  const listRetired = async () => (await telltale('devices', 'list', '--retired')).stdout.match(/^\S*bulk-\d/gm);
+  await assertRefused(2, /either device ids/, 'devices', 'retire');
+  await assertRefused(2, /either device ids/, 'devices', 'retire', 'bulk-1', '--tag', 'bulk');
+  await assertRefused(2, /must not be empty/, 'devices', 'retire', '--prefix', '', '--yes');
+  await assertRefused(2, /retire bulk-1, bulk-2\? Add --yes/, 'devices', 'retire', '--prefix', 'bulk-');
+  await assertRefused(1, /no such device: bulk-3/, 'devices', 'retire', ...ids, 'bulk-3');
+  assert.equal(await listRetired(), null);
+  assert.deepEqual(await json('devices', 'retire', '--prefix', 'bulk-', '--yes'), { devices: ids, retired: true });
+  assert.deepEqual(await listRetired(), ids);
+  await assertRefused(1, /add --retired/, 'devices', 'enable', ...ids);
+  assert.deepEqual(await json('devices', 'enable', '--tag', 'bulk', '--retired'), { devices: ids, disabled: false });
+  assert.deepEqual(await json('devices', 'retire', 'bulk-1'), { device: 'bulk-1', retired: true });
+});

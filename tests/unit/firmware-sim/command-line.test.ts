@@ -82,6 +82,13 @@ for (const [args, named] of wrongUsages) {
   });
 }
 
+test('a replay at another speed warns that it defeats detection', async (context) => {
+  const folder = temporaryFolder(context);
+  const replay = ['--replay', join(folder, 'none.jsonl'), '--fleet', folder];
+  assert.match((await refuse(context, [...replay, '--speed', '20'])).errors, /warning: --speed 20 .* may miss/);
+  assert.doesNotMatch((await refuse(context, [...replay, '--speed', '1'])).errors, /warning/);
+});
+
 test('the program ends with the exit code of its command line', async () => {
   const { code, errors } = await simulate(['--devices', '0']);
   assert.equal(code, 2, errors);
