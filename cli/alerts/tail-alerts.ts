@@ -3,13 +3,13 @@ import { WebSocket } from 'ws';
 import { AlertClient, type AlertFilter, type AlertMessage } from '../../clients/js/src/index.ts';
 import { listZones } from '../../control/zones/list-zones.ts';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
-import { withUnitOfMeasure, withUnitOfReading } from '../../core/alerts/evidence-text.ts';
 import { explainZoneName } from '../../core/detection/rule-mistakes.ts';
 import { closestWord } from '../../core/text/closest-word.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../operator.ts';
 import { createInterrupt } from '../options/interrupt.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
+import { describeEvidence } from '../output/describe-evidence.ts';
 import { tellAside, tellResult, type OutputOptions } from '../output/tell.ts';
 import { DEFAULT_ALERTS_URL, findAlertsUrl } from '../stores/find-service-urls.ts';
 import { loadRunning, lookForStores } from '../stores/find-stores.ts';
@@ -138,12 +138,8 @@ function formatAlert({
   actor,
 }: AlertMessage): string {
   const at = new Date(Math.floor(decided_us / 1000)).toISOString();
-  const reading = evidence.readings.at(-1);
   const why = [
-    ...(reading === undefined ? [] : [`${reading.metric} ${withUnitOfReading(String(reading.value), evidence)}`]),
-    ...(evidence.limit === undefined
-      ? []
-      : [`limit ${withUnitOfMeasure(String(evidence.limit), rule_kind, evidence)}`]),
+    ...describeEvidence(evidence, rule_kind),
     ...(actor === 'detection' ? [] : [actor]),
     ...(note === undefined ? [] : [note]),
   ].join(', ');

@@ -1,7 +1,7 @@
 import type { DryRunResult } from '../../control/backtest/run-rules.ts';
 import type { BacktestTransition } from '../../control/backtest/describe-transition.ts';
 import type { Evidence } from '../../core/alerts/alert.ts';
-import { withUnitOfMeasure, withUnitOfReading } from '../../core/alerts/evidence-text.ts';
+import { describeEvidence } from '../output/describe-evidence.ts';
 import { formatTable } from '../output/table.ts';
 
 const HEADS = ['time', 'after', 'what', 'severity', 'rule', 'subject', 'why'] as const;
@@ -33,19 +33,11 @@ function formatTransitions(transitions: readonly BacktestTransition[]): readonly
 }
 
 function explain(evidence: Evidence, ruleKind: string): string {
-  const { limit, measure, zone, origin, readings } = evidence;
-  const last = readings.at(-1);
+  const { zone, origin } = evidence;
   const parts = [
-    ...(last === undefined ? [] : [`${last.metric} ${withUnitOfReading(String(last.value), evidence)}`]),
-    ...(measure === undefined ? [] : [`measure ${withUnitOfMeasure(round(measure), ruleKind, evidence)}`]),
-    ...(limit === undefined ? [] : [`limit ${withUnitOfMeasure(String(limit), ruleKind, evidence)}`]),
+    ...describeEvidence(evidence, ruleKind),
     ...(zone === undefined ? [] : [`zone ${zone}`]),
     ...(origin === undefined ? [] : [`from ${origin.lat.toFixed(2)}, ${origin.lon.toFixed(2)}`]),
   ];
   return parts.join(', ');
-}
-
-/** What a rule has computed; what people and devices have written stays as it is. */
-function round(value: number): string {
-  return String(Number(value.toPrecision(4)));
 }

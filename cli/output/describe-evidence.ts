@@ -1,0 +1,34 @@
+import type { Evidence } from '../../core/alerts/alert.ts';
+import { withUnitOfMeasure, withUnitOfReading } from '../../core/alerts/evidence-text.ts';
+
+type PrintedEvidence = Pick<Evidence, 'limit' | 'measure' | 'unit'> & {
+  readonly readings: Readonly<Evidence['readings']>;
+};
+
+/** What a rule compared with its limit, as phrases. Absence and quorum rules do not compare the value of a reading. */
+export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): readonly string[] {
+  const { limit, measure, readings } = evidence;
+  if (ruleKind === 'absence') {
+    return [
+      ...(measure === undefined ? [] : [`no data for ${Number(measure.toFixed(1))} s`]),
+      ...(limit === undefined ? [] : [`limit ${limit} s`]),
+    ];
+  }
+  if (ruleKind === 'quorum') {
+    return [
+      ...(measure === undefined ? [] : [`${measure} ${measure === 1 ? 'device' : 'devices'} triggered`]),
+      ...(limit === undefined ? [] : [`${limit} required`]),
+    ];
+  }
+  const last = readings.at(-1);
+  return [
+    ...(last === undefined ? [] : [`${last.metric} ${withUnitOfReading(String(last.value), evidence)}`]),
+    ...(measure === undefined ? [] : [`measure ${withUnitOfMeasure(round(measure), ruleKind, evidence)}`]),
+    ...(limit === undefined ? [] : [`limit ${withUnitOfMeasure(String(limit), ruleKind, evidence)}`]),
+  ];
+}
+
+/** Only computed values are rounded; readings and limits are printed as given. */
+function round(value: number): string {
+  return String(Number(value.toPrecision(4)));
+}
