@@ -57,7 +57,9 @@ export async function tailAlerts(options: TailOptions): Promise<void> {
     tellAside(`alerts may have been missed (${reason}): "telltale alerts list" has those that are active`);
   });
   client.on('hearing', (isHearing) => {
-    tellAside(isHearing ? 'the server hears again what is decided' : 'the server does not hear what is decided');
+    tellAside(
+      isHearing ? 'the server is receiving alerts again' : 'the server has lost its alert feed: alerts may be delayed',
+    );
   });
   client.on('problem', ({ code, detail }) => {
     if (code === 'unauthorized' || code === 'token-expired' || code === 'no-token') {

@@ -33,7 +33,7 @@ export async function listEntries({ actor, subject, ...options }: ListOptions): 
   const heads = ['number', 'at', 'who', 'by', 'did', 'to', 'what'];
   tellResult(options, { entries }, entries.length === 0 ? ['no such change'] : formatTable(heads, rows));
   if (options.json !== true && entries.length === limit) {
-    tellAside(`there may be more: --before ${entries.at(-1)?.seq ?? 0}, or --limit`);
+    tellAside(`limit reached; for older entries, raise --limit or add --before ${entries.at(-1)?.seq ?? 0}`);
   }
 }
 

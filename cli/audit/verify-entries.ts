@@ -12,8 +12,8 @@ export async function verifyEntries(options: OutputOptions): Promise<void> {
     ),
   );
   const { entries, first, broken } = check;
-  const read = `${entries} entries from ${first} on`;
-  tellResult(options, check, broken === null ? [`${read} follow from one another`] : []);
+  const read = `${entries} ${entries === 1 ? 'entry' : 'entries'}${entries === 0 ? '' : `, starting at entry ${first}`}`;
+  tellResult(options, check, broken === null ? [`the audit log's hash chain is intact: verified ${read}`] : []);
   if (broken !== null)
     throw new CommandFailure(`the audit breaks at entry ${broken.seq}, after ${read}: ${broken.reason}`);
 }

@@ -34,7 +34,7 @@ export async function listDevices(options: ListOptions): Promise<void> {
   }));
   tellResult(options, { total, devices }, devices.length === 0 ? ['no such device'] : format(devices));
   if (options.json !== true && devices.length === limit) {
-    tellAside(`there may be more: --after ${devices.at(-1)?.device ?? ''}, or --limit`);
+    tellAside(`limit reached; for more devices, raise --limit or add --after ${devices.at(-1)?.device ?? ''}`);
   }
   const off = describeClocksOff(clocks);
   if (options.json !== true && off !== undefined) tellAside(`warning: ${off}; ${SET_CLOCKS}`);

@@ -5,6 +5,6 @@ import { ok, type Finding } from './finding.ts';
 export function checkBinding(): readonly Finding[] {
   const fault = describeFault(loadBinding());
   if (fault !== undefined) return [ok('binding', fault)];
-  const limit = 'devices that send the first line of a request in pieces get 505';
+  const limit = 'it returns HTTP 505 if a request line is split across TCP packets';
   return [ok('binding', `uWebSockets.js is the native binding (${formatPlatform()}); ${limit}`)];
 }

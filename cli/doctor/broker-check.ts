@@ -10,7 +10,7 @@ export async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<read
   const answer = await tryBroker(mqttUrl, ANSWER_WITHIN_MS);
   switch (answer.is) {
     case 'connected':
-      return [ok('broker', `the broker at ${host} takes the login`)];
+      return [ok('broker', `the broker at ${host} accepts the login`)];
     case 'refused':
       // Of the platform that runs here the address is known, and the login is ingest's alone.
       if (running !== undefined && running.mqtt_url === mqttUrl) return [ok('broker', `the broker at ${host} answers`)];
@@ -18,7 +18,7 @@ export async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<read
         problem(
           'broker',
           `the broker at ${host} refuses the login of MQTT_URL: ${answer.why}`,
-          'correct user and password in MQTT_URL, or write the logins anew with "telltale broker-logins"',
+          'correct user and password in MQTT_URL, or regenerate the logins with "telltale broker-logins"',
         ),
       ];
     case 'away':

@@ -25,5 +25,5 @@ export function judgeClock(check: 'redis-clock' | 'database-clock', server: stri
   const fix = `set the clocks of this machine and of ${server} by NTP, such as with "timedatectl set-ntp true"`;
   if (Math.abs(offMs) > EARLY_SKEW_MS) return problem(check, found, fix);
   if (Math.abs(offMs) > NOTICEABLE_MS) return warning(check, found, fix);
-  return ok(check, `the clock of ${server} is right to ${NOTICEABLE_MS / 1000} s`);
+  return ok(check, `the clock of ${server} is accurate to within ${NOTICEABLE_MS / 1000} s`);
 }

@@ -89,7 +89,7 @@ function explainSilence(url: string, error: unknown): Finding {
   return problem(
     'database',
     `PostgreSQL at ${where} does not answer: ${why}`,
-    'start it, or correct DATABASE_URL; meanwhile the log keeps what comes',
+    'start it, or correct DATABASE_URL; meanwhile readings are buffered in Redis',
   );
 }
 

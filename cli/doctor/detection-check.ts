@@ -11,12 +11,12 @@ export async function checkDetection(redis: Redis, shards: readonly number[]): P
   const lags = reports.flatMap((report) => (report === null ? [] : [parseDetectionLag(report).ms]));
   if (lags.length === 0) return [];
   const longestMs = Math.max(...lags);
-  if (longestMs <= BEHIND_MS) return [ok('detection', 'rules see what comes at once')];
+  if (longestMs <= BEHIND_MS) return [ok('detection', 'rule evaluation is keeping up with incoming readings')];
   return [
     warning(
       'detection',
-      `rules are ${(longestMs / 1000).toFixed(1)} s behind, and large senders are told to come back later`,
-      'start another worker, have devices send less, or look for rules that cost much (docs/runbooks.md, TelltaleReducedCapacity)',
+      `rules are ${(longestMs / 1000).toFixed(1)} s behind, and high-volume devices are throttled`,
+      'start another worker, have devices send less, or look for expensive rules (docs/runbooks.md, TelltaleReducedCapacity)',
     ),
   ];
 }

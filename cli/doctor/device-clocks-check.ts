@@ -8,6 +8,6 @@ import { ok, warning, type Finding } from './finding.ts';
 export async function checkDeviceClocks(database: Pool): Promise<Finding> {
   const found = describeClocksOff(await loadClocksOff(database, FURTHEST));
   return found === undefined
-    ? ok('device-clocks', `the clocks of devices are right to ${CLOCK_OFF_MS / 1000} s`)
+    ? ok('device-clocks', `device clocks are accurate to within ${CLOCK_OFF_MS / 1000} s`)
     : warning('device-clocks', found, SET_CLOCKS);
 }

@@ -4,10 +4,10 @@ import { ok, problem, type Finding } from './finding.ts';
 
 /** What is not done while nobody has the lease. */
 const STREAMS = {
-  triggers: 'nobody leads the association: quorum rules find nothing',
-  alerts: 'nobody stores alerts',
-  registry: 'nobody carries out enrolments and new keys',
-  security: 'nobody stores security events',
+  triggers: 'no worker evaluates quorum rules: earthquakes are not detected',
+  alerts: 'no worker stores alerts',
+  registry: 'no worker processes enrolments and key rotations',
+  security: 'no worker stores security events',
 } as const satisfies Partial<Record<LeaseTag, string>>;
 
 const START = 'start a worker: node dist/services/worker/main.js, or "npm start" for all of it';
@@ -35,7 +35,7 @@ export async function checkLeases(redis: Redis, shards: readonly number[]): Prom
       : [
           problem(
             'leases',
-            `nobody works on the shards ${freeShards.join(', ')}`,
+            `no worker owns shards ${freeShards.join(', ')}`,
             `look at the logs of the workers, or ${START}`,
           ),
         ]),
@@ -43,6 +43,8 @@ export async function checkLeases(redis: Redis, shards: readonly number[]): Prom
       .filter((stream) => free.has(stream))
       .map((stream) => problem('leases', STREAMS[stream], `look at the logs of the workers, or ${START}`)),
   ];
-  const workers = owners.size === 1 ? '1 worker works' : `${owners.size} workers work`;
-  return findings.length > 0 ? findings : [ok('leases', `${workers} on all shards, and one leads the association`)];
+  const workers = owners.size === 1 ? '1 worker is' : `${owners.size} workers are`;
+  return findings.length > 0
+    ? findings
+    : [ok('leases', `${workers} running; all shards and quorum evaluation are assigned`)];
 }

@@ -1,6 +1,7 @@
 import { consumerGroups, redisKeys } from '../../contracts/redis-keys.ts';
 import { readGroupBacklog } from '../../platform/redis/group-backlog.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
+import { counted } from '../output/counted.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
 
 /** A batch that takes long is stored within this time; what waits for longer waits for somebody. */
@@ -20,7 +21,7 @@ export async function readBacklog(redis: Redis, shards: readonly number[]): Prom
   }
   if (waiting === 0) return [ok('backlog', 'everything that was acknowledged is stored')];
   const waitedMs = Math.max(0, seconds * 1000 - oldestMs);
-  const found = `${waiting} packs wait to be stored, the oldest for ${Math.round(waitedMs / 1000)} s`;
+  const found = `${counted(waiting, 'message')} waiting to be stored, the oldest for ${Math.round(waitedMs / 1000)} s`;
   if (waitedMs <= LONGEST_WAIT_MS) return [ok('backlog', found)];
   return [
     problem(

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { mistakesOf } from '../../core/detection/rule-mistakes.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rule.ts';
 import { lookAtRules } from '../../control/rules/look-at-rules.ts';
+import { counted } from '../output/counted.ts';
 import { withRedis } from '../stores/with-stores.ts';
 import { ok, warning, type Finding } from './finding.ts';
 
@@ -29,5 +30,7 @@ export async function checkRules(database: Pool, redisUrl: string | undefined): 
     const { misfits = [], doubts = [] } = looks.get(rule.id) ?? {};
     for (const each of [...misfits, ...doubts]) doubt(rule.id, each);
   }
-  return findings.length > 0 ? findings : [ok('rules', `${rules.length} rules look for what there is`)];
+  return findings.length > 0
+    ? findings
+    : [ok('rules', `${counted(rules.length, 'rule')} enabled, with no configuration warnings`)];
 }

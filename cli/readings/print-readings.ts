@@ -42,7 +42,8 @@ export async function printReadings(device: string, options: ReadingOptions): Pr
     { device, readings },
     options.csv === true ? formatCsv(HEADS, readings.map(cells)) : table(readings),
   );
-  if (readings.length === limit) tellAside(`these are the newest ${limit}, and there may be more: --to, or --limit`);
+  if (readings.length === limit)
+    tellAside(`showing the newest ${limit}; for older readings, raise --limit or set --to`);
 }
 
 function cells({ time, metric, value, sum, unit, received_at: receivedAt, late }: StoredReading) {

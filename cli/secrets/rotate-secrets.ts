@@ -21,7 +21,11 @@ export async function rotateSecrets(options: OutputOptions): Promise<void> {
     const resealed = await withJobs(stores.keyRing, redisUrl, async (jobs) =>
       takeOutcome(await resealSecrets(stores, localOperator(), jobs)),
     );
-    tellDone(options, resealed, `${resealed.secrets} secrets were sealed anew: all have the key ${resealed.key} now`);
+    tellDone(
+      options,
+      resealed,
+      `re-encrypted ${resealed.secrets} ${resealed.secrets === 1 ? 'secret' : 'secrets'}; all secrets now use key ${resealed.key}`,
+    );
   });
 }
 

@@ -250,11 +250,11 @@ test('no worker runs: nobody stores, nobody leads, nobody tells the services wha
   const diagnosis = await diagnose(healthy);
   assertFinds(diagnosis, 'leases', 'problem', { found: /no worker is running/, fix: /start a worker/ });
   assertFinds(diagnosis, 'backlog', 'problem', {
-    found: /^1 packs wait to be stored, the oldest for 3\d\d s/,
+    found: /^1 message is waiting to be stored, the oldest for 3\d\d s/,
     fix: /start a worker/,
   });
   assertFinds(diagnosis, 'projection', 'problem', {
-    found: /the services know the registry at version \d+, but the database has version \d+/,
+    found: /Redis has the registry at version \d+, but the database has version \d+/,
     fix: /start a worker/,
   });
 
@@ -264,6 +264,6 @@ test('no worker runs: nobody stores, nobody leads, nobody tells the services wha
     await stores.redis.hset(redisKeys.lease(each), lease);
   }
   const partial = await diagnose(healthy);
-  assertFinds(partial, 'leases', 'problem', { found: /^nobody works on the shards 3$/, fix: /logs of the workers/ });
-  assertFinds(partial, 'leases', 'problem', { found: /nobody leads the association/, fix: /logs of the workers/ });
+  assertFinds(partial, 'leases', 'problem', { found: /^no worker owns shards 3$/, fix: /logs of the workers/ });
+  assertFinds(partial, 'leases', 'problem', { found: /no worker evaluates quorum rules/, fix: /logs of the workers/ });
 });
