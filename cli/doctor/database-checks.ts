@@ -45,7 +45,6 @@ export async function checkDatabase(
         : problem('database', `PostgreSQL ${version} is too old`, `upgrade to PostgreSQL ${OLDEST_POSTGRES} or newer`);
     const postgis = await checkPostgis(database, number);
     const { findings, isMigrated } = await checkMigrations(database);
-    const checkAreas = isProblem(postgis) ? () => Promise.resolve([]) : checkZones;
     const devices = findings.some(isProblem)
       ? []
       : [
@@ -56,9 +55,11 @@ export async function checkDatabase(
     return {
       findings: [answers, await checkClock(database), postgis, ...findings, ...devices],
       readVersion: isMigrated ? () => readVersion(database) : undefined,
-      checkRules: isMigrated
-        ? async (redisUrl) => [...(await checkRules(database, redisUrl)), ...(await checkAreas(database))]
-        : undefined,
+      // Both checks query geometry columns.
+      checkRules:
+        isMigrated && !isProblem(postgis)
+          ? async (redisUrl) => [...(await checkRules(database, redisUrl)), ...(await checkZones(database))]
+          : undefined,
       close,
     };
   } catch (error) {
