@@ -83,6 +83,8 @@ test('what is stored is found under the same names by every release', () => {
     triggerFence: 'tt:{triggers}:fence',
     associate: 'tt:{triggers}:associate',
     securityEvents: 'tt:{security}:events',
+    retention: 'tt:{security}:retention',
+    exposure: 'tt:{security}:exposure',
     blocks: 'tt:{security}:blocks',
     blocksEnd: 'tt:{security}:blocks-end',
     blockChanges: 'tt:{security}:block-changes',
