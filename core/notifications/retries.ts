@@ -1,20 +1,24 @@
-/** Seconds before each next attempt; the last one again and again. */
+/** Seconds before each retry; the last one repeats. */
 const WAITS_S = [1, 2, 5, 15, 60, 300, 900, 1800, 3600] as const;
+/** A receiver that comes back must not wait long for the end of an alert. The scheduler limits attempts on a failing channel. */
+const MAX_OUTAGE_WAIT_S = 60;
 const GIVE_UP_AFTER_MS = 24 * 3_600_000;
 
 export interface FailedAttempt {
-  /** With the one that has just failed. */
+  /** Including the one that has just failed. */
   readonly attempts: number;
-  /** When the first one was due, Unix milliseconds. */
+  /** Unix milliseconds. */
   readonly firstDueMs: number;
   readonly nowMs: number;
-  /** What the receiver asks for. */
   readonly retryAfterS?: number | undefined;
+  /** The channel failed, not the recipient. */
+  readonly isOutage?: boolean;
 }
 
-/** When it is tried again, Unix milliseconds; undefined after a day. */
-export function nextAttemptMs({ attempts, firstDueMs, nowMs, retryAfterS = 0 }: FailedAttempt): number | undefined {
-  const waitS = WAITS_S[Math.min(attempts, WAITS_S.length) - 1] ?? 1;
+/** Time of the next attempt, Unix milliseconds; undefined after a day. */
+export function nextAttemptMs(attempt: FailedAttempt): number | undefined {
+  const { attempts, firstDueMs, nowMs, retryAfterS = 0, isOutage = false } = attempt;
+  const waitS = Math.min(WAITS_S[Math.min(attempts, WAITS_S.length) - 1] ?? 1, isOutage ? MAX_OUTAGE_WAIT_S : Infinity);
   const nextMs = nowMs + Math.max(waitS, retryAfterS) * 1000;
   return nextMs - firstDueMs > GIVE_UP_AFTER_MS ? undefined : nextMs;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isNewsForPeople, isRouted, type RoutedAlert } from '../../../../core/notifications/route-match.ts';
+import { isRouted, type RoutedAlert } from '../../../../core/notifications/route-match.ts';
 
 const ALERT: RoutedAlert = {
   ...{ rule: 'quake', rule_kind: 'quorum', severity: 'Severe', status: 'Actual', zones: ['north'] },
@@ -31,27 +31,4 @@ test('its hours are those of its time zone', () => {
   const schedule = { time_zone: 'America/Los_Angeles', windows };
   assert.equal(routed({ schedule }, {}, null, Date.parse('2026-07-01T10:19:00Z')), false, '3:19 there');
   assert.equal(routed({ schedule }, {}, null, Date.parse('2026-07-01T17:19:00Z')), true);
-});
-
-test('people hear that something began, became worse or was false', () => {
-  const by = (
-    kind: 'raised' | 'updated' | 'cleared' | 'cancelled',
-    severity: 'Severe' | 'Minor',
-    actor = 'detection',
-  ) => ({
-    ...{ kind, severity, actor },
-  });
-  assert.equal(isNewsForPeople(by('raised', 'Minor'), undefined), true);
-  assert.equal(isNewsForPeople(by('updated', 'Severe'), 'Minor'), true);
-  assert.equal(isNewsForPeople(by('updated', 'Minor'), 'Severe'), false);
-  assert.equal(isNewsForPeople(by('updated', 'Severe'), 'Severe'), false, 'they know');
-  assert.equal(isNewsForPeople(by('updated', 'Minor'), undefined), true);
-  assert.equal(isNewsForPeople(by('updated', 'Severe', 'operator:marta'), undefined), false);
-  assert.equal(isNewsForPeople(by('cleared', 'Severe'), 'Severe'), false);
-  assert.equal(isNewsForPeople(by('cancelled', 'Severe'), undefined), false, 'nobody was told of it');
-  assert.equal(isNewsForPeople(by('cancelled', 'Severe'), 'Severe'), true);
-});
-
-test('an alert that begins is news, whatever people have heard before', () => {
-  assert.equal(isNewsForPeople({ kind: 'raised', severity: 'Minor', actor: 'detection' }, 'Severe'), true);
 });

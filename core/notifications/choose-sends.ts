@@ -1,0 +1,104 @@
+import { destinationOf, isNews, isRepeat, type Delivery } from './delivery.ts';
+import type { Routing } from './routing.ts';
+import type { TrackedAlert } from './tracked-alert.ts';
+
+/** Lower numbers go first. Machines and staff go before public subscribers. */
+export const PRIORITY = { urgent: 0, severe: 1, normal: 2, low: 3, public: 4, publicLow: 5 } as const;
+export type Priority = (typeof PRIORITY)[keyof typeof PRIORITY];
+
+/** A message that can be sent now. */
+export interface Send {
+  readonly delivery: Delivery;
+  /** The version of the alert that it carries. */
+  readonly version: number;
+  /** Those of the delivery, unless it is a repeat for an alert that has since ended. */
+  readonly kind: Delivery['kind'];
+  readonly reason: Delivery['reason'];
+  readonly priority: Priority;
+}
+
+interface Choice {
+  readonly sends: readonly Send[];
+  readonly wakeMs: number;
+}
+
+/** Picks, for each destination with nothing in flight, the oldest message that is due. Summaries go together. */
+export function chooseSends(
+  deliveries: readonly Delivery[],
+  alerts: readonly TrackedAlert[],
+  routing: Routing,
+  nowMs: number,
+): Choice {
+  const order = new Map(alerts.map(({ id }, index) => [id, index]));
+  const destinations = new Map<string, Delivery[]>();
+  for (const delivery of deliveries) {
+    const key = destinationOf(delivery);
+    destinations.set(key, [...(destinations.get(key) ?? []), delivery]);
+  }
+  const sends: Send[] = [];
+  let wakeMs = Infinity;
+  for (const all of destinations.values()) {
+    const waiting = all.filter(({ state }) => state === 'waiting');
+    wakeMs = Math.min(wakeMs, ...waiting.map(({ dueMs }) => dueMs).filter((dueMs) => dueMs > nowMs));
+    if (waiting.some(({ inFlightSinceMs }) => inFlightSinceMs !== undefined)) continue;
+    const due = waiting
+      .filter(({ dueMs }) => dueMs <= nowMs)
+      .flatMap((delivery) => {
+        const index = order.get(delivery.alert) ?? -1;
+        const alert = alerts[index];
+        return alert === undefined ? [] : [{ index, ...toSend(delivery, alert, routing) }];
+      })
+      .sort(
+        (a, b) => a.index - b.index || a.version - b.version || Number(isNews(b.delivery)) - Number(isNews(a.delivery)),
+      );
+    const [first] = due;
+    if (first === undefined) continue;
+    const readyMs = readyAtMs(first.delivery, due, all, routing);
+    if (readyMs > nowMs) {
+      wakeMs = Math.min(wakeMs, readyMs);
+      continue;
+    }
+    // The first one blocks the others, so it inherits the highest priority among them.
+    const priority = due.reduce((highest, send) => (send.priority < highest ? send.priority : highest), first.priority);
+    const isInGroup = ({ purpose, route }: Delivery): boolean =>
+      first.delivery.purpose === 'summary' && purpose === 'summary' && route === first.delivery.route;
+    for (const { index: _index, ...send } of due) {
+      if (send.delivery === first.delivery || isInGroup(send.delivery)) sends.push({ ...send, priority });
+    }
+  }
+  return { sends, wakeMs };
+}
+
+/** A retry waits for its backoff, unless the channel has recovered or a newer message is stuck behind it. */
+function readyAtMs(first: Delivery, due: readonly Send[], all: readonly Delivery[], { channels }: Routing): number {
+  const retryFromMs = channels.get(first.channel)?.retryFromMs ?? 0;
+  const isStale = ({ lastAttempt }: Delivery): boolean => (lastAttempt?.atMs ?? 0) < retryFromMs;
+  const notBeforeMs = Math.max(0, ...all.map((each) => (isStale(each) ? 0 : (each.notBeforeMs ?? 0))));
+  const isBlocking = due.some(({ delivery }) => delivery !== first && delivery.dueMs > (first.lastAttempt?.atMs ?? 0));
+  return Math.max(notBeforeMs, isStale(first) || isBlocking ? 0 : (first.retryMs ?? 0));
+}
+
+function toSend(delivery: Delivery, alert: TrackedAlert, { channels }: Routing): Send {
+  const channel = channels.get(delivery.channel);
+  const { latest, recent } = alert;
+  const isReplay =
+    channel?.isMachine === true &&
+    isNews(delivery) &&
+    !isRepeat(delivery) &&
+    recent.some(({ version }) => version === delivery.version);
+  const priority = priorityOf(delivery, alert, channel?.needsEnd === true);
+  const isOutdated = isRepeat(delivery) && alert.end !== null && delivery.kind !== latest.kind;
+  const { kind, reason } = isOutdated
+    ? ({ kind: latest.kind, reason: latest.kind === 'cancelled' ? 'cancelled' : 'resolved' } as const)
+    : delivery;
+  return { delivery, version: isReplay ? delivery.version : latest.version, kind, reason, priority };
+}
+
+function priorityOf({ route, reason, purpose }: Delivery, alert: TrackedAlert, needsEnd: boolean): Priority {
+  if (route === null) return reason === 'missed' ? PRIORITY.publicLow : PRIORITY.public;
+  if (reason === 'missed' || purpose === 'summary' || (reason === 'resolved' && !needsEnd)) return PRIORITY.low;
+  const { severity } = alert.end === null ? alert.latest : alert.peak;
+  if (alert.latest.status !== 'Actual') return PRIORITY.normal;
+  if (alert.ruleKind === 'quorum' || severity === 'Extreme') return PRIORITY.urgent;
+  return severity === 'Severe' ? PRIORITY.severe : PRIORITY.normal;
+}

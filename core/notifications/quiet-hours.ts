@@ -1,0 +1,22 @@
+import { closedMinutes, isOpen, mutesAt } from '../detection/in-force.ts';
+import type { Routing, RoutePolicy } from './routing.ts';
+import type { TrackedAlert } from './tracked-alert.ts';
+
+const MINUTE_MS = 60_000;
+
+/** The earliest time at which the rule's mutes and the route's schedule may let a message out; `atMs` if they do now. */
+export function quietUntilMs({ mutes }: Routing, { schedule }: RoutePolicy, alert: TrackedAlert, atMs: number): number {
+  const device = alert.ruleKind === 'quorum' ? undefined : alert.subject;
+  const ends = mutesAt(mutes.get(alert.rule) ?? [], device, atMs).map(({ until }) => Date.parse(until));
+  if (schedule === undefined || isOpen(schedule, atMs)) return Math.max(atMs, ...ends);
+  const minuteMs = Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
+  return Math.max(minuteMs + closedMinutes(schedule, minuteMs) * MINUTE_MS, ...ends);
+}
+
+/** The next time at which a mute may begin or a schedule may close. */
+export function nextQuietEdgeMs({ mutes, routes }: Routing, alert: TrackedAlert, nowMs: number): number {
+  const starts = (mutes.get(alert.rule) ?? []).map(({ from }) => (from === undefined ? 0 : Date.parse(from)));
+  const hasSchedule = routes.some(({ route }) => route.schedule !== undefined);
+  const minuteMs = hasSchedule ? (Math.floor(nowMs / MINUTE_MS) + 1) * MINUTE_MS : Infinity;
+  return Math.min(minuteMs, ...starts.filter((startMs) => startMs > nowMs));
+}

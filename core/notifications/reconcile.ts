@@ -1,0 +1,88 @@
+import { chooseSends, type Send } from './choose-sends.ts';
+import { DeliveryPlan, type IdOf } from './delivery-plan.ts';
+import { destinationOf, type Delivery } from './delivery.ts';
+import type { AlertProgress, NotificationLog } from './notification-log.ts';
+import { planOwedEnds } from './plan-ends.ts';
+import { planRoute, type PlanContext } from './plan-route.ts';
+import { planSubscribers } from './plan-subscribers.ts';
+import { nextQuietEdgeMs } from './quiet-hours.ts';
+import type { Routing } from './routing.ts';
+import { settle } from './settle.ts';
+import type { StormWindow, StormWindows } from './storm.ts';
+import type { TrackedAlert } from './tracked-alert.ts';
+
+export interface ReconcileInput {
+  /** Alerts of one rule and subject, oldest first. Only the last can be active. */
+  readonly alerts: readonly TrackedAlert[];
+  readonly routing: Routing;
+  readonly log: NotificationLog;
+  readonly storms: StormWindows;
+  /** Unix milliseconds. */
+  readonly nowMs: number;
+  readonly idOf: IdOf;
+}
+
+export interface Reconciled {
+  /** Entries that did not change keep their object identity. */
+  readonly log: NotificationLog;
+  /** What to send now; at most one message for each destination. Each delivery names its reason. */
+  readonly sends: readonly Send[];
+  /** When to reconcile again if nothing else happens; Infinity for never. */
+  readonly wakeMs: number;
+  /** The storm windows that changed. */
+  readonly storms: StormWindows;
+}
+
+/**
+ * Compares what each recipient should know of an alert with what they have been sent. Pure: run it after every transition,
+ * configuration change, delivery result and timer.
+ */
+export function reconcile({ alerts, routing, log, storms, nowMs, idOf }: ReconcileInput): Reconciled {
+  const plan = new DeliveryPlan(log.deliveries, idOf, nowMs);
+  const changedStorms = new Map<string, StormWindow>();
+  const context: PlanContext = {
+    plan,
+    routing,
+    nowMs,
+    sentVersions: findSentVersions(log.deliveries),
+    storms: {
+      get: (key) => changedStorms.get(key) ?? storms.get(key),
+      set: (key, window) => void changedStorms.set(key, window),
+    },
+  };
+  const progress: Record<string, AlertProgress> = {};
+  for (const alert of alerts) {
+    progress[alert.id] = planRoutes(context, alert, log.progress[alert.id]);
+    if (alert.end !== null) planOwedEnds(context, alert);
+    planSubscribers(context, alert);
+  }
+  const deliveries = settle({ plan, alerts, routing, nowMs });
+  const { sends, wakeMs } = chooseSends(deliveries, alerts, routing, nowMs);
+  const last = alerts.at(-1);
+  // A message can wait for its channel, and must be withdrawn if a mute begins or the schedule closes meanwhile.
+  if (sends.length > 0 && last !== undefined) plan.wakeAt(nextQuietEdgeMs(routing, last, nowMs));
+  return { log: { deliveries, progress }, sends, wakeMs: Math.min(wakeMs, plan.wakeMs), storms: changedStorms };
+}
+
+function planRoutes(context: PlanContext, alert: TrackedAlert, before: AlertProgress | undefined): AlertProgress {
+  const routes = new Map(Object.entries(before?.routes ?? {}));
+  let isChanged = false;
+  for (const route of context.routing.routes) {
+    const known = routes.get(route.id);
+    const next = planRoute(context, alert, route, known, before?.evaluated ?? 0);
+    if (next === undefined || next === known) continue;
+    routes.set(route.id, next);
+    isChanged = true;
+  }
+  const evaluated = alert.latest.version;
+  return !isChanged && before?.evaluated === evaluated ? before : { evaluated, routes: Object.fromEntries(routes) };
+}
+
+function findSentVersions(deliveries: readonly Delivery[]): ReadonlyMap<string, number> {
+  const versions = new Map<string, number>();
+  for (const delivery of deliveries) {
+    const key = `${delivery.alert}|${destinationOf(delivery)}`;
+    versions.set(key, Math.max(versions.get(key) ?? 0, delivery.sentVersion ?? 0));
+  }
+  return versions;
+}

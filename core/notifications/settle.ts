@@ -1,0 +1,98 @@
+import type { DeliveryPlan } from './delivery-plan.ts';
+import { destinationOf, isNews, isRepeat, isSettled, type Delivery } from './delivery.ts';
+import { maySee, type Routing } from './routing.ts';
+import { isWorse, type TrackedAlert } from './tracked-alert.ts';
+
+const COVERED = 'another channel delivered it';
+
+interface SettleInput {
+  readonly plan: DeliveryPlan;
+  /** Oldest first. */
+  readonly alerts: readonly TrackedAlert[];
+  readonly routing: Routing;
+  readonly nowMs: number;
+}
+
+/** Skips the waiting deliveries that are no longer wanted, and drops finished ones that no decision depends on. */
+export function settle({ plan, alerts, routing, nowMs }: SettleInput): readonly Delivery[] {
+  const all = plan.deliveries;
+  const order = new Map(alerts.map(({ id }, index) => [id, index]));
+  const newestSent = new Map<string, number>();
+  const tracks = new Map<string, Delivery[]>();
+  for (const delivery of all) {
+    const key = `${delivery.alert}|${delivery.route}|${delivery.recipient}`;
+    tracks.set(key, [...(tracks.get(key) ?? []), delivery]);
+    if (delivery.sentVersion === undefined) continue;
+    const destination = destinationOf(delivery);
+    newestSent.set(destination, Math.max(newestSent.get(destination) ?? 0, order.get(delivery.alert) ?? 0));
+  }
+  return all.flatMap((delivery): readonly Delivery[] => {
+    const index = order.get(delivery.alert) ?? -1;
+    const alert = alerts[index];
+    if (alert === undefined) return [];
+    const siblings = tracks.get(`${delivery.alert}|${delivery.route}|${delivery.recipient}`) ?? [];
+    if (delivery.state !== 'waiting')
+      return plan.isWanted(delivery) || !isObsolete(delivery, siblings) ? [delivery] : [];
+    if (delivery.inFlightSinceMs !== undefined) return [delivery];
+    const isOvertaken = delivery.purpose !== 'summary' && index < (newestSent.get(destinationOf(delivery)) ?? 0);
+    const isCovered = !plan.isWanted(delivery) && plan.isCovered(delivery);
+    const note = isOvertaken
+      ? 'a later alert of the same rule and device was already sent'
+      : isCovered
+        ? COVERED
+        : (explainUnreachable(delivery, alert, routing) ??
+          (plan.isWanted(delivery) ? undefined : explainUnwanted(delivery, siblings, alert, routing)));
+    if (note === undefined) return [delivery];
+    // An overtaken message counts as covered, so that it is not planned again.
+    return [{ ...delivery, state: 'skipped', note, doneMs: nowMs, isCovered: isCovered || isOvertaken || undefined }];
+  });
+}
+
+function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: Routing): string | undefined {
+  const channel = routing.channels.get(delivery.channel);
+  if (channel === undefined) return 'the channel is disabled';
+  const { recipient } = delivery;
+  if (recipient.startsWith('subscriber:')) {
+    const isGone = isRepeat(delivery) && !routing.subscribers.some(({ id }) => recipient === `subscriber:${id}`);
+    return isGone ? 'the recipient has unsubscribed' : undefined;
+  }
+  return maySee(routing, { channel, recipient }, alert.latest.zones)
+    ? undefined
+    : 'the account is disabled or may not see the alert';
+}
+
+function explainUnwanted(
+  delivery: Delivery,
+  siblings: readonly Delivery[],
+  { end, latest, unacknowledged }: TrackedAlert,
+  { routes }: Routing,
+): string {
+  const isSame = (other: Delivery): boolean =>
+    other.version === delivery.version && other.step === delivery.step && isNews(other) === isNews(delivery);
+  if (siblings.some((other) => other.state === 'delivered' && isSame(other))) return COVERED;
+  const route = routes.find(({ id }) => id === delivery.route);
+  if (delivery.route !== null && route === undefined) return 'the route was removed';
+  if (route?.disabled === true) return 'the route is disabled';
+  if (isNews(delivery) && siblings.some((other) => isNews(other) && other.version > delivery.version)) {
+    return 'superseded by a newer state of the alert';
+  }
+  if (end !== null) return 'the alert had ended';
+  if (!isNews(delivery) && latest.acknowledged !== null) return `acknowledged by ${latest.acknowledged.by}`;
+  if (!isNews(delivery) && (unacknowledged?.version ?? 0) > delivery.version) return 'the escalation was restarted';
+  return delivery.route === null ? 'no longer needed' : 'the route no longer asks for it';
+}
+
+/** Bounds the log of a long alert: PostgreSQL keeps the history. */
+function isObsolete(delivery: Delivery, siblings: readonly Delivery[]): boolean {
+  const isProof = isSettled(delivery) || delivery.arrived !== undefined;
+  if (!isProof && delivery.sentVersion === undefined) return delivery.route !== null || siblings[0] !== delivery;
+  return siblings.some((other) => {
+    if (other.channel !== delivery.channel || isNews(other) !== isNews(delivery)) return false;
+    if (!isNews(delivery) && other.purpose !== delivery.purpose) return false;
+    const isLater =
+      other.version > delivery.version ||
+      (delivery.purpose === 'reminder' && other.version === delivery.version && other.step > delivery.step);
+    if (!isLater || (other.sentVersion ?? 0) < (delivery.sentVersion ?? 0)) return false;
+    return !isProof || (other.state === 'delivered' && !isWorse(delivery, other));
+  });
+}

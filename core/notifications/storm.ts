@@ -1,0 +1,31 @@
+import { nextTimeOfDay } from '../time/next-time-of-day.ts';
+import type { RoutingRoute } from './routing.ts';
+import type { TrackedAlert } from './tracked-alert.ts';
+
+/** Messages to people that a route has counted since a time, in Unix milliseconds. */
+export interface StormWindow {
+  readonly fromMs: number;
+  readonly count: number;
+}
+
+/** By route and severity. */
+export type StormWindows = ReadonlyMap<string, StormWindow>;
+
+/** Counts one message. Returns when its summary is due, or null to send it at once. */
+export function countMessage(
+  windows: { get(key: string): StormWindow | undefined; set(key: string, window: StormWindow): void },
+  { id, route }: RoutingRoute,
+  { ruleKind, latest, peak, end }: TrackedAlert,
+  nowMs: number,
+): number | null {
+  if (route.summary_at !== undefined) return nextTimeOfDay(nowMs, route.summary_at, route.time_zone);
+  if (ruleKind === 'quorum' || (end === null ? latest : peak).severity === 'Extreme') return null;
+  // Ends have a window of their own, so that all-clears never delay a new alert.
+  const key = `${id}|${end === null ? latest.severity : 'ended'}`;
+  const lengthMs = route.storm.within_s * 1000;
+  const known = windows.get(key);
+  const { fromMs, count } =
+    known !== undefined && nowMs < known.fromMs + lengthMs ? known : { fromMs: nowMs, count: 0 };
+  windows.set(key, { fromMs, count: count + 1 });
+  return count >= route.storm.after ? fromMs + lengthMs : null;
+}
