@@ -54,6 +54,8 @@ export const redisKeys = {
   shardCount: 'tt:{registry}:shards',
   /** Version of the projection; grows with every change. */
   registryVersion: 'tt:{registry}:version',
+  /** The last version projected with device names. Workers of release 38b2dba write records without them. */
+  registryNamedVersion: 'tt:{registry}:named-version',
   /** Who writes the projection: the last one that began. */
   registryWriter: 'tt:{registry}:writer',
   /** Hash: device id to its record. */
@@ -89,6 +91,21 @@ export const redisKeys = {
   alertFence: 'tt:{alerts}:fence',
   /** The nonce of the last proof that detection has seen: see contracts/prover.ts. */
   proof: 'tt:{alerts}:proof',
+
+  /** Hash: which notifier process coordinates, until when, and the revision of its last write. */
+  notifyLease: 'tt:{alerts}:notify:lease',
+  /** Hash: notifier process to the time until which it counts as alive, Unix milliseconds. */
+  notifyProcesses: 'tt:{alerts}:notify:processes',
+  /** Hash: tracked alerts, deliveries with their timers, channel health and jobs in flight. See services/notifier/store. */
+  notifyLog: 'tt:{alerts}:notify:log',
+  /** Stream of send results that the coordinator has not applied yet. */
+  notifyResults: 'tt:{alerts}:notify:results',
+  /** Stream of delivery history that PostgreSQL does not have yet. */
+  notifyHistory: 'tt:{alerts}:notify:history',
+  /** Hash: the projection of routes, channels, accounts and subscribers, by part. Secrets and addresses stay sealed. */
+  notifyDirectory: 'tt:{alerts}:notify:directory',
+  /** Hash: the fingerprint of each of those parts. */
+  notifyDirectoryVersions: 'tt:{alerts}:notify:directory-versions',
 
   /** Stream of triggers: what rules find at single devices, for quorums. */
   triggers: 'tt:{triggers}',
@@ -158,7 +175,7 @@ export const consumerGroups = {
   persist: 'persist',
   /** Of the alert stream: stores the transitions. */
   storeAlerts: 'store',
-  /** Of the alert stream: makes of the transitions what people are told. */
+  /** Of the alert stream: marks how far the notifier's history is in PostgreSQL. The stream is kept from there on. */
   notify: 'notify',
   /** Of the requests to the registry: carries them out. */
   carryOut: 'carry-out',

@@ -25,6 +25,8 @@ const mapOf = <T extends z.ZodType>(item: T) =>
 
 const deviceSchema = z.object({
   id: z.string(),
+  /** Left out for a device without one. */
+  name: z.string().optional(),
   class: z.string(),
   disabled: z.boolean(),
   site: z.string().nullable(),

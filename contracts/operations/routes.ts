@@ -50,6 +50,8 @@ export const routeSchema = z.strictObject({
   channels: channelsOfRoute,
   /** False: by the first channel that works. True: by all of them. */
   every_channel: z.boolean().default(false),
+  /** Whether people are told when an alert ends. True for a new route; when a route is replaced without it, it is kept. */
+  all_clear: z.boolean().optional(),
   /** A time of day: everything of a day in one message, and not when it happens. */
   summary_at: z
     .string()

@@ -131,7 +131,7 @@ function openAccount(row: AccountRow, keyRing: KeyRing): KnownAccount {
 }
 
 export const placeOfPendingEmail = (id: string) => ({ table: 'accounts', column: 'pending_email_sealed', row: id });
-const placeOfEmail = (id: string) => ({ table: 'accounts', column: 'email_sealed', row: id });
+export const placeOfEmail = (id: string) => ({ table: 'accounts', column: 'email_sealed', row: id });
 
 /** The two columns that an address is kept in: one to read it, one to find it. */
 export function sealEmail(

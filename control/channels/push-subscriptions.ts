@@ -14,7 +14,7 @@ export interface StoredTarget extends PushTarget {
   readonly id: string;
 }
 
-const MOST_OF_ONE = 20;
+export const MAX_PUSH_TARGETS = 20;
 const idOf = (endpoint: string): string => createHash('sha256').update(endpoint).digest('base64url');
 const placeOf = (id: string) => ({ table: 'push_subscriptions', column: 'sealed', row: id });
 const OWN = `account_id = (SELECT id FROM accounts WHERE 'operator:' || handle = $1)`;
@@ -26,13 +26,15 @@ export async function loadPushTargets(
 ): Promise<readonly StoredTarget[]> {
   const { rows } = await database.query<{ id: string; sealed: string }>(
     'SELECT id, sealed FROM push_subscriptions WHERE account_id = $1 ORDER BY created_at DESC LIMIT $2',
-    [accountId, MOST_OF_ONE],
+    [accountId, MAX_PUSH_TARGETS],
   );
-  return rows.map(({ id, sealed }) => ({
-    id,
-    ...pushTargetSchema.parse(JSON.parse(keyRing.open(sealed, placeOf(id)))),
-  }));
+  return rows.map((row) => openPushTarget(row, keyRing));
 }
+
+export const openPushTarget = (
+  { id, sealed }: { readonly id: string; readonly sealed: string },
+  keyRing: KeyRing,
+): StoredTarget => ({ id, ...pushTargetSchema.parse(JSON.parse(keyRing.open(sealed, placeOf(id)))) });
 
 /** Keys to subscribe with, and the browsers and apps that the actor has switched it on in. */
 export async function listOwnPush({ database }: DatabaseStore, { name }: Actor): Promise<Outcome<OwnPush>> {
@@ -41,7 +43,7 @@ export async function listOwnPush({ database }: DatabaseStore, { name }: Actor):
   );
   const { rows: devices } = await database.query<{ id: string; label: string; created_at: Date }>(
     `SELECT id, label, created_at FROM push_subscriptions WHERE ${OWN} ORDER BY created_at DESC LIMIT $2`,
-    [name, MOST_OF_ONE],
+    [name, MAX_PUSH_TARGETS],
   );
   return accept({
     channels,

@@ -60,13 +60,14 @@ export interface StoredChannel {
   readonly configuration: ChannelConfiguration;
 }
 
-type ChannelRow = Omit<StoredChannel, 'configuration'> & {
+export type ChannelRow = Omit<StoredChannel, 'configuration'> & {
   readonly kind: string;
   readonly settings: object;
   readonly sealed: string;
 };
 
-const COLUMNS = 'id, kind, name, disabled, version, zones, needs_review, failing_since, failure, settings, sealed';
+export const CHANNEL_COLUMNS =
+  'id, kind, name, disabled, version, zones, needs_review, failing_since, failure, settings, sealed';
 const placeOf = (id: string) => ({ table: 'channels', column: 'sealed', row: id });
 
 export async function loadChannels(
@@ -75,13 +76,15 @@ export async function loadChannels(
   ids?: readonly string[],
 ): Promise<readonly StoredChannel[]> {
   const { rows } = await database.query<ChannelRow>(
-    `SELECT ${COLUMNS} FROM channels WHERE $1::text[] IS NULL OR id = ANY($1) ORDER BY id`,
+    `SELECT ${CHANNEL_COLUMNS} FROM channels WHERE $1::text[] IS NULL OR id = ANY($1) ORDER BY id`,
     [ids ?? null],
   );
-  return rows.map(({ kind, settings, sealed, ...row }) => {
-    const secrets = JSON.parse(keyRing.open(sealed, placeOf(row.id))) as object;
-    return { ...row, configuration: configurationSchema.parse({ kind, ...settings, ...secrets }) };
-  });
+  return rows.map((row) => openChannel(row, keyRing));
+}
+
+export function openChannel({ kind, settings, sealed, ...row }: ChannelRow, keyRing: KeyRing): StoredChannel {
+  const secrets = JSON.parse(keyRing.open(sealed, placeOf(row.id))) as object;
+  return { ...row, configuration: configurationSchema.parse({ kind, ...settings, ...secrets }) };
 }
 
 /** The two columns that a configuration is kept in. */

@@ -7,7 +7,7 @@ import { compareMembers, type AuditedMembers } from '../audit/audit-entry.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import { refuse, type MemberError, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
-import { loadRoutes, noSuchRoute, subjectOfRoute, type StoredRoute } from './stored-route.ts';
+import { formatDefinition, loadRoutes, noSuchRoute, subjectOfRoute, type StoredRoute } from './stored-route.ts';
 import { isChannelSeenBy } from '../channels/channel-scope.ts';
 import { coversZones, sharesZoneSql } from '../zone-scope.ts';
 import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
@@ -15,16 +15,17 @@ import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
 export async function addRoute(
   { database }: DatabaseStore,
   actor: Actor,
-  { id: given, ...route }: NewRoute,
+  { id: given, ...fields }: NewRoute,
 ): Promise<Outcome<StoredRoute>> {
+  const route = { ...fields, all_clear: fields.all_clear ?? true };
   const id = given ?? idFromName(route.name);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     if (actor.zones?.length === 0) return refuse('forbidden', `${actor.name} has no zone: ask a global admin for one`);
     const refused = await refuseUnknown(client, actor, route);
     if (!refused.ok) return refused;
     const { rowCount } = await client.query(
-      'INSERT INTO routes (id, definition, reach) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING',
-      [id, JSON.stringify(route), actor.zones],
+      'INSERT INTO routes (id, definition, reach, all_clear) VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING',
+      [id, formatDefinition(route), actor.zones, route.all_clear],
     );
     if (rowCount === 0) return refuse('route-exists', `the route ${id} already exists: choose another id`);
     return accept({
@@ -57,7 +58,8 @@ export async function changeRoute(
       const detail = `${id} was changed by somebody else: version ${seen} was seen, and it is ${before.version}`;
       return refuse('version-mismatch', detail);
     }
-    const { route = before.route, disabled = before.disabled } = change;
+    const { route: fields = before.route, disabled = before.disabled } = change;
+    const route = { ...fields, all_clear: fields.all_clear ?? before.route.all_clear };
     const refused = change.route === undefined ? accept(undefined) : await refuseUnknown(client, actor, route);
     if (!refused.ok) return refused;
     const reach = change.route === undefined ? before.reach : actor.zones;
@@ -65,8 +67,8 @@ export async function changeRoute(
     const compared = compareMembers<AuditedMembers>(was, { ...withoutMissing(was, route), disabled });
     if (compared === undefined) return accept({ result: before, facts: [] });
     await client.query(
-      'UPDATE routes SET definition = $2, reach = $3, disabled = $4, version = version + 1 WHERE id = $1',
-      [id, JSON.stringify(route), reach, disabled],
+      'UPDATE routes SET definition = $2, reach = $3, disabled = $4, all_clear = $5, version = version + 1 WHERE id = $1',
+      [id, formatDefinition(route), reach, disabled, route.all_clear],
     );
     return accept({
       result: { id, route, reach, disabled, version: before.version + 1 },
@@ -81,10 +83,10 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
     if (route === undefined) return noSuchRoute(id);
     if (!coversZones(actor.zones, zonesOfRoute(route))) return refuseShared(id);
     await client.query('DELETE FROM routes WHERE id = $1', [id]);
-    // What waits for its hour or for nobody's answer is told no more.
+    // The notifier would skip these too, but may not be running. The end of an alert is still owed.
     await client.query(
       `UPDATE deliveries SET state = 'skipped', reason = 'the route was removed', done_at = now()
-       WHERE route_id = $1 AND state = 'waiting'`,
+       WHERE route_id = $1 AND state = 'waiting' AND kind NOT IN ('cleared', 'cancelled')`,
       [id],
     );
     const before = { ...route.route };

@@ -5,14 +5,24 @@ import { isRouteSeenBy } from './route-scope.ts';
 
 export interface StoredRoute {
   readonly id: string;
-  readonly route: Route;
+  readonly route: Route & { readonly all_clear: boolean };
   /** Zones that whoever wrote it may see; null for everywhere. */
   readonly reach: readonly string[] | null;
   readonly disabled: boolean;
   readonly version: number;
 }
 
-type RouteRow = Omit<StoredRoute, 'route'> & { readonly definition: unknown };
+export type RouteRow = Omit<StoredRoute, 'route'> & { readonly definition: unknown; readonly all_clear: boolean };
+
+export const ROUTE_COLUMNS = 'id, definition, all_clear, reach, disabled, version';
+
+export const openRoute = ({ definition, all_clear, ...row }: RouteRow): StoredRoute => ({
+  ...row,
+  route: { ...routeSchema.parse(definition), all_clear },
+});
+
+/** Release 38b2dba rejects a definition with an unknown field, so later fields have columns of their own. */
+export const formatDefinition = ({ all_clear: _allClear, ...definition }: Route): string => JSON.stringify(definition);
 
 /**
  * In the order of their ids.
@@ -24,11 +34,11 @@ export async function loadRoutes(
   { zones, after, limit, id }: RouteChoice = {},
 ): Promise<readonly StoredRoute[]> {
   const { rows } = await database.query<RouteRow>(
-    `SELECT id, definition, reach, disabled, version FROM routes r WHERE ${isRouteSeenBy('$1')}
+    `SELECT ${ROUTE_COLUMNS} FROM routes r WHERE ${isRouteSeenBy('$1')}
        AND ($2::text IS NULL OR id > $2) AND ($3::text IS NULL OR id = $3) ORDER BY id LIMIT $4`,
     [zones ?? null, after ?? null, id ?? null, limit ?? null],
   );
-  return rows.map(({ definition, ...row }) => ({ ...row, route: routeSchema.parse(definition) }));
+  return rows.map(openRoute);
 }
 
 export interface RouteChoice {

@@ -1,9 +1,10 @@
 import type { DatabaseStore } from '../../control/stores.ts';
-import { consumerGroups, redisKeys } from '../../contracts/redis-keys.ts';
+import { parseCursor } from '../../contracts/cursor.ts';
+import { redisKeys } from '../../contracts/redis-keys.ts';
 import type { Samples } from '../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
-import { openBacklogReader, type BacklogReader } from '../../platform/redis/stream-backlog.ts';
 import type { NotifierReadings } from './metrics.ts';
+import { logFields } from './store/notifier-store.ts';
 
 interface ChannelBacklog {
   readonly id: string;
@@ -16,14 +17,13 @@ interface ChannelBacklog {
 export class Backlog implements NotifierReadings {
   readonly #stores: DatabaseStore;
   readonly #redis: Redis;
-  readonly #readBacklog: BacklogReader;
   #channels: readonly ChannelBacklog[] = [];
   #streamLagS = 0;
+  #historyLagS = 0;
 
   constructor(stores: DatabaseStore, redis: Redis) {
     this.#stores = stores;
     this.#redis = redis;
-    this.#readBacklog = openBacklogReader(this.#redis);
   }
 
   readonly waiting = (): Samples<'channel'> => this.#read('waiting');
@@ -31,7 +31,15 @@ export class Backlog implements NotifierReadings {
   readonly failing = (): Samples<'channel'> => this.#read('failing');
   readonly streamLagSeconds = (): number => this.#streamLagS;
 
+  readonly historyLagSeconds = (): number => this.#historyLagS;
+
   async look(): Promise<void> {
+    const cursor = await this.#redis.hget(redisKeys.notifyLog, logFields.cursor);
+    this.#streamLagS = await this.#ageOfFirst(
+      redisKeys.alerts,
+      cursor === null ? '-' : `(${String(JSON.parse(cursor))}`,
+    );
+    this.#historyLagS = await this.#ageOfFirst(redisKeys.notifyHistory, '-');
     const { rows } = await this.#stores.database.query<ChannelBacklog>(
       `SELECT c.id, count(d.id)::int AS waiting, coalesce(extract(epoch FROM now() - min(d.wanted_at)), 0)::float8 AS oldest_s,
          (c.failing_since IS NOT NULL AND NOT c.disabled)::int AS failing
@@ -39,7 +47,12 @@ export class Backlog implements NotifierReadings {
        GROUP BY c.id ORDER BY c.id`,
     );
     this.#channels = rows;
-    this.#streamLagS = (await this.#readBacklog(redisKeys.alerts, consumerGroups.notify))?.ageS ?? 0;
+  }
+
+  async #ageOfFirst(stream: string, from: string): Promise<number> {
+    const [first] = await this.#redis.xrange(stream, from, '+', 'COUNT', 1);
+    const atMs = parseCursor(first?.[0] ?? '')?.ms;
+    return atMs === undefined ? 0 : Math.max(0, Date.now() - atMs) / 1000;
   }
 
   #read(member: 'waiting' | 'oldest_s' | 'failing'): Samples<'channel'> {

@@ -28,7 +28,9 @@ export const notifierSettings = {
   ...publicUrlSettings,
   TELLTALE_NOTIFIER_HOST: z.string().default('127.0.0.1').describe('address for metrics and health'),
   TELLTALE_NOTIFIER_ADMIN_PORT: port.default(SERVICES.notifier.adminPort).describe('port for metrics and health'),
-  TELLTALE_NOTIFIER_JOBS: integer(1, 200).default(16).describe('messages sent at the same time'),
+  TELLTALE_NOTIFIER_JOBS: integer(1, 200)
+    .default(16)
+    .describe('messages that one channel sends at the same time, unless it has a limit of its own'),
   TELLTALE_NOTIFIER_ALLOWED_NETWORKS: networks
     .default([])
     .describe(

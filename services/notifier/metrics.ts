@@ -15,6 +15,7 @@ export interface NotifierReadings {
   readonly oldestSeconds: () => Samples<'channel'>;
   readonly failing: () => Samples<'channel'>;
   readonly streamLagSeconds: () => number;
+  readonly historyLagSeconds: () => number;
 }
 
 const HANDED_OVER_S = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600];
@@ -59,6 +60,11 @@ export function registerNotifierReadings(registry: Registry, readings: NotifierR
     'notify_stream_lag_seconds',
     'Age of the oldest change of an alert that the notifier has not processed; 0 if there is none.',
     readings.streamLagSeconds,
+  );
+  metrics.reading(
+    'notify_history_lag_seconds',
+    'Age of the oldest delivery history that is in Redis and not yet in PostgreSQL; 0 if there is none.',
+    readings.historyLagSeconds,
   );
 }
 

@@ -1,7 +1,8 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICES } from '../../contracts/services.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
-import { openJobQueue, openJobWorker } from '../../platform/jobs/job-queues.ts';
 import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop, type LoopOptions } from '../../platform/lifecycle/run-loop.ts';
@@ -9,39 +10,29 @@ import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
-import { AddressGuard } from '../../platform/sending/web/address-guard.ts';
 import { within } from '../../platform/lifecycle/within.ts';
-import { GuardedPoster } from '../../platform/sending/web/guarded-poster.ts';
+import { Backlog } from './backlog.ts';
+import { openSenders } from './channels/open-senders.ts';
 import type { NotifierConfig } from './config.ts';
-import { checkChannels } from './deliver/check-loop.ts';
-import { DeliverJob, type DeliverData } from './deliver/deliver-job.ts';
-import { EmailTeller } from './deliver/email-teller.ts';
-import { PushTeller } from './deliver/push-teller.ts';
-import { QueueLoop } from './deliver/queue-loop.ts';
-import { WebhookTeller } from './deliver/webhook-teller.ts';
+import { Directory } from './directory/directory.ts';
+import { RegistryView } from './directory/registry-view.ts';
+import { Coordinator } from './dispatch/coordinator.ts';
 import { AlertMaps } from './map/alert-maps.ts';
 import { createNotifierMetrics, registerNotifierReadings } from './metrics.ts';
-import { PlanLoop } from './plan/plan-loop.ts';
 import { Prover } from './prove/prove-links.ts';
-import { Backlog } from './backlog.ts';
+import { JobRunner } from './send/job-runner.ts';
+import { SendQueue } from './send/send-queue.ts';
+import { NotifierStore } from './store/notifier-store.ts';
 
-/** What is finished is kept for a while, for whoever wonders; what has failed for good for longer. */
-const JOB_OPTIONS = {
-  attempts: 5,
-  backoff: { type: 'exponential', delay: 1000 },
-  removeOnComplete: { count: 200 },
-  removeOnFail: { count: 5000, age: 30 * 86_400 },
-};
-/** A process that is killed again and again is no fault of its job. */
-const MOST_DEATHS = 1000;
 export const PROVE_EVERY_MS = 10_000;
 const PATIENT_FOR_MS = 20_000;
 export const CHECK_CHANNELS_EVERY_MS = 20_000;
 /** Below the time between two scrapes. */
 const MEASURE_EVERY_MS = 5000;
-
-/** Mail servers and receivers that do not answer hold nobody up who wants to stop: what is not written down is told again, with the same id. */
-const STOP_WITHIN_MS = 1500;
+const HEARTBEAT_EVERY_MS = 400;
+const PROJECT_EVERY_MS = 250;
+/** For each phase of stopping. A send without a reply by then is repeated later, with the same id. */
+const STOP_WITHIN_MS = 1000;
 
 export async function startNotifier({
   config,
@@ -65,31 +56,43 @@ export async function startNotifier({
   resources.defer('Redis of alerts', () => reader.disconnect());
 
   const stores = { database, keyRing };
-  const poster = new GuardedPoster(new AddressGuard(config.TELLTALE_NOTIFIER_ALLOWED_NETWORKS));
-  resources.defer('receivers', () => poster.close());
-  const email = new EmailTeller(publicUrl, new AlertMaps(database));
-  resources.defer('mail servers', () => email[Symbol.dispose]());
-  const tellers = { email, webhook: new WebhookTeller(poster), push: new PushTeller(stores, poster) };
-
-  const jobServer = { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'notifier jobs' };
-  const { queue, ...openQueue } = openJobQueue<DeliverData>('notifications', jobServer, JOB_OPTIONS, log);
-  resources.defer('queue', async () => await openQueue[Symbol.asyncDispose]());
-  const deliver = new DeliverJob({ stores, tellers, publicUrl, metrics, log });
-  const worker = openJobWorker<DeliverData>(
-    'notifications',
-    async ({ data }) => await deliver.run(data),
-    jobServer,
-    { concurrency: config.TELLTALE_NOTIFIER_JOBS, mostDeaths: MOST_DEATHS },
+  const sender = openSenders({
+    config,
+    resources,
+    publicUrl,
+    // If PostgreSQL is down, the next message finds the subscription gone again.
+    onPushTargetGone: (id) =>
+      void database.query('DELETE FROM push_subscriptions WHERE id = $1', [id]).catch(() => undefined),
+  });
+  const shared = {
+    log,
+    store: new NotifierStore(redis, randomUUID()),
+    directory: new Directory(redis, keyRing, log),
+    registry: new RegistryView(redis),
+  };
+  const runner = new JobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps: new AlertMaps() });
+  const queue = new SendQueue(
+    { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'notifier jobs' },
+    runner,
     log,
   );
-  resources.defer('jobs', async () => {
-    deliver.stop();
-    await within(STOP_WITHIN_MS, worker[Symbol.asyncDispose]());
-    await deliver.handOver();
+  const coordinator = new Coordinator({
+    ...shared,
+    database,
+    redis,
+    reader,
+    metrics,
+    loopMetrics,
+    defaultConcurrency: config.TELLTALE_NOTIFIER_JOBS,
+    submit: queue.submit,
   });
-
-  const queueing = new QueueLoop(database, queue);
-  const plan = new PlanLoop({ reader, redis, database, metrics, log, onPlanned: queueing.kick });
+  resources.defer('jobs', async () => {
+    await within(STOP_WITHIN_MS, runner.drain());
+    await within(
+      STOP_WITHIN_MS,
+      runner.abandon().then(async () => await Promise.all([coordinator.close(), queue.close()])),
+    );
+  });
   const looking = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', manner: 'fail-fast' }, log);
   resources.defer('Redis of proofs', () => looking.disconnect());
   const prover = new Prover({
@@ -97,15 +100,21 @@ export async function startNotifier({
     ingestUrl: config.TELLTALE_NOTIFIER_INGEST_URL,
     broadcasterUrl: config.TELLTALE_NOTIFIER_BROADCASTER_URL,
     trust: openServiceTrust({ config, log, resources }),
-    askQueue: async () => await queue.getWaitingCount(),
+    askQueue: async () => await queue.ping(),
     patientForMs: PATIENT_FOR_MS,
   });
   const backlog = new Backlog(stores, redis);
   const loops = (
     [
-      { name: 'queue deliveries', pass: (signal) => queueing.pass(signal) },
-      { name: 'plan deliveries', pass: () => plan.pass() },
-      { name: 'check channels', pauseMs: CHECK_CHANNELS_EVERY_MS, pass: () => checkChannels(stores, tellers) },
+      { name: 'heartbeat', pauseMs: HEARTBEAT_EVERY_MS, pass: () => coordinator.heartbeat() },
+      { name: 'project directory', pauseMs: PROJECT_EVERY_MS, pass: () => coordinator.project() },
+      {
+        name: 'check channels',
+        pauseMs: CHECK_CHANNELS_EVERY_MS,
+        pass: async (signal) => {
+          while (!(await coordinator.checkChannels(sender))) await delay(HEARTBEAT_EVERY_MS, undefined, { signal });
+        },
+      },
       { name: 'prove links', pauseMs: PROVE_EVERY_MS, pass: (signal) => prover.pass(signal) },
       { name: 'measure deliveries', pauseMs: MEASURE_EVERY_MS, pass: () => backlog.look() },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>[]
@@ -122,7 +131,7 @@ export async function startNotifier({
     port: config.TELLTALE_NOTIFIER_ADMIN_PORT,
     setting: 'TELLTALE_NOTIFIER_ADMIN_PORT',
     registry,
-    unready: () => [],
+    unready: () => (shared.directory.revision === undefined ? ['no routes and channels have been loaded yet'] : []),
   });
   resources.defer('admin server', () => admin.close());
   await admin.listen();

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -5,6 +6,7 @@ import { newAccountSchema } from '../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../contracts/operations/routes.ts';
 import type { Transition } from '../../contracts/alert-transition.ts';
+import { redisKeys } from '../../contracts/redis-keys.ts';
 import { addAccount } from '../../control/accounts/add-account.ts';
 import type { KnownAccount } from '../../control/accounts/stored-account.ts';
 import { addChannel, type KeptChannel } from '../../control/channels/change-channels.ts';
@@ -17,9 +19,12 @@ import { findFreePort } from '../../scripts/process/free-port.ts';
 import { loadNotifierConfig } from '../../services/notifier/config.ts';
 import { loadApiConfig } from '../../services/api/config.ts';
 import { startApi } from '../../services/api/service.ts';
+import { AUDIT_HEAD } from '../../services/notifier/directory/parts.ts';
 import { startNotifier } from '../../services/notifier/service.ts';
+import { loadRegistryRows } from '../../services/worker/project/registry-source.ts';
 import { transitionRequest } from './alert-requests.ts';
 import { ADMIN, valueOf } from './control.ts';
+import { eventually } from './eventually.ts';
 import { FENCE } from './held.ts';
 import type { ServiceSettings } from './process.ts';
 import { startStoringAlerts } from './storing-alerts.ts';
@@ -111,9 +116,41 @@ export class Notifying implements AsyncDisposable {
     );
   }
 
+  /** Copies devices, rules and zones to Redis, as the worker does. Tests also insert them without a new registry version. */
+  async projectRegistry(): Promise<void> {
+    const { devices, rules, zones } = await loadRegistryRows(this.stores.database, '0');
+    const write = this.stores.redis.multi();
+    for (const [key, records] of [
+      [redisKeys.devices, devices],
+      [redisKeys.rules, rules],
+      [redisKeys.zones, zones],
+    ] as const) {
+      for (const [id, record] of records) write.hset(key, id, JSON.stringify(record));
+    }
+    await write.incr(redisKeys.registryVersion).exec();
+  }
+
+  /** Waits until a running notifier has projected every change of routes, channels and accounts. */
+  async untilDirectoryIsCurrent(): Promise<void> {
+    const { database, redis } = this.stores;
+    const { rows } = await database.query<{ hash: string }>('SELECT hash FROM audit_head');
+    let heads = rows.map(({ hash }) => hash);
+    await eventually(async () => {
+      const [seconds] = await redis.time();
+      const isRunning = Number(await redis.hget(redisKeys.notifyLease, 'until')) > (Number(seconds) + 1) * 1000;
+      if (!isRunning || heads.length === 0) return;
+      const projected = await redis.hget(redisKeys.notifyDirectoryVersions, AUDIT_HEAD);
+      if (heads.includes(projected ?? '')) return;
+      heads = [...heads, (await database.query<{ hash: string }>('SELECT hash FROM audit_head')).rows[0]?.hash ?? ''];
+      assert.fail('the directory is not projected');
+    });
+  }
+
   /** The next change of an alert. */
   async tell(kind: Transition['kind'], changes: Partial<TransitionRequest['transition']> = {}): Promise<Transition> {
     this.#causes += 1;
+    await this.projectRegistry();
+    await this.untilDirectoryIsCurrent();
     const request = transitionRequest(kind, this.#causes, { status: 'Actual', ...changes });
     const transition = await this.#log.append(request, FENCE);
     if (transition === undefined) throw new Error('the transition has no place in the life of the alert');

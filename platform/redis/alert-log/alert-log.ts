@@ -9,6 +9,7 @@ import {
   type Cause,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
+import { isAtLeast } from '../../../core/notifications/route-match.ts';
 import { channelIn } from '../channel-in.ts';
 import { defineScript, type Script } from '../script.ts';
 import type { Redis } from '../open-redis.ts';
@@ -162,7 +163,10 @@ export class AlertLog {
     const field = `${transition.rule}|${transition.subject}`;
     const decide: Decide = (state, record) => {
       const next = decideTransition(transition, state, transition.kind, cause);
-      const last = transition.kind === 'raised' ? undefined : record?.transition;
+      const before = transition.kind === 'raised' ? undefined : record?.transition;
+      // A higher severity needs a new acknowledgement.
+      const isWorse = transition.kind === 'updated' && !isAtLeast(before?.severity ?? 'Extreme', transition.severity);
+      const last = isWorse ? undefined : before;
       return (
         next && { next, transition: { ...transition, ...takenOn(last?.acknowledged_by, last?.acknowledged_until_us) } }
       );

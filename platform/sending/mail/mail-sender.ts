@@ -92,7 +92,7 @@ export class MailSender implements Disposable {
       return failed(`${host} refuses ${what} (${responseCode})`, 'recipient', { isFinal });
     }
     const why = code === 'EDNS' || code === 'ENOTFOUND' ? 'is not known: is its name right?' : 'does not answer';
-    return failed(`${host} ${why}`, 'channel');
+    return failed(`${host} ${why}`, 'channel', { isAtConnect: true });
   }
 }
 

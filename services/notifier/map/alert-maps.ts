@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { initWasm, Resvg } from '@resvg/resvg-wasm';
-import type { Pool } from 'pg';
-import { PLATFORM, type Actor } from '../../../control/actor.ts';
-import { findVotes } from '../../../control/alerts/find-votes.ts';
-import { isFullAlert, type RecipientAlert } from '../messages/recipient-alert.ts';
-import { drawMap } from './draw-map.ts';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+import { drawMap, type Vote } from './draw-map.ts';
 import { loadFonts } from './fonts.ts';
+
+const MAX_MAPS = 50;
 
 let fonts: Promise<Uint8Array[]> | undefined;
 
@@ -30,28 +30,16 @@ export async function paint(svg: string): Promise<Buffer> {
   }
 }
 
-/** Maps of earthquakes for mails: one for all who see the same of an alert. */
+/** Maps of earthquakes for emails: one for all recipients who see the same view of an alert. */
 export class AlertMaps {
-  readonly #database: Pool;
-  readonly #maps = new WeakMap<RecipientAlert, Map<string, Promise<Buffer>>>();
+  readonly #maps = new Map<string, Promise<Buffer | undefined>>();
 
-  constructor(database: Pool) {
-    this.#database = database;
-  }
-
-  /** Undefined for an alert without a wave. @param zones whose devices are drawn; a public alert's map has none */
-  async find(alert: RecipientAlert, zones: Actor['zones']): Promise<Buffer | undefined> {
-    const { wave, id } = alert;
-    if (wave === null) return undefined;
-    const maps = this.#maps.get(alert) ?? new Map<string, Promise<Buffer>>();
-    this.#maps.set(alert, maps);
-    const key = JSON.stringify(zones);
-    const draw = async (): Promise<Buffer> => {
-      const votes = isFullAlert(alert) ? await findVotes(this.#database, { ...PLATFORM, zones }, id) : [];
-      return await paint(drawMap(wave, votes));
-    };
-    const map = maps.get(key) ?? draw();
-    maps.set(key, map);
+  /** @param votes the devices to draw; none on a public map */
+  async find(wave: NonNullable<Alert['wave']>, votes: readonly Vote[]): Promise<Buffer | undefined> {
+    const key = JSON.stringify([wave, votes]);
+    const map = this.#maps.get(key) ?? paint(drawMap(wave, votes)).catch(() => undefined);
+    forgetOldest(this.#maps, MAX_MAPS);
+    this.#maps.set(key, map);
     return await map;
   }
 }

@@ -1,10 +1,17 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import type { Vote } from '../../../control/alerts/find-votes.ts';
 import { findTownsAround } from '../../../control/places/gazetteer.ts';
 import { placeLabels, type Box, type Label } from '../../../core/geo/place-labels.ts';
 import { wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import { landWithin } from './land.ts';
+
+/** A triggered station. */
+export interface Vote {
+  readonly name: string;
+  readonly position: Position;
+  /** 1 for the first to trigger. */
+  readonly order: number;
+}
 
 /** Twice as large as it is shown. */
 const MAP_SIZE = { width: 1040, height: 520 };

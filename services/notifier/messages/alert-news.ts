@@ -1,5 +1,5 @@
-import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
+import type { SendReason } from '../../../core/notifications/delivery.ts';
 import { findReachedPlaces, type ReachedPlace } from './reached-places.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { formatTime, TEXTS, titleOf, zoneName, type Language } from './texts.ts';
@@ -7,6 +7,9 @@ import { formatTime, TEXTS, titleOf, zoneName, type Language } from './texts.ts'
 /** What a message says of one alert, in the words of one language. Mails, push and simple programs say it each in their form. */
 export interface AlertNews {
   readonly alert: RecipientAlert;
+  /** The event for a machine: `raised` for the first that it gets, whatever the version. */
+  readonly kind: TransitionKind;
+  readonly reason: SendReason;
   readonly title: string;
   readonly severity: string;
   /** Why it comes again, or that it was false; undefined for the first news. */
@@ -26,13 +29,13 @@ export interface NewsContext {
   readonly timeZone: string;
   /** Of the console. */
   readonly publicUrl: string;
-  readonly purpose: DeliveryPurpose;
-  readonly kind: TransitionKind | null;
+  readonly kind: TransitionKind;
+  readonly reason: SendReason;
 }
 
 export function describeNews(
   alert: RecipientAlert,
-  { language, timeZone, publicUrl, purpose, kind }: NewsContext,
+  { language, timeZone, publicUrl, kind, reason }: NewsContext,
 ): AlertNews {
   const texts = TEXTS[language];
   const isPublic = !isFullAlert(alert);
@@ -40,13 +43,15 @@ export function describeNews(
   const isFalse = kind === 'cancelled' || alert.state === 'cancelled';
   return {
     alert,
+    kind,
+    reason,
     title: isFalse ? insertAfterStatus(title, alert, texts.falseAlarm) : title,
     severity: texts.severities[alert.severity],
     remark: isFalse
       ? texts.takenBack
-      : purpose === 'escalation'
+      : reason === 'escalation'
         ? texts.nobodyYet
-        : purpose === 'reminder'
+        : reason === 'reminder'
           ? texts.goesOn
           : undefined,
     proof: isFalse ? undefined : proofOf(alert, language),

@@ -56,16 +56,17 @@ export class Projector {
 
   /** False when another projector came in between. */
   async #bringUpToDate(): Promise<boolean> {
-    const [{ version, trust }, projected] = await Promise.all([
+    const [{ version, trust }, [projected = null, named = null]] = await Promise.all([
       loadRegistryVersions(this.#database),
-      this.#redis.get(redisKeys.registryVersion),
+      this.#redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion),
     ]);
     this.#version = Number(version);
-    if (projected === version && trust === this.#trust) return true;
+    if (projected === version && named === version && trust === this.#trust) return true;
     const channel = channelIn(this.#redis, redisChannels.registryChanged);
     const write = new ProjectionWrite(this.#script, channel, randomUUID(), projected ?? '');
     const isNew = projected === null || BigInt(projected) > BigInt(version);
-    if (!isNew && !(await write.parts(triplesOf(await loadRegistryRows(this.#database, projected))))) return false;
+    const after = named !== null && projected !== null && BigInt(named) <= BigInt(projected) ? named : '0';
+    if (!isNew && !(await write.parts(triplesOf(await loadRegistryRows(this.#database, after))))) return false;
     const whole = isNew || (await this.#holdsTooMuch());
     if (whole) {
       const rows = await loadRegistryRows(this.#database, '0');
@@ -75,6 +76,7 @@ export class Projector {
     if (isNew || trust !== this.#trust) await this.#raiseTrust(trust, isNew);
     const isDone = await write.finish(version);
     if (isDone) {
+      await this.#redis.set(redisKeys.registryNamedVersion, version);
       this.#metrics.projections.inc();
       this.#log.info({ version, whole, changes: write.changes }, 'the registry is projected');
     }

@@ -94,6 +94,7 @@ const base64url = (bytes: string): string => `translate(encode(${bytes}, 'base64
 
 /** Members that some devices alone have: left out of the others. */
 const RARE_MEMBERS = `jsonb_strip_nulls(jsonb_build_object(
+  'name', d.name,
   'retired', CASE WHEN d.retired_at IS NOT NULL THEN true END,
   'numbers', (SELECT jsonb_agg(m.name ORDER BY m.metric_id) FROM metrics m WHERE m.device_id = d.id AND m.unit IS NULL AND m.is_number)))`;
 

@@ -27,7 +27,7 @@ test('when the mail server dies the next channel tells it, once, and both are se
   const find = async () => valueOf(await listDeliveries(platform.accounts, ADMIN, { alert, limit: 10 })).items;
   await eventually(async () => {
     const told = Object.fromEntries((await find()).map(({ channel, state }) => [channel.id, state]));
-    assert.deepEqual(told, { mail: 'waiting', siren: 'delivered' });
+    assert.deepEqual(told, { mail: 'skipped', siren: 'delivered' });
   });
   const [failed] = (await find()).filter(({ channel }) => channel.id === 'mail');
   assert.equal(failed?.attempts[0]?.failure, '127.0.0.1 does not answer');
@@ -37,7 +37,7 @@ test('when the mail server dies the next channel tells it, once, and both are se
   await eventually(async () => assert.equal((await stateOfMail()).state, 'well'), 60_000);
   await eventually(async () => {
     const [mail] = (await find()).filter(({ channel }) => channel.id === 'mail');
-    assert.deepEqual([mail?.state, mail?.reason], ['skipped', 'another channel has told it']);
+    assert.deepEqual([mail?.state, mail?.reason], ['skipped', 'another channel delivered it']);
   });
   assert.deepEqual([again.mails.length, receiver.posts.length], [0, 1]);
 });

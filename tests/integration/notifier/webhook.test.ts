@@ -139,7 +139,7 @@ test('410 ends it: nothing more is posted until somebody switches the channel on
   await eventually(async () =>
     assert.equal(
       valueOf(await listDeliveries(platform.accounts, ADMIN, { limit: 1 })).items[0]?.reason,
-      'the channel is switched off',
+      'the channel is disabled',
     ),
   );
   assert.equal(receiver.posts.length, 1);

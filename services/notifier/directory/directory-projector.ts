@@ -1,0 +1,63 @@
+import { createHash, randomUUID } from 'node:crypto';
+import type { Pool } from 'pg';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { AUDIT_HEAD, PART_QUERIES, REVISION, SUBSCRIBER_FINGERPRINTS, SUBSCRIBER_QUERY, SUBSCRIBERS } from './parts.ts';
+
+/** Every change by an operator moves the audit log's head. This period catches the few others. */
+const COMPARE_EVERY_MS = 5000;
+
+type Write = readonly [part: string, fingerprint: string, json: string];
+
+/** Keeps the directory in Redis equal to PostgreSQL. */
+export class DirectoryProjector {
+  readonly #database: Pool;
+  readonly #redis: Redis;
+  readonly #write: Script;
+  #comparedMs = -Infinity;
+
+  constructor(database: Pool, redis: Redis) {
+    this.#database = database;
+    this.#redis = redis;
+    this.#write = defineScript(redis, 'ttWriteDirectory', 'write-directory.lua', import.meta.url);
+  }
+
+  async pass(): Promise<void> {
+    const { rows } = await this.#database.query<{ hash: string }>('SELECT hash FROM audit_head');
+    const auditHead = rows[0]?.hash ?? 'none';
+    const isProjected = auditHead === (await this.#redis.hget(redisKeys.notifyDirectoryVersions, AUDIT_HEAD));
+    if (isProjected && performance.now() - this.#comparedMs < COMPARE_EVERY_MS) return;
+    const stored = new Map(Object.entries(await this.#redis.hgetall(redisKeys.notifyDirectoryVersions)));
+    const writes = [...(await this.#changedSubscribers(stored)), ...(await this.#changedParts(stored))];
+    if (writes.length > 0) writes.push([REVISION, randomUUID(), '']);
+    if (!isProjected) writes.push([AUDIT_HEAD, auditHead, '']);
+    const keys = [redisKeys.notifyDirectory, redisKeys.notifyDirectoryVersions];
+    if (writes.length > 0) await this.#write(keys, writes.flat());
+    this.#comparedMs = performance.now();
+  }
+
+  /** One statement, so that all parts are of one snapshot. */
+  async #changedParts(stored: ReadonlyMap<string, string>): Promise<readonly Write[]> {
+    const columns = Object.entries(PART_QUERIES).map(
+      ([part, query]) => `(SELECT coalesce(json_agg(t), '[]')::text FROM (${query}) t) AS "${part}"`,
+    );
+    const { rows } = await this.#database.query<Record<string, string>>(`SELECT ${columns.join(', ')}`);
+    return Object.entries(rows[0] ?? {})
+      .map(([part, json]): Write => [part, createHash('sha256').update(json).digest('base64url'), json])
+      .filter(([part, fingerprint]) => stored.get(part) !== fingerprint);
+  }
+
+  async #changedSubscribers(stored: ReadonlyMap<string, string>): Promise<readonly Write[]> {
+    const { rows } = await this.#database.query<{ part: string; fingerprint: string }>(SUBSCRIBER_FINGERPRINTS);
+    const writes = [...stored.keys()]
+      .filter((part) => part.startsWith(SUBSCRIBERS) && !rows.some((row) => row.part === part))
+      .map((part): Write => [part, '', '']);
+    for (const { part, fingerprint } of rows) {
+      if (stored.get(part) === fingerprint) continue;
+      const subscribers = await this.#database.query(SUBSCRIBER_QUERY, [part.slice(SUBSCRIBERS.length)]);
+      writes.push([part, fingerprint, JSON.stringify(subscribers.rows)]);
+    }
+    return writes;
+  }
+}

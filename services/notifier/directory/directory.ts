@@ -1,0 +1,94 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { openChannel, type StoredChannel } from '../../../control/channels/stored-channel.ts';
+import { openRoute, type StoredRoute } from '../../../control/routes/stored-route.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import {
+  partOfSubscriber,
+  REVISION,
+  SUBSCRIBERS,
+  type AccountEntry,
+  type DirectoryRows,
+  type SubscriberEntry,
+} from './parts.ts';
+
+/** This process's copy of the directory in Redis. It keeps the last one that it read while Redis has none. */
+export class Directory {
+  /** Undefined until one has been read. */
+  revision: string | undefined;
+  routes: ReadonlyMap<string, StoredRoute> = new Map();
+  channels: ReadonlyMap<string, StoredChannel> = new Map();
+  /** Enabled accounts by id. */
+  accounts: ReadonlyMap<string, AccountEntry> = new Map();
+  stoppedMails: ReadonlySet<string> = new Set();
+  /** Of active alerts, by id. */
+  causes: ReadonlyMap<string, Alert['cause']> = new Map();
+  /** By part. */
+  readonly subscribers = new Map<string, readonly SubscriberEntry[]>();
+  readonly #redis: Redis;
+  readonly #keyRing: KeyRing;
+  readonly #log: Logger;
+  #fingerprints: Readonly<Record<string, string>> = {};
+  #refreshed: Promise<unknown> = Promise.resolve();
+
+  constructor(redis: Redis, keyRing: KeyRing, log: Logger) {
+    this.#redis = redis;
+    this.#keyRing = keyRing;
+    this.#log = log;
+  }
+
+  findSubscriber(id: string): SubscriberEntry | undefined {
+    return this.subscribers.get(partOfSubscriber(id))?.find((subscriber) => subscriber.id === id);
+  }
+
+  /** Reads the parts that have changed. Calls take turns, so that an older read never replaces a newer one. */
+  async refresh(): Promise<void> {
+    const refreshed = this.#refreshed.then(async () => await this.#read());
+    this.#refreshed = refreshed.catch(() => undefined);
+    await refreshed;
+  }
+
+  async #read(): Promise<void> {
+    const revision = await this.#redis.hget(redisKeys.notifyDirectoryVersions, REVISION);
+    if (revision === null || revision === this.revision) return;
+    const fingerprints = await this.#redis.hgetall(redisKeys.notifyDirectoryVersions);
+    const parts = Object.keys(fingerprints).filter((part) => fingerprints[part] !== this.#fingerprints[part]);
+    const values = parts.length === 0 ? [] : await this.#redis.hmget(redisKeys.notifyDirectory, ...parts);
+    for (const [index, part] of parts.entries()) this.#apply(part, JSON.parse(values[index] ?? '[]'));
+    for (const part of this.subscribers.keys()) if (!(part in fingerprints)) this.subscribers.delete(part);
+    this.#fingerprints = fingerprints;
+    this.revision = fingerprints[REVISION];
+  }
+
+  #apply(part: string, rows: unknown): void {
+    if (part.startsWith(SUBSCRIBERS)) this.subscribers.set(part, rows as readonly SubscriberEntry[]);
+    const { routes, channels, accounts, stoppedMails, causes } = { [part]: rows } as Partial<DirectoryRows>;
+    if (routes) this.routes = this.#openEach(routes, openRoute);
+    if (channels) {
+      this.channels = this.#openEach(channels, ({ failing_since: since, ...row }) =>
+        openChannel({ ...row, failing_since: since === null ? null : new Date(since) }, this.#keyRing),
+      );
+    }
+    if (accounts) this.accounts = new Map(accounts.map((account) => [account.id, account]));
+    if (stoppedMails) this.stoppedMails = new Set(stoppedMails.map(({ route, account }) => `${route}|${account}`));
+    if (causes) this.causes = new Map(causes.map(({ alert, cause }) => [alert, cause]));
+  }
+
+  /** One unreadable row must not stop the others. */
+  #openEach<Row extends { readonly id: string }, T>(
+    rows: readonly Row[],
+    open: (row: Row) => T,
+  ): ReadonlyMap<string, T> {
+    const opened = new Map<string, T>();
+    for (const row of rows) {
+      try {
+        opened.set(row.id, open(row));
+      } catch (error) {
+        this.#log.error({ err: error, id: row.id }, 'a route or channel cannot be read and is not used');
+      }
+    }
+    return opened;
+  }
+}

@@ -1,0 +1,63 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { CHANNEL_COLUMNS, type ChannelRow } from '../../../control/channels/stored-channel.ts';
+import { MAX_PUSH_TARGETS } from '../../../control/channels/push-subscriptions.ts';
+import { ROUTE_COLUMNS, type RouteRow } from '../../../control/routes/stored-route.ts';
+import type { Person, Subscriber } from '../../../core/notifications/routing.ts';
+import type { Language } from '../messages/texts.ts';
+
+/** The directory is what the notifier needs from PostgreSQL, projected into Redis as JSON rows. Secrets stay sealed. */
+
+export interface AccountEntry extends Person {
+  readonly language: Language | null;
+  readonly email_sealed: string | null;
+  readonly push: readonly { readonly id: string; readonly sealed: string }[];
+}
+
+export interface SubscriberEntry extends Subscriber {
+  readonly email_sealed: string;
+  readonly language: Language;
+  readonly time_zone: string;
+}
+
+export interface DirectoryRows {
+  readonly routes: readonly RouteRow[];
+  readonly channels: readonly (Omit<ChannelRow, 'failing_since'> & { readonly failing_since: string | null })[];
+  readonly accounts: readonly AccountEntry[];
+  readonly stoppedMails: readonly { readonly route: string; readonly account: string }[];
+  readonly causes: readonly { readonly alert: string; readonly cause: Alert['cause'] }[];
+}
+
+export const PART_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = {
+  routes: `SELECT ${ROUTE_COLUMNS} FROM routes ORDER BY id`,
+  channels: `SELECT ${CHANNEL_COLUMNS} FROM channels ORDER BY id`,
+  accounts: `
+    SELECT a.id, a.handle, a.role, a.zones, a.language, a.email_sealed, (
+      SELECT coalesce(json_agg(p), '[]') FROM (
+        SELECT id, sealed FROM push_subscriptions WHERE account_id = a.id ORDER BY created_at DESC LIMIT ${MAX_PUSH_TARGETS}) p) AS push
+    FROM accounts a WHERE NOT a.disabled ORDER BY a.id`,
+  stoppedMails: 'SELECT route_id AS route, account_id AS account FROM stopped_mails ORDER BY 1, 2',
+  causes: `
+    SELECT id AS alert, json_build_object('text', cause, 'by', cause_by, 'at', cause_at) AS cause
+    FROM alerts WHERE state = 'active' AND cause IS NOT NULL ORDER BY id`,
+};
+
+/** Subscribers are split into 256 parts by their id, so that one new subscriber rewrites little. */
+export const SUBSCRIBERS = 'subscribers:';
+export const partOfSubscriber = (id: string): string => `${SUBSCRIBERS}${id.slice(0, 2)}`;
+
+/** A confirmed subscriber's row changes only when its address is sealed again. */
+export const SUBSCRIBER_FINGERPRINTS = `
+  SELECT '${SUBSCRIBERS}' || left(id::text, 2) AS part, count(*) || ':' || sum(hashtextextended(email_sealed, 0)) AS fingerprint
+  FROM subscribers WHERE confirmed_at IS NOT NULL GROUP BY 1`;
+
+/** $1: the two leading digits of their ids. */
+export const SUBSCRIBER_QUERY = `
+  SELECT id, json_build_object('lat', ST_Y(position::geometry), 'lon', ST_X(position::geometry)) AS position,
+    radius_m AS "radiusM", floor(extract(epoch FROM confirmed_at) * 1000)::float8 AS "confirmedMs", email_sealed, language, time_zone
+  FROM subscribers WHERE confirmed_at IS NOT NULL
+    AND id BETWEEN ($1 || repeat('0', 30))::uuid AND ($1 || repeat('f', 30))::uuid ORDER BY id`;
+
+/** Field of the versions hash that changes with every write. */
+export const REVISION = 'revision';
+/** Field of the versions hash: the directory includes every change up to this entry of the audit log. */
+export const AUDIT_HEAD = 'audit';

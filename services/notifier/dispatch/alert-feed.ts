@@ -1,0 +1,171 @@
+import { parseAlertRecord } from '../../../contracts/alert-record.ts';
+import { parseAlertState } from '../../../contracts/alert-state.ts';
+import { parseTransition, TOLD_WITHIN_MS, TRANSITION_FIELD } from '../../../contracts/alert-transition.ts';
+import { compareCursors, FIRST_CURSOR, parseCursor } from '../../../contracts/cursor.ts';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { fieldOf } from '../../../contracts/stream-fields.ts';
+import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { strongWithinM } from '../../../core/notifications/strong-shaking.ts';
+import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readStreams } from '../../../platform/redis/read-streams.ts';
+import type { Directory } from '../directory/directory.ts';
+import type { RegistryView } from '../directory/registry-view.ts';
+import type { SendResult } from '../send-job.ts';
+import type { Dispatcher, LocatedChange } from './dispatcher.ts';
+
+const READ_COUNT = 500;
+
+export interface FeedContext {
+  readonly redis: Redis;
+  /** Dedicated connection: a blocking read would stall other commands. */
+  readonly reader: Redis;
+  readonly registry: RegistryView;
+  readonly directory: Directory;
+  readonly log: Logger;
+}
+
+const ZERO = { ms: 0, seq: 0 };
+export const isAfter = (id: string, other: string): boolean =>
+  compareCursors(parseCursor(id) ?? ZERO, parseCursor(other) ?? ZERO) > 0;
+
+/** Feeds the dispatcher from Redis: transitions from the alert stream, and results from the senders. */
+export class AlertFeed {
+  /** The last transition that was applied. */
+  cursor: string;
+  /** The last result that was applied. */
+  resultsCursor = FIRST_CURSOR;
+  readonly #context: FeedContext;
+  readonly #dispatcher: Dispatcher;
+  #isBehind = false;
+  #holds = 0;
+
+  constructor(context: FeedContext, dispatcher: Dispatcher, cursor: string) {
+    this.#context = context;
+    this.#dispatcher = dispatcher;
+    this.cursor = cursor;
+  }
+
+  /** The dispatcher may show an alert as active that has ended, so nothing must be sent. */
+  get isIncomplete(): boolean {
+    return this.#isBehind || this.#holds > 0;
+  }
+
+  /** Sends nothing until the work is done. It must not wait for PostgreSQL. */
+  async whileHeld(work: () => Promise<void>): Promise<void> {
+    this.#holds += 1;
+    await work().finally(() => (this.#holds -= 1));
+  }
+
+  /** Waits briefly for new entries. Returns whether there were any. */
+  async read(): Promise<boolean> {
+    const from = new Map([
+      [redisKeys.alerts, this.cursor],
+      [redisKeys.notifyResults, this.resultsCursor],
+    ]);
+    const streams = await readStreams(
+      { reader: this.#context.reader, count: READ_COUNT, field: TRANSITION_FIELD },
+      from,
+    );
+    await this.#applyTransitions(streams.get(redisKeys.alerts) ?? []);
+    this.#applyResults(streams.get(redisKeys.notifyResults) ?? []);
+    return streams.size > 0;
+  }
+
+  /** Applies everything that the streams hold now. */
+  async catchUp(): Promise<void> {
+    const { redis } = this.#context;
+    do {
+      const entries = await redis.xrange(redisKeys.alerts, `(${this.cursor}`, '+', 'COUNT', READ_COUNT);
+      await this.#applyTransitions(entries.map(([id, fields]) => ({ id, value: fieldOf(fields, TRANSITION_FIELD) })));
+    } while (this.#isBehind);
+    const results = await redis.xrange(redisKeys.notifyResults, `(${this.resultsCursor}`, '+');
+    this.#applyResults(results.map(([id, fields]) => ({ id, fields })));
+  }
+
+  /** Applies the last transition of each alert that the alert log has a record of, for a gap in the stream. */
+  async applyRecords(): Promise<void> {
+    const records = await this.#context.redis.hvals(redisKeys.alertRecords);
+    const transitions = records
+      .flatMap((json) => parseAlertRecord(json)?.transition ?? [])
+      .filter(
+        ({ kind, alert_id: id }) => kind === 'raised' || kind === 'updated' || this.#dispatcher.logs.findAlert(id),
+      );
+    for (const located of await this.locate(transitions)) this.#dispatcher.track(located, Date.now());
+  }
+
+  /** Catches up, then ends the tracked alerts that are active although the alert log has lost them. */
+  async endOrphans(): Promise<void> {
+    const active = [...this.#dispatcher.logs.series].flatMap(({ key, alerts }) =>
+      alerts.flatMap(({ id, end }) => (end === null ? [{ key, id }] : [])),
+    );
+    // Read before the stream, so that a real end in between is applied first.
+    const states =
+      active.length === 0 ? [] : await this.#context.redis.hmget(redisKeys.alertState, ...active.map(({ key }) => key));
+    await this.catchUp();
+    for (const [index, { id }] of active.entries()) {
+      const json = states[index];
+      const state = json ? parseAlertState(json) : undefined;
+      if (state?.alertId !== id || !state.active) this.#dispatcher.endAsLost(id, Date.now());
+    }
+  }
+
+  /** Adds the area of expected strong shaking to each transition of a real earthquake. */
+  async locate(changes: readonly AlertChange[]): Promise<readonly LocatedChange[]> {
+    const { registry } = this.#context;
+    const candidates = changes.filter(
+      ({ status, actor, evidence }) => status === 'Actual' && actor === 'detection' && evidence.origin !== undefined,
+    );
+    if (candidates.length === 0) return changes.map((change) => ({ change }));
+    const ids = candidates.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
+    const devices = await registry.readDevices(ids);
+    return changes.map((change) => {
+      const { origin, readings } = change.evidence;
+      const isLive = change.kind === 'raised' || change.kind === 'updated';
+      if (origin === undefined || !isLive || !candidates.includes(change)) return { change };
+      if (!isEarthquake(change, registry.rules.get(change.rule)?.rule)) return { change };
+      const felt = readings.flatMap(({ device, value: peak }) => {
+        const position = devices.get(device)?.position;
+        return position ? [{ position, peak }] : [];
+      });
+      const radiusM = strongWithinM(origin, origin.depth_m, felt);
+      return {
+        change,
+        warnedArea: radiusM === 0 ? undefined : { centre: { lat: origin.lat, lon: origin.lon }, radiusM },
+      };
+    });
+  }
+
+  async #applyTransitions(
+    entries: readonly { readonly id: string; readonly value: string | undefined }[],
+  ): Promise<void> {
+    const readable = entries.flatMap(({ id, value }) => {
+      const transition = parseTransition(value ?? '');
+      if (transition === undefined)
+        this.#context.log.error({ entry: id }, 'a transition cannot be read and is not notified');
+      return transition === undefined ? [] : [{ id, transition }];
+    });
+    if (readable.length > 0) await Promise.all([this.#context.directory.refresh(), this.#context.registry.refresh()]);
+    const located = await this.locate(readable.map(({ transition }) => transition));
+    const nowMs = Date.now();
+    for (const [index, each] of located.entries()) {
+      // Another read may have applied it meanwhile.
+      if (!isAfter(readable[index]?.id ?? '', this.cursor)) continue;
+      const { alert_id: id, decided_us: decidedUs } = each.change;
+      const isOld = decidedUs / 1000 < nowMs - TOLD_WITHIN_MS;
+      if (!isOld || this.#dispatcher.logs.findAlert(id) !== undefined) this.#dispatcher.receive(each, nowMs);
+    }
+    const last = entries.at(-1)?.id;
+    if (last !== undefined && isAfter(last, this.cursor)) this.cursor = last;
+    this.#isBehind = entries.length === READ_COUNT;
+  }
+
+  #applyResults(entries: readonly { readonly id: string; readonly fields: readonly string[] }[]): void {
+    for (const { id, fields } of entries) {
+      for (const result of JSON.parse(fieldOf(fields, 'results') ?? '[]') as SendResult[])
+        this.#dispatcher.jobs.finish(result);
+      if (isAfter(id, this.resultsCursor)) this.resultsCursor = id;
+    }
+  }
+}

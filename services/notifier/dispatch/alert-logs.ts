@@ -1,0 +1,144 @@
+import type { Delivery } from '../../../core/notifications/delivery.ts';
+import type { AlertProgress } from '../../../core/notifications/notification-log.ts';
+import { endAsLost, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import { partOfSubscriber } from '../directory/parts.ts';
+import { logFields } from '../store/notifier-store.ts';
+import type { Changes } from './changes.ts';
+import { ROUTES } from './live-routing.ts';
+
+/** The alerts of one rule and subject. Their messages to a destination are sent in order. */
+export interface Series {
+  readonly key: string;
+  /** Oldest first. */
+  alerts: readonly TrackedAlert[];
+  readonly partitions: Map<string, Partition>;
+}
+
+/** The part of a series' notification log that is reconciled at once. */
+export interface Partition {
+  readonly series: Series;
+  readonly name: string;
+  readonly deliveries: Map<string, Delivery>;
+  progress: Readonly<Record<string, AlertProgress>>;
+}
+
+export interface StoredProgress {
+  readonly alert: string;
+  readonly partition: string;
+  readonly progress: AlertProgress;
+}
+
+/** An ended alert stays this long after its last message, so that history that arrives late is not taken for news. */
+const LINGER_MS = 60_000;
+
+export const hasWaiting = ({ deliveries }: Partition): boolean =>
+  [...deliveries.values()].some(({ state }) => state === 'waiting');
+
+/** The coordinator's copy of the alerts and notification logs in Redis. Every write is also put into `Changes`. */
+export class AlertLogs {
+  readonly #changes: Changes;
+  readonly #series = new Map<string, Series>();
+  readonly #byAlert = new Map<string, Series>();
+  /** Since when each ended alert has had nothing to send. */
+  readonly #idleSince = new Map<string, number>();
+
+  constructor(changes: Changes) {
+    this.#changes = changes;
+  }
+
+  get series(): Iterable<Series> {
+    return this.#series.values();
+  }
+
+  findAlert(id: string): TrackedAlert | undefined {
+    return this.#byAlert.get(id)?.alerts.find((alert) => alert.id === id);
+  }
+
+  /** Adds or replaces an alert. An earlier one of its series that is still active has lost its end, and is ended. */
+  putAlert(alert: TrackedAlert, nowMs: number): Series {
+    const key = `${alert.rule}|${alert.subject}`;
+    const series: Series = this.#series.get(key) ?? { key, alerts: [], partitions: new Map() };
+    this.#series.set(key, series);
+    this.#byAlert.set(alert.id, series);
+    this.#idleSince.delete(alert.id);
+    const before = series.alerts;
+    series.alerts = [...before.filter(({ id }) => id !== alert.id), alert]
+      .sort((a, b) => a.raisedMs - b.raisedMs)
+      .map((each, index, all) => (each.end === null && index < all.length - 1 ? endAsLost(each, nowMs) : each));
+    for (const each of series.alerts) {
+      if (!before.includes(each)) this.#changes.fields.set(logFields.alert(each.id), each);
+    }
+    return series;
+  }
+
+  partition(series: Series, name: string): Partition {
+    const partition = series.partitions.get(name) ?? { series, name, deliveries: new Map(), progress: {} };
+    series.partitions.set(name, partition);
+    return partition;
+  }
+
+  /** Undefined if its alert is not tracked. */
+  partitionOf({ alert, recipient }: Pick<Delivery, 'alert' | 'recipient'>): Partition | undefined {
+    const series = this.#byAlert.get(alert);
+    const isPublic = recipient.startsWith('subscriber:');
+    return (
+      series && this.partition(series, isPublic ? partOfSubscriber(recipient.slice('subscriber:'.length)) : ROUTES)
+    );
+  }
+
+  putDelivery(partition: Partition, delivery: Delivery, isHistory = true): void {
+    partition.deliveries.set(delivery.id, delivery);
+    this.#changes.fields.set(logFields.delivery(delivery.id), delivery);
+    if (isHistory) this.#changes.deliveries.set(delivery.id, delivery);
+  }
+
+  dropDelivery(partition: Partition, id: string): void {
+    partition.deliveries.delete(id);
+    this.#changes.fields.set(logFields.delivery(id), undefined);
+  }
+
+  putProgress({ alert, partition: name, progress }: StoredProgress): void {
+    const series = this.#byAlert.get(alert);
+    if (series === undefined) return;
+    const partition = this.partition(series, name);
+    partition.progress = { ...partition.progress, [alert]: progress };
+    this.#changes.fields.set(logFields.progress(alert, name), { alert, partition: name, progress });
+  }
+
+  /** Forgets ended alerts that have nothing left to send, oldest first within a series. Returns the emptied partitions. */
+  sweep(nowMs: number): readonly Partition[] {
+    const emptied: Partition[] = [];
+    for (const series of this.#series.values()) {
+      const waiting = new Set(
+        [...series.partitions.values()]
+          .flatMap(({ deliveries }) => [...deliveries.values()])
+          .flatMap(({ alert, state }) => (state === 'waiting' ? [alert] : [])),
+      );
+      for (const { id, end } of series.alerts) {
+        if (end === null || waiting.has(id)) this.#idleSince.delete(id);
+        else if (!this.#idleSince.has(id)) this.#idleSince.set(id, nowMs);
+      }
+      for (const alert of series.alerts) {
+        if (nowMs - (this.#idleSince.get(alert.id) ?? nowMs) < LINGER_MS) break;
+        this.#forget(series, alert.id);
+      }
+      if (series.alerts.length > 0) continue;
+      this.#series.delete(series.key);
+      emptied.push(...series.partitions.values());
+    }
+    return emptied;
+  }
+
+  #forget(series: Series, alertId: string): void {
+    series.alerts = series.alerts.filter(({ id }) => id !== alertId);
+    this.#byAlert.delete(alertId);
+    this.#idleSince.delete(alertId);
+    this.#changes.fields.set(logFields.alert(alertId), undefined);
+    for (const partition of series.partitions.values()) {
+      for (const { id, alert } of partition.deliveries.values())
+        if (alert === alertId) this.dropDelivery(partition, id);
+      partition.progress = Object.fromEntries(Object.entries(partition.progress).filter(([id]) => id !== alertId));
+      this.#changes.fields.set(logFields.progress(alertId, partition.name), undefined);
+    }
+  }
+}

@@ -1,0 +1,21 @@
+import type { Delivery } from '../../../core/notifications/delivery.ts';
+import type { HistoryEntry } from '../history/history-entry.ts';
+
+/** What the coordinator has changed in memory since its last commit. */
+export class Changes {
+  /** For the log hash; undefined deletes a field. */
+  fields = new Map<string, unknown>();
+  /** For the history in PostgreSQL. */
+  deliveries = new Map<string, Delivery>();
+  attempts: HistoryEntry['attempts'][number][] = [];
+  channels: HistoryEntry['channels'][number][] = [];
+  realAlerts: HistoryEntry['realAlerts'][number][] = [];
+
+  take(nowMs: number): { readonly fields: ReadonlyMap<string, unknown>; readonly history: HistoryEntry | undefined } {
+    const { fields, deliveries, attempts, channels, realAlerts } = this;
+    Object.assign(this, new Changes());
+    const isEmpty = deliveries.size + attempts.length + channels.length + realAlerts.length === 0;
+    const history = { atMs: nowMs, deliveries: [...deliveries.values()], attempts, channels, realAlerts };
+    return { fields, history: isEmpty ? undefined : history };
+  }
+}

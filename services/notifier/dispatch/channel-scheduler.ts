@@ -1,0 +1,121 @@
+import { PRIORITY, type Priority } from '../../../core/notifications/choose-sends.ts';
+import type { ChannelLimits } from '../channels/channel-type.ts';
+
+/** A message that waits for its channel. */
+export interface Ready {
+  readonly id: string;
+  readonly channel: string;
+  readonly priority: Priority;
+  readonly isRetry: boolean;
+  /** Messages with the same key are sent as one. */
+  readonly group?: string | undefined;
+}
+
+export interface ChannelState extends ChannelLimits {
+  readonly concurrency: number;
+  readonly isFailing: boolean;
+  /** While it is failing: no retry before this time, Unix milliseconds. */
+  readonly retryNotBeforeMs: number;
+  /** The receiver has asked for a pause, which only an urgent first attempt ignores. */
+  readonly pausedUntilMs: number;
+}
+
+interface Lane<T> {
+  /** By priority, each in order of arrival. */
+  readonly queues: readonly Map<string, T>[];
+  inFlight: number;
+  /** Start times within the rate limit's window, oldest first. */
+  starts: number[];
+}
+
+/** Public subscribers leave this share of a rate limit to machines and staff. */
+const RESERVED_RATE_SHARE = 0.2;
+
+/** Releases messages by priority, within each channel's own concurrency and rate limit. */
+export class ChannelScheduler<T extends Ready> {
+  readonly #lanes = new Map<string, Lane<T>>();
+
+  /** A message that is already waiting keeps its place. */
+  put(ready: T): void {
+    for (const [priority, queue] of this.#laneOf(ready.channel).queues.entries()) {
+      if (priority === ready.priority) queue.set(ready.id, ready);
+      else queue.delete(ready.id);
+    }
+  }
+
+  remove({ id, channel, priority }: Ready): void {
+    this.#lanes.get(channel)?.queues[priority]?.delete(id);
+  }
+
+  /** Counts a send in flight, or its end. */
+  count(channel: string, change: 1 | -1): void {
+    this.#laneOf(channel).inFlight += change;
+  }
+
+  /**
+   * The messages that may start now, each as the entries that it carries. They count as in flight.
+   *
+   * @param isCurrent false for an entry that must first be reconciled again
+   */
+  take(
+    nowMs: number,
+    stateOf: (channel: string) => ChannelState,
+    isCurrent: (ready: T) => boolean,
+  ): { readonly messages: readonly (readonly [T, ...T[]])[]; readonly wakeMs: number } {
+    const messages: [T, ...T[]][] = [];
+    let wakeMs = Infinity;
+    for (const [channel, lane] of this.#lanes) {
+      if (lane.queues.every(({ size }) => size === 0)) continue;
+      const state = stateOf(channel);
+      lane.starts = lane.starts.filter((startMs) => startMs > nowMs - (state.rate?.seconds ?? 0) * 1000);
+      for (const queue of lane.queues) {
+        for (const ready of queue.values()) {
+          const openMs = openAtMs(lane, state, ready.priority);
+          const startMs = Math.max(openMs, heldUntilMs(state, ready));
+          if (startMs > nowMs) wakeMs = Math.min(wakeMs, startMs);
+          if (openMs > nowMs) break;
+          if (startMs > nowMs || !isCurrent(ready)) continue;
+          const message: [T, ...T[]] = [ready, ...othersOfGroup(lane, ready).filter(isCurrent)];
+          for (const each of message) this.remove(each);
+          lane.inFlight += 1;
+          if (state.rate !== undefined) lane.starts.push(nowMs);
+          messages.push(message);
+        }
+      }
+    }
+    return { messages, wakeMs };
+  }
+
+  #laneOf(channel: string): Lane<T> {
+    const lane = this.#lanes.get(channel) ?? {
+      queues: Object.values(PRIORITY).map(() => new Map<string, T>()),
+      inFlight: 0,
+      starts: [],
+    };
+    this.#lanes.set(channel, lane);
+    return lane;
+  }
+}
+
+/** When the channel has room for this priority; Infinity until a send ends. One slot is kept for urgent messages. */
+function openAtMs(
+  { inFlight, starts }: Lane<Ready>,
+  { concurrency, isFailing, rate }: ChannelState,
+  priority: Priority,
+): number {
+  const slots = priority === PRIORITY.urgent ? concurrency : isFailing ? 1 : Math.max(1, concurrency - 1);
+  if (inFlight >= slots) return Infinity;
+  if (rate === undefined) return 0;
+  const allowed =
+    priority < PRIORITY.public ? rate.count : Math.max(1, Math.floor(rate.count * (1 - RESERVED_RATE_SHARE)));
+  const blocking = starts.at(-allowed);
+  return blocking === undefined ? 0 : blocking + rate.seconds * 1000;
+}
+
+const heldUntilMs = ({ retryNotBeforeMs, pausedUntilMs }: ChannelState, { priority, isRetry }: Ready): number =>
+  isRetry ? Math.max(retryNotBeforeMs, pausedUntilMs) : priority === PRIORITY.urgent ? 0 : pausedUntilMs;
+
+const othersOfGroup = <T extends Ready>({ queues }: Lane<T>, { id, group }: T): readonly T[] =>
+  group === undefined
+    ? []
+    : queues.flatMap((queue) => [...queue.values()]).filter((each) => each.group === group && each.id !== id);

@@ -1,0 +1,85 @@
+import type { Pool } from 'pg';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { Directory } from '../directory/directory.ts';
+import { findForeignAlerts, findUnfinishedAlerts, readHistories, skipUnknown } from '../history/read-history.ts';
+import { flushHistory } from '../history/write-history.ts';
+import { takeOutbox } from '../outbox/outbox-rows.ts';
+import type { NotifierStore } from '../store/notifier-store.ts';
+import type { AlertFeed } from './alert-feed.ts';
+import type { Dispatcher } from './dispatcher.ts';
+
+export interface SyncContext {
+  readonly database: Pool;
+  readonly redis: Redis;
+  readonly store: NotifierStore;
+  readonly directory: Directory;
+}
+
+const IMPORT_AT_ONCE = 200;
+const POLL_EVERY_MS = 500;
+
+/** Everything between the coordinator and PostgreSQL. It runs beside the sending, which never waits for it. */
+export class DatabaseSync {
+  readonly #context: SyncContext;
+  readonly #dispatcher: Dispatcher;
+  readonly #feed: AlertFeed;
+  #isRebuilt = false;
+  #recordedCursor: string | undefined;
+  #polledMs = -Infinity;
+
+  constructor(context: SyncContext, dispatcher: Dispatcher, feed: AlertFeed) {
+    this.#context = context;
+    this.#dispatcher = dispatcher;
+    this.#feed = feed;
+  }
+
+  /** Once in a term: merges what PostgreSQL knows and Redis may have lost, or an earlier release has sent. */
+  async rebuild(): Promise<void> {
+    if (this.#isRebuilt) return;
+    const { database, redis } = this.#context;
+    await flushHistory(redis, database);
+    const tracked = [...this.#dispatcher.logs.series].flatMap(({ alerts }) => alerts.map(({ id }) => id));
+    await this.#import([...new Set([...tracked, ...(await findUnfinishedAlerts(database))])]);
+    this.#isRebuilt = true;
+  }
+
+  /** @param plannedCursor the last transition whose deliveries are all committed */
+  async pass(plannedCursor: string | undefined): Promise<void> {
+    const { database, redis, store } = this.#context;
+    await this.rebuild();
+    await flushHistory(redis, database);
+    if (
+      plannedCursor !== undefined &&
+      plannedCursor !== this.#recordedCursor &&
+      (await store.markRecorded(plannedCursor))
+    ) {
+      this.#recordedCursor = plannedCursor;
+    }
+    if (performance.now() - this.#polledMs < POLL_EVERY_MS) return;
+    this.#polledMs = performance.now();
+    await this.#import(await findForeignAlerts(database));
+    for (const entry of await takeOutbox(database, [...this.#dispatcher.outbox])) this.#dispatcher.offerOutbox(entry);
+  }
+
+  async #import(ids: readonly string[]): Promise<void> {
+    const { database, directory } = this.#context;
+    for (let start = 0; start < ids.length; start += IMPORT_AT_ONCE) {
+      const histories = await readHistories(database, ids.slice(start, start + IMPORT_AT_ONCE), directory.routes);
+      // An ended earthquake warns no new subscriber.
+      const live = await this.#feed.locate(histories.flatMap(({ changes, isActive }) => (isActive ? changes : [])));
+      const ended = histories.flatMap(({ changes, isActive }) =>
+        isActive ? [] : changes.map((change) => ({ change })),
+      );
+      await this.#feed.whileHeld(async () => {
+        for (const located of [...ended, ...live]) this.#dispatcher.track(located, Date.now());
+        for (const history of histories) this.#dispatcher.merge(history, Date.now());
+        await this.#feed.endOrphans();
+      });
+      const unknown = histories.filter(({ alert }) => this.#dispatcher.logs.findAlert(alert) === undefined);
+      await skipUnknown(
+        database,
+        unknown.map(({ alert }) => alert),
+      );
+    }
+  }
+}

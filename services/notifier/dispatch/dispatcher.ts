@@ -1,0 +1,163 @@
+import { PRIORITY } from '../../../core/notifications/choose-sends.ts';
+import { repeat, type Delivery } from '../../../core/notifications/delivery.ts';
+import { isAtLeast } from '../../../core/notifications/route-match.ts';
+import {
+  endAsLost,
+  trackChange,
+  type AlertChange,
+  type TrackedAlert,
+} from '../../../core/notifications/tracked-alert.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { StoredHistory } from '../history/read-history.ts';
+import type { NotifierMetrics } from '../metrics.ts';
+import type { OutboxEntry } from '../outbox/outbox-rows.ts';
+import type { SendJob } from '../send-job.ts';
+import { AlertLogs, type StoredProgress } from './alert-logs.ts';
+import { Changes } from './changes.ts';
+import type { ChannelHealth } from './channel-health.ts';
+import { ChannelScheduler } from './channel-scheduler.ts';
+import { JobsInFlight, type JobRecord, type ReadyOutbox } from './jobs-in-flight.ts';
+import { LiveRouting, ROUTES, type RoutingSources } from './live-routing.ts';
+import { Reconciler, type ReadyAlert } from './reconciler.ts';
+
+export interface DispatcherContext extends RoutingSources {
+  readonly metrics: NotifierMetrics;
+  readonly log: Logger;
+}
+
+/** A transition, with the area that it warns if it is a public earthquake. */
+export interface LocatedChange {
+  readonly change: AlertChange;
+  readonly warnedArea?: TrackedAlert['warnedArea'];
+}
+
+const MAX_MESSAGES_IN_JOB = 100;
+const SWEEP_EVERY_MS = 10_000;
+
+/** The coordinator's state in memory. It does no I/O: events go in, and `step` returns what to commit and send. */
+export class Dispatcher {
+  readonly changes = new Changes();
+  readonly logs = new AlertLogs(this.changes);
+  readonly routing: LiveRouting;
+  readonly jobs: JobsInFlight;
+  /** Ids of the outbox messages that wait or are in flight. */
+  readonly outbox = new Set<string>();
+  readonly #scheduler = new ChannelScheduler<ReadyAlert | ReadyOutbox>();
+  readonly #reconciler: Reconciler;
+  #sweptMs = 0;
+
+  constructor(context: DispatcherContext) {
+    const { directory, metrics, log } = context;
+    const { changes, logs } = this;
+    const scheduler = this.#scheduler;
+    const routing = new LiveRouting(context, changes);
+    const reconciler = new Reconciler({ logs, routing, directory, scheduler, metrics, log });
+    const onOutboxDone = (id: string): void => void this.outbox.delete(id);
+    this.routing = routing;
+    this.#reconciler = reconciler;
+    this.jobs = new JobsInFlight({ logs, routing, reconciler, scheduler, changes, metrics, onOutboxDone });
+  }
+
+  /** Loads the log hash. */
+  restore(fields: ReadonlyMap<string, string>, nowMs: number): void {
+    const valuesOf = (type: string): readonly unknown[] =>
+      [...fields].flatMap(([field, json]) => (field.startsWith(`${type}|`) ? [JSON.parse(json) as unknown] : []));
+    for (const alert of valuesOf('alert') as TrackedAlert[]) this.logs.putAlert(alert, nowMs);
+    for (const progress of valuesOf('progress') as StoredProgress[]) this.logs.putProgress(progress);
+    // In the order of planning, as before the restart.
+    for (const delivery of (valuesOf('delivery') as Delivery[]).sort((a, b) => a.version - b.version)) {
+      this.logs.partitionOf(delivery)?.deliveries.set(delivery.id, delivery);
+    }
+    for (const health of valuesOf('health') as ChannelHealth[]) this.routing.restore(health);
+    for (const job of valuesOf('job') as JobRecord[]) {
+      this.jobs.restore(job);
+      for (const [id, { deliveries }] of Object.entries(job.messages)) if (deliveries.length === 0) this.outbox.add(id);
+    }
+    this.changes.take(nowMs);
+    for (const series of this.logs.series) this.#reconciler.markSeries(series);
+  }
+
+  track({ change, warnedArea }: LocatedChange, nowMs: number): void {
+    const before = this.logs.findAlert(change.alert_id);
+    const after = trackChange(before, change);
+    if (after !== before) this.#put(warnedArea === undefined ? after : { ...after, warnedArea }, nowMs);
+  }
+
+  /** As `track`, for a transition from the stream, which also ends drills if it is a real alert. */
+  receive(located: LocatedChange, nowMs: number): void {
+    const { alert_id: id, kind, status, severity, decided_us: decidedUs } = located.change;
+    if (kind === 'raised' && status === 'Actual' && isAtLeast(severity, 'Moderate')) {
+      this.changes.realAlerts.push({ id, atMs: decidedUs / 1000 });
+    }
+    this.track(located, nowMs);
+  }
+
+  endAsLost(id: string, nowMs: number): void {
+    const alert = this.logs.findAlert(id);
+    if (alert?.end === null) this.#put(endAsLost(alert, nowMs), nowMs);
+  }
+
+  /** Merges what PostgreSQL knows of an alert's deliveries. Redis wins, except on what was delivered or asked for again. */
+  merge({ alert, deliveries, progress }: StoredHistory, nowMs: number): void {
+    const routes = this.logs.partitionOf({ alert, recipient: '' });
+    if (routes === undefined) return;
+    const known = routes.progress[alert];
+    const merged = { ...progress, ...known, routes: { ...progress.routes, ...known?.routes } };
+    this.logs.putProgress({ alert, partition: ROUTES, progress: merged });
+    for (const stored of deliveries) {
+      const partition = this.logs.partitionOf(stored) ?? routes;
+      const own = partition.deliveries.get(stored.id);
+      const next = own === undefined ? stored : mergeDelivery(own, stored, nowMs);
+      // Writing a waiting row back marks it as taken over.
+      const isHistory = stored.state === 'waiting' || next.state !== stored.state;
+      if (next !== own || isHistory) this.logs.putDelivery(partition, next, isHistory);
+    }
+    this.#reconciler.markSeries(routes.series);
+  }
+
+  offerOutbox({ id, channel, isPublic, attempts, dueMs }: OutboxEntry): void {
+    if (this.outbox.has(id)) return;
+    this.outbox.add(id);
+    this.#scheduler.put({
+      id,
+      channel,
+      dueMs,
+      priority: isPublic ? PRIORITY.public : PRIORITY.normal,
+      isRetry: attempts > 0,
+    });
+  }
+
+  /** Reconciles what has changed and releases what may start. The jobs must not run before `changes` is committed. */
+  step(nowMs: number): {
+    readonly jobs: readonly Pick<SendJob, 'id' | 'alerts' | 'messages'>[];
+    readonly wakeMs: number;
+  } {
+    const reconciler = this.#reconciler;
+    reconciler.run(nowMs);
+    if (!reconciler.isBehind && nowMs - this.#sweptMs > SWEEP_EVERY_MS) {
+      this.#sweptMs = nowMs;
+      for (const partition of this.logs.sweep(nowMs)) reconciler.forget(partition);
+    }
+    const isCurrent = (ready: ReadyAlert | ReadyOutbox): boolean =>
+      !('send' in ready) || reconciler.isCurrent(ready.partition);
+    const { messages, wakeMs } = this.#scheduler.take(nowMs, this.routing.stateOf, isCurrent);
+    const inOrder = messages.toSorted(([a], [b]) => a.priority - b.priority);
+    const jobs = Array.from({ length: Math.ceil(inOrder.length / MAX_MESSAGES_IN_JOB) }, (_, index) =>
+      this.jobs.start(inOrder.slice(index * MAX_MESSAGES_IN_JOB, (index + 1) * MAX_MESSAGES_IN_JOB), nowMs),
+    );
+    return { jobs, wakeMs: Math.min(wakeMs, reconciler.wakeMs) };
+  }
+
+  #put(alert: TrackedAlert, nowMs: number): void {
+    this.#reconciler.markSeries(this.logs.putAlert(alert, nowMs));
+  }
+}
+
+function mergeDelivery(own: Delivery, stored: Delivery, nowMs: number): Delivery {
+  if (own.inFlightSinceMs !== undefined) return own;
+  const repeatedMs = stored.repeatedMs ?? 0;
+  if (repeatedMs < (own.repeatedMs ?? 0)) return own;
+  if (stored.state === 'delivered') return own.state === 'delivered' ? own : stored;
+  const isAskedAgain = stored.state === 'waiting' && repeatedMs > (own.repeatedMs ?? 0);
+  return isAskedAgain ? repeat({ ...own, attempts: Math.max(own.attempts, stored.attempts) }, repeatedMs, nowMs) : own;
+}

@@ -1,0 +1,170 @@
+import { randomUUID } from 'node:crypto';
+import { FALLBACK_AFTER_MS } from '../../../core/notifications/delivery-plan.ts';
+import { abandonAttempt, finishAttempt, startAttempt, type Delivery } from '../../../core/notifications/delivery.ts';
+import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import type { NotifierMetrics } from '../metrics.ts';
+import type { AlertMessage, SendJob, SendResult } from '../send-job.ts';
+import { logFields } from '../store/notifier-store.ts';
+import type { AlertLogs } from './alert-logs.ts';
+import type { Changes } from './changes.ts';
+import type { ChannelScheduler, Ready } from './channel-scheduler.ts';
+import type { LiveRouting } from './live-routing.ts';
+import type { ReadyAlert, Reconciler } from './reconciler.ts';
+
+/** A test, drill or account email, which its sender reads from PostgreSQL. */
+export interface ReadyOutbox extends Ready {
+  readonly dueMs: number;
+}
+
+interface MessageInFlight {
+  readonly channel: string;
+  readonly dueMs: number;
+  /** Empty for a message from the outbox. */
+  readonly deliveries: readonly Pick<Delivery, 'id' | 'alert' | 'recipient'>[];
+}
+
+/** What the log holds of a job until each of its messages has a result. */
+export interface JobRecord {
+  readonly id: string;
+  readonly messages: Readonly<Record<string, MessageInFlight>>;
+}
+
+export interface JobInFlight {
+  readonly id: string;
+  readonly messages: Map<string, MessageInFlight>;
+  /** By `performance.now()` of this process. */
+  readonly sinceMs: number;
+  /** The process that runs it, once known. */
+  claimedBy?: string | undefined;
+}
+
+export interface JobsContext {
+  readonly logs: AlertLogs;
+  readonly routing: LiveRouting;
+  readonly reconciler: Reconciler;
+  readonly scheduler: Pick<ChannelScheduler<Ready>, 'count'>;
+  readonly changes: Changes;
+  readonly metrics: NotifierMetrics;
+  readonly onOutboxDone: (id: string) => void;
+}
+
+type Released = readonly [ReadyAlert | ReadyOutbox, ...(ReadyAlert | ReadyOutbox)[]];
+
+/** Turns released messages into jobs, and their results into entries of the notification log. */
+export class JobsInFlight {
+  readonly #context: JobsContext;
+  readonly #jobs = new Map<string, JobInFlight>();
+
+  constructor(context: JobsContext) {
+    this.#context = context;
+  }
+
+  get all(): readonly JobInFlight[] {
+    return [...this.#jobs.values()];
+  }
+
+  /** A job of an earlier term: its result is still awaited, so that nothing overtakes it. */
+  restore({ id, messages }: JobRecord): void {
+    this.#jobs.set(id, { id, messages: new Map(Object.entries(messages)), sinceMs: -Infinity });
+    for (const { channel } of Object.values(messages)) this.#context.scheduler.count(channel, 1);
+  }
+
+  start(released: readonly Released[], nowMs: number): Pick<SendJob, 'id' | 'alerts' | 'messages'> {
+    const job: JobInFlight = { id: randomUUID(), messages: new Map(), sinceMs: performance.now() };
+    const alerts: Record<string, TrackedAlert> = {};
+    const messages = released.map((entries): SendJob['messages'][number] => {
+      const [first] = entries;
+      if (!('send' in first)) {
+        job.messages.set(first.id, { channel: first.channel, dueMs: first.dueMs, deliveries: [] });
+        return { id: first.id, isOutbox: true };
+      }
+      const sends = entries.filter((entry) => 'send' in entry);
+      const message = this.#startAlertMessage(first, sends, nowMs);
+      const deliveries = sends.map(
+        ({
+          send: {
+            delivery: { id, alert, recipient },
+          },
+        }) => ({ id, alert, recipient }),
+      );
+      job.messages.set(message.id, { channel: message.channel, dueMs: message.dueMs, deliveries });
+      for (const { alert: id } of deliveries) {
+        const alert = this.#context.logs.findAlert(id);
+        if (alert !== undefined) alerts[id] = alert;
+      }
+      return message;
+    });
+    this.#jobs.set(job.id, job);
+    this.#save(job);
+    return { id: job.id, alerts, messages };
+  }
+
+  /** Ignores a result that is not awaited, so applying one twice is harmless. */
+  finish({ job: jobId, message: id, atMs, attempt, wasStarted }: SendResult): void {
+    const { logs, routing, reconciler, scheduler, changes, metrics, onOutboxDone } = this.#context;
+    const job = this.#jobs.get(jobId);
+    const message = job?.messages.get(id);
+    if (job === undefined || message === undefined) return;
+    job.messages.delete(id);
+    this.#save(job);
+    scheduler.count(message.channel, -1);
+    if (message.deliveries.length === 0) onOutboxDone(id);
+    if (attempt !== undefined) {
+      routing.observe(message.channel, attempt.channelVersion, 'send', attempt.sent, atMs);
+      metrics.attempts.inc({ outcome: attempt.sent.ok ? 'delivered' : 'failed' });
+      if (attempt.sent.ok) metrics.seconds.observe(Math.max(0, atMs - message.dueMs) / 1000);
+    }
+    for (const key of message.deliveries) {
+      const partition = logs.partitionOf(key);
+      const before = partition?.deliveries.get(key.id);
+      if (partition === undefined || before === undefined) continue;
+      reconciler.mark(partition);
+      if (attempt === undefined) {
+        logs.putDelivery(partition, abandonAttempt(before, wasStarted));
+        continue;
+      }
+      const { sent, tookMs } = attempt;
+      const after = finishAttempt(before, sent, tookMs, atMs);
+      logs.putDelivery(partition, after);
+      const failure = sent.ok ? null : sent.failure;
+      changes.attempts.push({
+        delivery: key.id,
+        attempt: after.attempts,
+        channel: after.channel,
+        atMs,
+        tookMs,
+        failure,
+      });
+    }
+  }
+
+  /** For a job that will report nothing more. */
+  abandon({ id, messages }: JobInFlight, wasStarted: boolean, nowMs: number): void {
+    for (const message of messages.keys()) this.finish({ job: id, message, atMs: nowMs, wasStarted });
+  }
+
+  #startAlertMessage(first: ReadyAlert, sends: readonly ReadyAlert[], nowMs: number): AlertMessage {
+    const { logs, routing, reconciler } = this.#context;
+    const { channel, recipient, route, purpose, dueMs, addresses, groupId = first.id } = first.send.delivery;
+    const items = sends.map(({ partition, send: { delivery, version, kind, reason } }) => {
+      const started = startAttempt(delivery, version, nowMs);
+      logs.putDelivery(partition, sends.length > 1 ? { ...started, groupId } : started, false);
+      if (delivery.fallbacks.length > 0) reconciler.wakeAt(partition, nowMs + FALLBACK_AFTER_MS);
+      const current = routing.of(partition.name).routes.find(({ id }) => id === route);
+      const { reach } = current ?? partition.progress[delivery.alert]?.routes[route ?? ''] ?? { reach: [] };
+      return { alert: delivery.alert, kind, reason, version, reach };
+    });
+    return { id: sends.length > 1 ? groupId : first.id, channel, recipient, route, purpose, dueMs, addresses, items };
+  }
+
+  #save({ id, messages }: JobInFlight): void {
+    const { fields } = this.#context.changes;
+    if (messages.size > 0) {
+      // Serialized once, at the commit, however many results arrive before it.
+      fields.set(logFields.job(id), { toJSON: (): JobRecord => ({ id, messages: Object.fromEntries(messages) }) });
+      return;
+    }
+    this.#jobs.delete(id);
+    fields.set(logFields.job(id), undefined).set(logFields.claim(id), undefined);
+  }
+}

@@ -1,0 +1,128 @@
+import type { Sent } from '../../../core/notifications/delivery.ts';
+import type { Routing, RoutingChannel } from '../../../core/notifications/routing.ts';
+import { traitsOf } from '../channels/channel-type.ts';
+import type { Directory } from '../directory/directory.ts';
+import type { RegistryView } from '../directory/registry-view.ts';
+import { logFields } from '../store/notifier-store.ts';
+import type { Changes } from './changes.ts';
+import { afterCheck, afterSend, initialHealth, type ChannelHealth } from './channel-health.ts';
+import type { ChannelState } from './channel-scheduler.ts';
+
+/** The partition of a notification log that holds the deliveries of routes. The others each hold a part of the subscribers. */
+export const ROUTES = 'routes';
+
+export interface RoutingSources {
+  readonly directory: Directory;
+  readonly registry: RegistryView;
+  readonly defaultConcurrency: number;
+}
+
+/** The routing configuration as `reconcile` takes it: the directory, mutes and the health of each channel. */
+export class LiveRouting {
+  readonly #sources: RoutingSources;
+  readonly #changes: Changes;
+  readonly #health = new Map<string, ChannelHealth>();
+  #routing: Routing | undefined;
+  #inputs: readonly unknown[] = [];
+  #isHealthChanged = false;
+
+  constructor(sources: RoutingSources, changes: Changes) {
+    this.#sources = sources;
+    this.#changes = changes;
+  }
+
+  restore(health: ChannelHealth): void {
+    this.#health.set(health.channel, health);
+  }
+
+  /** Picks up changes. `configuration` may concern any alert, `health` only those with waiting deliveries. */
+  update(nowMs: number): 'configuration' | 'health' | undefined {
+    const { directory, registry } = this.#sources;
+    const inputs = [directory.revision, registry.mutes];
+    const isEdited = inputs.some((input, index) => input !== this.#inputs[index]);
+    if (!isEdited && !this.#isHealthChanged) return undefined;
+    if (isEdited) this.#followChannels(nowMs);
+    this.#inputs = inputs;
+    this.#isHealthChanged = false;
+    this.#routing = undefined;
+    return isEdited ? 'configuration' : 'health';
+  }
+
+  of(partition: string): Routing {
+    const routing = (this.#routing ??= this.#build());
+    if (partition === ROUTES) return routing;
+    return { ...routing, routes: [], subscribers: this.#sources.directory.subscribers.get(partition) ?? [] };
+  }
+
+  readonly stateOf = (id: string): ChannelState => {
+    const { directory, defaultConcurrency } = this.#sources;
+    const configuration = directory.channels.get(id)?.configuration;
+    const traits = configuration && traitsOf(configuration);
+    const health = this.#health.get(id);
+    return {
+      concurrency: traits?.concurrency ?? defaultConcurrency,
+      rate: traits?.rate,
+      isFailing: Boolean(health?.failure),
+      retryNotBeforeMs: health?.retryNotBeforeMs ?? 0,
+      pausedUntilMs: health?.pausedUntilMs ?? 0,
+    };
+  };
+
+  /** @param version of the channel's settings that were used */
+  observe(channel: string, version: number, source: 'send' | 'check', sent: Sent, nowMs: number): void {
+    const known = this.#health.get(channel);
+    if (version < (known?.version ?? 1)) return;
+    // A test message reads its channel from PostgreSQL, and can be ahead of the directory.
+    const before =
+      known?.version === version
+        ? known
+        : { channel, version, failure: null, retryFromMs: nowMs, retryNotBeforeMs: 0, pausedUntilMs: 0 };
+    const after = (source === 'send' ? afterSend : afterCheck)(before, sent, nowMs);
+    if (after === known) return;
+    this.#set(after);
+    const [was, is] = [before.failure, after.failure];
+    if (was?.reason === is?.reason && was?.isGone === is?.isGone && before === known) return;
+    this.#changes.channels.push({ id: channel, version, failure: is });
+    this.#isHealthChanged = true;
+  }
+
+  #followChannels(nowMs: number): void {
+    const { channels } = this.#sources.directory;
+    for (const channel of channels.values()) {
+      const known = this.#health.get(channel.id);
+      if ((known?.version ?? 0) < channel.version) this.#set(initialHealth(channel, known !== undefined, nowMs));
+    }
+    for (const id of this.#health.keys()) {
+      if (channels.has(id)) continue;
+      this.#health.delete(id);
+      this.#changes.fields.set(logFields.health(id), undefined);
+    }
+  }
+
+  #set(health: ChannelHealth): void {
+    this.#health.set(health.channel, health);
+    this.#changes.fields.set(logFields.health(health.channel), health);
+  }
+
+  #build(): Routing {
+    const { directory, registry } = this.#sources;
+    const channels = [...directory.channels.values()].flatMap(
+      ({ id, zones, disabled, configuration }): RoutingChannel[] => {
+        const { failure = null, retryFromMs = 0 } = this.#health.get(id) ?? {};
+        if (disabled || failure?.isGone === true) return [];
+        return [{ id, zones, ...traitsOf(configuration), isFailing: failure !== null, retryFromMs }];
+      },
+    );
+    return {
+      routes: [...directory.routes.values()],
+      people: directory.accounts,
+      channels: new Map(channels.map((channel) => [channel.id, channel])),
+      stoppedMails: directory.stoppedMails,
+      mutes: registry.mutes,
+      subscribers: [],
+      subscriberChannels: channels.flatMap(({ id, isMail, hasRecipients, zones }) =>
+        isMail && !hasRecipients && zones === null ? [id] : [],
+      ),
+    };
+  }
+}

@@ -1,0 +1,184 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { LoopMetrics } from '../../../platform/lifecycle/loop-metrics.ts';
+import { RunLoop } from '../../../platform/lifecycle/run-loop.ts';
+import { within } from '../../../platform/lifecycle/within.ts';
+import type { SendJob } from '../send-job.ts';
+import { LEASE_MS, logFields, type Heartbeat } from '../store/notifier-store.ts';
+import { AlertFeed, isAfter, type FeedContext } from './alert-feed.ts';
+import { DatabaseSync, type SyncContext } from './database-sync.ts';
+import { Dispatcher, type DispatcherContext } from './dispatcher.ts';
+import { JobWatch } from './job-watch.ts';
+
+export interface TermContext extends DispatcherContext, FeedContext, SyncContext {
+  /** Hands a job to the queue, or runs it in this process. */
+  readonly submit: (job: SendJob, isQueueStuck: boolean) => void;
+  readonly loopMetrics: LoopMetrics;
+}
+
+const RENEW_EVERY_MS = 500;
+/** Timers are wall-clock times, so the clock is read at least this often. */
+const MAX_SLEEP_MS = 250;
+/** A log that nobody has kept for this long may be a restored one, or from before a rollback. */
+const STALE_AFTER_MS = 10_000;
+/** How long a new term waits for PostgreSQL before it sends from Redis alone. */
+const REBUILD_WAIT_MS = { failover: 250, stale: 3000 };
+const BYPASS_QUEUE_FOR_MS = 10_000;
+
+/** One process's time as the coordinator. Any error ends it, and the next term starts from what was committed. */
+export class Term {
+  readonly dispatcher: Dispatcher;
+  readonly #id: string;
+  readonly #context: TermContext;
+  readonly #watch: JobWatch;
+  #revision: number;
+  #feed: AlertFeed | undefined;
+  #sync: DatabaseSync | undefined;
+  #committed = { atMs: -Infinity, cursor: '', results: '' };
+  #plannedCursor: string | undefined;
+  #bypassQueueUntilMs = 0;
+  #isWoken = false;
+  #onWake = (): void => undefined;
+
+  constructor(id: string, revision: number, context: TermContext) {
+    this.#id = id;
+    this.#revision = revision;
+    this.#context = context;
+    this.dispatcher = new Dispatcher(context);
+    this.#watch = new JobWatch(context.store, this.dispatcher.jobs);
+  }
+
+  wake(): void {
+    this.#isWoken = true;
+    this.#onWake();
+  }
+
+  async watchJobs({ liveProcesses }: Heartbeat): Promise<void> {
+    if (this.#plannedCursor === undefined) return;
+    if (await this.#watch.look(liveProcesses)) this.#bypassQueueUntilMs = performance.now() + BYPASS_QUEUE_FOR_MS;
+    this.wake();
+  }
+
+  /** Resolves after `stop`, with the lease released. Rejects if the lease is lost or Redis fails. */
+  async run(vacantMs: number, stop: AbortSignal): Promise<void> {
+    const ended = new AbortController();
+    const signal = AbortSignal.any([stop, ended.signal]);
+    signal.addEventListener('abort', () => this.wake(), { once: true });
+    const { log, loopMetrics: metrics } = this.#context;
+    const history = new RunLoop({
+      name: 'write history',
+      log,
+      metrics,
+      pauseMs: 100,
+      pass: () => this.#syncDatabase(),
+    });
+    let readError: Error | undefined;
+    try {
+      const feed = await this.#whileRenewing(this.#takeOver(vacantMs, history));
+      const reading = this.#read(feed, signal).catch((error: unknown) => {
+        readError = new Error('the alert stream cannot be read', { cause: error });
+        ended.abort();
+      });
+      while (!signal.aborted) await this.#sleepUntil(await this.#step(feed));
+      if (readError !== undefined) throw readError;
+      void reading;
+      await feed.catchUp();
+      await this.#commit(feed, true);
+      await this.#sync?.pass(this.#plannedCursor).catch(() => undefined);
+    } finally {
+      ended.abort();
+      void history.close();
+    }
+  }
+
+  async #takeOver(vacantMs: number, history: RunLoop): Promise<AlertFeed> {
+    const { store, directory, registry } = this.#context;
+    const [fields, recorded] = await Promise.all([
+      store.loadLog(),
+      store.findRecordedCursor(),
+      directory.refresh(),
+      registry.refresh(),
+    ]);
+    this.dispatcher.restore(fields, Date.now());
+    const stored = fields.get(logFields.cursor);
+    const own = stored === undefined ? undefined : String(JSON.parse(stored));
+    const isStale = own === undefined || vacantMs > STALE_AFTER_MS;
+    // An earlier release has sent everything up to the recorded cursor.
+    const feed = new AlertFeed(
+      this.#context,
+      this.dispatcher,
+      own === undefined || (isStale && isAfter(recorded, own)) ? recorded : own,
+    );
+    const sync = new DatabaseSync(this.#context, this.dispatcher, feed);
+    [this.#feed, this.#sync] = [feed, sync];
+    // The stream first: history knows less of an alert than its transitions do.
+    await feed.catchUp();
+    const rebuilt = sync.rebuild().catch(() => undefined);
+    void rebuilt.then(() => history.start());
+    await within(isStale ? REBUILD_WAIT_MS.stale : REBUILD_WAIT_MS.failover, rebuilt);
+    if (isStale) await feed.applyRecords();
+    await feed.endOrphans();
+    return feed;
+  }
+
+  /** Loading a large log can take longer than the lease lasts. */
+  async #whileRenewing<T>(work: Promise<T>): Promise<T> {
+    const state = { isDone: false };
+    const done = work.finally(() => (state.isDone = true));
+    const settled = done.catch(() => undefined);
+    while (!state.isDone) {
+      await within(RENEW_EVERY_MS, settled);
+      await this.#write({ fields: new Map() });
+    }
+    return await done;
+  }
+
+  async #syncDatabase(): Promise<void> {
+    if (this.#feed !== undefined) await this.#sync?.pass(this.#plannedCursor).finally(() => this.wake());
+  }
+
+  async #read(feed: AlertFeed, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) if (await feed.read()) this.wake();
+  }
+
+  /** Returns when the next step is due, Unix milliseconds. */
+  async #step(feed: AlertFeed): Promise<number> {
+    const { directory, submit } = this.#context;
+    this.#isWoken = false;
+    if (performance.now() - this.#committed.atMs > LEASE_MS) await feed.catchUp();
+    const { revision } = directory;
+    if (feed.isIncomplete || revision === undefined) {
+      if (performance.now() - this.#committed.atMs >= RENEW_EVERY_MS) await this.#write({ fields: new Map() });
+      return Infinity;
+    }
+    const { jobs, wakeMs } = this.dispatcher.step(Date.now());
+    await this.#commit(feed, false);
+    if (wakeMs > 0 || this.#plannedCursor === undefined) this.#plannedCursor = this.#committed.cursor;
+    const isQueueStuck = performance.now() < this.#bypassQueueUntilMs;
+    for (const job of jobs) submit({ ...job, term: this.#id, directory: revision }, isQueueStuck);
+    return wakeMs;
+  }
+
+  async #commit({ cursor, resultsCursor: results }: AlertFeed, isLast: boolean): Promise<void> {
+    const before = this.#committed;
+    if (cursor !== before.cursor) this.dispatcher.changes.fields.set(logFields.cursor, cursor);
+    const { fields, history } = this.dispatcher.changes.take(Date.now());
+    const isIdle = fields.size === 0 && history === undefined && results === before.results;
+    if (isIdle && !isLast && performance.now() - before.atMs < RENEW_EVERY_MS) return;
+    await this.#write({ fields, history, isLast, resultsUpTo: results === before.results ? undefined : results });
+    this.#committed = { ...this.#committed, cursor, results };
+  }
+
+  async #write(commit: Omit<Parameters<TermContext['store']['commit']>[0], 'term' | 'revision'>): Promise<void> {
+    if (!(await this.#context.store.commit({ ...commit, term: this.#id, revision: this.#revision }))) {
+      throw new Error('another process coordinates now, or Redis was restored');
+    }
+    this.#revision += 1;
+    this.#committed = { ...this.#committed, atMs: performance.now() };
+  }
+
+  async #sleepUntil(atMs: number): Promise<void> {
+    const sleepMs = Math.min(MAX_SLEEP_MS, atMs - Date.now());
+    if (this.#isWoken || sleepMs <= 0) return await nextTurn();
+    await within(sleepMs, new Promise<void>((resolve) => (this.#onWake = resolve)));
+  }
+}

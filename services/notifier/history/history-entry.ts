@@ -1,0 +1,29 @@
+import type { Delivery } from '../../../core/notifications/delivery.ts';
+
+/** What one step of the coordinator changed, on its way from Redis to PostgreSQL. Times are Unix milliseconds. */
+export interface HistoryEntry {
+  readonly atMs: number;
+  readonly deliveries: readonly Delivery[];
+  readonly attempts: readonly {
+    readonly delivery: string;
+    readonly attempt: number;
+    readonly channel: string;
+    readonly atMs: number;
+    readonly tookMs: number;
+    readonly failure: string | null;
+  }[];
+  /** Channels that began or stopped failing. */
+  readonly channels: readonly {
+    readonly id: string;
+    readonly version: number;
+    readonly failure: { readonly reason: string; readonly sinceMs: number; readonly isGone: boolean } | null;
+  }[];
+  /** Alerts that end any drill in progress. */
+  readonly realAlerts: readonly { readonly id: string; readonly atMs: number }[];
+}
+
+/** The fields of a delivery that have no column. They are stored in `deliveries.about`, to rebuild the log from. */
+export type DeliveryDetails = Pick<
+  Delivery,
+  'step' | 'status' | 'reason' | 'sentVersion' | 'arrived' | 'isCovered' | 'addresses'
+>;

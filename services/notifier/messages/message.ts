@@ -1,0 +1,31 @@
+import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
+import type { StoredTarget } from '../../../control/channels/push-subscriptions.ts';
+import type { AddressResults } from '../../../core/notifications/delivery.ts';
+import type { AlertNews } from './alert-news.ts';
+import type { Notice } from './notice.ts';
+import type { Language } from './texts.ts';
+
+/** Everything that a channel needs to send one message. Sending it needs no database. */
+export interface Message {
+  /** The same at each attempt. */
+  readonly id: string;
+  readonly purpose: DeliveryPurpose;
+  /** Unix milliseconds. */
+  readonly dueMs: number;
+  readonly language: Language;
+  readonly timeZone: string;
+  readonly routeName: string | null;
+  /** Of the account or subscriber; null if there is none, as on a channel with a fixed destination. */
+  readonly email: string | null;
+  readonly pushTargets: readonly StoredTarget[];
+  /** One alert, or several in a summary. Empty if there is a `notice`. */
+  readonly news: readonly AlertNews[];
+  /** A test, a drill or an account email. */
+  readonly notice?: Notice | undefined;
+  /** Unsubscribe link. */
+  readonly leaveUrl?: string | undefined;
+  /** Addresses that earlier attempts have finished with. */
+  readonly addresses?: AddressResults | undefined;
+  /** Resolves to a PNG, or to undefined if there is no map or it is not ready in time. Never rejects. */
+  readonly drawMap?: (() => Promise<Buffer | undefined>) | undefined;
+}

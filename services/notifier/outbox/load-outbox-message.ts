@@ -1,0 +1,65 @@
+import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
+import { loadAccounts, type KnownAccount } from '../../../control/accounts/stored-account.ts';
+import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
+import { placeOfEmail } from '../../../control/subscribers/subscriptions.ts';
+import type { AddressResults } from '../../../core/notifications/delivery.ts';
+import { accountIdOf } from '../../../core/notifications/routing.ts';
+import type { Language } from '../messages/texts.ts';
+
+/** A waiting row of `deliveries` that is about no alert: a test, a drill, or an email about an account or subscription. */
+export interface OutboxMessage {
+  readonly id: string;
+  readonly purpose: DeliveryPurpose;
+  readonly channel_id: string;
+  readonly recipient: string;
+  readonly next_channels: readonly string[];
+  readonly about: (Readonly<Record<string, unknown>> & { readonly addresses?: AddressResults }) | null;
+  readonly attempts: number;
+  /** Unix milliseconds. */
+  readonly wanted_ms: number;
+  readonly time_zone: string;
+  readonly language: Language;
+  /** Its preferred channel, or one of its fallbacks, has delivered it. */
+  readonly is_covered: boolean;
+  readonly is_drill_over: boolean;
+  /** Undefined for a channel with a fixed destination, and for a deleted account. */
+  readonly person: KnownAccount | undefined;
+  readonly subscriber: { readonly id: string; readonly email: string } | undefined;
+}
+
+type Row = Omit<OutboxMessage, 'person' | 'subscriber' | 'language'> & {
+  readonly sealed: { readonly id: string; readonly email: string; readonly language: Language } | null;
+};
+
+/** Undefined unless it is still waiting. */
+export async function loadOutboxMessage(
+  { database, keyRing }: ChannelStores,
+  id: string,
+): Promise<OutboxMessage | undefined> {
+  const { rows } = await database.query<Row>(
+    `SELECT d.id, d.purpose, d.channel_id, d.recipient, d.next_channels, d.about, d.attempts,
+       extract(epoch FROM d.wanted_at)::float8 * 1000 AS wanted_ms, coalesce(s.time_zone, g.time_zone, 'UTC') AS time_zone,
+       CASE WHEN s.id IS NOT NULL THEN json_build_object('id', s.id, 'email', s.email_sealed, 'language', s.language) END AS sealed,
+       coalesce(g.ends_at < now(), false) AS is_drill_over,
+       d.repeated_at IS NULL AND EXISTS (
+         SELECT FROM deliveries o WHERE o.state = 'delivered' AND o.instead_of = coalesce(d.instead_of, d.id)
+         UNION ALL SELECT FROM deliveries o WHERE o.state = 'delivered' AND o.id = d.instead_of) AS is_covered
+     FROM deliveries d
+     LEFT JOIN drills g ON d.purpose = 'drill' AND g.id = (d.about->>'drill')::uuid
+     LEFT JOIN subscribers s ON s.id = CASE WHEN d.recipient LIKE 'subscriber:%' THEN substr(d.recipient, 12)::uuid END
+     WHERE d.id = $1 AND d.state = 'waiting'`,
+    [id],
+  );
+  const [found] = rows;
+  if (found === undefined) return undefined;
+  const { sealed, ...row } = found;
+  const accountId = accountIdOf(row.recipient);
+  const [person] = await loadAccounts(database, keyRing, accountId === undefined ? [] : [accountId]);
+  return {
+    ...row,
+    person,
+    language: person?.language ?? sealed?.language ?? 'en',
+    subscriber:
+      sealed === null ? undefined : { id: sealed.id, email: keyRing.open(sealed.email, placeOfEmail(sealed.id)) },
+  };
+}

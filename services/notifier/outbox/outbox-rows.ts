@@ -1,0 +1,84 @@
+import type { Pool } from 'pg';
+import { nextAttemptMs } from '../../../core/notifications/retries.ts';
+import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
+import type { Sent } from '../../../platform/sending/sent.ts';
+import type { OutboxMessage } from './load-outbox-message.ts';
+
+const TAKE_AT_ONCE = 500;
+
+export interface OutboxEntry {
+  readonly id: string;
+  readonly channel: string;
+  readonly isPublic: boolean;
+  /** Unix milliseconds. */
+  readonly dueMs: number;
+  readonly attempts: number;
+}
+
+/** Takes the due messages, including those that a dead process had taken. @param held ids that this process has already */
+export async function takeOutbox(database: Pool, held: readonly string[]): Promise<readonly OutboxEntry[]> {
+  const { rows } = await database.query<OutboxEntry>(
+    `UPDATE deliveries SET queued_at = now() WHERE id IN (
+       SELECT id FROM deliveries WHERE state = 'waiting' AND alert_id IS NULL AND due_at <= now() AND id <> ALL($1::uuid[])
+         AND (queued_at IS NULL OR queued_at < now() - interval '5 seconds')
+       ORDER BY due_at LIMIT ${TAKE_AT_ONCE} FOR UPDATE SKIP LOCKED)
+     RETURNING id, channel_id AS channel, purpose = 'subscription' AS "isPublic", attempts,
+       extract(epoch FROM wanted_at)::float8 * 1000 AS "dueMs"`,
+    [held],
+  );
+  return rows;
+}
+
+export async function closeUnsent(
+  database: Pool,
+  id: string,
+  state: 'skipped' | 'failed',
+  reason: string,
+): Promise<void> {
+  await database.query(
+    `UPDATE deliveries SET state = $2, reason = $3, queued_at = NULL, done_at = now() WHERE id = $1 AND state = 'waiting'`,
+    [id, state, reason],
+  );
+}
+
+export async function recordAttempt(database: Pool, message: OutboxMessage, sent: Sent, tookMs: number): Promise<void> {
+  const retryMs =
+    sent.ok || sent.isFinal === true || sent.isGone === true
+      ? undefined
+      : nextAttemptMs({
+          attempts: message.attempts + 1,
+          firstDueMs: message.wanted_ms,
+          nowMs: Date.now(),
+          retryAfterS: sent.retryAfterS,
+        });
+  const state = sent.ok ? 'delivered' : retryMs === undefined ? 'failed' : 'waiting';
+  const addresses = sent.ok || state !== 'waiting' ? undefined : (sent.addresses ?? message.about?.addresses);
+  await database.query(
+    `WITH changed AS (
+       UPDATE deliveries SET state = $2, reason = $3, queued_at = NULL, attempts = attempts + 1, due_at = coalesce($4, due_at),
+         done_at = CASE WHEN $2 <> 'waiting' THEN now() END, about = $6
+       WHERE id = $1 AND state = 'waiting' RETURNING id, attempts, channel_id)
+     INSERT INTO delivery_attempts (delivery_id, attempt, channel_id, took_ms, failure)
+     SELECT id, attempts, channel_id, $5, $3 FROM changed ON CONFLICT DO NOTHING`,
+    [
+      message.id,
+      state,
+      sent.ok ? null : sent.failure,
+      retryMs === undefined ? null : new Date(retryMs),
+      tookMs,
+      JSON.stringify({ ...message.about, addresses }),
+    ],
+  );
+}
+
+/** Queues the message on its next channel. Idempotent. */
+export async function addFallback(database: Pool, { id, next_channels: next }: OutboxMessage): Promise<void> {
+  const [channel, ...later] = next;
+  if (channel === undefined) return;
+  await database.query(
+    `INSERT INTO deliveries (id, purpose, about, channel_id, recipient, next_channels, instead_of)
+     SELECT $2, d.purpose, d.about - 'addresses', c.id, d.recipient, $4, coalesce(d.instead_of, d.id)
+     FROM deliveries d, channels c WHERE d.id = $1 AND c.id = $3 ON CONFLICT (id) DO NOTHING`,
+    [id, nameBasedId(JSON.stringify(['instead', id, channel])), channel, later],
+  );
+}

@@ -1,0 +1,88 @@
+import { mayCarrySignInLinks } from '../../../control/channels/channel-scope.ts';
+import { loadPushTargets } from '../../../control/channels/push-subscriptions.ts';
+import { loadChannels, type ChannelStores, type StoredChannel } from '../../../control/channels/stored-channel.ts';
+import { tokenOf } from '../../../control/subscribers/subscriptions.ts';
+import { failed } from '../../../platform/sending/sent.ts';
+import type { Message } from '../messages/message.ts';
+import type { Attempt, AttemptSend } from '../send-job.ts';
+import { accountAddressOf } from './account-notice.ts';
+import { loadOutboxMessage, type OutboxMessage } from './load-outbox-message.ts';
+import { addFallback, closeUnsent, recordAttempt } from './outbox-rows.ts';
+import { writeNotice } from './write-notice.ts';
+
+export interface OutboxContext {
+  readonly stores: ChannelStores;
+  readonly publicUrl: string;
+  readonly attempt: AttemptSend;
+}
+
+/** Sends a test, drill or account email and records the outcome in its row. Undefined if no attempt was made. */
+export async function sendOutboxMessage(context: OutboxContext, id: string): Promise<Attempt | undefined> {
+  const { database, keyRing } = context.stores;
+  const message = await loadOutboxMessage(context.stores, id);
+  const [channel] = message === undefined ? [] : await loadChannels(database, keyRing, [message.channel_id]);
+  if (message === undefined || channel === undefined) return undefined;
+  const obsolete = explainObsolete(message);
+  if (obsolete !== undefined) {
+    await closeUnsent(database, id, 'skipped', obsolete);
+    return undefined;
+  }
+  // The next channel starts at once, while a failing one is tried beside it.
+  if (channel.disabled || channel.failing_since !== null) await addFallback(database, message);
+  if (channel.disabled) {
+    await closeUnsent(database, id, 'failed', 'the channel is disabled');
+    return undefined;
+  }
+  const attempt =
+    message.purpose === 'account' && !mayCarrySignInLinks(channel)
+      ? {
+          sent: failed('sign-in links go only through shared email channels', 'recipient', { isFinal: true }),
+          tookMs: 0,
+          channelVersion: channel.version,
+        }
+      : await context.attempt(channel, zonesOf(message), async () => await compose(context, message, channel));
+  if (attempt === undefined) return undefined;
+  await recordAttempt(database, message, attempt.sent, attempt.tookMs);
+  if (!attempt.sent.ok) await addFallback(database, message);
+  return attempt;
+}
+
+const zonesOf = ({ person }: OutboxMessage): readonly string[] | null =>
+  person === undefined ? [] : (person.zones?.map(({ id }) => id) ?? null);
+
+function explainObsolete({
+  is_covered,
+  is_drill_over,
+  recipient,
+  person,
+  subscriber,
+}: OutboxMessage): string | undefined {
+  if (is_covered) return 'another channel delivered it';
+  if (recipient.startsWith('account:') && person?.disabled !== false) return 'the account is deleted or disabled';
+  if (recipient.startsWith('subscriber:') && subscriber === undefined) return 'the recipient has unsubscribed';
+  return is_drill_over ? 'the drill was over' : undefined;
+}
+
+async function compose(
+  { stores, publicUrl }: OutboxContext,
+  message: OutboxMessage,
+  { configuration }: StoredChannel,
+): Promise<Message> {
+  const { id, purpose, language, person, subscriber } = message;
+  const { database, keyRing } = stores;
+  const isPush = configuration.kind === 'push' && person !== undefined;
+  return {
+    id,
+    purpose,
+    language,
+    dueMs: message.wanted_ms,
+    timeZone: message.time_zone,
+    routeName: null,
+    email: accountAddressOf(message) ?? subscriber?.email ?? null,
+    pushTargets: isPush ? await loadPushTargets(database, keyRing, person.id) : [],
+    news: [],
+    notice: await writeNotice(stores, message, publicUrl),
+    leaveUrl: subscriber && `${publicUrl}/leave/${tokenOf(keyRing, subscriber.id)}`,
+    addresses: message.about?.addresses,
+  };
+}

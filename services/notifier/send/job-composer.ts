@@ -1,0 +1,127 @@
+import { placeOfEmail as placeOfAccountEmail } from '../../../control/accounts/stored-account.ts';
+import { openPushTarget } from '../../../control/channels/push-subscriptions.ts';
+import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
+import { mailTokenOf } from '../../../control/routes/stop-mails.ts';
+import { placeOfEmail as placeOfSubscriberEmail, tokenOf } from '../../../control/subscribers/subscriptions.ts';
+import { intersectZones, type Zones } from '../../../control/zone-scope.ts';
+import { accountIdOf } from '../../../core/notifications/routing.ts';
+import { snapshotAt } from '../../../core/notifications/tracked-alert.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { Directory } from '../directory/directory.ts';
+import type { RegistryView } from '../directory/registry-view.ts';
+import type { AlertMaps } from '../map/alert-maps.ts';
+import { describeNews, type AlertNews } from '../messages/alert-news.ts';
+import type { Message } from '../messages/message.ts';
+import type { Language } from '../messages/texts.ts';
+import type { AlertMessage, JobItem, SendJob } from '../send-job.ts';
+import { devicesOf, findVotes, toSubscriberView, toZoneView, type AlertSurroundings } from './recipient-view.ts';
+
+export interface ComposerContext {
+  readonly directory: Directory;
+  readonly registry: RegistryView;
+  readonly maps: AlertMaps;
+  readonly keyRing: KeyRing;
+  /** Of the console. */
+  readonly publicUrl: string;
+}
+
+interface Reader {
+  readonly zones: Zones | 'public';
+  readonly language: Language;
+  readonly timeZone: string;
+}
+
+interface Written {
+  readonly news: AlertNews;
+  readonly drawMap: Message['drawMap'];
+}
+
+type Registry = Pick<AlertSurroundings, 'devices' | 'zoneNames'>;
+
+/** Turns the messages of one job into what their recipients may see. Recipients who see the same share one rendering. */
+export class JobComposer {
+  readonly #context: ComposerContext;
+  readonly #alerts: SendJob['alerts'];
+  readonly #registry: Registry;
+  readonly #written = new Map<string, Written>();
+
+  private constructor(context: ComposerContext, alerts: SendJob['alerts'], registry: Registry) {
+    this.#context = context;
+    this.#alerts = alerts;
+    this.#registry = registry;
+  }
+
+  static async open(context: ComposerContext, { alerts }: SendJob): Promise<JobComposer> {
+    const all = Object.values(alerts);
+    const [devices, zoneNames] = await Promise.all([
+      context.registry.readDevices(all.flatMap(devicesOf)),
+      context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones)),
+      context.registry.refresh(),
+    ]);
+    return new JobComposer(context, alerts, { devices, zoneNames });
+  }
+
+  compose(message: AlertMessage, channel: StoredChannel): Message {
+    const { directory, keyRing, publicUrl } = this.#context;
+    const { id, purpose, dueMs, recipient, addresses } = message;
+    const account = directory.accounts.get(accountIdOf(recipient) ?? '');
+    const isPublic = recipient.startsWith('subscriber:');
+    const subscriber = isPublic ? directory.findSubscriber(recipient.slice('subscriber:'.length)) : undefined;
+    const route = directory.routes.get(message.route ?? '');
+    const language = (account ?? subscriber)?.language ?? 'en';
+    const timeZone = route?.route.time_zone ?? subscriber?.time_zone ?? 'UTC';
+    const written = message.items.map((item) => {
+      const zones = isPublic
+        ? 'public'
+        : intersectZones(account === undefined ? item.reach : account.zones, channel.zones);
+      return this.#write(item, { zones, language, timeZone });
+    });
+    const leaveToken = subscriber
+      ? tokenOf(keyRing, subscriber.id)
+      : account && route && mailTokenOf(keyRing, route.id, account.id);
+    return {
+      id,
+      // A repeated escalation or reminder reports the end of an alert that is over.
+      purpose: purpose !== 'summary' && written[0]?.news.alert.state !== 'active' ? 'alert' : purpose,
+      dueMs,
+      language,
+      timeZone,
+      addresses,
+      routeName: route?.route.name ?? null,
+      email: subscriber
+        ? keyRing.open(subscriber.email_sealed, placeOfSubscriberEmail(subscriber.id))
+        : account?.email_sealed
+          ? keyRing.open(account.email_sealed, placeOfAccountEmail(account.id))
+          : null,
+      pushTargets:
+        channel.configuration.kind === 'push' ? (account?.push ?? []).map((row) => openPushTarget(row, keyRing)) : [],
+      news: written.map(({ news }) => news),
+      leaveUrl: leaveToken && `${publicUrl}/leave/${leaveToken}`,
+      drawMap: purpose === 'summary' ? undefined : written[0]?.drawMap,
+    };
+  }
+
+  #write(item: JobItem, reader: Reader): Written {
+    const { kind, reason, version } = item;
+    const key = JSON.stringify([item.alert, version, kind, reason, reader]);
+    const known = this.#written.get(key);
+    if (known !== undefined) return known;
+    const { directory, registry, maps, publicUrl } = this.#context;
+    const alert = this.#alerts[item.alert];
+    if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
+    const { zones, language, timeZone } = reader;
+    const snapshot = snapshotAt(alert, version);
+    const rule = registry.rules.get(alert.rule)?.definition;
+    const around = { ...this.#registry, rule, cause: directory.causes.get(alert.id) ?? null };
+    const view =
+      zones === 'public' ? toSubscriberView(alert, snapshot, around) : toZoneView(alert, snapshot, around, zones);
+    const news = describeNews(view, { language, timeZone, publicUrl, kind, reason });
+    const { wave } = view;
+    const drawMap =
+      wave === null || news.places.length === 0
+        ? undefined
+        : async () => await maps.find(wave, zones === 'public' ? [] : findVotes(snapshot, around, zones));
+    this.#written.set(key, { news, drawMap });
+    return { news, drawMap };
+  }
+}

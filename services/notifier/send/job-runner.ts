@@ -1,0 +1,152 @@
+import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
+import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
+import { coversZones } from '../../../control/zone-scope.ts';
+import { accountIdOf } from '../../../core/notifications/routing.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import type { ChannelSender } from '../channels/channel-type.ts';
+import { sendOutboxMessage } from '../outbox/send-outbox-message.ts';
+import type { AlertMessage, Attempt, AttemptSend, SendJob, SendResult } from '../send-job.ts';
+import type { NotifierStore } from '../store/notifier-store.ts';
+import { JobComposer, type ComposerContext } from './job-composer.ts';
+
+export interface RunnerContext extends ComposerContext {
+  readonly stores: ChannelStores;
+  readonly store: NotifierStore;
+  readonly sender: ChannelSender;
+  readonly log: Logger;
+}
+
+const REPORT_AGAIN_MS = 250;
+
+/** Runs send jobs: one attempt for each message, reported to the coordinator as soon as it ends. */
+export class JobRunner {
+  readonly #context: RunnerContext;
+  /** Messages without a result, as job and message id. */
+  readonly #running = new Set<readonly [string, string]>();
+  readonly #jobs = new Set<Promise<void>>();
+  #results: SendResult[] = [];
+  #reporting: Promise<void> | undefined;
+  #isStopping = false;
+  #isStopped = false;
+
+  constructor(context: RunnerContext) {
+    this.#context = context;
+  }
+
+  async run(job: SendJob): Promise<void> {
+    if (this.#isStopping) return;
+    const running = this.#run(job);
+    this.#jobs.add(running);
+    await running.finally(() => this.#jobs.delete(running));
+  }
+
+  /** Takes no more jobs. Resolves when those in progress have ended. */
+  async drain(): Promise<void> {
+    this.#isStopping = true;
+    await Promise.allSettled(this.#jobs);
+  }
+
+  /** Hands back what has no reply yet; the coordinator sends it again with the same id. */
+  async abandon(): Promise<void> {
+    for (const [job, message] of this.#running) this.#report({ job, message, atMs: Date.now(), wasStarted: true });
+    this.#isStopped = true;
+    await this.#reporting;
+  }
+
+  async #run(job: SendJob): Promise<void> {
+    const { store, directory, log } = this.#context;
+    const [claimed, composer] = await Promise.allSettled([
+      store.claim(job.id, job.term),
+      JobComposer.open(this.#context, job),
+      directory.revision === job.directory ? undefined : directory.refresh(),
+    ]);
+    if (claimed.status === 'fulfilled' && !claimed.value) return;
+    await Promise.all(
+      job.messages.map(async (message) => {
+        const entry = [job.id, message.id] as const;
+        const isReady = claimed.status === 'fulfilled' && composer.status === 'fulfilled';
+        this.#running.add(entry);
+        const attempt = await (isReady ? this.#send(message, composer.value) : Promise.resolve(undefined)).catch(
+          (error: unknown) =>
+            void log.warn({ err: error, delivery: message.id }, 'a message could not be loaded or recorded'),
+        );
+        this.#running.delete(entry);
+        this.#report({ job: job.id, message: message.id, atMs: Date.now(), attempt, wasStarted: isReady });
+      }),
+    );
+  }
+
+  async #send(message: SendJob['messages'][number], composer: JobComposer): Promise<Attempt | undefined> {
+    const { stores, publicUrl } = this.#context;
+    return 'isOutbox' in message
+      ? await sendOutboxMessage({ stores, publicUrl, attempt: this.#attempt }, message.id)
+      : await this.#sendAlert(message, composer);
+  }
+
+  async #sendAlert(message: AlertMessage, composer: JobComposer): Promise<Attempt | undefined> {
+    const { channels, accounts } = this.#context.directory;
+    const channel = channels.get(message.channel);
+    if (channel === undefined) {
+      const sent = failed('the channel was removed, or this process lacks the key to read it', 'recipient');
+      return { sent, tookMs: 0, channelVersion: 0 };
+    }
+    const account = accounts.get(accountIdOf(message.recipient) ?? '');
+    return await this.#attempt(channel, account === undefined ? [] : account.zones, () =>
+      composer.compose(message, channel),
+    );
+  }
+
+  readonly #attempt: AttemptSend = async (channel, accountZones, compose) => {
+    const { sender, log } = this.#context;
+    const startedMs = performance.now();
+    let sent: Sent;
+    try {
+      // A zone admin controls the server, and would learn the address of an account that they may not see.
+      sent = coversZones(channel.zones, accountZones)
+        ? await sender.send(channel, await compose())
+        : failed('a zone’s channel reaches only accounts within its zones: use a shared channel', 'recipient', {
+            isFinal: true,
+          });
+    } catch (error) {
+      log.error({ err: error, channel: channel.id }, 'a message could not be composed');
+      sent = failed('the message could not be composed: see the notifier’s log', 'recipient');
+    }
+    // This process is closing its connections, which is no fault of the channel.
+    if (this.#isStopped && !sent.ok) return undefined;
+    return {
+      sent: toStorable(sent),
+      tookMs: Math.round(performance.now() - startedMs),
+      channelVersion: channel.version,
+    };
+  };
+
+  #report(result: SendResult): void {
+    if (this.#isStopped) return;
+    this.#results.push(result);
+    this.#reporting ??= this.#flush();
+  }
+
+  /** Results of one turn share a write. While Redis is down they wait here. */
+  async #flush(): Promise<void> {
+    await nextTurn();
+    while (this.#results.length > 0) {
+      const results = this.#results;
+      this.#results = [];
+      try {
+        await this.#context.store.appendResults(results);
+      } catch {
+        if (this.#isStopped) break;
+        this.#results = [...results, ...this.#results];
+        await delay(REPORT_AGAIN_MS);
+      }
+    }
+    this.#reporting = undefined;
+  }
+}
+
+/** A failure quotes a remote server, and PostgreSQL rejects NUL and lone surrogates. */
+export const toStorable = (sent: Sent): Sent =>
+  JSON.parse(JSON.stringify(sent), (_key, value: unknown) =>
+    typeof value === 'string' ? value.replace(/[\p{Cc}\p{Cs}]+/gu, ' ') : value,
+  ) as Sent;

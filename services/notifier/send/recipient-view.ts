@@ -1,0 +1,115 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { PublicAlert } from '../../../contracts/api/public.ts';
+import type { DeviceRecord } from '../../../contracts/registry.ts';
+import { describeAlert } from '../../../control/alerts/describe-alert.ts';
+import type { SeenDevices } from '../../../control/alerts/seen-devices.ts';
+import { toPublicAlert } from '../../../control/subscribers/public-alert.ts';
+import type { Zones } from '../../../control/zone-scope.ts';
+import { overlapsZones } from '../../../core/notifications/route-match.ts';
+import type { Snapshot, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import type { Vote } from '../map/draw-map.ts';
+
+/** What Redis knows around an alert. */
+export interface AlertSurroundings {
+  /** The rule's definition; undefined once it is deleted. */
+  readonly rule: unknown;
+  readonly devices: ReadonlyMap<string, DeviceRecord>;
+  readonly zoneNames: ReadonlyMap<string, string | undefined>;
+  readonly cause: Alert['cause'];
+}
+
+export const devicesOf = ({ subject, latest, recent, peak }: TrackedAlert): readonly string[] => [
+  subject,
+  ...[latest, peak, ...recent].flatMap(({ evidence }) => evidence.readings.map(({ device }) => device)),
+];
+
+/** The alert as the API would show it to an account of these zones. */
+export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings, zones: Zones): Alert {
+  const { kind, evidence, acknowledged } = snapshot;
+  const visible = [...around.devices.values()].filter((device) => overlapsZones(zones, device.zones));
+  const seen: SeenDevices = new Map(
+    visible.map(({ id, name = id, metrics }) => [id, { id, name, units: Object.fromEntries(metrics) }]),
+  );
+  const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';
+  const { position } = alert;
+  // Without an origin, a quorum has the position of its first voter, who may be in another zone.
+  const isCoarse =
+    zones !== null &&
+    alert.ruleKind === 'quorum' &&
+    !visible.some((device) => device.position?.lat === position?.lat && device.position?.lon === position?.lon);
+  const coordinate = (value: number | undefined): number | null =>
+    value === undefined ? null : isCoarse ? Math.round(value * 10) / 10 : value;
+  const isExpired = state === 'active' && (acknowledged?.untilMs ?? Infinity) <= Date.now();
+  return describeAlert(
+    {
+      id: alert.id,
+      version: snapshot.version,
+      state,
+      severity: snapshot.severity,
+      status: snapshot.status,
+      headline: alert.headline,
+      rule_id: alert.rule,
+      rule_kind: alert.ruleKind,
+      rule: around.rule,
+      subject: alert.subject,
+      lat: coordinate(position?.lat),
+      lon: coordinate(position?.lon),
+      is_coarse: isCoarse,
+      zones: snapshot.zones.flatMap((id) => {
+        const name = around.zoneNames.get(id);
+        return name !== undefined && overlapsZones(zones, [id]) ? [{ id, name }] : [];
+      }),
+      began_ms: alert.beganMs,
+      began_us: String(Math.round(alert.beganMs * 1000)),
+      raised_ms: alert.raisedMs,
+      updated_ms: snapshot.decidedMs,
+      ended_ms: state === 'active' ? null : snapshot.atMs,
+      acknowledged_by: isExpired ? null : (acknowledged?.by ?? null),
+      acknowledged_ms: acknowledged?.atMs ?? null,
+      until_ms: acknowledged?.untilMs ?? null,
+      cause: around.cause?.text ?? null,
+      cause_by: around.cause?.by ?? null,
+      cause_ms: around.cause === null ? null : Date.parse(around.cause.at),
+      copied: null,
+      delay: null,
+      evidence,
+    },
+    seen,
+  );
+}
+
+export const toSubscriberView = (alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings): PublicAlert =>
+  toPublicAlert(
+    {
+      alert_id: alert.id,
+      rule: alert.rule,
+      rule_kind: alert.ruleKind,
+      subject: alert.subject,
+      headline: alert.headline,
+      position: alert.position,
+      version: snapshot.version,
+      kind: snapshot.kind,
+      severity: snapshot.severity,
+      status: snapshot.status,
+      actor: snapshot.actor,
+      at_us: snapshot.atMs * 1000,
+      decided_us: snapshot.decidedMs * 1000,
+      note: snapshot.note ?? undefined,
+      zones: [...snapshot.zones],
+      evidence: snapshot.evidence,
+    },
+    around.rule,
+    around.devices,
+  );
+
+/** The triggered stations in these zones, numbered in the order of their triggers. */
+export function findVotes({ evidence }: Snapshot, { devices }: AlertSurroundings, zones: Zones): readonly Vote[] {
+  return [...evidence.readings]
+    .sort((a, b) => a.time_us - b.time_us)
+    .flatMap(({ device: id }, index) => {
+      const device = devices.get(id);
+      if (!device?.position || !overlapsZones(zones, device.zones)) return [];
+      const { lat, lon } = device.position;
+      return [{ name: device.name ?? id, position: { lat, lon }, order: index + 1 }];
+    });
+}

@@ -1,0 +1,51 @@
+import {
+  openJobQueue,
+  openJobWorker,
+  type JobServer,
+  type OpenQueue,
+  type OpenWorker,
+} from '../../../platform/jobs/job-queues.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { SendJob } from '../send-job.ts';
+import type { JobRunner } from './job-runner.ts';
+
+/** The coordinator retries messages, so a job has one attempt. Finished jobs are kept for the queue page. */
+const JOB_OPTIONS = { removeOnComplete: { count: 200 }, removeOnFail: { count: 5000, age: 30 * 86_400 } };
+/** The coordinator applies each channel's limits; this only has to exceed the jobs that wait for a hanging receiver. */
+const MAX_JOBS = 1000;
+
+/** Spreads send jobs over the notifier processes with BullMQ. While the queue does not work, they run in this process. */
+export class SendQueue {
+  readonly #queue: OpenQueue<SendJob>;
+  readonly #worker: OpenWorker<SendJob>;
+  readonly #runner: JobRunner;
+
+  constructor(server: JobServer, runner: JobRunner, log: Logger) {
+    this.#runner = runner;
+    this.#queue = openJobQueue('notifications', server, JOB_OPTIONS, log);
+    // A stalled job that is delivered again finds itself claimed, and does nothing.
+    const options = { concurrency: MAX_JOBS, mostDeaths: 1 };
+    this.#worker = openJobWorker<SendJob>(
+      'notifications',
+      async ({ data }) => await runner.run(data),
+      server,
+      options,
+      log,
+    );
+  }
+
+  /** The claim keeps a job from running twice if it was queued after all. */
+  readonly submit = (job: SendJob, isQueueStuck: boolean): void => {
+    const runHere = async (): Promise<void> => await this.#runner.run(job);
+    void (isQueueStuck ? runHere() : this.#queue.queue.add('deliver', job).catch(runHere));
+  };
+
+  /** Rejects if the queue does not answer. */
+  async ping(): Promise<void> {
+    await this.#queue.queue.getWaitingCount();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#worker[Symbol.asyncDispose](), this.#queue[Symbol.asyncDispose]()]);
+  }
+}
