@@ -3,6 +3,9 @@ import type { SendReason } from '../../../core/notifications/delivery.ts';
 import { findReachedPlaces, type ReachedPlace } from './reached-places.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { formatTime, TEXTS, titleOf, zoneName, type Language } from './texts.ts';
+import { urgencyOf, type Urgency } from './urgency.ts';
+
+export { summaryTitle } from './summary-title.ts';
 
 /** What a message says of one alert, in the words of one language. Mails, push and simple programs say it each in their form. */
 export interface AlertNews {
@@ -11,6 +14,9 @@ export interface AlertNews {
   readonly kind: TransitionKind;
   readonly reason: SendReason;
   readonly title: string;
+  /** The complete plain-text body, without the title and without links. It has line breaks. */
+  readonly text: string;
+  readonly urgency: Urgency;
   readonly severity: string;
   /** Why it comes again, or that it was false; undefined for the first news. */
   readonly remark: string | undefined;
@@ -41,7 +47,7 @@ export function describeNews(
   const isPublic = !isFullAlert(alert);
   const title = withoutControls(titleOf({ device: null, ...alert }, texts));
   const isFalse = kind === 'cancelled' || alert.state === 'cancelled';
-  return {
+  const news = {
     alert,
     kind,
     reason,
@@ -60,6 +66,8 @@ export function describeNews(
     url: isPublic ? `${publicUrl}/public` : `${publicUrl}/alerts/${alert.id}`,
     canTake: !isPublic,
   };
+  const text = [`${news.severity}, ${news.began}.`, news.remark, news.proof].filter(Boolean).join('\n');
+  return { ...news, text, urgency: urgencyOf(alert, { isEarthquake: alert.wave !== null, isStale: false }) };
 }
 
 /** That it is an exercise is said before anything else. */

@@ -41,6 +41,7 @@ export interface Texts {
   readonly nobodyYet: string;
   readonly goesOn: string;
   readonly summary: (count: number) => string;
+  readonly andMore: (title: string, count: number) => string;
   readonly takenBack: string;
   /** Of a channel that somebody tries. */
   readonly works: string;
@@ -85,6 +86,7 @@ const en: Texts = {
   nobodyYet: 'Nobody has acknowledged it yet.',
   goesOn: 'It is still going on, and nobody has acknowledged it.',
   summary: (count) => (count === 1 ? '1 alert' : `${count} alerts`),
+  andMore: (title, count) => `${title}, and ${count} more ${count === 1 ? 'alert' : 'alerts'}`,
   takenBack: 'This was a false alarm: it did not happen.',
   works: 'This channel works: alerts arrive here.',
   subscription: (place) => ({
@@ -128,6 +130,7 @@ const es: Texts = {
   nobodyYet: 'Nadie se ocupa todavía.',
   goesOn: 'Continúa, y nadie se ocupa.',
   summary: (count) => (count === 1 ? '1 alerta' : `${count} alertas`),
+  andMore: (title, count) => `${title}, y ${count} ${count === 1 ? 'alerta' : 'alertas'} más`,
   takenBack: 'Se ha retirado: lo que se avisó no ocurrió.',
   works: 'Este canal funciona: las alertas llegan aquí.',
   subscription: (place) => ({
