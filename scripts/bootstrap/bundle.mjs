@@ -18,6 +18,7 @@ const PROGRAMS = [
 /** By who starts them, who looks for them beside itself. */
 const THREADS = {
   'services/ingest/verify/verify-pool.js': 'verify-thread.js',
+  'services/notifier/map/map-renderer.js': 'map-thread.js',
   'services/worker/persist/storing.js': 'storing-thread.js',
 };
 /** Their native code, their threads or their files lie beside them. */

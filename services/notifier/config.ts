@@ -31,6 +31,9 @@ export const notifierSettings = {
   TELLTALE_NOTIFIER_JOBS: integer(1, 200)
     .default(16)
     .describe('messages that one channel sends at the same time, unless it has a limit of its own'),
+  TELLTALE_NOTIFIER_MAP_WAIT_MS: integer(0, 60_000)
+    .default(300)
+    .describe('milliseconds that an earthquake email waits for its map before it is sent without one'),
   TELLTALE_NOTIFIER_ALLOWED_NETWORKS: networks
     .default([])
     .describe(

@@ -17,7 +17,7 @@ import type { NotifierConfig } from './config.ts';
 import { Directory } from './directory/directory.ts';
 import { RegistryView } from './directory/registry-view.ts';
 import { Coordinator } from './dispatch/coordinator.ts';
-import { AlertMaps } from './map/alert-maps.ts';
+import { openMaps } from './map/open-maps.ts';
 import { createNotifierMetrics, registerNotifierReadings } from './metrics.ts';
 import { Prover } from './prove/prove-links.ts';
 import { JobRunner } from './send/job-runner.ts';
@@ -70,7 +70,8 @@ export async function startNotifier({
     directory: new Directory(redis, keyRing, log),
     registry: new RegistryView(redis),
   };
-  const runner = new JobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps: new AlertMaps() });
+  const maps = openMaps({ ...shared, config, resources });
+  const runner = new JobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps });
   const queue = new SendQueue(
     { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'notifier jobs' },
     runner,

@@ -1,45 +1,79 @@
-import { readFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
-import { initWasm, Resvg } from '@resvg/resvg-wasm';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
-import { drawMap, type Vote } from './draw-map.ts';
-import { loadFonts } from './fonts.ts';
+import type { Vote } from './draw-map.ts';
+
+export interface MapRequest {
+  readonly wave: NonNullable<Alert['wave']>;
+  /** The stations to draw; none on a public map. */
+  readonly votes: readonly Vote[];
+}
+
+interface CachedMap {
+  png: Buffer | undefined;
+  /** Resolves when it is rendered, has failed, or has used up its budget. */
+  readonly waited: Promise<void>;
+}
+
+interface Waiting {
+  readonly request: MapRequest;
+  readonly receivers: readonly ((png: Buffer | undefined) => void)[];
+}
 
 const MAX_MAPS = 50;
 
-let fonts: Promise<Uint8Array[]> | undefined;
-
-/** The drawing program is a megabyte, and can be begun once in a process. */
-async function openPainter(): Promise<Uint8Array[]> {
-  const program = createRequire(import.meta.url).resolve('@resvg/resvg-wasm/index_bg.wasm');
-  await initWasm(await readFile(program));
-  return [...loadFonts()];
-}
-
-/** The picture of a drawing, PNG. */
-export async function paint(svg: string): Promise<Buffer> {
-  const fontBuffers = await (fonts ??= openPainter());
-  const painting = new Resvg(svg, { font: { fontBuffers, defaultFontFamily: 'Inter' } });
-  const image = painting.render();
-  try {
-    return Buffer.from(image.asPng());
-  } finally {
-    image.free();
-    painting.free();
-  }
-}
-
-/** Maps of earthquakes for emails: one for all recipients who see the same view of an alert. */
+/** Caches earthquake maps and bounds how long an email waits for one. One rendering runs at a time. */
 export class AlertMaps {
-  readonly #maps = new Map<string, Promise<Buffer | undefined>>();
+  readonly #render: (request: MapRequest) => Promise<Buffer | undefined>;
+  readonly #budgetMs: number;
+  readonly #maps = new Map<string, CachedMap>();
+  readonly #waiting = new Map<string, Waiting>();
+  #isRendering = false;
 
-  /** @param votes the devices to draw; none on a public map */
-  async find(wave: NonNullable<Alert['wave']>, votes: readonly Vote[]): Promise<Buffer | undefined> {
-    const key = JSON.stringify([wave, votes]);
-    const map = this.#maps.get(key) ?? paint(drawMap(wave, votes)).catch(() => undefined);
-    forgetOldest(this.#maps, MAX_MAPS);
+  /** @param render must not reject */
+  constructor(render: (request: MapRequest) => Promise<Buffer | undefined>, budgetMs: number) {
+    this.#render = render;
+    this.#budgetMs = budgetMs;
+  }
+
+  /**
+   * Undefined if the map is not ready in time. The budget runs once per map, so a slow renderer does not slow a queue of emails.
+   *
+   * @param view identifies an alert and who may see it. A newer request replaces a waiting one of the same view.
+   */
+  async find(view: string, request: MapRequest): Promise<Buffer | undefined> {
+    const key = JSON.stringify([view, request]);
+    const map = this.#maps.get(key) ?? this.#enqueue(view, request);
+    if (!this.#maps.has(key)) forgetOldest(this.#maps, MAX_MAPS);
     this.#maps.set(key, map);
-    return await map;
+    await map.waited;
+    return map.png;
+  }
+
+  #enqueue(view: string, request: MapRequest): CachedMap {
+    const map: CachedMap = {
+      png: undefined,
+      waited: new Promise((resolve) => {
+        const timer = setTimeout(resolve, this.#budgetMs);
+        const receive = (png: Buffer | undefined): void => {
+          map.png = png;
+          clearTimeout(timer);
+          resolve();
+        };
+        this.#waiting.set(view, { request, receivers: [...(this.#waiting.get(view)?.receivers ?? []), receive] });
+      }),
+    };
+    if (!this.#isRendering) void this.#renderWaiting();
+    return map;
+  }
+
+  async #renderWaiting(): Promise<void> {
+    this.#isRendering = true;
+    // The iterator also visits entries that are added meanwhile.
+    for (const [view, { request, receivers }] of this.#waiting) {
+      this.#waiting.delete(view);
+      const png = await this.#render(request);
+      for (const receive of receivers) receive(png);
+    }
+    this.#isRendering = false;
   }
 }

@@ -1,9 +1,13 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import { arrivalHead, describePlaces, type AlertNews } from './alert-news.ts';
+import { arrivalHead, type AlertNews } from './alert-news.ts';
+import { ALERT_TEXTS } from './alert-texts.ts';
+import { formatTime, joinPresent } from './format.ts';
 import {
   button,
   buttons,
   FONT,
+  emphasis,
+  ENDED,
   footer,
   heading,
   inkOf,
@@ -14,7 +18,9 @@ import {
 } from './mail-styles.ts';
 import { warningOf } from './notice.ts';
 import { namesPlaces, placeCredit } from './place-credit.ts';
-import { formatTime, TEXTS, type Language } from './texts.ts';
+import { TEXTS, type Language } from './texts.ts';
+
+const PREVIEW_LENGTH = 200;
 
 export interface WrittenMail {
   readonly subject: string;
@@ -26,42 +32,29 @@ export interface MailFrame {
   readonly language: Language;
   readonly timeZone: string;
   readonly sentMs: number;
-  /** Why somebody gets it. */
+  /** Why the recipient gets it. */
   readonly reason: string;
-  /** Where it can be ended; undefined for what nobody can leave. */
+  /** Unsubscribe link, if there is one. */
   readonly leaveUrl: string | undefined;
-  /** Of the map, when one is attached. */
+  /** Content-ID of the attached map. */
   readonly mapId?: string | undefined;
 }
 
-/** What has happened, and at what time it arrives where. No countdown: a mail is read late. */
+/** Arrival times are clock times, not a countdown: an email may be read late. */
 export function writeAlertMail(news: AlertNews, frame: MailFrame): WrittenMail {
   const { alert, title, severity } = news;
-  const isReal = alert.status === 'Actual';
-  const subject = isReal && alert.state !== 'cancelled' ? `${title}, ${severity.toLowerCase()}` : title;
+  const subject = alert.status === 'Actual' && alert.state === 'active' ? `${title}, ${severity.toLowerCase()}` : title;
   return { subject, text: writeText(news, frame), html: writeHtml(news, frame) };
 }
 
 function writeText(news: AlertNews, { language, timeZone, sentMs, reason, leaveUrl }: MailFrame): string {
   const texts = TEXTS[language];
-  const { alert, title, severity, began, remark, proof, places, url, canTake } = news;
-  const warning = warningOf(alert.status, language);
-  const head =
-    warning === undefined
-      ? `${severity.toUpperCase()}. ${title}, ${texts.beganAt(began)}.`
-      : `${warning.toUpperCase()}\n\n${title}.`;
+  const { title, text, url, canTake } = news;
   const blocks = [
-    head,
-    remark,
-    places.length === 0
-      ? undefined
-      : [
-          `${arrivalHead(news, timeZone, language)}:`,
-          ...describePlaces(places, timeZone, language).map((line) => `  ${line}`),
-        ].join('\n'),
-    canTake ? `${texts.onIt}:\n${url}#take` : undefined,
-    warning === undefined ? proof : undefined,
-    `${texts.why}\n${url}`,
+    title,
+    text,
+    canTake ? `${texts.acknowledge}:\n${url}#take` : undefined,
+    `${texts.details}:\n${url}`,
     [
       '-- ',
       `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`,
@@ -69,27 +62,31 @@ function writeText(news: AlertNews, { language, timeZone, sentMs, reason, leaveU
       ...placeCredit(namesPlaces(news), language).text,
     ].join('\n'),
   ];
-  return `${blocks.filter((block) => block !== undefined).join('\n\n')}\n`;
+  return `${joinPresent(blocks, '\n\n')}\n`;
 }
 
 function writeHtml(news: AlertNews, frame: MailFrame): string {
   const { language, timeZone, sentMs, reason, leaveUrl, mapId } = frame;
   const texts = TEXTS[language];
-  const { alert, title, proof, remark, url, canTake } = news;
-  const why = link(texts.stop, leaveUrl ?? '');
+  const { title, proof, remark, course, instruction, url, canTake } = news;
+  const facts = [remark, course, proof].flatMap((text) => (text === undefined ? [] : paragraph(text)));
+  const action = instruction ? [emphasis(instruction)] : [];
   return mailPage({
     language,
     title,
-    preview: warningOf(alert.status, language) ?? describePlaces(news.places, timeZone, language).join(', '),
+    preview: news.text.slice(0, PREVIEW_LENGTH),
     rows: [
       band(news, language),
       html`<tr>
         <td style="padding:20px 20px 0">
-          ${heading(title)}${[remark, proof].flatMap((text) => (text === undefined ? [] : paragraph(text)))}
+          ${heading(title)}${news.isWarning ? [...action, ...facts] : [...facts, ...action]}
         </td>
       </tr>`,
       ...arrivals(news, frame),
-      buttons([...(canTake ? [button(texts.onIt, `${url}#take`, true)] : []), button(texts.why, url, !canTake)]),
+      buttons([
+        ...(canTake ? [button(texts.acknowledge, `${url}#take`, true)] : []),
+        button(texts.details, url, !canTake),
+      ]),
       ...(mapId === undefined
         ? []
         : [
@@ -98,15 +95,16 @@ function writeHtml(news: AlertNews, frame: MailFrame): string {
                 <img
                   src="cid:${mapId}"
                   width="520"
-                  alt="${texts.map}"
+                  alt="${texts.mapAlt}"
                   style="display:block;width:100%;max-width:520px;height:auto;border:0"
                 />
+                ${paragraph(texts.mapCaption)}
               </td>
             </tr>`,
           ]),
       footer([
         html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${texts.later}`,
-        html`${reason} ${leaveUrl === undefined ? undefined : why}`,
+        html`${reason} ${leaveUrl === undefined ? undefined : link(texts.stop, leaveUrl)}`,
         ...placeCredit(namesPlaces(news), language).html,
       ]),
     ],
@@ -114,19 +112,21 @@ function writeHtml(news: AlertNews, frame: MailFrame): string {
 }
 
 function band(news: AlertNews, language: Language): Html {
-  const { alert, severity, began } = news;
-  const { fill, shape } = inkOf(alert.status, alert.severity);
-  const texts = TEXTS[language];
+  const { alert, severity, began, outcome } = news;
+  const { fill, shape } = outcome === undefined ? inkOf(alert.status, alert.severity) : ENDED;
   const warning = warningOf(alert.status, language);
   if (warning !== undefined) return notRealBand(warning);
+  const label =
+    outcome ??
+    html`<span aria-hidden="true">${shape}</span>&nbsp; ${severity} &nbsp;<span style="font-weight:400"
+        >${ALERT_TEXTS[language].beganAt(began)}</span
+      >`;
   return html`<tr>
     <td
       bgcolor="${fill}"
       style="padding:8px 20px;background:${fill};color:#ffffff;${FONT}font-size:14px;line-height:20px;font-weight:600"
     >
-      <span aria-hidden="true">${shape}</span>&nbsp; ${severity} &nbsp;<span style="font-weight:400"
-        >${texts.beganAt(began)}</span
-      >
+      ${label}
     </td>
   </tr>`;
 }
@@ -156,7 +156,7 @@ function arrivals(news: AlertNews, { timeZone, language }: MailFrame): readonly 
               class="t2"
               style="padding:0 0 6px;color:#5a6570;${FONT}font-size:13px;line-height:18px;font-weight:500"
             >
-              ${arrivalHead(news, timeZone, language)}
+              ${arrivalHead(news, { timeZone, language })}
             </th>
           </tr>
           ${rows}

@@ -1,13 +1,20 @@
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import type { SendReason } from '../../../core/notifications/delivery.ts';
+import type { AlertFacts } from './alert-facts.ts';
+import { ALERT_TEXTS } from './alert-texts.ts';
+import { describeMeasurement, describeQuorum, describeRecovery } from './describe-evidence.ts';
+import { describeCourse, describeEnd, describeReason, outcomeOf, titleOf } from './describe-state.ts';
+import { formatDuration, formatMoment, formatTime, joinPresent, withoutControls, zoneName } from './format.ts';
+import type { Locale } from './format.ts';
+import { warningOf } from './notice.ts';
 import { findReachedPlaces, type ReachedPlace } from './reached-places.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
-import { formatTime, TEXTS, titleOf, zoneName, type Language } from './texts.ts';
+import { TEXTS } from './texts.ts';
 import { urgencyOf, type Urgency } from './urgency.ts';
 
 export { summaryTitle } from './summary-title.ts';
 
-/** What a message says of one alert, in the words of one language. Mails, push and simple programs say it each in their form. */
+/** The localized content of a notification about one alert. Each channel type formats it. */
 export interface AlertNews {
   readonly alert: RecipientAlert;
   /** The event for a machine: `raised` for the first that it gets, whatever the version. */
@@ -18,101 +25,104 @@ export interface AlertNews {
   readonly text: string;
   readonly urgency: Urgency;
   readonly severity: string;
-  /** Why it comes again, or that it was false; undefined for the first news. */
+  /** How it ended, such as "Resolved"; undefined while it is active. */
+  readonly outcome: string | undefined;
+  /** Whether the message is late, and why it is sent if it is not the first. */
   readonly remark: string | undefined;
-  /** What devices felt. */
+  /** Start, duration and peak severity of an ended alert. */
+  readonly course: string | undefined;
+  /** What was measured. */
   readonly proof: string | undefined;
+  /** What to do now. */
+  readonly instruction: string | undefined;
   readonly began: string;
+  /** An active earthquake whose waves may still be travelling: only then are there arrival times and a map. */
+  readonly isWarning: boolean;
   readonly places: readonly ReachedPlace[];
-  /** Of the alert in the console, or of the public page. */
+  /** The alert's page in the console, or the public page. */
   readonly url: string;
-  /** Whoever hears it may look after it. */
+  /** Whether to offer the acknowledge link, `${url}#take`. */
   readonly canTake: boolean;
 }
 
-export interface NewsContext {
-  readonly language: Language;
-  readonly timeZone: string;
-  /** Of the console. */
+export interface NewsContext extends Locale {
+  /** The console's base URL. */
   readonly publicUrl: string;
   readonly kind: TransitionKind;
   readonly reason: SendReason;
+  readonly nowMs: number;
+  /** Zero for a message that is on time. */
+  readonly lateByMs: number;
 }
 
-export function describeNews(
-  alert: RecipientAlert,
-  { language, timeZone, publicUrl, kind, reason }: NewsContext,
-): AlertNews {
-  const texts = TEXTS[language];
+/** S waves cross the largest listed area, 400 km, in about two minutes. */
+const WAVES_TRAVEL_MS = 180_000;
+
+export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: NewsContext): AlertNews {
+  const { language, publicUrl, kind, reason, nowMs, lateByMs } = context;
+  const { end, earthquake } = facts;
+  const texts = ALERT_TEXTS[language];
   const isPublic = !isFullAlert(alert);
-  const title = withoutControls(titleOf({ device: null, ...alert }, texts));
-  const isFalse = kind === 'cancelled' || alert.state === 'cancelled';
-  const news = {
+  const hasPassed = end === undefined && earthquake !== undefined && nowMs - earthquake.raisedMs > WAVES_TRAVEL_MS;
+  const isWarning = end === undefined && earthquake !== undefined && !hasPassed;
+  const outcome = end && outcomeOf(end, reason);
+  const began = formatMoment(Date.parse(alert.began_at), context, nowMs);
+  const remarks = [
+    lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
+    hasPassed ? texts.shakingPassed : undefined,
+    end ? describeEnd(end, reason, language) : describeReason(alert, reason, language),
+  ];
+  const advice = isWarning ? texts.advice : undefined;
+  const instruction = isPublic ? advice : facts.instruction && withoutControls(facts.instruction);
+  const content = {
     alert,
     kind,
     reason,
-    title: isFalse ? insertAfterStatus(title, alert, texts.falseAlarm) : title,
-    severity: texts.severities[alert.severity],
-    remark: isFalse
-      ? texts.takenBack
-      : reason === 'escalation'
-        ? texts.nobodyYet
-        : reason === 'reminder'
-          ? texts.goesOn
-          : undefined,
-    proof: isFalse ? undefined : proofOf(alert, language),
-    began: formatTime(Date.parse(alert.began_at), timeZone, language),
-    places: isFalse ? [] : findReachedPlaces(alert),
+    title: titleOf(alert, outcome, language),
+    urgency: urgencyOf(alert, { isEarthquake: earthquake !== undefined, isStale: hasPassed && lateByMs > 0 }),
+    severity: TEXTS[language].severities[alert.severity],
+    outcome: outcome && texts.outcomes[outcome],
+    remark: joinPresent(remarks, ' ') || undefined,
+    course: end && describeCourse(alert, end, began, language),
+    proof: proofOf(alert, facts, context),
+    instruction: end ? undefined : instruction,
+    began,
+    isWarning,
+    places:
+      isWarning && alert.wave !== null
+        ? findReachedPlaces(alert.wave, earthquake.strongWithinM, facts.home, language)
+        : [],
     url: isPublic ? `${publicUrl}/public` : `${publicUrl}/alerts/${alert.id}`,
-    canTake: !isPublic,
+    canTake: !isPublic && end === undefined && alert.acknowledged === null,
   };
-  const text = [`${news.severity}, ${news.began}.`, news.remark, news.proof].filter(Boolean).join('\n');
-  return { ...news, text, urgency: urgencyOf(alert, { isEarthquake: alert.wave !== null, isStale: false }) };
+  return { ...content, text: writeBody(content, context) };
 }
 
-/** That it is an exercise is said before anything else. */
-function insertAfterStatus(title: string, { status }: RecipientAlert, word: string): string {
-  const end = status === 'Actual' ? 0 : title.indexOf(': ') + 2;
-  return `${title.slice(0, end)}${word}: ${title.slice(end)}`;
-}
-
-function proofOf(alert: RecipientAlert, language: Language): string | undefined {
-  const { agreement } = alert;
-  const strongest = isFullAlert(alert) ? alert.strongest : null;
-  const texts = TEXTS[language];
-  const number = new Intl.NumberFormat(language, { maximumSignificantDigits: 2 });
+function proofOf(alert: RecipientAlert, { end, measurement }: AlertFacts, context: NewsContext): string | undefined {
+  if (end?.cause === 'false-alarm') return undefined;
   const sentences = [
-    agreement === null
-      ? undefined
-      : texts.agreed({
-          ...{ votes: agreement.votes, listening: agreement.listening, km: number.format(agreement.within_m / 1000) },
-          seconds:
-            agreement.took_s === null
-              ? undefined
-              : new Intl.NumberFormat(language).format(Math.round(agreement.took_s)),
-        }),
-    strongest === null
-      ? undefined
-      : texts.strongest(strongest.device.name, `${number.format(strongest.value)}${unitOf(strongest.unit)}`),
-  ].filter((sentence) => sentence !== undefined);
-  return sentences.length === 0 ? undefined : withoutControls(sentences.join(' '));
+    measurement ? describeMeasurement(measurement, context, context.nowMs) : describeQuorum(alert, context.language),
+    end?.cause === 'resolved' ? describeRecovery(alert, context.language) : undefined,
+  ];
+  return withoutControls(joinPresent(sentences, ' ')) || undefined;
 }
 
-const SHOWN_UNITS: Readonly<Record<string, string>> = { 'm/s2': 'm/s²', Cel: '°C', '%RH': '%' };
-const unitOf = (unit: string | null): string => (unit === null ? '' : `\u00a0${SHOWN_UNITS[unit] ?? unit}`);
-
-/** Names are written by people: a line break in one makes no line of a message. */
-export const withoutControls = (text: string): string => text.replace(/\p{Cc}+/gu, ' ').trim();
+/** Channels truncate long texts and lock screens show few lines, so a warning starts with what to do. */
+function writeBody(news: Omit<AlertNews, 'text'>, locale: Locale): string {
+  const { alert, severity, began, remark, course, proof, instruction, places } = news;
+  const lead = course ?? `${severity}, ${ALERT_TEXTS[locale.language].beganAt(began)}.`;
+  const arrivals = places.length === 0 ? [] : [`${arrivalHead(news, locale)}:`, ...describePlaces(places, locale)];
+  const lines = news.isWarning ? [instruction, remark, lead, ...arrivals, proof] : [remark, lead, proof, instruction];
+  return joinPresent([warningOf(alert.status, locale.language), ...lines], '\n');
+}
 
 /** `17:40:24  Oaxaca` */
-export const describePlaces = (
-  places: readonly ReachedPlace[],
-  timeZone: string,
-  language: Language,
-): readonly string[] => places.map(({ name, atMs }) => `${formatTime(atMs, timeZone, language, false)}  ${name}`);
+export const describePlaces = (places: readonly ReachedPlace[], { timeZone, language }: Locale): readonly string[] =>
+  places.map(({ name, atMs }) => `${formatTime(atMs, timeZone, language, false)}  ${name}`);
 
-export const arrivalHead = ({ alert, places }: AlertNews, timeZone: string, language: Language): string => {
-  const texts = TEXTS[language];
-  const head = texts.arrives(zoneName(places[0]?.atMs ?? 0, timeZone));
-  return alert.status === 'Actual' ? head : `${alert.status === 'Test' ? texts.test : texts.exercise}: ${head}`;
-};
+export function arrivalHead({ alert, places }: Pick<AlertNews, 'alert' | 'places'>, locale: Locale): string {
+  const { language, timeZone } = locale;
+  const head = ALERT_TEXTS[language].arrives(zoneName(places[0]?.atMs ?? 0, timeZone));
+  const { test, exercise } = TEXTS[language];
+  return alert.status === 'Actual' ? head : `${alert.status === 'Test' ? test : exercise}: ${head}`;
+}

@@ -13,6 +13,8 @@ const SEVERITY_INK: Readonly<
   Minor: { fill: '#0a5cad', ink: '#0a5cad', shape: '●' },
   Unknown: { fill: '#5a6570', ink: '#434d57', shape: '●' },
 };
+/** Neutral, because an ended alert is not necessarily good news. */
+export const ENDED = { fill: '#5a6570', ink: '#434d57', shape: '' };
 const NOT_REAL = { fill: '#f1edfb', ink: '#5b3fa8', shape: '' };
 
 export const inkOf = (status: CapStatus, severity: Severity) =>
@@ -95,6 +97,11 @@ export const heading = (title: string): Html =>
 
 export const paragraph = (text: string): Html =>
   html`<p class="t2" style="margin:8px 0 0;color:#434d57;${FONT}font-size:15px;line-height:22px">${text}</p>`;
+
+export const emphasis = (text: string): Html =>
+  html`<p class="t1" style="margin:12px 0 0;color:#12161a;${FONT}font-size:18px;line-height:24px;font-weight:700">
+    ${text}
+  </p>`;
 
 export const button = (text: string, url: string, isMain: boolean): Html =>
   isMain

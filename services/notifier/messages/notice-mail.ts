@@ -1,9 +1,10 @@
 import { html } from '../../../platform/sending/mail/html.ts';
 import type { MailFrame, WrittenMail } from './alert-mail.ts';
+import { formatTime } from './format.ts';
 import { button, buttons, footer, heading, link, mailPage, notRealBand, paragraph } from './mail-styles.ts';
 import { subjectOf, warningOf, type Notice } from './notice.ts';
 import { placeCredit } from './place-credit.ts';
-import { formatTime, TEXTS } from './texts.ts';
+import { TEXTS } from './texts.ts';
 
 export function writeNoticeMail(notice: Notice, { language, timeZone, sentMs, leaveUrl }: MailFrame): WrittenMail {
   const { status, text, action } = notice;

@@ -14,7 +14,7 @@ export interface Notice {
 export const wordOf = (status: 'Exercise' | 'Test', language: Language): string =>
   status === 'Test' ? TEXTS[language].test : TEXTS[language].exercise;
 
-/** `Exercise. Nothing has happened.`; undefined for what is meant. */
+/** `Exercise. This is not a real alert.`; undefined for a real one. */
 export const warningOf = (status: CapStatus | undefined, language: Language): string | undefined =>
   status === undefined || status === 'Actual'
     ? undefined

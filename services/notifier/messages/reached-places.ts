@@ -1,6 +1,10 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { findTownsAround } from '../../../control/places/gazetteer.ts';
+import { namePlace } from '../../../control/subscribers/name-place.ts';
+import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { strongShakingMs } from '../../../core/notifications/strong-shaking.ts';
+import { ALERT_TEXTS } from './alert-texts.ts';
+import type { Language } from './texts.ts';
 
 export interface ReachedPlace {
   readonly name: string;
@@ -8,17 +12,28 @@ export interface ReachedPlace {
   readonly atMs: number;
 }
 
-/** Farther away nothing shakes strongly that devices on a coast have noticed. */
-const AROUND_M = 400_000;
-const MOST = 4;
+/** Bounds the search if a faulty reading inflates the estimated area. */
+const MAX_RADIUS_M = 400_000;
+const MAX_TOWNS = 4;
 
-/** The largest towns around and when strong shaking arrives there, the first one first; empty for what is no earthquake. */
-export function findReachedPlaces({ wave }: Pick<Alert, 'wave'>): readonly ReachedPlace[] {
-  if (wave === null) return [];
+/** A subscriber's own location, then the largest towns in the area of strong shaking in order of arrival. */
+export function findReachedPlaces(
+  wave: NonNullable<Alert['wave']>,
+  strongWithinM: number,
+  home: Position | undefined,
+  language: Language,
+): readonly ReachedPlace[] {
   const [lon, lat] = wave.origin.coordinates;
   const front = { origin: { lat, lon }, depthM: wave.depth_m, atMs: Date.parse(wave.at), slowMS: wave.slow_m_s };
-  return findTownsAround([front.origin], AROUND_M)
-    .slice(0, MOST)
+  const homeName = home && namePlace(home, language);
+  const towns = findTownsAround([front.origin], Math.min(strongWithinM, MAX_RADIUS_M))
+    .filter(({ name }) => name !== homeName)
+    .slice(0, MAX_TOWNS)
     .map(({ name, position }) => ({ name, atMs: strongShakingMs(front, position) }))
     .sort((a, b) => a.atMs - b.atMs);
+  if (home === undefined || homeName === undefined) return towns;
+  const { yourLocation, weaker } = ALERT_TEXTS[language];
+  // A subscription has a radius, so its centre can be outside the area.
+  const name = distanceM(front.origin, home) <= strongWithinM ? homeName : weaker(homeName);
+  return [{ name: yourLocation(name), atMs: strongShakingMs(front, home) }, ...towns];
 }

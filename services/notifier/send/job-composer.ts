@@ -4,6 +4,7 @@ import type { StoredChannel } from '../../../control/channels/stored-channel.ts'
 import { mailTokenOf } from '../../../control/routes/stop-mails.ts';
 import { placeOfEmail as placeOfSubscriberEmail, tokenOf } from '../../../control/subscribers/subscriptions.ts';
 import { intersectZones, type Zones } from '../../../control/zone-scope.ts';
+import type { Position } from '../../../core/geo/position.ts';
 import { accountIdOf } from '../../../core/notifications/routing.ts';
 import { snapshotAt } from '../../../core/notifications/tracked-alert.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
@@ -11,9 +12,10 @@ import type { Directory } from '../directory/directory.ts';
 import type { RegistryView } from '../directory/registry-view.ts';
 import type { AlertMaps } from '../map/alert-maps.ts';
 import { describeNews, type AlertNews } from '../messages/alert-news.ts';
+import type { Locale } from '../messages/format.ts';
 import type { Message } from '../messages/message.ts';
-import type { Language } from '../messages/texts.ts';
 import type { AlertMessage, JobItem, SendJob } from '../send-job.ts';
+import { findFacts } from './recipient-facts.ts';
 import { devicesOf, findVotes, toSubscriberView, toZoneView, type AlertSurroundings } from './recipient-view.ts';
 
 export interface ComposerContext {
@@ -21,20 +23,23 @@ export interface ComposerContext {
   readonly registry: RegistryView;
   readonly maps: AlertMaps;
   readonly keyRing: KeyRing;
-  /** Of the console. */
+  /** The console's base URL. */
   readonly publicUrl: string;
 }
 
-interface Reader {
+interface Reader extends Locale {
   readonly zones: Zones | 'public';
-  readonly language: Language;
-  readonly timeZone: string;
+  /** A subscriber's own location. */
+  readonly home: Position | undefined;
 }
 
 interface Written {
   readonly news: AlertNews;
   readonly drawMap: Message['drawMap'];
 }
+
+/** A message that is delayed by more than this says so. */
+const LATE_AFTER_MS = 60_000;
 
 type Registry = Pick<AlertSurroundings, 'devices' | 'zoneNames'>;
 
@@ -43,6 +48,7 @@ export class JobComposer {
   readonly #context: ComposerContext;
   readonly #alerts: SendJob['alerts'];
   readonly #registry: Registry;
+  readonly #nowMs = Date.now();
   readonly #written = new Map<string, Written>();
 
   private constructor(context: ComposerContext, alerts: SendJob['alerts'], registry: Registry) {
@@ -55,7 +61,7 @@ export class JobComposer {
     const all = Object.values(alerts);
     const [devices, zoneNames] = await Promise.all([
       context.registry.readDevices(all.flatMap(devicesOf)),
-      context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones)),
+      context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones.concat(latest.evidence.zone ?? []))),
       context.registry.refresh(),
     ]);
     return new JobComposer(context, alerts, { devices, zoneNames });
@@ -74,7 +80,7 @@ export class JobComposer {
       const zones = isPublic
         ? 'public'
         : intersectZones(account === undefined ? item.reach : account.zones, channel.zones);
-      return this.#write(item, { zones, language, timeZone });
+      return this.#write(item, message, { zones, language, timeZone, home: subscriber?.position });
     });
     const leaveToken = subscriber
       ? tokenOf(keyRing, subscriber.id)
@@ -101,27 +107,39 @@ export class JobComposer {
     };
   }
 
-  #write(item: JobItem, reader: Reader): Written {
+  #write(item: JobItem, message: AlertMessage, reader: Reader): Written {
     const { kind, reason, version } = item;
-    const key = JSON.stringify([item.alert, version, kind, reason, reader]);
+    const alert = this.#alerts[item.alert];
+    if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
+    const snapshot = snapshotAt(alert, version);
+    const nowMs = this.#nowMs;
+    const lateByMs = latenessMs(message, snapshot.decidedMs, nowMs);
+    const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, reader]);
     const known = this.#written.get(key);
     if (known !== undefined) return known;
     const { directory, registry, maps, publicUrl } = this.#context;
-    const alert = this.#alerts[item.alert];
-    if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
-    const { zones, language, timeZone } = reader;
-    const snapshot = snapshotAt(alert, version);
-    const rule = registry.rules.get(alert.rule)?.definition;
-    const around = { ...this.#registry, rule, cause: directory.causes.get(alert.id) ?? null };
+    const { zones, language, timeZone, home } = reader;
+    const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
+    const around = { ...this.#registry, rule, parsedRule, cause: directory.causes.get(alert.id) ?? null };
     const view =
       zones === 'public' ? toSubscriberView(alert, snapshot, around) : toZoneView(alert, snapshot, around, zones);
-    const news = describeNews(view, { language, timeZone, publicUrl, kind, reason });
+    const facts = { ...findFacts(alert, snapshot, around, zones), home };
+    const news = describeNews(view, facts, { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs });
     const { wave } = view;
     const drawMap =
-      wave === null || news.places.length === 0
+      wave === null || !news.isWarning
         ? undefined
-        : async () => await maps.find(wave, zones === 'public' ? [] : findVotes(snapshot, around, zones));
+        : async () => {
+            const votes = zones === 'public' ? [] : findVotes(snapshot, around, zones);
+            return await maps.find(JSON.stringify([alert.id, zones]), { wave, votes });
+          };
     this.#written.set(key, { news, drawMap });
     return { news, drawMap };
   }
+}
+
+/** Zero if it is on time. Summaries, escalations and reminders are meant to follow their transition later. */
+function latenessMs({ purpose, dueMs }: AlertMessage, decidedMs: number, nowMs: number): number {
+  const delayMs = nowMs - (purpose === 'alert' ? Math.min(dueMs, decidedMs) : dueMs);
+  return delayMs > LATE_AFTER_MS ? delayMs : 0;
 }

@@ -41,7 +41,7 @@ test('an alert is told in one mail, whose id is that of its delivery', async () 
   assert.deepEqual(mail.recipients, ['marta@example.org']);
   assert.equal(headerOf(mail, 'subject'), 'Strong motion, severe');
   const text = partOf(mail, 'text/plain');
-  assert.match(text, /^SEVERE\. Strong motion, began at \d\d:\d\d:\d\d CST\./);
+  assert.match(text, /^Strong motion\s+Severe, began at \d\d:\d\d:\d\d CST/);
   assert.ok(text.includes(`https://alerts.example.org/alerts/${id}#take`), text);
   const { rows } = await eventually(async () => {
     const found = await platform.stores.database.query<{ id: string; state: string; attempts: number }>(
@@ -59,9 +59,9 @@ test('an exercise says so before anything else, in the subject too', async () =>
   await platform.tell('raised', { subject: 'dev-2', status: 'Exercise' });
   const mail = await nextMail();
   assert.equal(headerOf(mail, 'subject'), 'Exercise: Strong motion');
-  assert.match(partOf(mail, 'text/plain'), /^EXERCISE\. NOTHING HAS HAPPENED\./);
+  assert.match(partOf(mail, 'text/plain'), /^Exercise: Strong motion\s+Exercise\. This is not a real alert\./);
   const page = partOf(mail, 'text/html').replace(/<style>.*<\/style>|<[^>]+>/gs, ' ');
-  assert.match(page.slice(page.indexOf('Strong motion') + 13).trim(), /^Exercise\. Nothing has happened\./);
+  assert.match(page.slice(page.indexOf('Strong motion') + 13).trim(), /^Exercise\. This is not a real alert\./);
 });
 
 test('what people have written stays text, and makes no header', async () => {
@@ -97,7 +97,7 @@ test('people hear that it was false, and nothing of what is no news', async () =
   await nextMail();
   await platform.tell('updated', { subject: 'dev-4', severity: 'Moderate' });
   await platform.tell('updated', { subject: 'dev-4', severity: 'Severe' });
-  await platform.tell('cancelled', { subject: 'dev-4', severity: 'Severe' });
+  await platform.tell('cancelled', { subject: 'dev-4', severity: 'Severe', actor: 'operator:marta' });
   await eventually(() => assert.equal(server.mails.length, 3));
   assert.ok(server.mails.some((mail) => headerOf(mail, 'subject').startsWith('False alarm: ')));
 });

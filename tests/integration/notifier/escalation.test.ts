@@ -108,7 +108,7 @@ test('of a storm the first ones come at once, and all others in one mail', async
   });
   await database.query(`UPDATE deliveries SET due_at = due_at - interval '1 hour' WHERE route_id = 'stormy'`);
   await eventually(() => assert.equal(to('marta').length, 3));
-  const summary = to('marta').find((mail) => headerOf(mail, 'subject') === '4 alerts');
+  const summary = to('marta').find((mail) => headerOf(mail, 'subject').endsWith(', and 3 more alerts'));
   assert.ok(summary);
   assert.equal(partOf(summary, 'text/plain').match(/is open/g)?.length, 4);
 });

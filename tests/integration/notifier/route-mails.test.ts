@@ -17,7 +17,7 @@ before(async () => {
   await platform.addPerson('marta');
   await platform.addMailChannel(server.port);
   await platform.addRoute({ id: 'everything', to: { people: ['marta'] }, channels: ['mail'] });
-  await platform.startNotifier();
+  await platform.startNotifier({ TELLTALE_NOTIFIER_MAP_WAIT_MS: '60000' });
 });
 beforeEach(() => {
   server.mails.length = 0;

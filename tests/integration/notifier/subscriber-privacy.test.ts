@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { publicPageSchema } from '../../../contracts/api/public.ts';
-import { paint } from '../../../services/notifier/map/alert-maps.ts';
 import { drawMap } from '../../../services/notifier/map/draw-map.ts';
+import { paint } from '../../../services/notifier/map/paint.ts';
 import { DEVICE_DATA, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { headerOf, MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
@@ -19,7 +19,7 @@ before(async () => {
   await platform.addPerson('ana', { role: 'admin' });
   await platform.addRoute({ id: 'duty', to: { people: ['ana'] }, channels: ['mail'], rules: ['earthquake'] });
   origin = await platform.startApi();
-  await platform.startNotifier();
+  await platform.startNotifier({ TELLTALE_NOTIFIER_MAP_WAIT_MS: '60000' });
 });
 after(async () => {
   await platform[Symbol.asyncDispose]();

@@ -24,7 +24,7 @@ const BY_THEMSELVES = [
   'platform/http/service-certificate.ts', // as TLS reads them
   'platform/http/tls-files.ts', // TLS itself reads them
   'platform/redis/script.ts',
-  'services/notifier/map/alert-maps.ts', // what pictures are made with
+  'services/notifier/map/paint.ts', // the rasterizer's WebAssembly
   'services/notifier/map/fonts.ts',
   'services/notifier/map/land.ts',
 ];

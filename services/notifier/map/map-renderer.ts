@@ -1,0 +1,36 @@
+import { extname } from 'node:path';
+import { Piscina } from 'piscina';
+import type { MapRequest } from './alert-maps.ts';
+
+/** Renders maps in one worker thread, which starts with the first request. */
+export class MapRenderer {
+  #pool: Piscina<MapRequest, Uint8Array> | undefined;
+  #first: Promise<unknown> | undefined;
+  #isClosed = false;
+
+  async render(request: MapRequest): Promise<Buffer> {
+    if (this.#isClosed) throw new Error('the map renderer is closed');
+    const rendering = (this.#pool ??= startThread()).run(request);
+    this.#first ??= rendering.catch(() => undefined);
+    return Buffer.from(await rendering);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    // Node 20 aborts the process if a thread is terminated while it loads its modules.
+    await this.#first;
+    await this.#pool?.destroy();
+  }
+}
+
+function startThread(): Piscina<MapRequest, Uint8Array> {
+  const pool = new Piscina<MapRequest, Uint8Array>({
+    filename: new URL(`./map-thread${extname(import.meta.url)}`, import.meta.url).href,
+    minThreads: 1,
+    maxThreads: 1,
+    idleTimeout: Infinity,
+  });
+  // A thread that dies while idle is replaced; without a listener it would end the process.
+  pool.on('error', () => undefined);
+  return pool;
+}

@@ -1,0 +1,49 @@
+import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import type { ServiceContext } from '../../../platform/lifecycle/run-service.ts';
+import type { NotifierConfig } from '../config.ts';
+import type { Directory } from '../directory/directory.ts';
+import type { RegistryView } from '../directory/registry-view.ts';
+import { AlertMaps, type MapRequest } from './alert-maps.ts';
+import { MapRenderer } from './map-renderer.ts';
+
+interface MapsContext extends Pick<ServiceContext<NotifierConfig>, 'config' | 'log' | 'resources'> {
+  readonly directory: Directory;
+  readonly registry: RegistryView;
+}
+
+const CHECK_NEED_EVERY_MS = 5000;
+/** Has a coast, towns and a label, so that it loads everything that a real map needs. */
+const WARM_UP: MapRequest = {
+  wave: {
+    origin: { type: 'Point', coordinates: [-98.4, 16.4] },
+    at: new Date(0).toISOString(),
+    depth_m: 10_000,
+    error_m: 0,
+    fast_m_s: 6000,
+    slow_m_s: 3500,
+  },
+  votes: [{ name: 'Warm-up', position: { lat: 16.7, lon: -98.4 }, order: 1 }],
+};
+
+/** The rendering thread is warmed up after the start, and only once there are an earthquake rule and an email channel. */
+export function openMaps({ config, log, resources, directory, registry }: MapsContext): AlertMaps {
+  const renderer = new MapRenderer();
+  const render = async (request: MapRequest): Promise<Buffer | undefined> => {
+    clearInterval(timer);
+    return await renderer.render(request).catch((error: unknown) => {
+      log.warn({ err: error }, 'a map could not be rendered; emails are sent without it');
+      return undefined;
+    });
+  };
+  const warmUpIfNeeded = async (): Promise<void> => {
+    if (![...directory.channels.values()].some(({ configuration }) => configuration.kind === 'email')) return;
+    await registry.refresh();
+    if ([...registry.rules.values()].some(({ rule }) => rule && isEarthquakeRule(rule))) await render(WARM_UP);
+  };
+  const timer = setInterval(() => void warmUpIfNeeded().catch(() => undefined), CHECK_NEED_EVERY_MS).unref();
+  resources.defer('map renderer', async () => {
+    clearInterval(timer);
+    await renderer.close();
+  });
+  return new AlertMaps(render, config.TELLTALE_NOTIFIER_MAP_WAIT_MS);
+}

@@ -1,0 +1,39 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { Evidence, Severity } from '../../../core/alerts/alert.ts';
+import type { Position } from '../../../core/geo/position.ts';
+import type { EndCause } from '../../../core/notifications/tracked-alert.ts';
+
+/** The evidence of a single-device alert. */
+export interface Measurement {
+  readonly ruleKind: string;
+  readonly device: string;
+  readonly evidence: Evidence;
+  readonly reading: Alert['strongest'];
+  /** Event time of the evidence, Unix milliseconds. */
+  readonly atMs: number;
+  /** The rule's comparison; undefined once the rule is deleted. */
+  readonly when: 'above' | 'below' | 'beyond' | 'inside' | 'outside' | undefined;
+  readonly zoneName: string | undefined;
+}
+
+export interface AlertEnd {
+  readonly cause: EndCause;
+  readonly isByOperator: boolean;
+  /** The operator's reason. */
+  readonly note: string | null;
+  readonly change: 'rule-deleted' | 'rule-disabled' | 'device-disabled' | 'changed';
+  readonly peakSeverity: Severity;
+}
+
+/** What a message says beyond the API's view of an alert, already limited to what its recipient may see. */
+export interface AlertFacts {
+  /** Undefined while it is active. */
+  readonly end: AlertEnd | undefined;
+  /** The current one; for an ended alert, the one at its peak severity. */
+  readonly measurement: Measurement | undefined;
+  readonly instruction: string | undefined;
+  /** Undefined for other alerts. `raisedMs` is by the platform's clock, which devices cannot skew. */
+  readonly earthquake: { readonly raisedMs: number; readonly strongWithinM: number } | undefined;
+  /** A subscriber's own location. */
+  readonly home?: Position | undefined;
+}

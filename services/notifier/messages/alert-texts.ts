@@ -1,0 +1,114 @@
+import type { Language } from './texts.ts';
+
+const en = {
+  near: (what: string, place: string) => `${what} near ${place}`,
+  beganAt: (time: string) => `began at ${time}`,
+  /** Title prefixes. */
+  outcomes: {
+    resolved: 'Resolved',
+    missed: 'Already over',
+    'false-alarm': 'False alarm',
+    unwatched: 'No longer monitored',
+    lost: 'Status unknown',
+  },
+  resolved: 'This alert is over.',
+  missed: 'This alert began and ended before you were notified.',
+  cancelledByOperator: 'This was a false alarm: an operator cancelled it.',
+  cancelledByRecount: 'This was a false alarm: too few nearby stations confirmed it.',
+  reason: (note: string) => `Reason: ${note}`,
+  unwatched: (why: string) => `No longer monitored: ${why}. The condition may still be present.`,
+  unwatchedBecause: {
+    'rule-deleted': 'the rule was deleted',
+    // Deleting a rule disables it first.
+    'rule-disabled': 'the rule was disabled or deleted',
+    'device-disabled': 'the device was disabled',
+    changed: 'the configuration changed',
+  },
+  lost: 'Telltale lost track of this alert and does not know whether it is over. Check the situation.',
+  worsened: (severity: string) => `This alert has worsened. Its severity is now: ${severity}.`,
+  escalation: 'Nobody has acknowledged it yet.',
+  reminder: 'It is still active and unacknowledged.',
+  late: (delay: string) => `This message is late by ${delay}.`,
+  shakingPassed: 'The first strong shaking has already passed.',
+  began: (time: string) => `It began at ${time}.`,
+  lasted: (duration: string, time: string) => `It began at ${time} and lasted ${duration}.`,
+  peak: (severity: string) => `Peak severity: ${severity}.`,
+  measured: (device: string, value: string) => `${device} measured ${value}`,
+  changed: (device: string, rate: string) => `The value at ${device} changed by ${rate}`,
+  deviated: (device: string, score: string) => `${device} deviated from its baseline with a score of ${score}`,
+  comparisons: {
+    above: (limit: string) => `, above ${limit}.`,
+    below: (limit: string) => `, below ${limit}.`,
+    beyond: (limit: string) => `, outside ±${limit}.`,
+    unknown: (limit: string) => ` (threshold: ${limit}).`,
+  },
+  recovered: (value: string) => `It recovered to ${value}.`,
+  silent: (device: string, time: string, limit: string) =>
+    `${device} sent no readings for more than ${limit} after ${time}.`,
+  geofence: (device: string, when: 'inside' | 'outside', zone: string | undefined) =>
+    `${device} reported a position ${when} ${zone === undefined ? 'the monitored zone' : `the zone ${zone}`}.`,
+  triggered: (votes: number, expected: number | undefined, km: string) =>
+    `${votes} stations within ${km} km triggered${expected === undefined ? '' : `, of ${expected} expected`}.`,
+  detectedIn: (seconds: number) => `Detected in ${seconds} s.`,
+  highest: (device: string, value: string) => `Highest reading: ${value} at ${device}.`,
+  advice: 'Drop, cover and hold on.',
+  arrives: (zone: string) => `Estimated arrival of strong shaking, ${zone}`,
+  yourLocation: (place: string) => `Your location, ${place}`,
+  weaker: (place: string) => `${place} (weaker shaking expected)`,
+};
+
+const es: typeof en = {
+  near: (what, place) => `${what} cerca de ${place}`,
+  beganAt: (time) => `empezó a las ${time}`,
+  outcomes: {
+    resolved: 'Resuelta',
+    missed: 'Ya terminó',
+    'false-alarm': 'Falsa alarma',
+    unwatched: 'Ya no se supervisa',
+    lost: 'Estado desconocido',
+  },
+  resolved: 'Esta alerta ha terminado.',
+  missed: 'Esta alerta empezó y terminó antes de que se te notificara.',
+  cancelledByOperator: 'Fue una falsa alarma: un operador la canceló.',
+  cancelledByRecount: 'Fue una falsa alarma: no la confirmaron suficientes estaciones cercanas.',
+  reason: (note) => `Motivo: ${note}`,
+  unwatched: (why) => `Ya no se supervisa: ${why}. Es posible que la situación continúe.`,
+  unwatchedBecause: {
+    'rule-deleted': 'se eliminó la regla',
+    'rule-disabled': 'se desactivó o eliminó la regla',
+    'device-disabled': 'se desactivó el dispositivo',
+    changed: 'cambió la configuración',
+  },
+  lost: 'Telltale perdió el seguimiento de esta alerta y no sabe si ha terminado. Comprueba la situación.',
+  worsened: (severity) => `Esta alerta ha empeorado. Su gravedad es ahora: ${severity}.`,
+  escalation: 'Nadie la ha reconocido todavía.',
+  reminder: 'Sigue activa y sin reconocer.',
+  late: (delay) => `Este mensaje llega con ${delay} de retraso.`,
+  shakingPassed: 'La primera sacudida fuerte ya ha pasado.',
+  began: (time) => `Empezó a las ${time}.`,
+  lasted: (duration, time) => `Empezó a las ${time} y duró ${duration}.`,
+  peak: (severity) => `Gravedad máxima: ${severity}.`,
+  measured: (device, value) => `${device} midió ${value}`,
+  changed: (device, rate) => `El valor de ${device} cambió ${rate}`,
+  deviated: (device, score) => `${device} se desvió de su referencia con un índice de ${score}`,
+  comparisons: {
+    above: (limit) => `, por encima de ${limit}.`,
+    below: (limit) => `, por debajo de ${limit}.`,
+    beyond: (limit) => `, fuera de ±${limit}.`,
+    unknown: (limit) => ` (umbral: ${limit}).`,
+  },
+  recovered: (value) => `Volvió a ${value}.`,
+  silent: (device, time, limit) => `${device} no envió lecturas durante más de ${limit} desde las ${time}.`,
+  geofence: (device, when, zone) =>
+    `${device} indicó una posición ${when === 'inside' ? 'dentro' : 'fuera'} de la zona ${zone ?? 'supervisada'}.`,
+  triggered: (votes, expected, km) =>
+    `Se activaron ${votes} estaciones en un radio de ${km} km${expected === undefined ? '' : `, de ${expected} previstas`}.`,
+  detectedIn: (seconds) => `Detectado en ${seconds} s.`,
+  highest: (device, value) => `Lectura más alta: ${value} en ${device}.`,
+  advice: 'Agáchate, cúbrete y sujétate.',
+  arrives: (zone) => `Llegada estimada de la sacudida fuerte, ${zone}`,
+  yourLocation: (place) => `Tu ubicación, ${place}`,
+  weaker: (place) => `${place} (se espera una sacudida más débil)`,
+};
+
+export const ALERT_TEXTS: Readonly<Record<Language, typeof en>> = { en, es };

@@ -1,0 +1,54 @@
+import type { SendReason } from '../../../core/notifications/delivery.ts';
+import type { EndCause } from '../../../core/notifications/tracked-alert.ts';
+import type { AlertEnd } from './alert-facts.ts';
+import { ALERT_TEXTS } from './alert-texts.ts';
+import { formatDuration, joinPresent, withoutControls } from './format.ts';
+import { wordOf } from './notice.ts';
+import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
+import { TEXTS, type Language } from './texts.ts';
+
+export type Outcome = EndCause | 'missed';
+
+export const outcomeOf = ({ cause }: AlertEnd, reason: SendReason): Outcome =>
+  cause === 'resolved' && reason === 'missed' ? 'missed' : cause;
+
+/** `Exercise: Resolved: Too warm: Freezer 2`. Whether it is real always comes first. */
+export function titleOf(alert: RecipientAlert, outcome: Outcome | undefined, language: Language): string {
+  const texts = ALERT_TEXTS[language];
+  const { status, headline, near, wave } = alert;
+  const device = isFullAlert(alert) ? alert.device : null;
+  const parts = [
+    status === 'Actual' ? undefined : wordOf(status, language),
+    outcome && texts.outcomes[outcome],
+    device === null && wave !== null && near !== null ? texts.near(headline, near.name) : headline,
+    device?.name,
+  ];
+  return withoutControls(joinPresent(parts, ': '));
+}
+
+/** Why an active alert is sent again; undefined for its first message. */
+export function describeReason({ severity }: RecipientAlert, reason: SendReason, language: Language) {
+  const texts = ALERT_TEXTS[language];
+  if (reason === 'worsened') return texts.worsened(TEXTS[language].severities[severity]);
+  return reason === 'escalation' || reason === 'reminder' ? texts[reason] : undefined;
+}
+
+export function describeEnd(end: AlertEnd, reason: SendReason, language: Language): string {
+  const texts = ALERT_TEXTS[language];
+  const outcome = outcomeOf(end, reason);
+  if (outcome === 'unwatched') return texts.unwatched(texts.unwatchedBecause[end.change]);
+  if (outcome !== 'false-alarm') return texts[outcome];
+  if (!end.isByOperator) return texts.cancelledByRecount;
+  return joinPresent([texts.cancelledByOperator, end.note ? texts.reason(withoutControls(end.note)) : undefined], ' ');
+}
+
+/** When an ended alert began. Only a resolved one has a known duration, and a false one has no peak. */
+export function describeCourse(alert: RecipientAlert, end: AlertEnd, began: string, language: Language): string {
+  const texts = ALERT_TEXTS[language];
+  if (end.cause === 'false-alarm') return texts.began(began);
+  const start =
+    end.cause === 'resolved' && alert.ended_at !== null
+      ? texts.lasted(formatDuration(Math.max(0, Date.parse(alert.ended_at) - Date.parse(alert.began_at))), began)
+      : texts.began(began);
+  return `${start} ${texts.peak(TEXTS[language].severities[end.peakSeverity])}`;
+}

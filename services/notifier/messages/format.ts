@@ -1,0 +1,74 @@
+import type { Language } from './texts.ts';
+
+export interface Locale {
+  readonly language: Language;
+  readonly timeZone: string;
+}
+
+/** Cached: creating a formatter takes longer than writing a message. */
+const formatters = new Map<string, Intl.DateTimeFormat>();
+
+function formatterOf(language: string, options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat {
+  const key = JSON.stringify([language, options]);
+  const known = formatters.get(key) ?? new Intl.DateTimeFormat(language, options);
+  formatters.set(key, known);
+  return known;
+}
+
+/** `17:39:39 CST` */
+export function formatTime(ms: number, timeZone: string, language: Language, withZone = true): string {
+  const options = { timeZone, hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' } as const;
+  const time = formatterOf(language, options).format(ms);
+  return withZone ? `${time} ${zoneName(ms, timeZone)}` : time;
+}
+
+/** `17:39:39 CST`, followed by the date unless it is today in that time zone. */
+export function formatMoment(ms: number, { language, timeZone }: Locale, nowMs: number): string {
+  const dates = formatterOf(language, { timeZone, dateStyle: 'long' });
+  const [time, date] = [formatTime(ms, timeZone, language), dates.format(ms)];
+  return date === dates.format(nowMs) ? time : `${time} ${{ en: 'on', es: 'del' }[language]} ${date}`;
+}
+
+/** `CST`, or the UTC offset if English has no abbreviation for the zone. */
+export function zoneName(ms: number, timeZone: string): string {
+  const parts = formatterOf('en-US', { timeZone, timeZoneName: 'short' }).formatToParts(ms);
+  return parts.find(({ type }) => type === 'timeZoneName')?.value ?? timeZone;
+}
+
+/** `5 min 12 s`: the largest unit and the next one, in symbols that all languages share. */
+export function formatDuration(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  const parts = [
+    [Math.floor(seconds / 86_400), 'd'],
+    [Math.floor(seconds / 3600) % 24, 'h'],
+    [Math.floor(seconds / 60) % 60, 'min'],
+    [seconds % 60, 's'],
+  ] as const;
+  const first = parts.findIndex(([count]) => count > 0);
+  if (first === -1) return '<1 s';
+  return parts
+    .slice(first, first + 2)
+    .flatMap(([count, unit]) => (count === 0 ? [] : `${count} ${unit}`))
+    .join(' ');
+}
+
+const UNIT_SYMBOLS: ReadonlyMap<string, string> = new Map([
+  ['m/s2', 'm/s²'],
+  ['Cel', '°C'],
+  ['%RH', '%'],
+]);
+
+export const unitSymbol = (unit: string): string => UNIT_SYMBOLS.get(unit) ?? unit;
+
+/** @param digits significant digits; the integer part is never rounded */
+export function formatValue(value: number, unit: string | null, language: Language, digits: number): string {
+  const maximumSignificantDigits = Math.min(21, Math.max(digits, Math.abs(value).toFixed(0).length));
+  const number = value.toLocaleString(language, { maximumSignificantDigits });
+  return unit === null ? number : `${number} ${unitSymbol(unit)}`;
+}
+
+/** User text must not add lines to a message, or headers to an email. */
+export const withoutControls = (text: string): string => text.replace(/\p{Cc}+/gu, ' ').trim();
+
+export const joinPresent = (parts: readonly (string | undefined)[], separator: string): string =>
+  parts.filter((part) => part !== undefined && part !== '').join(separator);

@@ -1,0 +1,71 @@
+import type { Zones } from '../../../control/zone-scope.ts';
+import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import type { Rule } from '../../../core/detection/rule.ts';
+import { overlapsZones } from '../../../core/notifications/route-match.ts';
+import type { Snapshot, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import type { AlertEnd, AlertFacts, Measurement } from '../messages/alert-facts.ts';
+import { toSubscriberView, toZoneView, type AlertSurroundings } from './recipient-view.ts';
+
+interface Sources extends AlertSurroundings {
+  /** Undefined if it is deleted, or this release cannot parse it. */
+  readonly parsedRule: Rule | undefined;
+}
+
+export function findFacts(
+  alert: TrackedAlert,
+  snapshot: Snapshot,
+  sources: Sources,
+  zones: Zones | 'public',
+): AlertFacts {
+  const { kind, evidence } = snapshot;
+  // A machine that gets every transition may be sent an active version of an alert that has ended since.
+  const cause = kind === 'cleared' || kind === 'cancelled' ? (alert.end ?? 'resolved') : undefined;
+  // An absence is dated by its first transition: an acknowledgement repeats the evidence with a later time.
+  const measured = cause !== undefined || alert.ruleKind === 'absence' ? alert.peak : snapshot;
+  const isPublic = zones === 'public';
+  return {
+    end: cause && {
+      cause,
+      isByOperator: snapshot.actor !== 'detection',
+      note: snapshot.note,
+      change: isPublic ? 'changed' : findChange(alert, sources),
+      peakSeverity: alert.peak.severity,
+    },
+    measurement: isPublic ? undefined : findMeasurement(alert, measured, sources, zones),
+    instruction: isPublic ? undefined : sources.parsedRule?.cap?.instruction,
+    earthquake: isEarthquake({ rule_kind: alert.ruleKind, kind, evidence }, sources.parsedRule)
+      ? { raisedMs: alert.raisedMs, strongWithinM: toSubscriberView(alert, snapshot, sources).strong_within_km * 1000 }
+      : undefined,
+  };
+}
+
+/** The transition does not say why monitoring ended, so this reads it from the current registry. */
+function findChange({ subject }: TrackedAlert, { rule, parsedRule, devices }: Sources): AlertEnd['change'] {
+  if (rule === undefined) return 'rule-deleted';
+  if (parsedRule?.enabled === false) return 'rule-disabled';
+  return devices.get(subject)?.disabled === true ? 'device-disabled' : 'changed';
+}
+
+function findMeasurement(
+  alert: TrackedAlert,
+  snapshot: Snapshot,
+  sources: Sources,
+  zones: Zones,
+): Measurement | undefined {
+  const { kind, evidence, atMs } = snapshot;
+  // An alert first seen at its end has only the reading that resolved it.
+  if (kind === 'cleared' || kind === 'cancelled') return undefined;
+  const { device, strongest } = toZoneView(alert, snapshot, sources, zones);
+  if (device === null) return undefined;
+  const { parsedRule: rule, zoneNames } = sources;
+  const { zone } = evidence;
+  return {
+    ruleKind: alert.ruleKind,
+    device: device.name,
+    evidence,
+    reading: strongest,
+    atMs,
+    when: rule?.kind === alert.ruleKind && 'when' in rule ? rule.when : undefined,
+    zoneName: zone !== undefined && overlapsZones(zones, [zone]) ? zoneNames.get(zone) : undefined,
+  };
+}

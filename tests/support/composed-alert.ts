@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import type { StoredChannel } from '../../control/channels/stored-channel.ts';
+import { ruleSchema } from '../../core/detection/rule.ts';
+import type { Position } from '../../core/geo/position.ts';
+import type { SendReason } from '../../core/notifications/delivery.ts';
+import { trackChange, type AlertChange, type TrackedAlert } from '../../core/notifications/tracked-alert.ts';
+import { KeyRing } from '../../platform/crypto/key-ring.ts';
+import { placeOfEmail } from '../../control/subscribers/subscriptions.ts';
+import { writeAlertMail } from '../../services/notifier/messages/alert-mail.ts';
+import type { Language } from '../../services/notifier/messages/texts.ts';
+import { JobComposer, type ComposerContext } from '../../services/notifier/send/job-composer.ts';
+import type { AlertMessage } from '../../services/notifier/send-job.ts';
+import { SOUTH } from './earthquakes.ts';
+
+const keyRing = KeyRing.parse(KeyRing.createKey('test'));
+const SUBSCRIBER = '00000000-0000-4000-8000-000000000001';
+
+/** Folds transitions into an alert. Each inherits from the first, and happened `agoS` seconds ago. */
+export function track(...changes: readonly (Partial<AlertChange> & { readonly agoS?: number })[]): TrackedAlert {
+  const nowUs = Date.now() * 1000;
+  let alert: TrackedAlert | undefined;
+  for (const [index, change] of changes.entries()) {
+    const atUs = nowUs - (change.agoS ?? 0) * 1e6;
+    alert = trackChange(alert, {
+      ...{ alert_id: 'a1', rule: 'mains', rule_kind: 'threshold', subject: 'meter', headline: 'Low voltage' },
+      ...{ severity: 'Minor', status: 'Actual', actor: 'detection', position: null, zones: ['south'] },
+      evidence: { rule_version: 1, readings: [] },
+      ...changes[0],
+      ...{ version: index + 1, kind: index === 0 ? 'raised' : 'updated', at_us: atUs, decided_us: atUs },
+      ...change,
+    });
+  }
+  assert.ok(alert);
+  return alert;
+}
+
+export interface Setting {
+  /** Left out for a deleted rule. */
+  readonly rule?: object | undefined;
+  readonly reason?: SendReason;
+  readonly language?: Language;
+  readonly zones?: readonly string[];
+  readonly isDeviceDisabled?: boolean;
+  /** Makes the recipient a public subscriber. */
+  readonly home?: Position;
+}
+
+/** What the notifier writes for one recipient, with the directory and the registry in memory. */
+export async function compose(alert: TrackedAlert, setting: Setting) {
+  const { rule, reason = 'raised', language = 'en', zones = null, home } = setting;
+  const device = (id: string, name: string, metrics: [string, string][]) =>
+    [
+      id,
+      { id, name, zones: ['south'], position: SOUTH, disabled: setting.isDeviceDisabled, metrics: new Map(metrics) },
+    ] as const;
+  const subscriber = {
+    ...{ id: SUBSCRIBER, language, time_zone: 'UTC', position: home },
+    email_sealed: keyRing.seal('eva@example.org', placeOfEmail(SUBSCRIBER)),
+  };
+  const context = {
+    keyRing,
+    publicUrl: 'https://alerts.example.org',
+    directory: {
+      ...{ accounts: new Map([['ana', { language, zones }]]), routes: new Map(), causes: new Map() },
+      findSubscriber: () => subscriber,
+    },
+    registry: {
+      rules: new Map(rule ? [[alert.rule, { definition: rule, rule: ruleSchema.parse(rule) }]] : []),
+      refresh: () => undefined,
+      readDevices: () => new Map([device('meter', 'Mains meter', [['v', 'V']]), device('south-family', 'Pier', [])]),
+      readZoneNames: () => new Map([['south', 'South']]),
+    },
+  } as unknown as ComposerContext;
+  const { version, kind, decidedMs } = alert.latest;
+  const isRequest = reason === 'escalation' || reason === 'reminder';
+  const planned: AlertMessage = {
+    ...{ id: 'm1', channel: 'mail', route: null, recipient: home ? `subscriber:${SUBSCRIBER}` : 'account:ana' },
+    ...{ purpose: isRequest ? reason : 'alert', dueMs: isRequest ? Date.now() : decidedMs },
+    items: [{ alert: alert.id, version, kind, reason, reach: null }],
+  };
+  const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };
+  const channel = { zones: null, configuration: { kind: 'email' } } as StoredChannel;
+  const message = (await JobComposer.open(context, job)).compose(planned, channel);
+  const [news] = message.news;
+  assert.ok(news);
+  const frame = { language, timeZone: 'UTC', sentMs: Date.now(), reason: '', leaveUrl: message.leaveUrl };
+  return { news, mail: writeAlertMail(news, frame), hasMap: message.drawMap !== undefined };
+}

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { AlertMaps, type MapRequest } from '../../../../services/notifier/map/alert-maps.ts';
+
+const version = (depth: number) => ({ wave: { depth_m: depth }, votes: [] }) as unknown as MapRequest;
+
+function openMaps() {
+  const started: { readonly depth: number; readonly finish: () => void }[] = [];
+  const render = async ({ wave: { depth_m: depth } }: MapRequest) =>
+    await new Promise<Buffer>((resolve) => started.push({ depth, finish: () => resolve(Buffer.of(depth)) }));
+  return { maps: new AlertMaps(render, 300), started };
+}
+
+test('emails go without a map that is over its budget, wait for it only once, and get it when it is ready', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { maps, started } = openMaps();
+  const first = maps.find('quake', version(1));
+  t.mock.timers.tick(300);
+  assert.equal(await first, undefined);
+  assert.equal(await maps.find('quake', version(1)), undefined);
+  started[0]?.finish();
+  await nextTurn();
+  assert.deepEqual(await maps.find('quake', version(1)), Buffer.of(1));
+  assert.equal(started.length, 1);
+});
+
+test('of a changing earthquake only the newest waiting map is rendered, and never for another audience', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { maps, started } = openMaps();
+  const found = [...[1, 2, 3, 4].map((depth) => maps.find('staff', version(depth))), maps.find('public', version(9))];
+  for (const index of [0, 1, 2]) {
+    assert.equal(started.length, index + 1);
+    started[index]?.finish();
+    await nextTurn();
+  }
+  assert.deepEqual(
+    (await Promise.all(found)).map((png) => png?.[0]),
+    [1, 4, 4, 4, 9],
+  );
+});

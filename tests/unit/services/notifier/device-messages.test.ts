@@ -1,0 +1,168 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { endAsLost } from '../../../../core/notifications/tracked-alert.ts';
+import { summaryTitle } from '../../../../services/notifier/messages/alert-news.ts';
+import { formatMoment } from '../../../../services/notifier/messages/format.ts';
+import { compose, track, type Setting } from '../../../support/composed-alert.ts';
+
+const COMMON = { id: 'mains', version: 1, severity: 'Minor', headline: 'Low voltage', scope: { metrics: ['v'] } };
+const LIMITS = { when: 'below', limit: 207, clear_limit: 210 };
+const rule = { ...COMMON, ...LIMITS, kind: 'threshold', cap: { instruction: 'Start the generator.' } };
+const reading = (value: number, limit = 207, more = {}) => ({
+  evidence: { rule_version: 1, limit, readings: [{ device: 'meter', metric: 'v', time_us: 0, value }], ...more },
+});
+const RECOVERED = [
+  { ...reading(205.2), agoS: 312 },
+  { ...reading(150, 180), severity: 'Extreme', agoS: 100 },
+  { ...reading(230, 210), kind: 'cleared' },
+] as const;
+
+async function assertSays(alert: Parameters<typeof compose>[0], setting: Setting, en: RegExp, es: RegExp) {
+  assert.match((await compose(alert, { ...setting, language: 'es' })).mail.text, es);
+  const english = await compose(alert, setting);
+  assert.match(english.mail.text, en);
+  return english;
+}
+
+test('an alert names the device, the exact value, the threshold and the instruction', async () => {
+  const { news, mail } = await assertSays(
+    track(reading(205.2)),
+    { rule },
+    /\nMinor, began at .+\.\nMains meter measured 205\.2 V, below 207 V\.\nStart the generator\.\n\nAcknowledge:/,
+    /\nLeve, empezó a las .+\nMains meter midió 205,2 V, por debajo de 207 V\.\nStart the generator\./,
+  );
+  assert.match(mail.html, /205\.2 V, below 207 V.*Start the generator/s);
+  assert.doesNotMatch(news.text, /late/);
+});
+
+test('a comparison is never false through rounding, hysteresis or a deleted rule', async () => {
+  const proof = async (value: number, setting: Setting = { rule }) =>
+    (await compose(track(reading(value)), setting)).news.proof;
+  assert.equal(await proof(Math.fround(205.2)), 'Mains meter measured 205.2 V, below 207 V.');
+  assert.match((await proof(206.99999)) ?? '', /206\.99999\d* V, below 207 V/);
+  assert.equal(await proof(208), 'Mains meter measured 208 V (threshold: 207 V).');
+  assert.equal(await proof(200, {}), 'Mains meter measured 200 V (threshold: 207 V).');
+  assert.equal(await proof(200, { rule, zones: ['north'] }), undefined);
+});
+
+test('rate, deviation, absence and geofence alerts say what their rule compared', async () => {
+  for (const [kind, definition, evidence, expected] of [
+    [
+      'rate',
+      { ...LIMITS, over_s: 1, limit: -2, clear_limit: 0 },
+      reading(230, -2, { measure: -3.14159 }),
+      /changed by -3\.14 V\/s, below -2 V\/s\.$/,
+    ],
+    [
+      'deviation',
+      { measure: 'z_score', long_s: 9, noise_floor: 1, limit: 4, clear_limit: 2 },
+      reading(230, 4, { measure: 5.5 }),
+      /score of 5\.5, above 4\.$/,
+    ],
+    [
+      'absence',
+      { absent_s: 90 },
+      reading(230, 90, { measure: 90 }),
+      /no readings for more than 1 min 30 s after \d\d:/,
+    ],
+    [
+      'geofence',
+      { scope: {}, zone: 'south', when: 'outside' },
+      reading(1, 0, { zone: 'south' }),
+      /outside the zone South\.$/,
+    ],
+  ] as const) {
+    const { news } = await compose(track({ rule_kind: kind, ...evidence }), {
+      rule: { ...COMMON, kind, ...definition },
+    });
+    assert.match(news.proof ?? '', expected);
+  }
+});
+
+test('an all-clear gives the duration and the peak, and asks for nothing', async () => {
+  const { news, mail } = await assertSays(
+    track(...RECOVERED),
+    { rule, reason: 'resolved' },
+    /is over\.\n.+ lasted 5 min 12 s\. Peak severity: Extreme\.\nMains meter measured 150 V, below 180 V\. It recovered to 230 V\./,
+    /^Resuelta: .+ha terminado\..+duró 5 min 12 s\. Gravedad máxima: Extrema\..+150 V/s,
+  );
+  assert.equal(mail.subject, 'Resolved: Low voltage: Mains meter');
+  assert.equal(news.urgency, 'quiet');
+  assert.doesNotMatch(mail.text + mail.html, /#take|generator/);
+});
+
+test('a missed alert says that it came and went', async () => {
+  await assertSays(
+    track(...RECOVERED),
+    { rule, reason: 'missed' },
+    /^Already over: .+began and ended before you were notified.+Extreme.+150 V/s,
+    /^Ya terminó: .+empezó y terminó.+Extrema.+150 V/s,
+  );
+});
+
+test('an end through a configuration change says why, and is no false alarm', async () => {
+  const alert = track(reading(205.2), { kind: 'cancelled' });
+  for (const [setting, en, es] of [
+    [{}, /rule was deleted/, /se eliminó la regla/],
+    [{ rule: { ...rule, enabled: false } }, /rule was disabled/, /se desactivó o eliminó la regla/],
+    [{ rule, isDeviceDisabled: true }, /device was disabled/, /se desactivó el dispositivo/],
+    [{ rule }, /configuration changed/, /cambió la configuración/],
+  ] as const) {
+    const { mail } = await assertSays(alert, { ...setting, reason: 'cancelled' }, en, es);
+    assert.match(mail.subject, /^No longer monitored: /);
+    assert.doesNotMatch(mail.text + mail.html, /false alarm|is over/i);
+  }
+});
+
+test('a cancellation gives the reason of the operator', async () => {
+  const alert = track(reading(205.2), { kind: 'cancelled', actor: 'operator:ana', note: 'Loose\ncable' });
+  const setting = { rule, reason: 'cancelled' } as const;
+  await assertSays(alert, setting, /^False alarm: .+Reason: Loose cable/s, /^Falsa alarma: .+Motivo: Loose cable/s);
+});
+
+test('a lost alert is not reported as resolved', async () => {
+  const alert = endAsLost(track(reading(205.2)), Date.now());
+  const { mail } = await assertSays(alert, { rule, reason: 'resolved' }, /^Status unknown: .+lost track/s, /perdió/);
+  assert.doesNotMatch(mail.text, /Resolved|recovered|lasted/);
+});
+
+test('a worse severity says so', async () => {
+  const alert = track(RECOVERED[0], { ...RECOVERED[1], agoS: 0 });
+  await assertSays(alert, { rule, reason: 'worsened' }, /worsened.+Extreme/, /empeorado.+Extrema/);
+});
+
+test('a late message says so and stays loud while its condition holds; a reminder is not late', async () => {
+  const alert = track({ ...reading(150), severity: 'Extreme', agoS: 5 * 3600 });
+  const { news } = await assertSays(alert, { rule }, /late by 5 h\./, /5 h de retraso/);
+  assert.equal(news.urgency, 'emergency');
+  assert.equal(
+    (await compose(alert, { rule, reason: 'reminder' })).news.remark,
+    'It is still active and unacknowledged.',
+  );
+});
+
+test('a time has its date unless it is today for the recipient', () => {
+  const [ms, nowMs] = [Date.parse('2026-11-21T23:30:00Z'), Date.parse('2026-11-22T01:00:00Z')];
+  assert.equal(formatMoment(ms, { language: 'en', timeZone: 'America/Mexico_City' }, nowMs), '17:30:00 CST');
+  assert.equal(formatMoment(ms, { language: 'en', timeZone: 'UTC' }, nowMs), '23:30:00 UTC on November 21, 2026');
+  assert.equal(
+    formatMoment(ms, { language: 'es', timeZone: 'UTC' }, nowMs),
+    '23:30:00 UTC del 21 de noviembre de 2026',
+  );
+});
+
+test('urgency follows severity, and a summary names its worst real, active alert', async () => {
+  const alerts = [
+    track({ headline: 'Door' }),
+    track({ headline: 'Drill', severity: 'Extreme', status: 'Exercise' }),
+    track({ headline: 'Smoke', severity: 'Moderate' }),
+    track({ headline: 'Fire', severity: 'Extreme' }, { kind: 'cleared' }),
+  ];
+  const news = await Promise.all(alerts.map(async (alert) => (await compose(alert, { rule })).news));
+  assert.deepEqual(
+    news.map(({ urgency }) => urgency),
+    ['normal', 'normal', 'high', 'quiet'],
+  );
+  assert.equal(summaryTitle(news, 'en'), 'Smoke: Mains meter, and 3 more alerts');
+  assert.equal(summaryTitle(news, 'es'), 'Smoke: Mains meter, y 3 alertas más');
+});
