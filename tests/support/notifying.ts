@@ -83,6 +83,8 @@ export class Notifying implements AsyncDisposable {
       TELLTALE_API_PORT: String(port),
       TELLTALE_API_ADMIN_PORT: String(await findFreePort()),
       TELLTALE_API_TOKENS_DIR: mkdtempSync(join(tmpdir(), 'telltale-api-')),
+      // The default port could belong to another installation on this machine.
+      TELLTALE_API_ALERTS_URL: `http://127.0.0.1:${await findFreePort()}`,
       TELLTALE_API_PUBLIC_PAGE: 'true',
       ...settings,
     });

@@ -1,5 +1,6 @@
 import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { handleOf } from '../../../control/alerts/stored-alert.ts';
 import type { Rights } from '../../../control/sessions/find-rights.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { requestService } from '../../../platform/http/request-service.ts';
@@ -18,6 +19,13 @@ const ACCESS: Access = { needs: 'viewer', scope: 'zone' };
 /** With the rights that it was let in with. */
 type Admitted = AlertsBearer & Pick<Rights, 'role'>;
 
+interface Subscriber extends Admitted {
+  /** The rights that the database last returned. */
+  readonly rights: Rights;
+  /** Monotonic time at which the relay renews its token, unless the database confirms its rights before. */
+  renewAtMs: number;
+}
+
 export interface AlertRelayOptions {
   /** Of a broadcaster, `http://host:port`, or `https:` for mutual TLS. */
   readonly broadcaster: URL;
@@ -34,6 +42,10 @@ export interface AlertRelayOptions {
 const ANSWER_WITHIN_MS = 10_000;
 /** Together with what the rights are kept for, below the 5 s within which whoever loses a right loses it. */
 const LOOK_EVERY_MS = 1000;
+/** Rights that stay unconfirmed for this long mean that the database is down or hangs. */
+const OUTAGE_AFTER_MS = 3000;
+/** A third of a token's lifetime. */
+const RENEW_EVERY_MS = 20_000;
 /** What others wrote about where the request comes from, or who sends it. */
 const FORWARDING = new Set([
   // A service mesh routes by Host, so it must name the broadcaster. The request guard has already checked Origin.
@@ -53,12 +65,17 @@ const FORWARDING = new Set([
  */
 export class AlertRelay {
   readonly #options: AlertRelayOptions;
-  readonly #sockets = new Map<RelayedSocket, Admitted>();
+  readonly #sockets = new Map<RelayedSocket, Subscriber>();
   readonly #looking: NodeJS.Timeout;
 
   constructor(options: AlertRelayOptions) {
     this.#options = options;
-    this.#looking = setInterval(() => void this.#look(), LOOK_EVERY_MS);
+    this.#looking = setInterval(() => {
+      void this.#look();
+      this.#renewUnconfirmed().catch((error: unknown) =>
+        options.log.warn({ err: error }, 'a token could not be renewed'),
+      );
+    }, LOOK_EVERY_MS);
   }
 
   get size(): number {
@@ -92,10 +109,11 @@ export class AlertRelay {
       return refuse(client, 401, 'sign in: the token comes as the subprotocol bearer.<token>');
     const forbidden = refuseAccess(ACCESS, rights.value);
     if (forbidden !== undefined) return refuse(client, 403, forbidden.detail);
-    this.#connect(request, client, head, { ...bearer.value, role: rights.value.role });
+    const renewAtMs = performance.now() + OUTAGE_AFTER_MS;
+    this.#connect(request, client, head, { ...bearer.value, role: rights.value.role, rights: rights.value, renewAtMs });
   }
 
-  #connect(request: IncomingMessage, client: Duplex, head: Buffer, bearer: Admitted): void {
+  #connect(request: IncomingMessage, client: Duplex, head: Buffer, bearer: Subscriber): void {
     const { broadcaster, certificate, addressOf, sign, log } = this.#options;
     const forwardedFor = addressOf(request) ?? 'unknown';
     const headers = [
@@ -118,7 +136,7 @@ export class AlertRelay {
     });
     upstream.on('upgrade', (response, socket, first) => {
       socket.setTimeout(0);
-      if (head.length > 0) socket.write(head);
+      if (head.length > 0) client.unshift(head);
       if (first.length > 0) socket.unshift(first);
       const relayed = new RelayedSocket(client, socket, headOf(response));
       this.#sockets.set(relayed, bearer);
@@ -133,10 +151,23 @@ export class AlertRelay {
         const rights = await this.#options.findRights(bearer);
         if (!rights.ok) socket.close('the session has ended');
         else if (!isSame(rights.value, bearer)) socket.close('the rights of the account have changed');
+        else bearer.renewAtMs = performance.now() + OUTAGE_AFTER_MS;
       } catch (error) {
         // Nobody loses alerts because the database is away: who was let in stays until it answers.
         this.#options.log.debug({ err: error }, 'rights could not be looked up');
         return;
+      }
+    }
+  }
+
+  /** A console cannot get a new token without the database. The relay's token goes only to the broadcaster, for an open connection. */
+  async #renewUnconfirmed(): Promise<void> {
+    for (const [socket, subscriber] of this.#sockets) {
+      if (performance.now() < subscriber.renewAtMs) continue;
+      const { session, rights } = subscriber;
+      const { token } = await this.#options.tokens.issueForAlerts(handleOf(rights), { session, zones: rights.zones });
+      if (socket.sendUpstream(JSON.stringify({ type: 'authenticate', token }))) {
+        subscriber.renewAtMs = performance.now() + RENEW_EVERY_MS;
       }
     }
   }

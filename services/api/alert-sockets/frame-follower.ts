@@ -1,11 +1,16 @@
 const HEAD_END = Buffer.from('\r\n\r\n');
 
-/** Follows what a server sends over a WebSocket (RFC 6455), to know where one frame ends and a frame of ours may begin. */
+/** Tracks the frame boundaries in one direction of a WebSocket (RFC 6455), so that the relay can insert a frame. */
 export class FrameFollower {
   /** What of the handshake's end has been seen; undefined once frames come. */
-  #head: Buffer | undefined = Buffer.alloc(0);
+  #head: Buffer | undefined;
   #frameHead = Buffer.alloc(0);
   #payloadLeft = 0;
+
+  /** A server's bytes start with its handshake response, a client's with a frame. */
+  constructor(sender: 'server' | 'client' = 'server') {
+    this.#head = sender === 'server' ? Buffer.alloc(0) : undefined;
+  }
 
   /** Whether the next byte begins a frame. */
   get isBetweenFrames(): boolean {
@@ -47,11 +52,12 @@ export class FrameFollower {
   }
 }
 
-/** Of a frame that is not masked, as those of servers are; undefined while its head is not complete. */
+/** Including the masking key, if there is one; undefined while the length is incomplete. */
 function payloadLength(head: Buffer): number | undefined {
   if (head.length < 2) return undefined;
   const short = (head[1] ?? 0) & 0x7f;
-  if (short < 126) return short;
-  if (short === 126) return head.length < 4 ? undefined : head.readUInt16BE(2);
-  return head.length < 10 ? undefined : Number(head.readBigUInt64BE(2));
+  const mask = (head[1] ?? 0) & 0x80 ? 4 : 0;
+  if (short < 126) return short + mask;
+  if (short === 126) return head.length < 4 ? undefined : head.readUInt16BE(2) + mask;
+  return head.length < 10 ? undefined : Number(head.readBigUInt64BE(2)) + mask;
 }

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { clientTextFrame } from './client-frame.ts';
 import { FrameFollower } from './frame-follower.ts';
 
 /** Close codes of RFC 6455. */
@@ -10,6 +11,7 @@ export class RelayedSocket {
   readonly #client: Duplex;
   readonly #upstream: Duplex;
   readonly #frames = new FrameFollower();
+  readonly #clientFrames = new FrameFollower('client');
   #goodbye: Buffer | undefined;
 
   /** @param head of the broadcaster's answer, which has not been sent yet */
@@ -22,6 +24,7 @@ export class RelayedSocket {
       socket.on('close', end);
     }
     client.pipe(upstream);
+    client.on('data', (chunk: Buffer) => this.#clientFrames.push(chunk));
     // Whoever reads slowly is the broadcaster's to judge: what waits for a reader waits there.
     client.on('drain', () => upstream.resume());
     upstream.on('data', (chunk: Buffer) => this.#pass(chunk));
@@ -37,6 +40,14 @@ export class RelayedSocket {
     if (this.#frames.isBetweenFrames) this.#sayGoodbye(this.#goodbye);
     // A frame that never ends keeps nobody.
     else setTimeout(() => this.destroy(), GOODBYE_MS).unref();
+  }
+
+  /** Sends a message to the broadcaster on the subscriber's behalf. Returns false if the subscriber is in the middle of a frame. */
+  sendUpstream(text: string): boolean {
+    if (this.#goodbye !== undefined) return false;
+    if (!this.#clientFrames.isBetweenFrames || !this.#upstream.writable) return false;
+    this.#upstream.write(clientTextFrame(text));
+    return true;
   }
 
   destroy(): void {
