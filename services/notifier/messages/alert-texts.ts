@@ -16,7 +16,7 @@ const en = {
   cancelledByOperator: 'This was a false alarm: an operator cancelled it.',
   cancelledByRecount: 'This was a false alarm: too few nearby stations confirmed it.',
   reason: (note: string) => `Reason: ${note}`,
-  unwatched: (why: string) => `No longer monitored: ${why}. The condition may still be present.`,
+  unwatched: (why: string) => `Monitoring ended because ${why}. The condition may still be present.`,
   unwatchedBecause: {
     'rule-deleted': 'the rule was deleted',
     // Deleting a rule disables it first.
@@ -72,7 +72,7 @@ const es: typeof en = {
   cancelledByOperator: 'Fue una falsa alarma: un operador la canceló.',
   cancelledByRecount: 'Fue una falsa alarma: no la confirmaron suficientes estaciones cercanas.',
   reason: (note) => `Motivo: ${note}`,
-  unwatched: (why) => `Ya no se supervisa: ${why}. Es posible que la situación continúe.`,
+  unwatched: (why) => `La supervisión terminó porque ${why}. Es posible que la situación continúe.`,
   unwatchedBecause: {
     'rule-deleted': 'se eliminó la regla',
     'rule-disabled': 'se desactivó o eliminó la regla',

@@ -114,6 +114,11 @@ test('an end through a configuration change says why, and is no false alarm', as
   }
 });
 
+test('deleting a rule while no worker runs is no false alarm either', async () => {
+  const alert = track(reading(205.2), { kind: 'cancelled', actor: 'operator:telltale', note: 'Its rule was deleted.' });
+  assert.match((await compose(alert, { reason: 'cancelled' })).mail.subject, /^No longer monitored: /);
+});
+
 test('a cancellation gives the reason of the operator', async () => {
   const alert = track(reading(205.2), { kind: 'cancelled', actor: 'operator:ana', note: 'Loose\ncable' });
   const setting = { rule, reason: 'cancelled' } as const;
