@@ -14,12 +14,15 @@ interface PushScope extends EventTarget {
   readonly registration: ServiceWorkerRegistration;
   readonly clients: { openWindow(url: string): Promise<unknown> };
 }
-/** See services/notifier/messages/push-body.ts. */
+/** See services/notifier/channels/push-body.ts. */
 interface Pushed {
   readonly id: string;
   readonly title: string;
   readonly body: string;
   readonly url: string;
+  /** The same for all messages about one alert, so that its end replaces its start. */
+  readonly tag?: string;
+  readonly requireInteraction?: boolean;
 }
 
 const scope = globalThis as unknown as PushScope;
@@ -27,8 +30,22 @@ const scope = globalThis as unknown as PushScope;
 scope.addEventListener('push', (event) => {
   const pushed = (event as PushedEvent).data?.json() as Pushed | undefined;
   if (pushed === undefined) return;
-  const { id, title, body, url } = pushed;
-  (event as PushedEvent).waitUntil(scope.registration.showNotification(title, { body, tag: id, data: url }));
+  const { id, title, body, url, tag = id, requireInteraction = false } = pushed;
+  // Without `renotify`, a message that replaces another one makes no sound.
+  const options = { body, tag, requireInteraction, renotify: requireInteraction, data: url };
+  (event as PushedEvent).waitUntil(scope.registration.showNotification(title, options));
+});
+
+const RENEW = {
+  en: ['Alerts to this browser have stopped', 'Open Telltale to turn them on again.'],
+  es: ['Este navegador ha dejado de recibir alertas', 'Abre Telltale para activarlas de nuevo.'],
+} as const;
+
+// A service worker has no session, so it cannot register the new subscription. The console does when it opens: see live/push.ts.
+scope.addEventListener('pushsubscriptionchange', (event) => {
+  const [title, body] = RENEW[navigator.language.startsWith('es') ? 'es' : 'en'];
+  const options = { body, tag: 'renew-subscription', requireInteraction: true, data: '/' };
+  (event as Lasting).waitUntil(scope.registration.showNotification(title, options));
 });
 
 scope.addEventListener('notificationclick', (event) => {

@@ -1,6 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { me, owed } from '../api/session.ts';
 import { listen, stopListening } from '../live/live-alerts.ts';
+import { renewPush } from '../live/push.ts';
 import { ResetDialog } from '../pages/profile/reset-dialog.tsx';
 import { SignInPage } from '../pages/sign-in/sign-in-page.tsx';
 import { Sprite } from '../pieces/sprite.tsx';
@@ -29,7 +30,10 @@ export function App() {
     else stopListening();
   }, [isIn]);
   useEffect(() => {
-    if (who) finishSignIn();
+    if (!who) return;
+    finishSignIn();
+    // After a failure, the next start tries again.
+    renewPush(who.handle).catch(() => undefined);
   }, [who?.id]);
   return (
     <>

@@ -5,7 +5,7 @@ import { useResource } from '../api/use-resource.ts';
 import { formatClock, formatUtc, formatZone, spanOf } from '../format/times.ts';
 import { hearing } from '../live/live-alerts.ts';
 import { loadProof, proof } from '../live/proof.ts';
-import { canPush, tellMeHere } from '../live/push.ts';
+import { canPush, enablePush, needsHomeScreen } from '../live/push.ts';
 import { Icon } from '../pieces/icon.tsx';
 import { PlaceCredit } from '../pieces/place-credit.tsx';
 import { language, languages, reader, speak, texts } from '../texts/texts.ts';
@@ -77,7 +77,7 @@ function Beside({ section }: { readonly section: Section | undefined }) {
 const PROOF_EVERY_MS = 10_000;
 
 function HearingSign() {
-  useResource('proof', loadProof, PROOF_EVERY_MS);
+  const isUnknown = useResource('proof', loadProof, PROOF_EVERY_MS).error.value !== undefined;
   const t = texts.value.frame;
   const heard = hearing.value;
   const word =
@@ -86,7 +86,17 @@ function HearingSign() {
       : heard.state === 'connecting' || heard.since === null
         ? t.connecting
         : t.deafSince(formatClock(heard.since, reader.value, 'minute'));
-  const broken = proof.value?.broken ?? null;
+  if (isUnknown && heard.state === 'live') {
+    return (
+      <span class="hearing" data-state="unknown" role="status">
+        <Icon name="silent" />
+        <span>
+          <b>{t.statusUnknown}</b>
+        </span>
+      </span>
+    );
+  }
+  const broken = isUnknown ? null : (proof.value?.broken ?? null);
   if (broken !== null) {
     return (
       <span class="hearing" data-state="deaf" role="status">
@@ -137,7 +147,7 @@ function Person() {
 async function pushHere(): Promise<void> {
   const t = texts.value.push;
   try {
-    tell((await tellMeHere()) ? t.on : t.off);
+    tell(t[await enablePush(me.value?.handle ?? '')]);
   } catch (error) {
     tellFailure(error);
   }
@@ -153,6 +163,7 @@ function Preferences() {
           {texts.value.push.here}
         </button>
       )}
+      {needsHomeScreen() && <p class="small soft">{texts.value.push.homeScreen}</p>}
       <a href="/settings/profile">{texts.value.profile.title}</a>
       <a href={findManual(address.value.pathname)}>{t.manual}</a>
       <a href="/drills">{texts.value.drills.title}</a>

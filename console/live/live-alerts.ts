@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { AlertClient, type AlertMessage } from '../../clients/js/src/index.ts';
 import { alertsTokenSchema } from '../../contracts/api/sessions.ts';
+import { forgetOldest } from '../../core/memory/forget-oldest.ts';
 import { ask } from '../api/api.ts';
 import { nowMs } from '../api/clock.ts';
 import { signedSocket } from './signed-socket.ts';
@@ -20,6 +21,10 @@ export const alertChanges = signal(0);
 
 /** The last transition, to be read out. */
 export const newest = signal<AlertMessage | undefined>(undefined);
+
+/** The latest frame of each recent alert, for when the API cannot list alerts. It changes with `alertChanges`. */
+export const latestFrames = new Map<string, AlertMessage>();
+const MAX_FRAMES = 1000;
 
 const CHANGES_MS = 500;
 let client: AlertClient | undefined;
@@ -78,8 +83,15 @@ export function listen(): void {
     update();
     if (heard) changed();
   });
-  listening.on('gap', changed);
+  listening.on('gap', () => {
+    // An alert may have ended in the gap.
+    latestFrames.clear();
+    changed();
+  });
   listening.on('alert', (alert) => {
+    latestFrames.delete(alert.alert_id);
+    forgetOldest(latestFrames, MAX_FRAMES);
+    latestFrames.set(alert.alert_id, alert);
     newest.value = alert;
     changed();
   });
@@ -89,6 +101,7 @@ export function listen(): void {
 export function stopListening(): void {
   client?.close();
   client = undefined;
+  latestFrames.clear();
   hearing.value = { state: 'connecting' };
 }
 

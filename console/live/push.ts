@@ -1,15 +1,34 @@
 import { addedPushSchema, ownPushSchema } from '../../contracts/api/notifications.ts';
 import { ask } from '../api/api.ts';
 
-/** Of the built console: a worker whose address changes is forgotten by browsers. */
+/** Must not change between builds: browsers identify a service worker by its URL. */
 const WORKER = '/push-worker.js';
+/** Storage key, per account, of the endpoint that the server knows. */
+const endpointKey = (handle: string): string => `telltale-push:${handle}`;
 
 export const canPush = (): boolean => 'serviceWorker' in navigator && 'PushManager' in globalThis;
 
-/** Lets the platform show messages in this browser. Answers false when nobody runs web push, or it was not allowed. */
-export async function tellMeHere(): Promise<boolean> {
+/** iOS offers web push only to apps on the Home Screen. `standalone` exists only there, and is false in a browser tab. */
+export const needsHomeScreen = (): boolean =>
+  !canPush() && navigator.maxTouchPoints > 0 && Reflect.get(navigator, 'standalone') === false;
+
+/** Call it directly from a click: WebKit shows the permission prompt only within the gesture. */
+export async function enablePush(handle: string): Promise<'on' | 'denied' | 'noChannel'> {
+  if ((await Notification.requestPermission()) !== 'granted') return 'denied';
+  return (await subscribe(handle)) ? 'on' : 'noChannel';
+}
+
+/** Registers again if the browser has replaced or dropped this account's subscription. Never prompts. */
+export async function renewPush(handle: string): Promise<void> {
+  const registered = localStorage.getItem(endpointKey(handle));
+  if (registered === null || !canPush() || Notification.permission !== 'granted') return;
+  const current = await (await navigator.serviceWorker.getRegistration(WORKER))?.pushManager.getSubscription();
+  if (current?.endpoint !== registered) await subscribe(handle);
+}
+
+async function subscribe(handle: string): Promise<boolean> {
   const [channel] = (await ask(ownPushSchema, '/v1/me/push')).channels;
-  if (channel === undefined || (await Notification.requestPermission()) !== 'granted') return false;
+  if (channel === undefined) return false;
   const { pushManager } = await navigator.serviceWorker.register(WORKER);
   await navigator.serviceWorker.ready;
   const subscription = await pushManager.subscribe({
@@ -19,5 +38,6 @@ export async function tellMeHere(): Promise<boolean> {
   const { endpoint, keys } = subscription.toJSON();
   const label = /\(([^;)]+)/.exec(navigator.userAgent)?.[1] ?? 'Browser';
   await ask(addedPushSchema, '/v1/me/push', { method: 'POST', body: { endpoint, keys, label } });
+  localStorage.setItem(endpointKey(handle), subscription.endpoint);
   return true;
 }

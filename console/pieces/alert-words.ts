@@ -1,8 +1,8 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
-import { JOINED, formatKm, formatMeasure, formatNumber } from '../format/measures.ts';
+import { JOINED, formatKm, formatMeasure, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../texts/en.ts';
 
-type Told = Pick<Alert, 'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'status'>;
+type Told = Pick<Alert, 'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'status'>;
 
 /** `Earthquake near Pinotepa Nacional`; what is no emergency says so first. */
 export function titleOf({ headline, near, device, status }: Told, t: Texts): string {
@@ -20,10 +20,14 @@ export function agreementOf({ agreement }: Told, t: Texts, locale: string, digit
   return t.alert.agreed(votes, listening, formatKm(withinM, locale), took);
 }
 
-export function strongestOf({ strongest, device }: Told, t: Texts, locale: string): string | undefined {
+export function strongestOf({ strongest, peak, device }: Told, t: Texts, locale: string): string | undefined {
   if (strongest === null) return undefined;
-  const value = formatMeasure(strongest.value, strongest.unit, locale);
-  return device === null ? t.alert.strongest(strongest.device.name, value) : t.alert.measured(value);
+  const { value, unit } = strongest;
+  if (device === null) return t.alert.strongest(strongest.device.name, formatMeasure(value, unit, locale));
+  const last = formatReading(value, unit, locale);
+  return peak === undefined
+    ? t.alert.measured(last)
+    : t.alert.peaked(formatReading(peak.value, peak.unit, locale), last);
 }
 
 /** What is behind an alert, in a line. */

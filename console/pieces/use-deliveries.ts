@@ -1,5 +1,6 @@
 import { deliveriesSchema, type Delivery } from '../../contracts/api/notifications.ts';
 import { ask, withQuery } from '../api/api.ts';
+import { nowMs } from '../api/clock.ts';
 import { useResource } from '../api/use-resource.ts';
 import { formatNumber } from '../format/measures.ts';
 import { spanOf } from '../format/times.ts';
@@ -11,8 +12,9 @@ const MOST = 2000;
 /** Messages about an alert; undefined while that is not known. */
 export function useDeliveries(alert: string): readonly Delivery[] | undefined {
   const path = withQuery('/v1/deliveries', { alert, limit: MOST });
-  const known = useResource(`${alert} told`, (signal) => ask(deliveriesSchema, path, { signal }), EVERY_MS).data.value;
-  return known?.items;
+  const { data, error } = useResource(`${alert} told`, (signal) => ask(deliveriesSchema, path, { signal }), EVERY_MS);
+  // Notifications go out without the database, so an old count would be wrong.
+  return error.value === undefined ? data.value?.items : undefined;
 }
 
 interface ToldFigures {
@@ -22,8 +24,12 @@ interface ToldFigures {
   readonly halfS: number | undefined;
 }
 
-/** What was left out, because it was over or somebody looks after it, did not fail. */
-export const wasMeant = ({ state }: Delivery): boolean => state !== 'skipped';
+/** Planned for later, such as an escalation or a daily summary. A retry is not scheduled: it is missing. */
+export const isScheduled = ({ state, attempts, due_at: dueAt }: Delivery): boolean =>
+  state === 'waiting' && attempts.length === 0 && dueAt !== null && Date.parse(dueAt) > nowMs();
+
+/** Whether it should have arrived by now. */
+export const wasMeant = (delivery: Delivery): boolean => delivery.state !== 'skipped' && !isScheduled(delivery);
 
 export function figuresOf(deliveries: readonly Delivery[]): ToldFigures {
   const times = deliveries

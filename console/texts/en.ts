@@ -56,6 +56,7 @@ export const en = {
     map: 'Map',
     more: 'More',
     hearing: 'Hearing',
+    statusUnknown: 'Status unknown',
     connecting: 'Connecting',
     deafSince: (clock: string) => `Not hearing since ${clock}`,
     theme: 'Light or dark',
@@ -89,22 +90,18 @@ export const en = {
     onItUntil: (who: string, clock: string) => `${who} is on it until ${clock}`,
     youAreOnIt: 'You are on it',
     youAreOnItUntil: (clock: string) => `You are on it until ${clock}`,
-    take: 'I’m on it',
+    take: 'Acknowledge',
+    takeQuestion: (title: string) => `Acknowledge “${title}”?`,
+    takeHint: 'This stops escalation and reminders, unless the alert gets worse.',
     why: 'Why this alert?',
     undo: 'Undo',
     over: 'It is over',
     cancelled: 'Cancelled',
-    /** `All 3 online devices within 150 km felt it in 11 s.` */
-    agreed: (votes: number, listening: number | null, within: string, took: string | null) => {
-      const who =
-        listening === null
-          ? `${votes} devices`
-          : votes >= listening
-            ? `All ${votes} online devices`
-            : `${votes} of ${listening} devices`;
-      return `${who} within ${within} felt it${took === null ? '' : ` in ${took}`}.`;
-    },
+    /** `expected` counts the stations that the wave had reached, not all that are online. */
+    agreed: (votes: number, expected: number | null, within: string, took: string | null) =>
+      `${votes} stations within ${within} triggered${expected !== null && expected > votes ? `, of ${expected} expected` : ''}.${took === null ? '' : ` Detected in ${took}.`}`,
     strongest: (device: string, value: string) => `Strongest at ${device}: ${value}.`,
+    peaked: (peak: string, last: string) => `It measured ${peak} at its peak severity, and ${last} when it resolved.`,
     measured: (value: string) => `It measured ${value}.`,
     shakingArrives: 'Strong shaking arrives',
     in: (seconds: number) => `${seconds}${JOINED}s`,
@@ -127,8 +124,8 @@ export const en = {
     calmAll: (devices: number) => many(devices, 'The only device is heard.', `All ${devices} devices are heard.`),
     calmSome: (heard: number, devices: number) => `${heard} of ${devices} devices are heard.`,
     deaf: 'Alerts may be missing here',
-    deafSince: (clock: string) =>
-      `The console lost its connection at ${clock} and keeps trying. People still get messages.`,
+    deafSince: (clock: string) => `The console lost its connection at ${clock} and keeps trying.`,
+    stale: 'The server cannot list alerts right now. New alerts still appear here, with fewer details.',
     deafYet: 'The console is not connected yet, and keeps trying.',
     tryNow: 'Try now',
     lastAlert: 'Last alert',

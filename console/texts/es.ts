@@ -61,6 +61,7 @@ export const es: Texts = {
     map: 'Mapa',
     more: 'Más',
     hearing: 'A la escucha',
+    statusUnknown: 'Estado desconocido',
     connecting: 'Conectando',
     deafSince: (clock) => `Sin escuchar desde las ${clock}`,
     theme: 'Claro u oscuro',
@@ -94,21 +95,17 @@ export const es: Texts = {
     onItUntil: (who, clock) => `${who} se ocupa hasta las ${clock}`,
     youAreOnIt: 'Usted se ocupa',
     youAreOnItUntil: (clock) => `Usted se ocupa hasta las ${clock}`,
-    take: 'Me ocupo',
+    take: 'Reconocer',
+    takeQuestion: (title) => `¿Reconocer «${title}»?`,
+    takeHint: 'Se detienen el escalado y los recordatorios, salvo que la alerta empeore.',
     why: '¿Por qué esta alerta?',
     undo: 'Deshacer',
     over: 'Ha terminado',
     cancelled: 'Anulada',
-    agreed: (votes, listening, within, took) => {
-      const who =
-        listening === null
-          ? `${votes} dispositivos`
-          : votes >= listening
-            ? `Los ${votes} dispositivos en línea`
-            : `${votes} de ${listening} dispositivos`;
-      return `${who} a menos de ${within} lo sintieron${took === null ? '' : ` en ${took}`}.`;
-    },
+    agreed: (votes, expected, within, took) =>
+      `Se activaron ${votes} estaciones en un radio de ${within}${expected !== null && expected > votes ? `, de ${expected} previstas` : ''}.${took === null ? '' : ` Detectado en ${took}.`}`,
     strongest: (device, value) => `Lo más fuerte, en ${device}: ${value}.`,
+    peaked: (peak, last) => `Midió ${peak} en su gravedad máxima y ${last} al resolverse.`,
     measured: (value) => `Midió ${value}.`,
     shakingArrives: 'Llega la sacudida fuerte',
     in: (seconds) => `${seconds}${JOINED}s`,
@@ -131,8 +128,8 @@ export const es: Texts = {
     calmAll: (devices) => many(devices, 'Se escucha el único dispositivo.', `Se escuchan los ${devices} dispositivos.`),
     calmSome: (heard, devices) => `Se escuchan ${heard} de ${devices} dispositivos.`,
     deaf: 'Aquí pueden faltar alertas',
-    deafSince: (clock) =>
-      `La consola no escucha a la plataforma desde las ${clock}. Lo intenta de nuevo por sí misma. Los teléfonos siguen recibiendo avisos.`,
+    deafSince: (clock) => `La consola perdió la conexión a las ${clock} y sigue intentándolo.`,
+    stale: 'El servidor no puede listar las alertas ahora. Las nuevas siguen apareciendo aquí, con menos detalles.',
     deafYet: 'La consola todavía no escucha a la plataforma. Lo intenta de nuevo por sí misma.',
     tryNow: 'Intentar ahora',
     lastAlert: 'Última alerta',

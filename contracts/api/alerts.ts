@@ -80,6 +80,8 @@ export const alertSchema = z.object({
   agreement: agreementSchema.nullable(),
   /** The device that measured most, and what. */
   strongest: z.object({ device: namedSchema, value: z.number(), unit: z.string().nullable() }).nullable(),
+  /** Of a resolved threshold alert: the reading with which it reached its worst severity. `strongest` is the one that resolved it. */
+  peak: z.object({ value: z.number(), unit: z.string().nullable() }).optional(),
   /** Where and when it began, of a quorum with a wave; `slow_m_s` is how fast strong shaking travels. */
   wave: z
     .object({

@@ -26,6 +26,7 @@ export function describeAlert(stored: StoredAlert, seen: SeenDevices): Alert {
   const wave = describeWave(stored.rule, evidence);
   // The first estimate is stored; later ones are better.
   const position = wave?.origin ?? (lat === null || lon === null ? null : toPoint({ lat, lon }));
+  const peak = stored.peak_evidence && findStrongest(stored.peak_evidence, seen);
   return {
     ...{ id, version, state, severity, status, headline },
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
@@ -43,14 +44,15 @@ export function describeAlert(stored: StoredAlert, seen: SeenDevices): Alert {
         : { by, at: toMoment(acknowledgedMs ?? stored.updated_ms), until: momentOrNull(stored.until_ms) },
     cause: cause === null ? null : { text: cause, by: causeBy ?? '', at: toMoment(stored.cause_ms ?? 0) },
     agreement: describeAgreement(stored.rule, evidence, (voter) => seen.has(voter)),
-    strongest: findStrongest(stored, seen),
+    strongest: findStrongest(evidence, seen),
+    ...(peak && { peak: { value: peak.value, unit: peak.unit } }),
     wave,
   };
 }
 
 const nameOf = ({ coordinates: [lon, lat] }: Point): Alert['near'] => findNear({ lat, lon }) ?? null;
 
-function findStrongest({ evidence }: StoredAlert, seen: SeenDevices): Alert['strongest'] {
+function findStrongest(evidence: StoredAlert['evidence'], seen: SeenDevices): Alert['strongest'] {
   const byStrength = evidence.readings
     .filter(({ device }) => seen.has(device))
     .sort((a, b) => Math.abs(b.value) - Math.abs(a.value));

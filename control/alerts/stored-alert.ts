@@ -34,6 +34,8 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly delay: { readonly devices: readonly string[]; readonly s: number } | null;
   /** Of the newest transition that has readings. */
   readonly evidence: Evidence;
+  /** Of a resolved threshold alert: the evidence of its first transition with the worst severity. */
+  readonly peak_evidence?: Evidence | null;
 }
 
 /** SQL of a time as Unix milliseconds. */
@@ -71,7 +73,11 @@ export const SELECT_ALERT = `
     ${msOf('a.updated_at')} AS updated_ms, ${msOf('a.ended_at')} AS ended_ms,
     CASE WHEN ${IS_ACKNOWLEDGED} THEN a.acknowledged_by END AS acknowledged_by,
     ${msOf('a.acknowledged_at')} AS acknowledged_ms, ${msOf('a.acknowledged_until')} AS until_ms,
-    a.cause, a.cause_by, ${msOf('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence
+    a.cause, a.cause_by, ${msOf('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,
+    CASE WHEN a.state = 'cleared' AND coalesce(a.rule_kind, r.kind) = 'threshold' THEN (
+      SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.kind IN ('raised', 'updated')
+      ORDER BY array_position('{Extreme,Severe,Moderate,Minor,Unknown}'::text[], t.severity::text), t.version LIMIT 1)
+    END AS peak_evidence
   FROM alerts a
   LEFT JOIN alert_transitions first ON first.alert_id = a.id AND first.version = 1
   JOIN LATERAL (

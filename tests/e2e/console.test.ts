@@ -83,10 +83,10 @@ test('whoever uses the keyboard alone takes an earthquake on as it happens, whic
 
   // A hidden page does not poll, so only the alert stream can update it.
   await other.evaluate(`void Object.defineProperty(document, 'visibilityState', { value: 'hidden' })`);
-  await pressByKeyboard(page, 'I’m on it');
+  await pressByKeyboard(page, 'Acknowledge');
   await says(other, 'You are on it');
   await pressByKeyboard(page, 'Undo');
-  await Promise.all([says(page, 'I’m on it'), says(other, 'I’m on it')]);
+  await Promise.all([says(page, 'Acknowledge'), says(other, 'Acknowledge')]);
   await other.close();
 });
 

@@ -2,11 +2,13 @@ import { useRef, useState } from 'preact/hooks';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { me } from '../../api/session.ts';
+import { address } from '../../app/router.ts';
 import { spanOf } from '../../format/times.ts';
 import { agreementOf, strongestOf, titleOf } from '../../pieces/alert-words.ts';
 import { positionOf, shakingAt } from '../../pieces/arrivals.ts';
 import { takeAlert } from '../../pieces/take-alert.ts';
 import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { AcknowledgeDialog } from './acknowledge-dialog.tsx';
 import { CancelDialog } from './cancel-dialog.tsx';
 
 interface LeadProps {
@@ -53,6 +55,9 @@ export function Lead({ alert, places, show }: LeadProps) {
             <button class="btn" onClick={() => setCancelling(true)}>
               {t.one.cancel}
             </button>
+          )}
+          {address.value.hash === '#take' && alert.acknowledged === null && (
+            <AcknowledgeDialog alert={alert} show={show} />
           )}
           {isCancelling && <CancelDialog alert={alert} show={show} closed={() => setCancelling(false)} />}
         </div>

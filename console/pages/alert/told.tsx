@@ -2,7 +2,7 @@ import type { Delivery } from '../../../contracts/api/notifications.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { channelIcon } from '../../pieces/channel-icon.ts';
 import { Icon } from '../../pieces/icon.tsx';
-import { figuresOf, formatWait, wasMeant } from '../../pieces/use-deliveries.ts';
+import { figuresOf, formatWait, isScheduled, wasMeant } from '../../pieces/use-deliveries.ts';
 import { reader, texts } from '../../texts/texts.ts';
 
 const MOST_NAMED = 10;
@@ -12,25 +12,28 @@ export function Told({ deliveries: known }: { readonly deliveries: readonly Deli
   const t = texts.value.told;
   if (known === undefined) return null;
   const all = known.filter(wasMeant);
-  const missed = known.filter(
-    ({ state, reason, attempts }) =>
-      state === 'failed' ||
-      (state === 'waiting' && reason !== null) ||
-      // Another channel has told it before this one was tried again.
-      (state === 'skipped' && attempts.length > 0),
-  );
+  const scheduled = known.filter(isScheduled).length;
+  const missed = known
+    .filter((delivery) => !isScheduled(delivery))
+    .filter(
+      ({ state, reason, attempts }) =>
+        state === 'failed' ||
+        (state === 'waiting' && reason !== null) ||
+        // Another channel has told it before this one was tried again.
+        (state === 'skipped' && attempts.length > 0),
+    );
   return (
     <section class="panel" aria-labelledby="told">
       <header>
         <h2 id="told">{all.length === 0 ? t.none : t.title(figuresOf(all).arrived, all.length)}</h2>
       </header>
-      {all.length === 0 ? (
+      {known.length === 0 && (
         <p class="body small soft">
           {t.noneHint} <a href="/settings/channels">{t.sentences}</a>
         </p>
-      ) : (
-        <ByChannel deliveries={all} />
       )}
+      {all.length > 0 && <ByChannel deliveries={all} />}
+      {scheduled > 0 && <p class="body small soft">{t.scheduled(scheduled)}</p>}
       {missed.length > 0 && (
         <ul aria-label={t.failed}>
           {missed.slice(0, MOST_NAMED).map(({ id, recipient, channel, state, reason, attempts }) => (

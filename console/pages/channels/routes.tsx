@@ -9,6 +9,7 @@ import { tell, tellFailure } from '../../app/toast.tsx';
 import { Icon } from '../../pieces/icon.tsx';
 import { Empty } from '../../pieces/loaded.tsx';
 import { reader, texts } from '../../texts/texts.ts';
+import { AllClear } from './all-clear.tsx';
 import type { Choices } from './choices.ts';
 import { changePart, readSentence } from './sentence.ts';
 import { Slots } from './slots.tsx';
@@ -76,7 +77,8 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   } = listed;
   const mayChange = me.value?.role === 'admin' && !isShared;
   const [route, setRoute] = useState<Route>(saved);
-  const isChanged = JSON.stringify(readSentence(route)) !== JSON.stringify(readSentence(saved));
+  const isChanged =
+    JSON.stringify(readSentence(route)) !== JSON.stringify(readSentence(saved)) || route.all_clear !== saved.all_clear;
   const path = `/v1/routes/${encodeURIComponent(id)}`;
   const save = async (): Promise<void> => {
     try {
@@ -119,6 +121,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
           </button>
         )}
       </p>
+      <AllClear route={route} disabled={!mayChange} change={setRoute} />
       {isShared && <p class="soft">{texts.value.channels.shared}</p>}
       {withoutMails.length > 0 && <p class="soft">{t.withoutMails(withoutMails.join(', '))}</p>}
       {isChanged && (

@@ -24,6 +24,8 @@ interface NeedsProps {
   readonly places: readonly Place[];
   readonly devices: readonly MapDevice[] | undefined;
   readonly error: unknown;
+  /** The API's list is out of date, and `alerts` includes what the stream has sent since. */
+  readonly isStale: boolean;
   readonly reload: () => void;
   readonly show: (alert: Alert) => void;
 }
@@ -34,7 +36,7 @@ const MOST_LARGE = 3;
 const MOST_LINES = 50;
 
 /** What needs somebody comes first, then what is broken. What is well takes one line. */
-export function Needs({ alerts, platform, troubles = [], places, devices, error, reload, show }: NeedsProps) {
+export function Needs({ alerts, platform, troubles = [], places, devices, error, isStale, reload, show }: NeedsProps) {
   const t = texts.value.now;
   const known = alerts ?? [];
   const open = known.filter(needsSomebody).sort(byUrgency);
@@ -45,12 +47,17 @@ export function Needs({ alerts, platform, troubles = [], places, devices, error,
   const taken = known.filter((alert) => !needsSomebody(alert));
   const { running = [], next = null } = useDrills() ?? {};
   const isDeaf = hearing.value.state === 'deaf';
-  const isCalm = alerts !== undefined && troubles.length === 0 && known.length === 0 && !isDeaf;
+  const isCalm = alerts !== undefined && troubles.length === 0 && known.length === 0 && !isDeaf && !isStale;
   return (
     <>
       <div class="list">
         {isDeaf && <Deaf />}
         {alerts === undefined && error !== undefined && <LoadFailure error={error} reload={reload} />}
+        {alerts !== undefined && isStale && !isDeaf && (
+          <p class="stale" role="status">
+            {t.stale}
+          </p>
+        )}
         {first.slice(0, MOST_LARGE).map((alert) => (
           <Alarm key={alert.id} alert={alert} places={places} isAlone={first.length <= MOST_LARGE} show={show} />
         ))}
@@ -75,7 +82,7 @@ export function Needs({ alerts, platform, troubles = [], places, devices, error,
         {platform?.demo && <DemoRow demo={platform.demo} />}
         {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
       </div>
-      <OnMap devices={devices} platform={platform} />
+      {!isStale && <OnMap devices={devices} platform={platform} />}
     </>
   );
 }

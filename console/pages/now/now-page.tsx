@@ -1,15 +1,13 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import { troublesSchema } from '../../../contracts/api/platform.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { ask } from '../../api/api.ts';
 import { minute } from '../../api/clock.ts';
 import { loadPlatform } from '../../api/load-platform.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { lazy } from '../../app/lazy.tsx';
 import { address } from '../../app/router.ts';
-import { alertChanges } from '../../live/live-alerts.ts';
 import { needsSomebody } from '../../pieces/band.tsx';
 import { CROWD } from '../../map/crowd.ts';
 import { areSame, loadMapDevices } from '../../map/load-devices.ts';
@@ -17,6 +15,7 @@ import { loadPlaces } from '../../pieces/load-places.ts';
 import { texts } from '../../texts/texts.ts';
 import { Needs } from './needs.tsx';
 import { notesOf } from './notes-of.ts';
+import { useActiveAlerts } from './use-active-alerts.ts';
 import './now.css';
 
 /** How much of the list lies over the map of a phone. */
@@ -38,7 +37,6 @@ const loadAgainAfter = (devices: readonly MapDevice[] | undefined): number =>
 /** What has happened, when does it reach whom, is somebody on it? */
 export function NowPage() {
   const t = texts.value.now;
-  const alerts = useResource('alerts', loadActive, 30_000);
   const platform = useResource('platform', loadPlatform, 5000);
   const troubles = useResource('troubles', (signal) => ask(troublesSchema, '/v1/troubles', { signal }), 10_000);
   const places = useResource('places', loadPlaces);
@@ -55,23 +53,18 @@ export function NowPage() {
   );
   const begin = devices.data.peek() === undefined ? setFirst : undefined;
   const known = devices.data.value ?? first;
-  const changes = alertChanges.value;
-  useEffect(() => {
-    if (changes > 0) alerts.reload();
-  }, [changes]);
+  const { alerts, isStale, error, reload, show } = useActiveAlerts(known);
   const { hash } = address.value;
   useEffect(() => {
     sheet.value = hash === '#map' ? 'no' : 'half';
   }, [hash]);
 
-  const active = alerts.data.value ?? [];
+  const active = alerts ?? [];
   const open = active.filter(needsSomebody).length;
   useEffect(() => {
     document.title = `${open > 0 ? `(${open}) ` : ''}${texts.value.frame.now} · Telltale`;
   }, [open, t]);
 
-  const show = (changed: Alert): void =>
-    alerts.change((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
   const nearby = places.data.value ?? [];
   const all = texts.value;
   const broken = troubles.data.value?.items;
@@ -85,18 +78,19 @@ export function NowPage() {
           {t.title}
         </h1>
         <Needs
-          alerts={alerts.data.value}
+          alerts={alerts}
           platform={platform.data.value}
           troubles={broken}
           places={nearby}
           devices={known}
-          error={alerts.error.value}
-          reload={alerts.reload}
+          error={error}
+          isStale={isStale}
+          reload={reload}
           show={show}
         />
       </section>
       <LiveMap
-        alerts={alerts.data.value}
+        alerts={alerts}
         devices={known}
         places={places.data.value ?? (places.error.value === undefined ? undefined : [])}
         notes={notes}
@@ -105,9 +99,4 @@ export function NowPage() {
       />
     </main>
   );
-}
-
-async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
-  const path = withQuery('/v1/alerts', { state: 'active', limit: 200 });
-  return (await ask(alertsSchema, path, { signal })).items;
 }

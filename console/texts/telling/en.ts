@@ -5,9 +5,12 @@ const many = (count: number, one: string, others: string): string => (count === 
 /** Who is told of what, by what, and whether it arrived. */
 export const telling = (span: (of: Span) => string) => ({
   push: {
-    here: 'Tell me in this browser',
-    on: 'Alerts show in this browser from now on',
-    off: 'This browser may show nothing, or nobody has set up web push yet',
+    here: 'Notify me in this browser',
+    on: 'Notifications are on in this browser',
+    denied: 'Notifications are not allowed. Allow them for this site in the browser’s settings.',
+    noChannel: 'No web push channel is set up yet',
+    homeScreen:
+      'For notifications on an iPhone or iPad, tap Share, then Add to Home Screen, and open Telltale from there.',
   },
   /** Whether an alert would reach people now. */
   proof: {
@@ -25,6 +28,7 @@ export const telling = (span: (of: Span) => string) => ({
     title: (arrived: number, all: number) => `${arrived} of ${all} ${many(all, 'message', 'messages')} arrived`,
     halfOf: (time: string) => `, half of them within ${time}`,
     halfTold: 'Half of the people are told',
+    scheduled: (count: number) => `${count} ${many(count, 'message is', 'messages are')} scheduled for later.`,
     none: 'Nobody was told',
     noneHint: 'No route under “Who is told” matches this alert.',
     sentences: 'See who is told',
@@ -93,6 +97,7 @@ export const telling = (span: (of: Span) => string) => ({
   routes: {
     heading: 'Who is told',
     add: 'Add a route',
+    allClear: 'Also notify people when an alert is resolved',
     none: 'Nobody is told of anything',
     noneHint: 'A route says who is told about which alerts.',
     alerts: (count: number) => `${count} ${many(count, 'alert', 'alerts')}`,

@@ -7,7 +7,10 @@ export const telling = (span: (of: Span) => string): ReturnType<typeof english> 
   push: {
     here: 'Avisarme en este navegador',
     on: 'Desde ahora las alertas se muestran en este navegador',
-    off: 'Este navegador no puede mostrar nada, o nadie ha configurado todavía las notificaciones push',
+    denied: 'Las notificaciones no están permitidas. Permítalas para este sitio en los ajustes del navegador.',
+    noChannel: 'Todavía no hay un canal de notificaciones push',
+    homeScreen:
+      'Para recibir notificaciones en un iPhone o iPad, pulse Compartir, luego Añadir a pantalla de inicio, y abra Telltale desde allí.',
   },
   proof: {
     ago: (time) => `, comprobado hace ${time}`,
@@ -23,6 +26,7 @@ export const telling = (span: (of: Span) => string): ReturnType<typeof english> 
     title: (arrived, all) => `Llegaron ${arrived} de ${all} ${many(all, 'aviso', 'avisos')}`,
     halfOf: (time) => `, la mitad en ${time}`,
     halfTold: 'La mitad de la gente está avisada',
+    scheduled: (count) => `Hay ${count} ${many(count, 'aviso programado', 'avisos programados')} para más tarde.`,
     none: 'No se avisó a nadie',
     noneHint: 'Ninguna ruta de «A quién se avisa» incluye esta alerta.',
     sentences: 'Ver a quién se avisa',
@@ -90,6 +94,7 @@ export const telling = (span: (of: Span) => string): ReturnType<typeof english> 
   routes: {
     heading: 'A quién se avisa',
     add: 'Añadir una ruta',
+    allClear: 'Notificar también a las personas cuando se resuelva una alerta',
     none: 'No se avisa a nadie de nada',
     noneHint: 'Una ruta dice a quién se avisa de qué alertas.',
     alerts: (count) => `${count} ${many(count, 'alerta', 'alertas')}`,

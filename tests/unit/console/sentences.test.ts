@@ -21,11 +21,17 @@ const QUAKE = {
 
 test('a quorum is a sentence', () => {
   assert.equal(titleOf(QUAKE, en), 'Earthquake near Pinotepa Nacional');
-  assert.equal(said(agreementOf(QUAKE, en, 'en-GB', 1)), 'All 3 online devices within 150 km felt it in 11.4 s.');
+  assert.equal(said(agreementOf(QUAKE, en, 'en-GB', 1)), '3 stations within 150 km triggered. Detected in 11.4 s.');
   const some = { ...QUAKE, agreement: { ...QUAKE.agreement, votes: 5, listening: 7, within_m: 30_000, took_s: 4 } };
-  assert.equal(said(agreementOf(some, en, 'en-GB')), '5 of 7 devices within 30 km felt it in 4 s.');
+  assert.equal(
+    said(agreementOf(some, en, 'en-GB')),
+    '5 stations within 30 km triggered, of 7 expected. Detected in 4 s.',
+  );
   assert.equal(said(strongestOf(QUAKE, en, 'en-GB')), 'Strongest at Ometepec: 1.9 m/s².');
-  assert.equal(said(agreementOf(some, es, 'es', 1)), '5 de 7 dispositivos a menos de 30 km lo sintieron en 4 s.');
+  assert.equal(
+    said(agreementOf(some, es, 'es', 1)),
+    'Se activaron 5 estaciones en un radio de 30 km, de 7 previstas. Detectado en 4 s.',
+  );
 });
 
 test('an exercise says so before anything else', () => {

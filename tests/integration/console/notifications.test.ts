@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
+import { openConsoleBrowser, press, says, type ConsoleBrowser } from '../../support/console-browser.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { eventually } from '../../support/eventually.ts';
+import { MailServer, partOf } from '../../support/mail-server.ts';
+import { openNotifying, type Notifying } from '../../support/notifying.ts';
+
+let platform: Notifying;
+let server: MailServer;
+let browser: ConsoleBrowser;
+let origin: string;
+let page: Page;
+before(async () => {
+  platform = await openNotifying();
+  server = await new MailServer().start();
+  await platform.addPerson('ana', { role: 'admin' });
+  await platform.addPerson('ben');
+  await platform.addMailChannel(server.port);
+  const escalation = [{ after_s: 3600, to: { people: ['ben'] } }];
+  await platform.addRoute({ id: 'duty', to: { people: ['ana'] }, channels: ['mail'], escalation });
+  await query(`INSERT INTO devices (id, registry_version, name) VALUES ('dev-1', 1, 'Freezer')`);
+  origin = await platform.startApi();
+  await platform.startNotifier();
+  browser = await openConsoleBrowser(origin);
+  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
+  page = await browser.open(`/settings/channels#welcome=${code}`);
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await platform[Symbol.asyncDispose]();
+  await server[Symbol.asyncDispose]();
+});
+
+const query = async (sql: string): Promise<unknown[]> => (await platform.stores.database.query<object>(sql)).rows;
+const reading = (value: number) => ({
+  headline: 'Too warm',
+  at_us: Date.now() * 1000,
+  evidence: { rule_version: 1, unit: 'Cel', readings: [{ device: 'dev-1', metric: 't', time_us: 0, value }] },
+});
+
+test('all-clears are on for a new route, can be turned off, and stay off through other edits', async () => {
+  const saved = async (expected: object): Promise<void> => {
+    await press(page, 'Save');
+    await eventually(async () => assert.deepEqual(await query('SELECT all_clear, version FROM routes'), [expected]));
+    await page.waitForSelector('.route:not(.changed)');
+  };
+  await page.locator('input[name=all_clear]:checked').click();
+  await saved({ all_clear: false, version: 2 });
+  await page.select('.route select', 'Minor');
+  await saved({ all_clear: false, version: 3 });
+});
+
+test('the acknowledge link asks first; messages that are not due are not missing; a resolved alert shows its peak', async () => {
+  await platform.tell('raised', reading(12.25));
+  const link = await eventually(() => {
+    assert.ok(server.mails[0], 'no email has come');
+    return /\/alerts\/[\w-]+#take/.exec(partOf(server.mails[0], 'text/plain'))?.[0] ?? '';
+  });
+  await page.goto(origin + link);
+  await says(page, 'Acknowledge “Too warm at Freezer”?');
+  await says(page, '1 of 1 message arrived');
+  await says(page, '1 message is scheduled for later.');
+  assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: null }]);
+  await page.locator('dialog button.main').click();
+  await eventually(async () => {
+    assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: 'ana' }]);
+  });
+  await page.waitForSelector('dialog', { hidden: true });
+
+  await platform.tell('cleared', reading(-20));
+  await eventually(async () => assert.deepEqual(await query('SELECT state FROM alerts'), [{ state: 'cleared' }]));
+  await browser.go(page, '/alerts');
+  await page.waitForFunction(`/measured 12.25.°C at its peak severity, and .20.°C when/.test(document.body.innerText)`);
+});
+
+test('the push permission is requested within the click, before any request', async () => {
+  const wasAsked = await page.evaluate(`(() => {
+    let wasAsked = false;
+    Notification.requestPermission = async () => ((wasAsked = true), 'denied');
+    [...document.querySelectorAll('button')].find((each) => each.textContent === 'Notify me in this browser').click();
+    return wasAsked;
+  })()`);
+  assert.equal(wasAsked, true);
+  await says(page, 'Notifications are not allowed.');
+});
+
+test('a browser tab on an iPhone explains how to get notifications', async () => {
+  await page.evaluateOnNewDocument(`delete window.PushManager;
+    Object.defineProperties(navigator, { standalone: { value: false }, maxTouchPoints: { value: 5 } });`);
+  await browser.load(page, '/alerts');
+  await page.locator('.me summary').click();
+  await says(page, 'Add to Home Screen');
+});

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { runInNewContext } from 'node:vm';
+import { transformSync } from 'esbuild';
+
+const { code } = transformSync(readFileSync('console/push-worker.ts', 'utf8'), { loader: 'ts' });
+
+/** The notification that the service worker shows for an event. */
+function shownFor(type: string, body?: object): Record<string, unknown> {
+  const listeners = new Map<string, (event: object) => void>();
+  let shown = {};
+  runInNewContext(code, {
+    addEventListener: listeners.set.bind(listeners),
+    navigator: { language: 'es-MX' },
+    registration: { showNotification: (title: string, options: object) => (shown = { title, ...options }) },
+  });
+  listeners.get(type)?.({ data: { json: () => body }, waitUntil: () => undefined });
+  return shown;
+}
+
+test('a push uses its tag and requireInteraction, and its id if an older notifier sent neither', () => {
+  const tagged = shownFor('push', { id: 'm1', tag: 'alert-1', requireInteraction: true });
+  assert.deepEqual([tagged['tag'], tagged['requireInteraction'], tagged['renotify']], ['alert-1', true, true]);
+  const plain = shownFor('push', { id: 'm1' });
+  assert.deepEqual([plain['tag'], plain['requireInteraction']], ['m1', false]);
+});
+
+test('a replaced subscription asks the user to open the console', () => {
+  assert.match(String(shownFor('pushsubscriptionchange')['body']), /^Abre Telltale/);
+});
