@@ -149,6 +149,6 @@ test('no page has asked another origin, made an error or met the policy', () => 
 
 test('the link works once', async () => {
   const late = await browser.open(link);
-  await says(late, 'npx --no-install telltale accounts link');
+  await says(late, 'This link has been used or has expired.');
   await assertForEverybody(late);
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { LARGEST_IMPORT_BYTES } from '../../../contracts/api/device-files.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
-import { openConsoleBrowser, says, textOf, untilLoaded } from '../../support/console-browser.ts';
+import { openConsoleBrowser, press, says, textOf, untilLoaded } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startNginx } from '../../support/nginx.ts';
 import { openApi } from '../../support/running-api.ts';
@@ -42,15 +42,18 @@ test('over plain HTTP on a LAN name, copy buttons, sessions and live alerts work
   await using services = await openServices({ TELLTALE_API_PORT: port, TELLTALE_API_PUBLIC_URL: origin });
   await using browser = await openConsoleBrowser(origin);
 
-  // The page for an expired link shows a command to copy.
-  const page = await browser.open('/#welcome=expired');
+  // Without a mail server, the password reset page shows a command to copy.
+  const page = await browser.open('/');
+  await press(page, 'Forgot password?');
   assert.equal(await page.evaluate('isSecureContext'), false);
   await page.locator('.command button').click();
-  await page.focus('input');
+  const command = await textOf(page, '.command code');
+  await press(page, 'Back to sign-in');
+  await page.locator('input').click();
   await page.keyboard.down('Control');
   await page.keyboard.press('v');
   await page.keyboard.up('Control');
-  assert.equal(await page.evaluate('document.activeElement.value'), await textOf(page, '.command code'));
+  assert.equal(await page.evaluate('document.activeElement.value'), command);
 
   await page.goto(`${origin}/alerts#welcome=${await services.api.createLink('ana')}`);
   await assertLiveAfterReload(page);
