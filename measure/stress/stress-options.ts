@@ -64,7 +64,11 @@ const publicPageSchema = z.object({
 });
 export type PublicPageStressOptions = z.infer<typeof publicPageSchema>;
 
+const worstDaySchema = z.object({ queued: count.prefault('2000'), json: z.boolean().default(false) });
+export type WorstDayStressOptions = z.infer<typeof worstDaySchema>;
+
 export type StressOptions =
+  | ({ readonly part: 'worst-day' } & WorstDayStressOptions)
   | ({ readonly part: 'public-page' } & PublicPageStressOptions)
   | ({ readonly part: 'disk' } & DiskStressOptions)
   | ({ readonly part: 'ingest' } & IngestStressOptions)
@@ -130,6 +134,14 @@ export function parseStressOptions(argv: readonly string[]): StressOptions {
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'notify', ...parseOptions(notifySchema, given) };
+    });
+  command
+    .command('worst-day')
+    .description('an earthquake during a database outage, an alert storm, a mail backlog and a notifier crash')
+    .option('--queued <n>', 'subscriber emails that wait when it begins (default: 2000)')
+    .addOption(json())
+    .action((given: unknown) => {
+      options = { part: 'worst-day', ...parseOptions(worstDaySchema, given) };
     });
   command
     .command('public-page')

@@ -20,7 +20,9 @@ import {
   type PublicPageStressOptions,
   type ReconnectStressOptions,
   type StressOptions,
+  type WorstDayStressOptions,
 } from './stress-options.ts';
+import { isWorstDayPassed, stressWorstDay } from './worst-day/stress-worst-day.ts';
 
 const INTERRUPTED = 130;
 
@@ -54,6 +56,8 @@ async function runPart(options: StressOptions, context: BenchContext): Promise<b
       return await runReconnect(options, context);
     case 'public-page':
       return await runPublicPage(options, context);
+    case 'worst-day':
+      return await runWorstDay(options, context);
     case 'notify':
       return await runNotify(options, context);
   }
@@ -115,4 +119,14 @@ async function runPublicPage({ json, ...options }: PublicPageStressOptions, cont
   );
   console.log(json ? JSON.stringify(report) : lines.join('\n'));
   return report.passed;
+}
+
+async function runWorstDay({ queued, json }: WorstDayStressOptions, context: BenchContext): Promise<boolean> {
+  const report = await stressWorstDay(queued, context);
+  const text =
+    `the siren had the earthquake after ${report.siren_ms} ms (${report.siren_idle_ms} ms when idle) and the staff after ` +
+    `${report.staff_email_ms} ms, with ${report.subscriber_emails_queued} emails queued; ${report.out_of_order} out of order, ` +
+    `${report.missed} missed, ${report.duplicates} duplicates, ${report.history_missing} missing from the history`;
+  console.log(json ? JSON.stringify(report) : text);
+  return isWorstDayPassed(report, queued);
 }

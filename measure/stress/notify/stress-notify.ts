@@ -163,6 +163,6 @@ async function addRoutes(database: Pool, keyRing: KeyRing, url: string, count: n
     const routed = added.ok ? await addRoute({ database }, actor, route) : added;
     if (!routed.ok) throw new Error(routed.error.detail);
   }
-  // The notifier reads routes once a second.
+  // Until the notifier has projected them.
   await delay(1500);
 }

@@ -1,0 +1,96 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { SMTPServer } from 'smtp-server';
+import { z } from 'zod';
+
+const MAIL_MS = 100;
+const postSchema = z.object({ data: z.object({ alert: z.object({ id: z.string(), version: z.int() }) }) });
+
+export interface Post {
+  readonly id: string;
+  readonly path: string;
+  readonly alert: string;
+  readonly version: number;
+  /** By `performance.now()`. */
+  readonly atMs: number;
+}
+
+export interface Mail {
+  readonly id: string;
+  readonly to: string;
+  /** The first alert that it links to; subscriber emails link to none. */
+  readonly alert: string | undefined;
+  /** When the server had accepted it. */
+  readonly atMs: number;
+}
+
+/** A siren at `/siren`, a webhook that never replies at `/hanging`, and a mail server that takes 100 ms for each email. */
+export class Receivers implements AsyncDisposable {
+  readonly posts: Post[] = [];
+  readonly mails: Mail[] = [];
+  readonly #web = createServer((request, response) => {
+    const chunks: Buffer[] = [];
+    request.on('data', (chunk: Buffer) => chunks.push(chunk));
+    request.on('end', () => {
+      const { id: alert, version } = postSchema.parse(JSON.parse(Buffer.concat(chunks).toString())).data.alert;
+      const path = request.url ?? '';
+      this.posts.push({ id: String(request.headers['webhook-id']), path, alert, version, atMs: performance.now() });
+      if (path === '/siren') response.writeHead(204).end();
+    });
+  });
+  readonly #smtp = new SMTPServer({
+    disabledCommands: ['AUTH', 'STARTTLS'],
+    disableReverseLookup: true,
+    closeTimeout: 100,
+    onData: (stream, session, accept) => {
+      const chunks: Buffer[] = [];
+      const to = session.envelope.rcptTo[0]?.address ?? '';
+      stream.on('data', (chunk: Buffer) => chunks.push(chunk));
+      stream.on('end', () => {
+        const source = Buffer.concat(chunks).toString('latin1', 0, 10_000).replaceAll('=\r\n', '');
+        const id = /^Message-ID:\s*<([^@]+)@/im.exec(source)?.[1] ?? '';
+        const alert = /\/alerts\/([0-9a-f-]{36})/.exec(source)?.[1];
+        setTimeout(() => {
+          this.mails.push({ id, to, alert, atMs: performance.now() });
+          accept();
+        }, MAIL_MS);
+      });
+    },
+  });
+
+  get webUrl(): string {
+    return `http://127.0.0.1:${(this.#web.address() as AddressInfo).port}`;
+  }
+
+  get mailPort(): number {
+    return (this.#smtp.server.address() as AddressInfo).port;
+  }
+
+  async start(): Promise<this> {
+    // A killed notifier resets its connections.
+    this.#smtp.on('error', () => undefined);
+    this.#web.listen(0, '127.0.0.1');
+    this.#smtp.listen(0, '127.0.0.1');
+    await Promise.all([once(this.#web, 'listening'), once(this.#smtp.server, 'listening')]);
+    return this;
+  }
+
+  /** Posts that carried an older version of an alert than an earlier post to the same receiver. */
+  countOutOfOrder(): number {
+    const newest = new Map<string, number>();
+    return this.posts.filter(({ path, alert, version }) => {
+      const before = newest.get(`${path} ${alert}`) ?? 0;
+      newest.set(`${path} ${alert}`, Math.max(before, version));
+      return version < before;
+    }).length;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#web.closeAllConnections();
+    await Promise.all([
+      new Promise((resolve) => this.#web.close(resolve)),
+      new Promise<void>((resolve) => this.#smtp.close(() => resolve())),
+    ]);
+  }
+}

@@ -1,0 +1,230 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Pool } from 'pg';
+import type { Transition } from '../../../contracts/alert-transition.ts';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import { createLogger } from '../../../platform/log/logger.ts';
+import { migrate } from '../../../platform/postgres/migrate.ts';
+import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
+import { transitionRequest } from '../../../tests/support/alert-requests.ts';
+import { quorumOf } from '../../../tests/support/earthquakes.ts';
+import type { BenchContext } from '../../bench/bench.ts';
+import { openPrivateRedis } from '../../bench/private-redis.ts';
+import { startPrivateService } from '../../bench/private-service.ts';
+import { Member } from '../../chaos/stack/member.ts';
+import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
+import { Receivers } from './receivers.ts';
+import { addSubscribers, addTown, STAFF } from './town.ts';
+
+/** The last line of `npm run stress -- worst-day --json`. Times count from the request to append the alert. */
+export interface WorstDayReport {
+  /** Median of five earthquakes before anything is broken. */
+  readonly siren_idle_ms: number;
+  readonly siren_ms: number;
+  /** Until the mail server has accepted it. */
+  readonly staff_email_ms: number;
+  /** Emails about an earlier earthquake that were still waiting. */
+  readonly subscriber_emails_queued: number;
+  readonly out_of_order: number;
+  /** Alerts whose last state the siren or the staff did not get, and subscriber emails that never came. */
+  readonly missed: number;
+  /** Messages that came again with the same id, because the killed process had not reported them. */
+  readonly duplicates: number;
+  /** Messages that arrived and are not recorded as delivered once PostgreSQL is back. */
+  readonly history_missing: number;
+}
+
+const MINOR_ALERTS = 200;
+const STORM_MS = 20_000;
+const FIRST_EARTHQUAKE_BEFORE_MS = 12_000;
+const KILL_BEFORE_MS = 10_000;
+/** More subscribers than should be queued, for those who are served before the measured earthquake. */
+const SERVED_MEANWHILE = 400;
+/** The run gives up when nothing arrives for this long. Longer than a storm's summary waits. */
+const STALLED_MS = 70_000;
+
+export const isWorstDayPassed = (report: WorstDayReport, queued: number): boolean =>
+  report.siren_ms <= 250 &&
+  report.staff_email_ms <= 2000 &&
+  report.subscriber_emails_queued >= queued &&
+  report.out_of_order + report.missed + report.history_missing === 0;
+
+/** An earthquake during a database outage, an alert storm, a mail backlog, a hanging webhook and a notifier crash. */
+export async function stressWorstDay(queued: number, context: BenchContext): Promise<WorstDayReport> {
+  const { folder, guard, say, stop: signal } = context;
+  await using server = await PostgresServer.prepare(guard);
+  await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
+  await using receivers = await new Receivers().start();
+  const postgres = new Member('postgres', server.start, say);
+  const database = openPostgres(
+    { url: server.url, name: 'stress', maxConnections: 1 },
+    createLogger('stress', 'silent'),
+  );
+  try {
+    await postgres.start();
+    await server.createDatabase();
+    await migrate(server.url, () => undefined);
+    const keyRing = KeyRing.createKey('stress');
+    const town = { database, keyRing: KeyRing.parse(keyRing) };
+    await addTown(town, receivers);
+    const stores = {
+      redisUrl: redis.url,
+      databaseUrl: server.url,
+      people: { keyRing, tokensFolder: folder, hasOwnDatabase: true },
+    };
+    const start = async (name: 'worker' | 'notifier', logs: string) => {
+      await mkdir(join(folder, logs));
+      const settings = name === 'notifier' ? { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' } : {};
+      const service = await startPrivateService({ name, stores, folder: join(folder, logs), guard, settings });
+      await service.untilReady();
+      return service;
+    };
+    await using _worker = await start('worker', 'worker');
+    // The first one to start coordinates, so it is the worse one to lose.
+    const doomed = await start('notifier', 'first');
+    await using _survivor = await start('notifier', 'second');
+    const alerts = new Alerts(new AlertLog(redis.client), receivers, signal);
+
+    say('five earthquakes on a healthy platform');
+    const idle: number[] = [];
+    for (let index = 0; index < 5; index += 1) {
+      await delay(1000, undefined, { signal });
+      idle.push((await alerts.shake(`idle-${index}`)).sirenMs);
+      await alerts.append('cleared', quorumOf('earthquake', `idle-${index}`));
+    }
+    const subscribers = queued + SERVED_MEANWHILE;
+    await addSubscribers(town, subscribers);
+    const revision = await redis.client.hget(redisKeys.notifyDirectoryVersions, 'revision');
+    await until(
+      async () => (await redis.client.hget(redisKeys.notifyDirectoryVersions, 'revision')) !== revision,
+      signal,
+    );
+    await delay(6000, undefined, { signal });
+
+    say(
+      `PostgreSQL stops; ${MINOR_ALERTS} Minor alerts, an earthquake for ${subscribers} subscribers, and a notifier is killed`,
+    );
+    await postgres.stop('SIGINT');
+    await Promise.all([
+      alerts.storm(),
+      delay(STORM_MS - FIRST_EARTHQUAKE_BEFORE_MS).then(
+        async () => await alerts.append('raised', quorumOf('earthquake', 'first')),
+      ),
+      delay(STORM_MS - KILL_BEFORE_MS).then(() => process.kill(doomed.pid, 'SIGKILL')),
+    ]);
+    const toSubscribers = (): number =>
+      new Set(receivers.mails.flatMap(({ id, to }) => (to === STAFF ? [] : [id]))).size;
+    const waiting = subscribers - toSubscribers();
+    const { sirenMs, staffMs } = await alerts.shake('main');
+    for (const kind of ['updated', 'updated', 'cleared'] as const) {
+      await alerts.append(kind, { ...quorumOf('earthquake', 'main'), severity: 'Extreme' });
+    }
+    await alerts.append('cleared', quorumOf('earthquake', 'first'));
+
+    say(`the siren had it after ${sirenMs} ms; waiting for ${2 * subscribers} subscriber emails`);
+    await until(
+      () => toSubscribers() >= 2 * subscribers,
+      signal,
+      () => receivers.mails.length,
+    );
+    await postgres.start();
+    const check = async () => await checkHistory(database, receivers, alerts.last);
+    await until(async () => Object.values(await check()).every((count) => count === 0), signal);
+    const { historyMissing, staffMissed } = await check();
+    const siren = receivers.posts.filter(({ path }) => path === '/siren');
+    const sirenMissed = [...alerts.last].filter(
+      ([id, last]) => !siren.some(({ alert, version }) => alert === id && version === last),
+    );
+    const ids = [...siren, ...receivers.mails].map(({ id }) => id);
+    return {
+      siren_idle_ms: idle.sort((a, b) => a - b)[2] ?? 0,
+      siren_ms: sirenMs,
+      staff_email_ms: staffMs,
+      subscriber_emails_queued: waiting,
+      out_of_order: receivers.countOutOfOrder(),
+      missed: sirenMissed.length + staffMissed + 2 * subscribers - toSubscribers(),
+      duplicates: ids.length - new Set(ids).size,
+      history_missing: historyMissing,
+    };
+  } finally {
+    await endPostgres(database);
+    await postgres.stop('SIGINT');
+  }
+}
+
+/** Appends transitions as a worker does. */
+class Alerts {
+  /** The last version of each alert, by id. */
+  readonly last = new Map<string, number>();
+  readonly #log: AlertLog;
+  readonly #receivers: Receivers;
+  readonly #signal: AbortSignal;
+  #causes = 0;
+
+  constructor(log: AlertLog, receivers: Receivers, signal: AbortSignal) {
+    this.#log = log;
+    this.#receivers = receivers;
+    this.#signal = signal;
+  }
+
+  async append(kind: Transition['kind'], changes: Partial<TransitionRequest['transition']>): Promise<string> {
+    const request = transitionRequest(kind, (this.#causes += 1), {
+      status: 'Actual',
+      at_us: Date.now() * 1000,
+      ...changes,
+    });
+    const transition = await this.#log.append(request, { lease: 'operator', token: 0 });
+    if (transition === undefined) throw new Error(`the alert ${changes.subject} was not ${kind}`);
+    this.last.set(transition.alert_id, transition.version);
+    return transition.alert_id;
+  }
+
+  async storm(): Promise<void> {
+    const startedMs = performance.now();
+    for (let index = 1; index <= MINOR_ALERTS; index += 1) {
+      await delay(Math.max(0, startedMs + (index * STORM_MS) / MINOR_ALERTS - performance.now()));
+      await this.append('raised', { subject: `fridge-${index}`, severity: 'Minor' });
+    }
+  }
+
+  async shake(subject: string): Promise<{ readonly sirenMs: number; readonly staffMs: number }> {
+    const askedMs = performance.now();
+    const id = await this.append('raised', quorumOf('earthquake', subject));
+    const { posts, mails } = this.#receivers;
+    const post = () => posts.find(({ path, alert }) => path === '/siren' && alert === id);
+    const mail = () => mails.find(({ to, alert }) => to === STAFF && alert === id);
+    await until(() => post() !== undefined && mail() !== undefined, this.#signal);
+    const since = (atMs = performance.now()): number => Math.round(atMs - askedMs);
+    return { sirenMs: since(post()?.atMs), staffMs: since(mail()?.atMs) };
+  }
+}
+
+/** A summary does not list every alert, so the staff's are counted by the recorded messages that did arrive. */
+async function checkHistory(database: Pool, { posts, mails }: Receivers, alerts: ReadonlyMap<string, number>) {
+  const { rows } = await database.query<{ id: string; alert: string; route: string | null }>(
+    `SELECT coalesce(told_as, id) AS id, alert_id AS alert, route_id AS route FROM deliveries WHERE state = 'delivered'`,
+  );
+  const recorded = new Set(rows.map(({ id }) => id));
+  const arrived = new Set([...posts.filter(({ path }) => path === '/siren'), ...mails].map(({ id }) => id));
+  const toStaff = new Set(rows.flatMap(({ id, alert, route }) => (route === 'mail' && arrived.has(id) ? [alert] : [])));
+  return {
+    historyMissing: [...arrived].filter((id) => !recorded.has(id)).length,
+    staffMissed: [...alerts.keys()].filter((id) => !toStaff.has(id)).length,
+  };
+}
+
+/** Returns when it holds, or when `progress` has stood still for too long. */
+async function until(
+  holds: () => boolean | Promise<boolean>,
+  signal: AbortSignal,
+  progress = (): number => 0,
+): Promise<void> {
+  let last = { value: progress(), atMs: performance.now() };
+  while (!(await holds()) && performance.now() - last.atMs < STALLED_MS) {
+    await delay(100, undefined, { signal });
+    if (progress() !== last.value) last = { value: progress(), atMs: performance.now() };
+  }
+}
