@@ -95,16 +95,18 @@ test(
     await before.raiseEarthquake();
     await using fleet = await startLoad(platform);
 
-    // The released API and notifier write to the migrated tables, while workers of both versions detect.
+    // The released API writes to the migrated tables, while workers and notifiers of both versions run.
     await using during = new Town('during', admin, ingestPort);
     await switchDataPlane(platform, THIS_BUILD, released, async () => {
+      await using _releasedNotifier = platform.service('notifier');
+      await platform.start('notifier', THIS_BUILD);
       await during.create(20);
       await during.raiseEarthquake();
     });
-    for (const service of CONTROL_PLANE) await restartWith(platform, THIS_BUILD, service);
+    await restartWith(platform, THIS_BUILD, 'api');
     for (const town of [before, during]) {
       await town.assertIntact();
-      await town.assertPendingAreDelivered(databaseUrl);
+      await town.assertPendingAreDelivered();
     }
     await using after = new Town('after', admin, ingestPort);
     await after.create(30);

@@ -4,13 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { newAccountSchema } from '../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
-import { newRouteSchema } from '../../contracts/operations/routes.ts';
+import { newRouteSchema, routeSchema } from '../../contracts/operations/routes.ts';
 import type { Transition } from '../../contracts/alert-transition.ts';
 import { redisKeys } from '../../contracts/redis-keys.ts';
 import { addAccount } from '../../control/accounts/add-account.ts';
 import type { KnownAccount } from '../../control/accounts/stored-account.ts';
 import { addChannel, type KeptChannel } from '../../control/channels/change-channels.ts';
-import { addRoute } from '../../control/routes/change-routes.ts';
+import { addRoute, changeRoute } from '../../control/routes/change-routes.ts';
+import { loadRoutes } from '../../control/routes/stored-route.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
@@ -118,6 +119,11 @@ export class Notifying implements AsyncDisposable {
     );
   }
 
+  async changeRoute(id: string, fields: object): Promise<void> {
+    const [stored] = await loadRoutes(this.stores.database, { id });
+    valueOf(await changeRoute(this.stores, ADMIN, id, { route: routeSchema.parse({ ...stored?.route, ...fields }) }));
+  }
+
   /** Copies devices, rules and zones to Redis, as the worker does. Tests also insert them without a new registry version. */
   async projectRegistry(): Promise<void> {
     const { devices, rules, zones } = await loadRegistryRows(this.stores.database, '0');
@@ -150,9 +156,14 @@ export class Notifying implements AsyncDisposable {
 
   /** The next change of an alert. */
   async tell(kind: Transition['kind'], changes: Partial<TransitionRequest['transition']> = {}): Promise<Transition> {
-    this.#causes += 1;
     await this.projectRegistry();
     await this.untilDirectoryIsCurrent();
+    return await this.append(kind, changes);
+  }
+
+  /** As `tell`, without waiting for any projection. */
+  async append(kind: Transition['kind'], changes: Partial<TransitionRequest['transition']> = {}): Promise<Transition> {
+    this.#causes += 1;
     const request = transitionRequest(kind, this.#causes, { status: 'Actual', ...changes });
     const transition = await this.#log.append(request, FENCE);
     if (transition === undefined) throw new Error('the transition has no place in the life of the alert');

@@ -46,6 +46,8 @@ export class SendQueue {
   }
 
   async close(): Promise<void> {
+    // An orderly close would wait forever for a Redis that is down, and the runner has already been drained.
+    await this.#worker.worker.close(true).catch(() => undefined);
     await Promise.all([this.#worker[Symbol.asyncDispose](), this.#queue[Symbol.asyncDispose]()]);
   }
 }

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { acknowledgeAlert, releaseAlert } from '../../../control/alerts/operate-alerts.ts';
 import { listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
+import { findRoute } from '../../../control/routes/list-routes.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
+import { MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;
@@ -14,10 +15,6 @@ before(async () => {
   server = await new MailServer().start();
   for (const handle of ['marta', 'luis']) await platform.addPerson(handle);
   await platform.addMailChannel(server.port);
-  const to = { to: { people: ['marta'] }, channels: ['mail'] };
-  const escalation = [{ after_s: 3600, to: { people: ['luis'] } }];
-  await platform.addRoute({ ...to, id: 'duty', escalation, rules: ['strong-motion'] });
-  await platform.addRoute({ ...to, id: 'stormy', storm: { after: 2, within_s: 3600 }, rules: ['doors'] });
   await platform.startNotifier();
 });
 beforeEach(() => {
@@ -30,85 +27,103 @@ after(async () => {
 
 const to = (name: string): readonly ReceivedMail[] =>
   server.mails.filter(({ recipients }) => recipients.includes(`${name}@example.org`));
+const escalationAfter = (seconds: number) => ({ escalation: [{ after_s: seconds, to: { people: ['luis'] } }] });
+const addRoute = (rule: string, more: object) =>
+  platform.addRoute({
+    id: rule,
+    rules: [rule],
+    to: { people: ['marta'] },
+    channels: ['mail'],
+    all_clear: false,
+    ...more,
+  });
 
-/** Why the messages of an alert to somebody were left out. */
-async function skipped(alert: string): Promise<readonly (string | null)[]> {
-  const { items } = valueOf(await listDeliveries(platform.accounts, ADMIN, { alert, state: 'skipped', limit: 10 }));
-  return items.map(({ reason }) => reason);
+/** Raises an alert of a new rule, whose route escalates after an hour. */
+async function raise(rule: string): Promise<string> {
+  await addRoute(rule, escalationAfter(3600));
+  const { alert_id: id } = await platform.tell('raised', { rule, severity: 'Minor' });
+  await eventually(() => assert.equal(to('marta').length, 1));
+  return id;
 }
 
-/** Lets the hour until an alert's latest escalation pass, once this version of the alert is stored. */
-async function reachEscalation(alert: string, version: number): Promise<void> {
-  // The notifier caches an alert for one second, which has to pass as well.
+/** Waits until the alert's escalations have these states and reasons, oldest first. */
+async function untilEscalations(alert: string, expected: readonly string[]): Promise<void> {
   await eventually(async () => {
-    const { rowCount } = await platform.stores.database.query(
-      `UPDATE deliveries SET due_at = greatest(due_at - interval '1 hour', now() + interval '1.1 seconds')
-       WHERE alert_id = $1 AND state = 'waiting' AND due_at > now() + interval '50 minutes'
-         AND due_at = (SELECT max(due_at) FROM deliveries WHERE alert_id = $1)
-         AND EXISTS (SELECT FROM alerts WHERE id = $1 AND version = $2)`,
-      [alert, version],
-    );
-    assert.notEqual(rowCount, 0);
+    const { items } = valueOf(await listDeliveries(platform.accounts, ADMIN, { alert, limit: 10 }));
+    const escalations = items.filter(({ purpose }) => purpose === 'escalation');
+    assert.deepEqual(escalations.map(({ state, reason }) => reason ?? state).reverse(), expected);
   });
 }
 
-test('when nobody looks after an alert in time the next one is told', async () => {
-  const { alert_id: id } = await platform.tell('raised', { subject: 'dev-1' });
-  await eventually(() => assert.equal(to('marta').length, 1));
+test('an unacknowledged alert is escalated at the time that its route says now', async () => {
+  const id = await raise('late');
+  await untilEscalations(id, ['waiting']);
   assert.equal(to('luis').length, 0);
-  await reachEscalation(id, 1);
-  await eventually(() => assert.equal(to('luis').length, 1));
-  assert.equal(to('marta').length, 1);
-  const [mail] = to('luis');
-  assert.ok(mail !== undefined && partOf(mail, 'text/plain').includes('Nobody has acknowledged it yet.'));
+  await platform.changeRoute('late', escalationAfter(1));
+  await untilEscalations(id, ['delivered']);
+  assert.deepEqual([to('marta').length, to('luis').length], [1, 1]);
+  assert.match(partOf(to('luis')[0]!, 'text/plain'), /acknowledged/);
 });
 
-test('whoever looks after an alert keeps the next one asleep', async () => {
-  const { alert_id: id } = await platform.tell('raised', { subject: 'dev-2' });
-  await eventually(() => assert.equal(to('marta').length, 1));
+test('an acknowledgement stops the escalation, and a higher severity asks for a new one', async () => {
+  const id = await raise('worse');
   valueOf(await acknowledgeAlert(platform.stores, ADMIN, id, {}));
-  await reachEscalation(id, 2);
-  await eventually(async () => assert.match((await skipped(id)).join(), /acknowledged by/));
-  assert.equal(to('luis').length, 0);
+  await untilEscalations(id, ['acknowledged by ana']);
+  assert.equal((await platform.tell('updated', { rule: 'worse', severity: 'Minor' })).acknowledged_by, 'ana');
+  assert.equal((await platform.tell('updated', { rule: 'worse', severity: 'Extreme' })).acknowledged_by, undefined);
+  await untilEscalations(id, ['acknowledged by ana', 'waiting']);
+  await eventually(() => assert.deepEqual([to('marta').length, to('luis').length], [2, 0]));
 });
 
-test('when the time is up for which somebody looked after it, people are asked again', async () => {
-  const { alert_id: id } = await platform.tell('raised', { subject: 'dev-3' });
-  await eventually(() => assert.equal(to('marta').length, 1));
+test('when an acknowledgement runs out, people are asked again', async () => {
+  const id = await raise('expiry');
   const until = new Date(Date.now() + 3000).toISOString();
   valueOf(await acknowledgeAlert(platform.stores, ADMIN, id, { until }));
   await eventually(() => assert.equal(to('marta').length, 2));
   assert.ok(Date.now() >= Date.parse(until));
-  await reachEscalation(id, 2);
+  await platform.changeRoute('expiry', escalationAfter(1));
   await eventually(() => assert.equal(to('luis').length, 1));
-  await platform.tell('cleared', { subject: 'dev-3' });
 });
 
-test('who gives an alert back leaves it to the others, and nobody is told of what is over', async () => {
-  const { alert_id: id } = await platform.tell('raised', { subject: 'dev-4' });
-  await eventually(() => assert.equal(to('marta').length, 1));
+test('a release restarts the escalation, and the end of the alert stops it', async () => {
+  const id = await raise('release');
   valueOf(await acknowledgeAlert(platform.stores, ADMIN, id, {}));
+  await untilEscalations(id, ['acknowledged by ana']);
   valueOf(await releaseAlert(platform.stores, ADMIN, id));
-  await platform.tell('cleared', { subject: 'dev-4' });
-  await reachEscalation(id, 4);
-  await eventually(async () => assert.match((await skipped(id)).join(), /it was over by then/));
+  await untilEscalations(id, ['acknowledged by ana', 'waiting']);
+  await platform.tell('cleared', { rule: 'release' });
+  await untilEscalations(id, ['acknowledged by ana', 'the alert had ended']);
   assert.equal(to('luis').length, 0);
 });
 
-test('of a storm the first ones come at once, and all others in one mail', async () => {
+test('in a storm the first alerts are sent at once, and the others in one email', async () => {
   for (let index = 0; index < 6; index += 1) {
     await platform.tell('raised', { subject: `door-${index}`, rule: 'doors', headline: `Door ${index} is open` });
   }
-  const { database } = platform.stores;
-  await eventually(async () => {
-    const { rowCount } = await database.query(
-      `SELECT FROM deliveries d JOIN alerts a ON a.id = d.alert_id WHERE route_id = 'stormy'`,
-    );
-    assert.deepEqual([rowCount, to('marta').length], [6, 2]);
-  });
-  await database.query(`UPDATE deliveries SET due_at = due_at - interval '1 hour' WHERE route_id = 'stormy'`);
+  // The route finds all six at once, so the window is not a race with the machine.
+  await addRoute('doors', { storm: { after: 2, within_s: 3 } });
   await eventually(() => assert.equal(to('marta').length, 3));
-  const summary = to('marta').find((mail) => headerOf(mail, 'subject').endsWith(', and 3 more alerts'));
-  assert.ok(summary);
-  assert.equal(partOf(summary, 'text/plain').match(/is open/g)?.length, 4);
+  const counts = to('marta').map((mail) => new Set(partOf(mail, 'text/plain').match(/Door \d is open/g)).size);
+  assert.deepEqual(counts.toSorted(), [1, 1, 4]);
+});
+
+test('a new route sends all-clears, an existing one only when asked, and the stored definition stays readable by 38b2dba', async () => {
+  const allClearOf = async (id: string) => valueOf(await findRoute(platform.stores, ADMIN, id)).all_clear;
+  const { database } = platform.stores;
+  await addRoute('fresh', { all_clear: undefined });
+  await database.query(`INSERT INTO routes (id, definition) SELECT 'old', definition FROM routes WHERE id = 'fresh'`);
+  await platform.changeRoute('old', { name: 'Old', all_clear: undefined });
+  assert.deepEqual([await allClearOf('fresh'), await allClearOf('old')], [true, false]);
+  assert.equal((await database.query(`SELECT FROM routes WHERE definition ? 'all_clear'`)).rowCount, 0);
+  const { alert_id: alert } = await platform.tell('raised', { rule: 'fresh' });
+  await eventually(() => assert.equal(to('marta').length, 2));
+  await platform.tell('cleared', { rule: 'fresh' });
+  await eventually(async () => {
+    const { items } = valueOf(await listDeliveries(platform.accounts, ADMIN, { alert, state: 'delivered', limit: 10 }));
+    assert.deepEqual(items.map(({ route, alert: about }) => `${route} ${about?.kind}`).sort(), [
+      'fresh cleared',
+      'fresh raised',
+      'old raised',
+    ]);
+  });
 });

@@ -45,14 +45,19 @@ test('every webhook preset sends the fields and values that 38b2dba sent, for ev
     name: 'All',
     channels: PRESETS,
     every_channel: true,
+    // As on every route of that release.
+    all_clear: false,
     escalation: [{ after_s: 3600, to: {} }],
   });
   await platform.startNotifier();
 
   const events: Readonly<Record<string, () => Promise<unknown>>> = {
     'earthquake raised': () => platform.tell('raised', EARTHQUAKE),
-    'earthquake escalated': () => database.query(`UPDATE deliveries SET due_at = now() WHERE purpose = 'escalation'`),
-    'earthquake updated': () => platform.tell('updated', { ...EARTHQUAKE, severity: 'Extreme' }),
+    'earthquake escalated': () => platform.changeRoute('all', { escalation: [{ after_s: 1, to: {} }] }),
+    'earthquake updated': async () => {
+      await platform.changeRoute('all', { escalation: [] });
+      await platform.tell('updated', { ...EARTHQUAKE, severity: 'Extreme' });
+    },
     'earthquake cancelled': () => platform.tell('cancelled', { ...EARTHQUAKE, actor: 'operator:ana' }),
     'exercise raised': () => platform.tell('raised', { status: 'Exercise' }),
     'exercise cleared': () => platform.tell('cleared', { status: 'Exercise' }),

@@ -16,7 +16,13 @@ interface Delivery {
   readonly id: string;
   readonly purpose: string;
   readonly state: string;
+  readonly reason: string | null;
   readonly attempts: readonly unknown[];
+}
+
+interface Body {
+  readonly type: string;
+  readonly data: { readonly alert: Alert };
 }
 
 /**
@@ -94,25 +100,30 @@ export class Town implements AsyncDisposable {
     }
   }
 
-  /** Ends the outage and skips the waiting time. Each pending message must arrive once, with its id and a valid signature. */
-  async assertPendingAreDelivered(databaseUrl: string): Promise<void> {
-    assert.deepEqual(new Set((await this.#listDeliveries()).map(({ state }) => state)), new Set(['waiting']));
+  /**
+   * Ends the outage and skips the waiting time. The earthquake's latest state and its escalation must each arrive once, with
+   * the id that they were planned with and a valid signature.
+   *
+   * @param databaseUrl for release 38b2dba, which keeps its timers there
+   */
+  async assertPendingAreDelivered(databaseUrl?: string): Promise<void> {
+    const planned = await this.#listDeliveries();
+    assert.ok(
+      planned.every(({ state }) => state !== 'delivered' && state !== 'failed'),
+      JSON.stringify(planned),
+    );
     this.#receiver.replies.length = 0;
     this.#receiver.posts.length = 0;
-    const database = new pg.Client({ connectionString: databaseUrl });
-    await database.connect();
-    await eventually(async () => {
-      await database.query(`UPDATE deliveries SET due_at = now() WHERE route_id = $1 AND due_at > now()`, [this.#name]);
-      assert.deepEqual(new Set((await this.#listDeliveries()).map(({ state }) => state)), new Set(['delivered']));
-    }).finally(() => database.end());
+    await (databaseUrl === undefined ? this.#skipWaitByEdits() : this.#skipWaitInDatabase(databaseUrl));
     const webhook = new Webhook(this.#webhookSecret);
-    const types = this.#receiver.posts.map(
-      (post) => (webhook.verify(post.body, headersOf(post)) as { type: string }).type,
-    );
+    const bodies = this.#receiver.posts.map((post) => webhook.verify(post.body, headersOf(post)) as Body);
+    const types = bodies.map(({ type }) => type);
     assert.deepEqual(types.filter((type) => type !== 'alert.updated').sort(), ['alert.escalation', 'alert.raised']);
-    for (const { id } of this.#pending) {
-      assert.equal(this.#receiver.posts.filter(({ headers }) => headers['webhook-id'] === id).length, 1);
-    }
+    assert.equal(bodies.at(-1)?.data.alert.version, (await this.findEarthquake()).version);
+    const ids = this.#receiver.posts.map(({ headers }) => String(headers['webhook-id']));
+    assert.equal(new Set(ids).size, ids.length);
+    assert.ok(ids.every((id) => planned.some((delivery) => delivery.id === id)));
+    assert.ok(ids.includes(this.#pending.find(({ purpose }) => purpose === 'escalation')?.id ?? ''));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -123,12 +134,47 @@ export class Town implements AsyncDisposable {
     return `${this.#name}@example.org`;
   }
 
+  /** An edited channel is retried at once, and the escalation follows its route. */
+  async #skipWaitByEdits(): Promise<void> {
+    const id = this.#name;
+    const edit = async (afterS: number, name: string): Promise<void> => {
+      await this.#admin.call('PATCH', `/channels/${id}`, { name });
+      await this.#admin.call('PATCH', `/routes/${id}`, { route: this.#route(afterS) });
+    };
+    await edit(1, 'Repaired');
+    await eventually(async () => await this.#assertNothingWaits());
+    await edit(3600, `Siren of ${id}`);
+  }
+
+  async #skipWaitInDatabase(databaseUrl: string): Promise<void> {
+    const database = new pg.Client({ connectionString: databaseUrl });
+    await database.connect();
+    await eventually(async () => {
+      await database.query(
+        `UPDATE deliveries SET due_at = now(), queued_at = queued_at - interval '2 hours' WHERE route_id = $1 AND due_at > now()`,
+        [this.#name],
+      );
+      await this.#assertNothingWaits();
+    }).finally(() => database.end());
+  }
+
+  async #assertNothingWaits(): Promise<void> {
+    for (const { state, reason } of await this.#listDeliveries()) {
+      assert.ok(state === 'delivered' || reason?.startsWith('superseded'), `${state}: ${reason}`);
+    }
+  }
+
+  #route(afterS: number): object {
+    const id = this.#name;
+    return { rules: [id], channels: [id], escalation: [{ after_s: afterS, to: { people: [id] } }] };
+  }
+
   async #createRoute(): Promise<void> {
     const id = this.#name;
     const { url } = await this.#receiver.start();
     const channel = { id, kind: 'webhook', name: `Siren of ${id}` };
     this.#webhookSecret = (await this.#admin.call<{ secret: string }>('POST', '/channels', { ...channel, url })).secret;
-    const route = { id, rules: [id], channels: [id], escalation: [{ after_s: 3600, to: { people: [id] } }] };
+    const route = { id, ...this.#route(3600) };
     await this.#admin.call('POST', '/routes', route);
     this.#resources.set(`/channels/${id}`, channel).set(`/routes/${id}`, route);
   }
