@@ -17,6 +17,8 @@ export interface AlertProgress {
   readonly evaluated: number;
   /** By route id. */
   readonly routes: Readonly<Record<string, RouteProgress>>;
+  /** The alert has ended and nothing waits, so nothing more is planned for it. */
+  readonly isClosed?: boolean | undefined;
 }
 
 /** What has been sent, and is planned, for the alerts of one rule and subject. */
@@ -25,5 +27,3 @@ export interface NotificationLog {
   /** By alert id. */
   readonly progress: Readonly<Record<string, AlertProgress>>;
 }
-
-export const EMPTY_LOG: NotificationLog = { deliveries: [], progress: {} };

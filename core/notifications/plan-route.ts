@@ -31,7 +31,12 @@ export function planRoute(
   evaluated: number,
 ): RouteProgress | undefined {
   if (route.disabled) return before;
-  const progress = before ?? match(context, alert, route, evaluated);
+  const isSameReach = String(before?.reach) === String(route.reach);
+  const progress = before
+    ? isSameReach
+      ? before
+      : { ...before, reach: route.reach }
+    : match(context, alert, route, evaluated);
   if (progress === undefined || !passes(route, alert, { ...alert.latest, severity: alert.peak.severity })) {
     return progress;
   }

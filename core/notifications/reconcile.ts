@@ -33,6 +33,9 @@ export interface Reconciled {
   readonly storms: StormWindows;
 }
 
+/** While a receiver is down, it is owed reports of at most this many alerts of one rule and device: the newest. */
+const MAX_BACKLOG = 100;
+
 /**
  * Compares what each recipient should know of an alert with what they have been sent. Pure: run it after every transition,
  * configuration change, delivery result and timer.
@@ -50,13 +53,19 @@ export function reconcile({ alerts, routing, log, storms, nowMs, idOf }: Reconci
       set: (key, window) => void changedStorms.set(key, window),
     },
   };
-  const progress: Record<string, AlertProgress> = {};
-  for (const alert of alerts) {
-    progress[alert.id] = planRoutes(context, alert, log.progress[alert.id]);
+  const progress = { ...log.progress };
+  const open = alerts.filter(({ id, end }) => end === null || progress[id]?.isClosed !== true);
+  for (const [index, alert] of open.entries()) {
+    if (index >= open.length - MAX_BACKLOG) progress[alert.id] = planRoutes(context, alert, progress[alert.id]);
     if (alert.end !== null) planOwedEnds(context, alert);
     planSubscribers(context, alert);
   }
   const deliveries = settle({ plan, alerts, routing, nowMs });
+  const waiting = new Set(deliveries.flatMap(({ alert, state }) => (state === 'waiting' ? [alert] : [])));
+  for (const { id, end, latest } of open) {
+    if (end !== null && !waiting.has(id))
+      progress[id] = { routes: {}, ...progress[id], evaluated: latest.version, isClosed: true };
+  }
   const { sends, wakeMs } = chooseSends(deliveries, alerts, routing, nowMs);
   const last = alerts.at(-1);
   // A message can wait for its channel, and must be withdrawn if a mute begins or the schedule closes meanwhile.

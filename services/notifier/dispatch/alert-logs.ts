@@ -19,12 +19,11 @@ export interface Partition {
   readonly series: Series;
   readonly name: string;
   readonly deliveries: Map<string, Delivery>;
-  progress: Readonly<Record<string, AlertProgress>>;
+  progress: Record<string, AlertProgress>;
 }
 
 export interface StoredProgress {
   readonly alert: string;
-  readonly partition: string;
   readonly progress: AlertProgress;
 }
 
@@ -61,12 +60,12 @@ export class AlertLogs {
     this.#series.set(key, series);
     this.#byAlert.set(alert.id, series);
     this.#idleSince.delete(alert.id);
-    const before = series.alerts;
-    series.alerts = [...before.filter(({ id }) => id !== alert.id), alert]
+    const before = new Set(series.alerts);
+    series.alerts = [...series.alerts.filter(({ id }) => id !== alert.id), alert]
       .sort((a, b) => a.raisedMs - b.raisedMs)
       .map((each, index, all) => (each.end === null && index < all.length - 1 ? endAsLost(each, nowMs) : each));
     for (const each of series.alerts) {
-      if (!before.includes(each)) this.#changes.fields.set(logFields.alert(each.id), each);
+      if (!before.has(each)) this.#changes.fields.set(logFields.alert(each.id), each);
     }
     return series;
   }
@@ -97,15 +96,15 @@ export class AlertLogs {
     this.#changes.fields.set(logFields.delivery(id), undefined);
   }
 
-  putProgress({ alert, partition: name, progress }: StoredProgress): void {
+  /** Only the partition of routes has progress. */
+  putProgress({ alert, progress }: StoredProgress): void {
     const series = this.#byAlert.get(alert);
     if (series === undefined) return;
-    const partition = this.partition(series, name);
-    partition.progress = { ...partition.progress, [alert]: progress };
-    this.#changes.fields.set(logFields.progress(alert, name), { alert, partition: name, progress });
+    this.partition(series, ROUTES).progress[alert] = progress;
+    this.#changes.fields.set(logFields.progress(alert), { alert, progress });
   }
 
-  /** Forgets ended alerts that have nothing left to send, oldest first within a series. Returns the emptied partitions. */
+  /** Forgets ended alerts that have nothing left to send. Returns the emptied partitions. */
   sweep(nowMs: number): readonly Partition[] {
     const emptied: Partition[] = [];
     for (const series of this.#series.values()) {
@@ -114,14 +113,14 @@ export class AlertLogs {
           .flatMap(({ deliveries }) => [...deliveries.values()])
           .flatMap(({ alert, state }) => (state === 'waiting' ? [alert] : [])),
       );
+      const expired = new Set<string>();
       for (const { id, end } of series.alerts) {
+        const idleSinceMs = this.#idleSince.get(id) ?? nowMs;
         if (end === null || waiting.has(id)) this.#idleSince.delete(id);
-        else if (!this.#idleSince.has(id)) this.#idleSince.set(id, nowMs);
+        else if (nowMs - idleSinceMs < LINGER_MS) this.#idleSince.set(id, idleSinceMs);
+        else expired.add(id);
       }
-      for (const alert of series.alerts) {
-        if (nowMs - (this.#idleSince.get(alert.id) ?? nowMs) < LINGER_MS) break;
-        this.#forget(series, alert.id);
-      }
+      if (expired.size > 0) this.#forget(series, expired);
       if (series.alerts.length > 0) continue;
       this.#series.delete(series.key);
       emptied.push(...series.partitions.values());
@@ -129,16 +128,16 @@ export class AlertLogs {
     return emptied;
   }
 
-  #forget(series: Series, alertId: string): void {
-    series.alerts = series.alerts.filter(({ id }) => id !== alertId);
-    this.#byAlert.delete(alertId);
-    this.#idleSince.delete(alertId);
-    this.#changes.fields.set(logFields.alert(alertId), undefined);
+  #forget(series: Series, ids: ReadonlySet<string>): void {
+    series.alerts = series.alerts.filter(({ id }) => !ids.has(id));
+    for (const id of ids) {
+      this.#byAlert.delete(id);
+      this.#idleSince.delete(id);
+      this.#changes.fields.set(logFields.alert(id), undefined).set(logFields.progress(id), undefined);
+    }
     for (const partition of series.partitions.values()) {
-      for (const { id, alert } of partition.deliveries.values())
-        if (alert === alertId) this.dropDelivery(partition, id);
-      partition.progress = Object.fromEntries(Object.entries(partition.progress).filter(([id]) => id !== alertId));
-      this.#changes.fields.set(logFields.progress(alertId, partition.name), undefined);
+      for (const { id, alert } of partition.deliveries.values()) if (ids.has(alert)) this.dropDelivery(partition, id);
+      partition.progress = Object.fromEntries(Object.entries(partition.progress).filter(([id]) => !ids.has(id)));
     }
   }
 }

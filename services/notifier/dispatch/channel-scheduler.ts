@@ -43,8 +43,9 @@ export class ChannelScheduler<T extends Ready> {
     }
   }
 
-  remove({ id, channel, priority }: Ready): void {
-    this.#lanes.get(channel)?.queues[priority]?.delete(id);
+  /** Returns whether it was waiting. */
+  remove({ id, channel, priority }: Ready): boolean {
+    return this.#lanes.get(channel)?.queues[priority]?.delete(id) ?? false;
   }
 
   /** Counts a send in flight, or its end. */

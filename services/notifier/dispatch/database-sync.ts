@@ -58,7 +58,8 @@ export class DatabaseSync {
     if (performance.now() - this.#polledMs < POLL_EVERY_MS) return;
     this.#polledMs = performance.now();
     await this.#import(await findForeignAlerts(database));
-    for (const entry of await takeOutbox(database, [...this.#dispatcher.outbox])) this.#dispatcher.offerOutbox(entry);
+    for (const entry of await takeOutbox(database, [...this.#dispatcher.outbox.keys()]))
+      this.#dispatcher.offerOutbox(entry);
   }
 
   async #import(ids: readonly string[]): Promise<void> {

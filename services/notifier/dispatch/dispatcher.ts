@@ -17,7 +17,7 @@ import { Changes } from './changes.ts';
 import type { ChannelHealth } from './channel-health.ts';
 import { ChannelScheduler } from './channel-scheduler.ts';
 import { JobsInFlight, type JobRecord, type ReadyOutbox } from './jobs-in-flight.ts';
-import { LiveRouting, ROUTES, type RoutingSources } from './live-routing.ts';
+import { LiveRouting, type RoutingSources } from './live-routing.ts';
 import { Reconciler, type ReadyAlert } from './reconciler.ts';
 
 export interface DispatcherContext extends RoutingSources {
@@ -40,8 +40,8 @@ export class Dispatcher {
   readonly logs = new AlertLogs(this.changes);
   readonly routing: LiveRouting;
   readonly jobs: JobsInFlight;
-  /** Ids of the outbox messages that wait or are in flight. */
-  readonly outbox = new Set<string>();
+  /** The outbox messages that wait or are in flight, by id. Undefined for one of an earlier term. */
+  readonly outbox = new Map<string, ReadyOutbox | undefined>();
   readonly #scheduler = new ChannelScheduler<ReadyAlert | ReadyOutbox>();
   readonly #reconciler: Reconciler;
   #sweptMs = 0;
@@ -71,7 +71,8 @@ export class Dispatcher {
     for (const health of valuesOf('health') as ChannelHealth[]) this.routing.restore(health);
     for (const job of valuesOf('job') as JobRecord[]) {
       this.jobs.restore(job);
-      for (const [id, { deliveries }] of Object.entries(job.messages)) if (deliveries.length === 0) this.outbox.add(id);
+      for (const [id, { deliveries }] of Object.entries(job.messages))
+        if (deliveries.length === 0) this.outbox.set(id, undefined);
     }
     this.changes.take(nowMs);
     for (const series of this.logs.series) this.#reconciler.markSeries(series);
@@ -102,8 +103,8 @@ export class Dispatcher {
     const routes = this.logs.partitionOf({ alert, recipient: '' });
     if (routes === undefined) return;
     const known = routes.progress[alert];
-    const merged = { ...progress, ...known, routes: { ...progress.routes, ...known?.routes } };
-    this.logs.putProgress({ alert, partition: ROUTES, progress: merged });
+    const merged = { ...progress, ...known, routes: { ...progress.routes, ...known?.routes }, isClosed: undefined };
+    this.logs.putProgress({ alert, progress: merged });
     for (const stored of deliveries) {
       const partition = this.logs.partitionOf(stored) ?? routes;
       const own = partition.deliveries.get(stored.id);
@@ -117,14 +118,15 @@ export class Dispatcher {
 
   offerOutbox({ id, channel, isPublic, attempts, dueMs }: OutboxEntry): void {
     if (this.outbox.has(id)) return;
-    this.outbox.add(id);
-    this.#scheduler.put({
-      id,
-      channel,
-      dueMs,
-      priority: isPublic ? PRIORITY.public : PRIORITY.normal,
-      isRetry: attempts > 0,
-    });
+    const ready = { id, channel, dueMs, priority: isPublic ? PRIORITY.public : PRIORITY.normal, isRetry: attempts > 0 };
+    this.outbox.set(id, ready);
+    this.#scheduler.put(ready);
+  }
+
+  /** For when PostgreSQL is down: each outbox message would occupy its channel until a timeout. */
+  withdrawOutbox(): void {
+    for (const [id, ready] of this.outbox)
+      if (ready !== undefined && this.#scheduler.remove(ready)) this.outbox.delete(id);
   }
 
   /** Reconciles what has changed and releases what may start. The jobs must not run before `changes` is committed. */

@@ -71,7 +71,6 @@ export class JobsInFlight {
 
   start(released: readonly Released[], nowMs: number): Pick<SendJob, 'id' | 'alerts' | 'messages'> {
     const job: JobInFlight = { id: randomUUID(), messages: new Map(), sinceMs: performance.now() };
-    const alerts: Record<string, TrackedAlert> = {};
     const messages = released.map((entries): SendJob['messages'][number] => {
       const [first] = entries;
       if (!('send' in first)) {
@@ -88,15 +87,11 @@ export class JobsInFlight {
         }) => ({ id, alert, recipient }),
       );
       job.messages.set(message.id, { channel: message.channel, dueMs: message.dueMs, deliveries });
-      for (const { alert: id } of deliveries) {
-        const alert = this.#context.logs.findAlert(id);
-        if (alert !== undefined) alerts[id] = alert;
-      }
       return message;
     });
     this.#jobs.set(job.id, job);
     this.#save(job);
-    return { id: job.id, alerts, messages };
+    return { id: job.id, alerts: this.#alertsOf(messages), messages };
   }
 
   /** Ignores a result that is not awaited, so applying one twice is harmless. */
@@ -141,6 +136,19 @@ export class JobsInFlight {
   /** For a job that will report nothing more. */
   abandon({ id, messages }: JobInFlight, wasStarted: boolean, nowMs: number): void {
     for (const message of messages.keys()) this.finish({ job: id, message, atMs: nowMs, wasStarted });
+  }
+
+  /** With only the versions that the messages carry: an earthquake has many, of several kilobytes each. */
+  #alertsOf(messages: SendJob['messages']): SendJob['alerts'] {
+    const items = messages.flatMap((message) => ('items' in message ? message.items : []));
+    const carried = new Set(items.map(({ alert, version }) => `${alert}|${version}`));
+    const alerts: Record<string, TrackedAlert> = {};
+    for (const { alert: id } of items) {
+      const alert = this.#context.logs.findAlert(id);
+      if (alert !== undefined)
+        alerts[id] ??= { ...alert, recent: alert.recent.filter(({ version }) => carried.has(`${id}|${version}`)) };
+    }
+    return alerts;
   }
 
   #startAlertMessage(first: ReadyAlert, sends: readonly ReadyAlert[], nowMs: number): AlertMessage {

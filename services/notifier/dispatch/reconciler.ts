@@ -152,7 +152,7 @@ export class Reconciler {
       if (deliveries.get(delivery.id) !== delivery) logs.putDelivery(partition, delivery);
     }
     for (const [alert, next] of Object.entries(log.progress)) {
-      if (name === ROUTES && progress[alert] !== next) logs.putProgress({ alert, partition: name, progress: next });
+      if (name === ROUTES && progress[alert] !== next) logs.putProgress({ alert, progress: next });
     }
     for (const [key, window] of storms) this.#storms.set(key, window);
     this.wakeAt(partition, wakeMs);

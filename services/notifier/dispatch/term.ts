@@ -31,7 +31,6 @@ export class Term {
   readonly #context: TermContext;
   readonly #watch: JobWatch;
   #revision: number;
-  #feed: AlertFeed | undefined;
   #sync: DatabaseSync | undefined;
   #committed = { atMs: -Infinity, cursor: '', results: '' };
   #plannedCursor: string | undefined;
@@ -74,13 +73,12 @@ export class Term {
     let readError: Error | undefined;
     try {
       const feed = await this.#whileRenewing(this.#takeOver(vacantMs, history));
-      const reading = this.#read(feed, signal).catch((error: unknown) => {
+      void this.#read(feed, signal).catch((error: unknown) => {
         readError = new Error('the alert stream cannot be read', { cause: error });
         ended.abort();
       });
       while (!signal.aborted) await this.#sleepUntil(await this.#step(feed));
       if (readError !== undefined) throw readError;
-      void reading;
       await feed.catchUp();
       await this.#commit(feed, true);
       await this.#sync?.pass(this.#plannedCursor).catch(() => undefined);
@@ -109,7 +107,7 @@ export class Term {
       own === undefined || (isStale && isAfter(recorded, own)) ? recorded : own,
     );
     const sync = new DatabaseSync(this.#context, this.dispatcher, feed);
-    [this.#feed, this.#sync] = [feed, sync];
+    this.#sync = sync;
     // The stream first: history knows less of an alert than its transitions do.
     await feed.catchUp();
     const rebuilt = sync.rebuild().catch(() => undefined);
@@ -133,7 +131,14 @@ export class Term {
   }
 
   async #syncDatabase(): Promise<void> {
-    if (this.#feed !== undefined) await this.#sync?.pass(this.#plannedCursor).finally(() => this.wake());
+    try {
+      await this.#sync?.pass(this.#plannedCursor);
+    } catch (error) {
+      this.dispatcher.withdrawOutbox();
+      throw error;
+    } finally {
+      this.wake();
+    }
   }
 
   async #read(feed: AlertFeed, signal: AbortSignal): Promise<void> {

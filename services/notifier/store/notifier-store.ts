@@ -16,7 +16,7 @@ const REVOKED = 'revoked';
 export const logFields = {
   cursor: 'cursor',
   alert: (id: string) => `alert|${id}`,
-  progress: (alert: string, partition: string) => `progress|${alert}|${partition}`,
+  progress: (alert: string) => `progress|${alert}`,
   delivery: (id: string) => `delivery|${id}`,
   health: (channel: string) => `health|${channel}`,
   job: (id: string) => `job|${id}`,
