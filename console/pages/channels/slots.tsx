@@ -77,6 +77,7 @@ function optionsOf(part: Part, route: Route, choices: Choices, t: Texts): Option
   const usual = usualOptions(part, choices, t);
   const value = readSentence(route)[part];
   if (usual.some(([option]) => option === value)) return usual;
+  if (part === 'wait' && value !== OTHER) return [...usual, [value, t.routes.minutes(Number(value))]];
   const names = value === OTHER ? severalOf(part, route, choices, t) : [value.replace(/^@/, '')];
   return [...usual, [value, names.length === 0 ? t.routes.other : t.and(names)]];
 }

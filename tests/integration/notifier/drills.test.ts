@@ -34,7 +34,7 @@ test('people answer an exercise, and the report says who, how fast and by what',
   await eventually(() => assert.equal(server.mails.length, 3));
   for (const mail of server.mails) {
     assert.equal(headerOf(mail, 'subject'), 'Exercise: Monthly drill');
-    assert.match(partOf(mail, 'text/plain'), /^EXERCISE\. NOTHING HAS HAPPENED\./);
+    assert.match(partOf(mail, 'text/plain'), /^EXERCISE\. THIS IS NOT A REAL ALERT\./);
   }
   for (const name of ['marta', 'luis']) {
     const mail = server.mails.find(({ recipients }) => recipients.includes(`${name}@example.org`));

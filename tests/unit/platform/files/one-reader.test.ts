@@ -24,9 +24,9 @@ const BY_THEMSELVES = [
   'platform/http/service-certificate.ts', // as TLS reads them
   'platform/http/tls-files.ts', // TLS itself reads them
   'platform/redis/script.ts',
-  'services/notifier/map/paint.ts', // the rasterizer's WebAssembly
   'services/notifier/map/fonts.ts',
   'services/notifier/map/land.ts',
+  'services/notifier/map/paint.ts', // the rasterizer's WebAssembly
 ];
 
 test('files that people hand over are read by platform/files, which knows their encodings', () => {
