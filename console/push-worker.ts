@@ -23,6 +23,7 @@ interface Pushed {
   /** The same for all messages about one alert, so that its end replaces its start. */
   readonly tag?: string;
   readonly requireInteraction?: boolean;
+  readonly renotify?: boolean;
 }
 
 const scope = globalThis as unknown as PushScope;
@@ -30,9 +31,9 @@ const scope = globalThis as unknown as PushScope;
 scope.addEventListener('push', (event) => {
   const pushed = (event as PushedEvent).data?.json() as Pushed | undefined;
   if (pushed === undefined) return;
-  const { id, title, body, url, tag = id, requireInteraction = false } = pushed;
+  const { id, title, body, url, tag = id, requireInteraction = false, renotify = requireInteraction } = pushed;
   // Without `renotify`, a message that replaces another one makes no sound.
-  const options = { body, tag, requireInteraction, renotify: requireInteraction, data: url };
+  const options = { body, tag, requireInteraction, renotify, data: url };
   (event as PushedEvent).waitUntil(scope.registration.showNotification(title, options));
 });
 

@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import { IS_FAILING } from '../../control/channels/channel-scope.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
 
 /** A notifier takes what is due within a second. */
@@ -10,7 +11,7 @@ export async function checkChannels(database: Pool): Promise<readonly Finding[]>
     `SELECT id, needs_review, CASE WHEN failing_since IS NOT NULL THEN failure END AS failure,
        (SELECT count(*)::int FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL
           AND due_at < now() - ${TAKEN_WITHIN_S} * interval '1 second') AS untaken
-     FROM channels WHERE NOT disabled ORDER BY id`,
+     FROM channels c WHERE NOT disabled OR (${IS_FAILING}) ORDER BY id`,
   );
   const [first] = rows;
   if (first === undefined) return [];

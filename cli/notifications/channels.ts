@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { channelChangeSchema, newChannelSchema, type ChannelChange } from '../../contracts/operations/channels.ts';
 import * as changes from '../../control/channels/change-channels.ts';
-import { listChannels as list } from '../../control/channels/list-channels.ts';
+import { findChannel, listChannels as list } from '../../control/channels/list-channels.ts';
 import { tryChannel } from '../../control/channels/try-channel.ts';
 import { findDelivery } from '../../control/deliveries/list-deliveries.ts';
 import { parseInput } from '../../control/outcome.ts';
@@ -74,10 +74,14 @@ export async function testChannel(
 ): Promise<void> {
   await withSealed(async (stores) => {
     const { delivery: deliveryId } = takeOutcome(await tryChannel(stores, localOperator(), id, to));
+    const { unconfirmed } = takeOutcome(await findChannel(stores, localOperator(), id));
+    const success = unconfirmed
+      ? `${id} accepted the test, but it also accepts messages that it cannot deliver: check that the test arrived`
+      : `a test has arrived by ${id}`;
     const deadlineMs = performance.now() + TEST_WITHIN_MS;
     for (;;) {
       const delivery = takeOutcome(await findDelivery(stores, localOperator(), deliveryId));
-      if (delivery.state === 'delivered') return tellDone(options, { delivery }, `a test has arrived by ${id}`);
+      if (delivery.state === 'delivered') return tellDone(options, { delivery }, success);
       if (delivery.reason !== null) throw new CommandFailure(`the test message did not arrive: ${delivery.reason}`);
       if (performance.now() > deadlineMs)
         throw new CommandFailure('the test message is still waiting: is the notifier running?');

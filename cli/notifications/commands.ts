@@ -10,7 +10,9 @@ const SWITCHES = [
 ] as const;
 
 export function addNotificationCommands(program: Command): void {
-  addChannelCommands(addGroup(program, 'channels', 'ways to reach people: mail servers, webhooks, web push'));
+  addChannelCommands(
+    addGroup(program, 'channels', 'ways to reach people: email, webhooks, web push, chat, paging, SMS'),
+  );
   addRouteCommands(addGroup(program, 'routes', 'who is told about which alerts'));
   addDeliveryCommands(addGroup(program, 'deliveries', 'messages to people, and whether they arrived'));
 }

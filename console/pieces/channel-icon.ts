@@ -1,6 +1,14 @@
-import type { ChannelKind } from '../../contracts/api/notifications.ts';
+import type { ChannelType } from '../../contracts/operations/channels.ts';
 import type { IconName } from './icon.tsx';
 
-const ICONS: Readonly<Record<ChannelKind, IconName>> = { email: 'mail', webhook: 'hook', push: 'push' };
+const ICONS: Readonly<Record<ChannelType, IconName>> = {
+  email: 'mail',
+  webhook: 'hook',
+  push: 'push',
+  telegram: 'push',
+  pushover: 'push',
+  pagerduty: 'hook',
+  twilio: 'push',
+};
 
-export const channelIcon = (kind: ChannelKind): IconName => ICONS[kind];
+export const channelIcon = (kind: ChannelType): IconName => ICONS[kind];

@@ -1,19 +1,20 @@
 import { z } from 'zod';
 import { emailSchema } from '../operations/account.ts';
-import { newChannelSchema } from '../operations/channels.ts';
+import { PRESETS } from '../operations/channel-types/webhook.ts';
+import { CHANNEL_TYPES, newChannelSchema } from '../operations/channels.ts';
 import { routeSchema } from '../operations/routes.ts';
 import { capStatusSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
 import { momentSchema, namedSchema, pageOf, pageQuerySchema } from './parts.ts';
 
 /** `/v1/channels`, `/v1/routes`, `/v1/deliveries` */
 
+/** In deliveries and drills, where every type that calls an HTTP API counts as `webhook`. */
 export const channelKindSchema = z.enum(['email', 'webhook', 'push']);
-export type ChannelKind = z.infer<typeof channelKindSchema>;
 
 export const channelSchema = z.object({
   id: z.string(),
   name: z.string(),
-  kind: channelKindSchema,
+  kind: z.enum(CHANNEL_TYPES),
   version: z.int(),
   /** Zones whose admins manage it; null for a shared channel, which global admins manage. */
   zones: z.array(z.string()).nullable(),
@@ -21,6 +22,8 @@ export const channelSchema = z.object({
   needs_review: z.boolean(),
   /** Present when it is shared with zones that the caller does not hold. */
   read_only: z.literal(true).optional(),
+  /** Present when the receiver also reports success for messages that it drops, so a person must confirm a test. */
+  unconfirmed: z.literal(true).optional(),
   /** Host of the mail server or the receiver, for people; of push how many browsers and apps it reaches. */
   where: z.string(),
   disabled: z.boolean(),
@@ -43,12 +46,23 @@ export const channelSchema = z.object({
     from: z.string().optional(),
     /** Addresses that it always writes to. */
     recipients: z.int().optional(),
-    preset: z.enum(['standard', 'home-assistant', 'ntfy']).optional(),
+    preset: z.enum(PRESETS).optional(),
+    /** Fixed recipients; only for admins who manage the channel. */
+    to: z.array(z.string()).optional(),
     contact: z.string().optional(),
     /** Of web push, for `pushManager.subscribe`. */
     public_key: z.string().optional(),
     has_password: z.boolean().optional(),
     has_token: z.boolean().optional(),
+    oauth: z.object({ token_url: z.string(), client_id: z.string(), scope: z.string().optional() }).optional(),
+    ca: z.string().optional(),
+    api_url: z.string().optional(),
+    account_sid: z.string().optional(),
+    retry_s: z.int().optional(),
+    expire_s: z.int().optional(),
+    /** Absent while the default of its type applies. */
+    concurrency: z.int().optional(),
+    rate_per_minute: z.int().optional(),
   }),
 });
 export type Channel = z.infer<typeof channelSchema>;

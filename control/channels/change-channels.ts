@@ -12,12 +12,11 @@ import {
   noSuchChannel,
   sealConfiguration,
   subjectOfChannel,
-  type ChannelConfiguration,
   type ChannelStores,
   type StoredChannel,
-  type WebhookSecret,
 } from './stored-channel.ts';
 import { authorizeChannel, authorizeChannelZones } from './channel-scope.ts';
+import { isSealed, type ChannelConfiguration, type WebhookSecret } from './configuration.ts';
 import { refuseRedirect } from './refuse-redirect.ts';
 
 export interface KeptChannel {
@@ -33,16 +32,17 @@ export async function addChannel(
   actor: Actor,
   channel: NewChannel,
 ): Promise<Outcome<KeptChannel>> {
-  const { id = idFromName(channel.name), name } = channel;
+  const { name } = channel;
   const configuration = configure(channel);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const { zones } = actor;
     const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
     if (!allowed.ok) return allowed;
-    const { settings, sealed } = sealConfiguration(keyRing, id, configuration);
+    const id = channel.id ?? (await deriveId(client, channel));
+    const { kind, settings, sealed } = sealConfiguration(keyRing, id, configuration);
     const { rowCount } = await client.query(
       `INSERT INTO channels (id, kind, name, settings, sealed, zones) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING`,
-      [id, channel.kind, name, settings, sealed, zones],
+      [id, kind, name, settings, sealed, zones],
     );
     if (rowCount === 0) return refuse('channel-exists', `the channel ${id} already exists: choose another id`);
     const after = { name, zones, ...auditedMembers(configuration) };
@@ -51,6 +51,18 @@ export async function addChannel(
       facts: [{ action: 'channel.add', subject: subjectOfChannel(id), before: null, after }],
     });
   });
+}
+
+/** Ids keep only Latin letters, so different names in other scripts would collide: those get a numbered id. */
+async function deriveId(client: PoolClient, { name, kind }: NewChannel): Promise<string> {
+  const derived = idFromName(name);
+  if (derived !== 'unnamed' && !/(?!\p{Script=Latin})\p{L}/u.test(name)) return derived;
+  const base = derived === 'unnamed' ? kind : derived.slice(0, 56);
+  const { rows } = await client.query<{ id: string }>('SELECT id FROM channels WHERE starts_with(id, $1)', [base]);
+  const taken = new Set(rows.map(({ id }) => id));
+  let id = base;
+  for (let number = 2; taken.has(id); number += 1) id = `${base}-${number}`;
+  return id;
 }
 
 /** What is undefined stays. @param seen the version that the actor has seen; undefined: whatever it is */
@@ -70,12 +82,9 @@ export async function changeChannel(
       return refuse('version-mismatch', detail);
     }
     const { configuration: old } = before;
-    const made =
-      old.kind === 'email' ? {} : old.kind === 'webhook' ? { secrets: 0 } : { public_key: 0, private_key: 0 };
-    const given = Object.entries({ name: before.name, ...old }).filter(([member]) => !(member in made));
-    const changed = Object.entries(change).filter(([, value]) => value !== undefined);
-    const merged = parseInput(newChannelSchema, Object.fromEntries([...given, ...changed]));
+    const merged = applyChange(before, change);
     if (!merged.ok) return merged;
+    const { name, configuration: next } = merged.value;
     const redirected = refuseRedirect(old, change);
     if (redirected !== undefined) return redirected;
     if (zones !== undefined) {
@@ -84,10 +93,9 @@ export async function changeChannel(
     }
     const oldOwner = { zones: before.zones, needs_review: before.needs_review };
     const owner = zones === undefined ? oldOwner : { zones, needs_review: false };
-    const next = configure(merged.value, old);
     const [was, is] = [
       { name: before.name, disabled: before.disabled, ...oldOwner, ...auditedMembers(old) },
-      { name: merged.value.name, disabled: disabled ?? before.disabled, ...owner, ...auditedMembers(next) },
+      { name, disabled: disabled ?? before.disabled, ...owner, ...auditedMembers(next) },
     ];
     const compared = compareMembers<AuditedMembers>(was, is);
     if (compared === undefined) return accept({ result: { id, secret: null }, facts: [] });
@@ -107,6 +115,22 @@ export async function changeChannel(
       facts: [{ action: 'channel.change', subject: subjectOfChannel(id), ...compared }],
     });
   });
+}
+
+const GENERATED_FIELDS = new Set(['secrets', 'public_key', 'private_key']);
+
+function applyChange(
+  { name, configuration }: StoredChannel,
+  change: ChannelChange,
+): Outcome<Pick<StoredChannel, 'name' | 'configuration'>> {
+  const changed = Object.entries(change).filter(([, value]) => value !== undefined);
+  // A channel whose settings would no longer pass validation can still be disabled.
+  if (changed.length === 0) return accept({ name, configuration });
+  const stored = Object.entries({ name, ...configuration }).filter(([field]) => !GENERATED_FIELDS.has(field));
+  const merged = parseInput(newChannelSchema, Object.fromEntries([...stored, ...changed]));
+  return merged.ok
+    ? accept({ name: merged.value.name, configuration: configure(merged.value, configuration) })
+    : merged;
 }
 
 /** A new secret for a webhook. What is sent is signed with the one before too until the overlap ends. */
@@ -182,15 +206,11 @@ async function lockChannel(
 
 /** @param before of the same channel, whose own keys stay */
 function configure(channel: NewChannel, before?: ChannelConfiguration): ChannelConfiguration {
-  const { id: _id, name: _name, ...members } = channel;
-  switch (members.kind) {
-    case 'email':
-      return members;
-    case 'webhook':
-      return { ...members, secrets: before?.kind === 'webhook' ? before.secrets : [newSecret()] };
-    case 'push':
-      return { ...members, ...(before?.kind === 'push' ? keysOf(before) : createVapidKeys()) };
-  }
+  const { id: _id, name: _name, ...fields } = channel;
+  if (fields.kind === 'webhook')
+    return { ...fields, secrets: before?.kind === 'webhook' ? before.secrets : [newSecret()] };
+  if (fields.kind === 'push') return { ...fields, ...(before?.kind === 'push' ? keysOf(before) : createVapidKeys()) };
+  return fields;
 }
 
 const keysOf = ({ public_key, private_key }: ReturnType<typeof createVapidKeys>) => ({ public_key, private_key });
@@ -205,17 +225,20 @@ function createVapidKeys(): { readonly public_key: string; readonly private_key:
   };
 }
 
-/** In names that the audit conceals where it has to. */
-function auditedMembers(configuration: ChannelConfiguration): AuditedMembers {
-  const { kind, ...members } = configuration;
-  const audited = Object.entries(members).map(([name, value]): [string, unknown] => [AUDITED_AS[name] ?? name, value]);
-  return { kind, ...Object.fromEntries(audited) };
+/** The audit log conceals values by the field's name, so sealed fields and addresses get such a name. */
+function auditedMembers({ kind, ...fields }: ChannelConfiguration): AuditedMembers {
+  const nameOf = (field: string): string =>
+    AUDITED_AS[`${kind}.${field}`] ??
+    (isSealed(kind, field) && !ALREADY_CONCEALED.has(field) ? `${field}_secret` : field);
+  return { kind, ...Object.fromEntries(Object.entries(fields).map(([field, value]) => [nameOf(field), value])) };
 }
 
+const ALREADY_CONCEALED = new Set(['password', 'token', 'url', 'secrets']);
+
 const AUDITED_AS: Readonly<Record<string, string>> = {
-  to: 'emails',
-  from: 'from_email',
-  user: 'user_email',
-  contact: 'contact_email',
-  private_key: 'private_key_secret',
+  'email.to': 'emails',
+  'email.from': 'from_email',
+  'email.user': 'user_email',
+  'push.contact': 'contact_email',
+  'twilio.from': 'from_phone',
 };

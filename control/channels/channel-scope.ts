@@ -13,6 +13,16 @@ import { noSuchChannel, type StoredChannel } from './stored-channel.ts';
 export const IS_SHARED_MAIL_SERVER = `kind = 'email' AND NOT disabled AND zones IS NULL
   AND coalesce((settings->>'recipients')::int, 0) = 0`;
 
+const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id
+  OR EXISTS (SELECT FROM jsonb_array_elements(r.definition->'escalation') step WHERE step->'channels' ? c.id))`;
+
+/**
+ * SQL condition: the channel `c` is a problem to report. Disabling a channel by hand clears `failing_since`, so a
+ * disabled one that has it was disabled by its receiver (410). That matters for as long as a route relies on it.
+ */
+export const IS_FAILING = `c.failing_since IS NOT NULL
+  AND (NOT c.disabled OR EXISTS (SELECT FROM routes r WHERE ${IS_USED_BY_ROUTE}))`;
+
 /** Checked again at send time: the channel may have changed since the message was queued. */
 export const mayCarrySignInLinks = ({ configuration, zones, needs_review: needsReview }: StoredChannel): boolean =>
   configuration.kind === 'email' && configuration.to.length === 0 && zones === null && !needsReview;
@@ -28,8 +38,7 @@ export const isChannelSeenBy = (zones: string): string => `CASE
   WHEN cardinality(${zones}::text[]) = 0 THEN false
   WHEN c.zones IS NOT NULL THEN c.zones && ${zones}::text[]
   WHEN c.kind <> 'webhook' AND coalesce((c.settings->>'recipients')::int, 0) = 0 THEN true
-  ELSE (SELECT coalesce(bool_or(${isRouteSeenBy(zones)}), true) FROM routes r WHERE r.definition->'channels' ? c.id
-    OR EXISTS (SELECT FROM jsonb_array_elements(r.definition->'escalation') step WHERE step->'channels' ? c.id)) END`;
+  ELSE (SELECT coalesce(bool_or(${isRouteSeenBy(zones)}), true) FROM routes r WHERE ${IS_USED_BY_ROUTE}) END`;
 
 /** Locks the channel's row, and refuses unless the actor holds all its zones. */
 export async function authorizeChannel(client: PoolClient, actor: Actor, id: string): Promise<Outcome<undefined>> {

@@ -1,11 +1,12 @@
 import type { Channel } from '../../contracts/api/notifications.ts';
 import { accept } from '../../core/result.ts';
-import { refuseBelow, type Actor } from '../actor.ts';
+import { mayDo, refuseBelow, type Actor } from '../actor.ts';
 import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../cursor.ts';
 import type { Outcome } from '../outcome.ts';
 import { loadChannels, noSuchChannel, type ChannelStores, type StoredChannel } from './stored-channel.ts';
 import { coversZones, intersectZones } from '../zone-scope.ts';
 import { isChannelSeenBy } from './channel-scope.ts';
+import { describeConfiguration } from './describe-configuration.ts';
 
 const RECENT = 24;
 const LATELY = '7 days';
@@ -80,24 +81,6 @@ function describe(actor: Actor, { configuration, ...channel }: StoredChannel, re
     last: last === undefined ? null : { at: new Date(last.at).toISOString(), failure: last.failure },
     recent: recent.map(({ failure }) => failure === null).reverse(),
     half_within_s: record?.half_within_s ?? null,
-    ...describeConfiguration(configuration),
+    ...describeConfiguration(configuration, mayDo(actor, 'admin') && coversZones(actor.zones, channel.zones)),
   };
-}
-
-function describeConfiguration(configuration: StoredChannel['configuration']): Pick<Channel, 'where' | 'settings'> {
-  switch (configuration.kind) {
-    case 'email': {
-      const { host, port, security, user, from, password, to } = configuration;
-      const settings = { host, port, security, user, from, recipients: to.length, has_password: password !== null };
-      return { where: host, settings };
-    }
-    case 'webhook': {
-      const { url, preset, token } = configuration;
-      return { where: new URL(url).host, settings: { preset, has_token: token !== null } };
-    }
-    case 'push': {
-      const { contact, public_key } = configuration;
-      return { where: 'phones and browsers', settings: { contact, public_key } };
-    }
-  }
 }

@@ -78,7 +78,7 @@ const rolesFrom = (roles: NewDrill['to']['roles']): readonly string[] =>
 async function findChannels(client: PoolClient, { zones }: Actor, ids: readonly string[]): Promise<readonly string[]> {
   const { rows } = await client.query<{ id: string }>(
     `SELECT id FROM channels c WHERE id = ANY($1) AND NOT disabled AND kind <> 'webhook'
-       AND coalesce((settings->>'recipients')::int, 0) = 0 AND ${isChannelSeenBy('$2')}
+       AND ${isChannelSeenBy('$2')}
      ORDER BY failing_since IS NOT NULL, array_position($1, id)`,
     [ids, zones],
   );

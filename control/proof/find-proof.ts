@@ -1,7 +1,7 @@
 import { provedLinkSchema, type Proof, type ProvedLink } from '../../contracts/api/proof.ts';
 import type { Actor } from '../actor.ts';
 import type { DatabaseStore } from '../stores.ts';
-import { isChannelSeenBy } from '../channels/channel-scope.ts';
+import { IS_FAILING, isChannelSeenBy } from '../channels/channel-scope.ts';
 
 /** The notifier looks each 10 s and takes as long at most: when it has not for this long, it is what is broken. */
 const SILENT_AFTER_MS = 45_000;
@@ -36,7 +36,7 @@ export async function findSeenProof(stores: DatabaseStore, { zones }: Actor): Pr
   if (zones === null || proof.broken?.link !== 'channels') return proof;
   const { rows } = await stores.database.query<{ failure: string }>(
     `SELECT concat(name, ': ', failure) AS failure FROM channels c
-     WHERE failing_since IS NOT NULL AND NOT disabled AND ${isChannelSeenBy('$1')} ORDER BY failing_since LIMIT 1`,
+     WHERE ${IS_FAILING} AND ${isChannelSeenBy('$1')} ORDER BY failing_since LIMIT 1`,
     [zones],
   );
   return {

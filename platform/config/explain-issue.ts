@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 
 /** They may hold a password. */
-const MAY_BE_SECRET = /^(REDIS|DATABASE|MQTT)_URL$/;
+const MAY_BE_SECRET = /^(REDIS|DATABASE|MQTT)_URL$|_(HTTP|SMTP)_PROXY$/;
 
 /** What is wrong with a setting, with its value unless that may be a secret. */
 export function explainIssue(issue: z.core.$ZodIssue, values: Readonly<Record<string, string>>): string {

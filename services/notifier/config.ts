@@ -39,6 +39,20 @@ export const notifierSettings = {
     .describe(
       'private addresses and networks that webhooks may reach, separated by commas, such as 192.168.1.0/24; public ones are always allowed',
     ),
+  TELLTALE_NOTIFIER_HTTP_PROXY: httpUrl
+    .optional()
+    .describe(
+      'HTTP proxy for all channels except email, such as http://user:password@proxy:3128; with NODE_USE_ENV_PROXY=1 the default is HTTPS_PROXY or HTTP_PROXY',
+    ),
+  TELLTALE_NOTIFIER_SMTP_PROXY: httpUrl
+    .optional()
+    .describe('HTTP proxy through which mail servers are reached, with CONNECT'),
+  TELLTALE_NOTIFIER_NO_PROXY: z
+    .string()
+    .optional()
+    .describe(
+      'hosts, domains and networks that are reached without a proxy, separated by commas; with NODE_USE_ENV_PROXY=1 the default is NO_PROXY',
+    ),
   TELLTALE_NOTIFIER_INGEST_URL: httpUrl
     .optional()
     .describe(
@@ -55,7 +69,19 @@ export const notifierSettings = {
 export type NotifierConfig = z.infer<z.ZodObject<typeof notifierSettings>>;
 
 export function loadNotifierConfig(environment: Environment): NotifierConfig {
-  return loadConfig({ shape: notifierSettings, foreignPrefixes: foreignPrefixes('notifier') }, environment);
+  const source = { shape: notifierSettings, foreignPrefixes: foreignPrefixes('notifier') };
+  return loadConfig(source, { ...standardProxySettings(environment), ...environment });
+}
+
+/** The standard variables are opt-in, as in Node itself: a shell's proxy must not silently reroute alerts. */
+function standardProxySettings(environment: Environment): Environment {
+  if (environment['NODE_USE_ENV_PROXY'] !== '1') return {};
+  const read = (name: string) => environment[name.toLowerCase()] || environment[name] || undefined;
+  const defaults = {
+    TELLTALE_NOTIFIER_HTTP_PROXY: read('HTTPS_PROXY') ?? read('HTTP_PROXY'),
+    TELLTALE_NOTIFIER_NO_PROXY: read('NO_PROXY'),
+  };
+  return Object.fromEntries(Object.entries(defaults).filter(([name, value]) => value && !environment[`${name}_FILE`]));
 }
 
 export const configuration = { settings: notifierSettings, load: loadNotifierConfig };

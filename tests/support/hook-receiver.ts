@@ -11,6 +11,7 @@ export interface ReceivedPost {
 export interface HookReply {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
 }
 
 /** A receiver of webhooks that keeps what comes. */
@@ -18,6 +19,8 @@ export class HookReceiver implements AsyncDisposable {
   readonly posts: ReceivedPost[] = [];
   /** What the next posts are answered, and when; 204 once there is none left. `never` keeps the sender waiting. */
   readonly replies: (HookReply | Promise<HookReply> | 'never')[] = [];
+  /** Answers when `replies` is empty. */
+  respond: (post: ReceivedPost) => HookReply = () => ({ status: 204 });
   readonly #server: Server;
   #port = 0;
 
@@ -26,10 +29,11 @@ export class HookReceiver implements AsyncDisposable {
       const chunks: Buffer[] = [];
       request.on('data', (chunk: Buffer) => chunks.push(chunk));
       request.on('end', () => {
-        this.posts.push({ path: request.url ?? '', headers: request.headers, body: Buffer.concat(chunks) });
-        const reply = this.replies.shift() ?? { status: 204 };
+        const post = { path: request.url ?? '', headers: request.headers, body: Buffer.concat(chunks) };
+        this.posts.push(post);
+        const reply = this.replies.shift() ?? this.respond(post);
         if (reply === 'never') return;
-        void Promise.resolve(reply).then(({ status, headers }) => response.writeHead(status, headers).end());
+        void Promise.resolve(reply).then(({ status, headers, body }) => response.writeHead(status, headers).end(body));
       });
     });
   }

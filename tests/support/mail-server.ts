@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { SMTPServer } from 'smtp-server';
+import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 
 export interface ReceivedMail {
   readonly recipients: readonly string[];
@@ -21,8 +21,11 @@ export class MailServer implements AsyncDisposable {
   readonly #server: SMTPServer;
   #port = 0;
 
-  constructor() {
-    this.#server = this.#create();
+  /** @param options replace the defaults, to add TLS, logins or rejections */
+  constructor(options: SMTPServerOptions = {}) {
+    this.#server = this.#create(options);
+    // A client that rejects the certificate resets the connection.
+    this.#server.on('error', () => undefined);
   }
 
   get port(): number {
@@ -45,7 +48,7 @@ export class MailServer implements AsyncDisposable {
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
   }
 
-  #create(): SMTPServer {
+  #create(options: SMTPServerOptions): SMTPServer {
     return new SMTPServer({
       disabledCommands: ['AUTH', 'STARTTLS'],
       closeTimeout: 100,
@@ -65,9 +68,14 @@ export class MailServer implements AsyncDisposable {
           if (reply === 'take') callback();
         });
       },
+      ...options,
     });
   }
 }
+
+/** An error that makes the server send this reply, such as `550 5.1.1 No such user`. */
+export const smtpReply = (reply: string): Error =>
+  Object.assign(new Error(reply.slice(4)), { responseCode: Number(reply.slice(0, 3)) });
 
 export const headerOf = ({ headers }: ReceivedMail, name: string): string =>
   headers.find(([each]) => each === name)?.[1] ?? '';

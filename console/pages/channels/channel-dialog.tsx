@@ -1,15 +1,11 @@
+import { z } from 'zod';
 import { useState } from 'preact/hooks';
-import {
-  channelSchema,
-  newChannelReplySchema,
-  type Channel,
-  type ChannelKind,
-} from '../../../contracts/api/notifications.ts';
+import { channelSchema, newChannelReplySchema, type Channel } from '../../../contracts/api/notifications.ts';
+import type { ChannelType } from '../../../contracts/operations/channels.ts';
 import { ask } from '../../api/api.ts';
 import { Dialog } from '../../pieces/dialog.tsx';
-import { Switch } from '../../pieces/switch.tsx';
 import { texts } from '../../texts/texts.ts';
-import { EmailFields, PushFields, WebhookFields } from './channel-fields.tsx';
+import { ChannelFields } from './channel-fields.tsx';
 import { readChannel } from './read-channel.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
@@ -21,25 +17,42 @@ interface DialogProps {
   readonly closed: () => void;
 }
 
-const KINDS: readonly ChannelKind[] = ['email', 'webhook', 'push'];
+const KINDS: readonly ChannelType[] = ['email', 'push', 'telegram', 'pushover', 'pagerduty', 'twilio', 'webhook'];
 
 export function ChannelDialog({ channel, saved, closed }: DialogProps) {
   const t = texts.value.channels;
-  const [kind, setKind] = useState<ChannelKind>(channel?.kind ?? 'email');
+  const [kind, setKind] = useState<ChannelType>(channel?.kind ?? 'email');
+  const [isDeleting, setDeleting] = useState(false);
+  const path = `/v1/channels/${encodeURIComponent(channel?.id ?? '')}`;
   const save = async (body: object): Promise<void> => {
     if (channel === null) {
       saved((await ask(newChannelReplySchema, '/v1/channels', { method: 'POST', body })).secret);
       return;
     }
-    await ask(channelSchema, `/v1/channels/${encodeURIComponent(channel.id)}`, { method: 'PATCH', body });
+    await ask(channelSchema, path, { method: 'PATCH', body });
     saved(null);
   };
-  const Fields = { email: EmailFields, webhook: WebhookFields, push: PushFields }[kind];
+  if (isDeleting && channel !== null) {
+    const remove = async (): Promise<void> => {
+      await ask(z.unknown(), path, { method: 'DELETE' });
+      saved(null);
+    };
+    return (
+      <Dialog
+        key="delete"
+        title={t.deleteTitle(channel.name)}
+        hint={t.deleteHint}
+        action={t.delete}
+        run={remove}
+        closed={closed}
+      />
+    );
+  }
   return (
     <Dialog
       title={channel?.name ?? t.add}
       action={t.save}
-      run={(given) => save(readChannel(given, kind, channel === null))}
+      run={(given) => save(readChannel(given, kind, channel?.settings))}
       other={
         channel === null
           ? undefined
@@ -51,25 +64,37 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
       closed={closed}
     >
       {channel === null && (
-        <Switch
-          label={t.heading}
-          value={kind}
-          choices={KINDS.filter((value) => value !== 'push' || hasGlobalRole('admin')).map((value) => ({
-            value,
-            text: t.kinds[value],
-          }))}
-          choose={setKind}
-        />
+        <label class="field">
+          {t.type}{' '}
+          <select class="select" value={kind} onChange={(event) => setKind(event.currentTarget.value as ChannelType)}>
+            {KINDS.filter((value) => value !== 'push' || hasGlobalRole('admin')).map((value) => (
+              <option key={value} value={value}>
+                {t.kinds[value]}
+              </option>
+            ))}
+          </select>
+        </label>
       )}
-      <label class="field">
-        {t.name}{' '}
-        <input class="input" name="name" required maxLength={100} defaultValue={channel?.name ?? t.kinds[kind]} />
+      <label class="field" key={`name ${kind}`}>
+        {t.nameLabel}{' '}
+        <input
+          class="input"
+          name="name"
+          required
+          maxLength={100}
+          defaultValue={channel?.name ?? t.kinds[kind].split(',')[0]}
+        />
       </label>
-      <Fields settings={channel?.settings} />
+      <ChannelFields key={kind} kind={kind} settings={channel?.settings} />
       {channel?.needs_review === true && (
         <label>
           <input type="checkbox" name="reviewed" /> {t.confirm}
         </label>
+      )}
+      {channel !== null && (
+        <button type="button" class="link delete" onClick={() => setDeleting(true)}>
+          {t.delete}
+        </button>
       )}
     </Dialog>
   );

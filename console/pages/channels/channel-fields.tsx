@@ -1,122 +1,134 @@
+import type { JSX } from 'preact';
 import type { Channel } from '../../../contracts/api/notifications.ts';
+import type { ChannelType } from '../../../contracts/operations/channels.ts';
 import { texts } from '../../texts/texts.ts';
+import { Choice, Field, Secret, Section } from './inputs.tsx';
 
 interface FieldsProps {
   /** Undefined for a new channel. */
   readonly settings: Channel['settings'] | undefined;
 }
 
-export function EmailFields({ settings }: FieldsProps) {
+function EmailFields({ settings }: FieldsProps) {
   const t = texts.value.channels;
+  const oauth = settings?.oauth;
   return (
     <>
       <div class="pair">
-        <label class="field">
-          {t.host} <input class="input" name="host" required defaultValue={settings?.host ?? ''} />
-        </label>
-        <label class="field">
-          {t.port}{' '}
-          <input
-            class="input"
-            name="port"
-            type="number"
-            min={1}
-            max={65_535}
-            required
-            defaultValue={settings?.port ?? 587}
-          />
-        </label>
+        <Field label={t.host} name="host" required value={settings?.host} />
+        <Field label={t.port} name="port" type="number" required value={settings?.port ?? 587} />
       </div>
-      <label class="field">
-        {t.security}{' '}
-        <select class="select" name="security">
-          {(['starttls', 'tls', 'none'] as const).map((value) => (
-            <option key={value} value={value} selected={value === settings?.security}>
-              {t.securities[value]}
-            </option>
-          ))}
-        </select>
-      </label>
+      <Choice label={t.security} name="security" options={t.securities} value={settings?.security} />
       <div class="pair">
-        <label class="field">
-          {t.user} <input class="input" name="user" autocomplete="off" defaultValue={settings?.user ?? ''} />
-        </label>
-        <label class="field">
-          {t.password}{' '}
-          <input
-            class="input"
-            name="password"
-            type="password"
-            autocomplete="new-password"
-            placeholder={settings?.has_password === true ? t.kept : ''}
-          />
-          {settings?.has_password === true && <small>{t.secretAgain}</small>}
-        </label>
+        <Field label={t.user} name="user" value={settings?.user} />
+        <Secret label={t.password} name="password" isStored={settings?.has_password === true} />
       </div>
-      <label class="field">
-        {t.from} <input class="input" name="from" type="email" required defaultValue={settings?.from ?? ''} />
-      </label>
-      {settings === undefined && (
-        <label class="field">
-          {t.to} <input class="input" name="to" />
-          <small>{t.toHint}</small>
-        </label>
-      )}
+      <Field label={t.from} name="from" required value={settings?.from} />
+      <Field label={t.to} name="to" value={settings?.to?.join(' ')} hint={t.toHint} />
+      <Section title={t.oauth}>
+        <Field label={t.tokenUrl} name="oauth.token_url" value={oauth?.token_url} hint={oauth && t.oauthOffHint} />
+        <Field label={t.clientId} name="oauth.client_id" value={oauth?.client_id} />
+        <Secret label={t.clientSecret} name="oauth.client_secret" isStored={oauth !== undefined} hint={t.oauthHint} />
+        <Field label={t.refreshToken} name="oauth.refresh_token" type="password" />
+        <Field label={t.scope} name="oauth.scope" value={oauth?.scope} />
+      </Section>
     </>
   );
 }
 
-export function WebhookFields({ settings }: FieldsProps) {
+function WebhookFields({ settings }: FieldsProps) {
   const t = texts.value.channels;
+  const isNew = settings === undefined;
   return (
     <>
-      <label class="field">
-        {t.url}{' '}
-        <input
-          class="input"
-          name="url"
-          type="url"
-          required={settings === undefined}
-          placeholder={settings === undefined ? 'https://' : t.kept}
-        />
-      </label>
-      <label class="field">
-        {t.token}{' '}
-        <input
-          class="input"
-          name="token"
-          type="password"
-          autocomplete="new-password"
-          placeholder={settings?.has_token === true ? t.kept : ''}
-        />
-        {settings?.has_token === true && <small>{t.secretAgain}</small>}
-      </label>
-      <label class="field">
-        {t.preset}{' '}
-        <select class="select" name="preset">
-          {(['standard', 'home-assistant', 'ntfy'] as const).map((value) => (
-            <option key={value} value={value} selected={value === settings?.preset}>
-              {t.presets[value]}
-            </option>
-          ))}
-        </select>
-      </label>
+      <Choice label={t.preset} name="preset" options={t.presets} value={settings?.preset} />
+      <Field label={t.url} name="url" type="url" required={isNew} placeholder={isNew ? 'https://' : t.kept} />
+      <Secret label={t.token} name="token" isStored={settings?.has_token === true} />
     </>
   );
 }
 
-export function PushFields({ settings }: FieldsProps) {
+function PushFields({ settings }: FieldsProps) {
   const t = texts.value.channels;
   return (
-    <label class="field">
-      {t.contact}{' '}
-      <input
-        class="input"
-        name="contact"
-        required
-        placeholder="mailto:you@example.org"
-        defaultValue={settings?.contact ?? ''}
-      />
-    </label>
+    <Field label={t.contact} name="contact" required placeholder="mailto:you@example.org" value={settings?.contact} />
+  );
+}
+
+function TelegramFields({ settings }: FieldsProps) {
+  const t = texts.value.channels;
+  return (
+    <>
+      <Secret label={t.botToken} name="token" required isStored={settings !== undefined} />
+      <Field label={t.chats} name="to" required value={settings?.to?.join(' ')} hint={t.chatsHint} />
+    </>
+  );
+}
+
+function PushoverFields({ settings }: FieldsProps) {
+  const t = texts.value.channels;
+  return (
+    <>
+      <Secret label={t.appToken} name="token" required isStored={settings !== undefined} />
+      <Secret label={t.userKey} name="user_key" required isStored={settings !== undefined} />
+      <div class="pair">
+        <Field label={t.retry} name="retry_s" type="number" required value={settings?.retry_s ?? 60} />
+        <Field label={t.expire} name="expire_s" type="number" required value={settings?.expire_s ?? 1800} />
+      </div>
+    </>
+  );
+}
+
+function PagerdutyFields({ settings }: FieldsProps) {
+  return (
+    <Secret label={texts.value.channels.routingKey} name="routing_key" required isStored={settings !== undefined} />
+  );
+}
+
+function TwilioFields({ settings }: FieldsProps) {
+  const t = texts.value.channels;
+  return (
+    <>
+      <Field label={t.accountSid} name="account_sid" required value={settings?.account_sid} />
+      <Secret label={t.authToken} name="token" required isStored={settings !== undefined} />
+      <Field label={t.sender} name="from" required value={settings?.from} />
+      <Field label={t.to} name="to" required value={settings?.to?.join(' ')} hint={t.phonesHint} />
+    </>
+  );
+}
+
+const FIELDS: Readonly<Record<ChannelType, (props: FieldsProps) => JSX.Element>> = {
+  email: EmailFields,
+  webhook: WebhookFields,
+  push: PushFields,
+  telegram: TelegramFields,
+  pushover: PushoverFields,
+  pagerduty: PagerdutyFields,
+  twilio: TwilioFields,
+};
+
+export function ChannelFields({ kind, settings }: FieldsProps & { readonly kind: ChannelType }) {
+  const t = texts.value.channels;
+  const Fields = FIELDS[kind];
+  const hasCa = kind === 'email' || kind === 'webhook';
+  const limit = { type: 'number', placeholder: t.byDefault } as const;
+  return (
+    <>
+      <Fields settings={settings} />
+      <Section title={t.advanced}>
+        <div class="pair">
+          <Field label={t.concurrency} name="concurrency" value={settings?.concurrency} {...limit} />
+          <Field label={t.rate} name="rate_per_minute" value={settings?.rate_per_minute} {...limit} />
+        </div>
+        {hasCa && (
+          <label class="field">
+            {t.ca} <textarea class="input" name="ca" rows={3} spellcheck={false} defaultValue={settings?.ca ?? ''} />
+          </label>
+        )}
+        {!hasCa && kind !== 'push' && (
+          <Field label={t.apiUrl} name="api_url" value={settings?.api_url} placeholder={t.byDefault} />
+        )}
+      </Section>
+    </>
   );
 }

@@ -95,11 +95,18 @@ function Result({ channel }: { readonly channel: Channel }) {
       </>
     );
   }
-  if (state === 'disabled') return <>{t.disabled}</>;
+  if (state === 'disabled') {
+    return (
+      <>
+        <span class={failure === null ? undefined : 'bad'}>{t.disabled}</span>
+        {failure !== null && <small>{failure}</small>}
+      </>
+    );
+  }
   if (last === null) return <>{t.untried}</>;
   return (
     <>
-      {last.failure === null ? t.arrived : t.notArrived}
+      {last.failure !== null ? t.notArrived : channel.unconfirmed ? t.handedOver : t.arrived}
       <small>{last.failure ?? clock(last.at)}</small>
     </>
   );
@@ -129,7 +136,7 @@ function Try({ channel, reload }: { readonly channel: Channel; readonly reload: 
       const path = `/v1/channels/${encodeURIComponent(channel.id)}/test`;
       const { delivery } = await ask(triedChannelSchema, path, { method: 'POST' });
       tell(t.trying);
-      tell(await outcomeOf(delivery, channel.name));
+      tell(await outcomeOf(delivery, channel));
     } catch (error) {
       tellFailure(error);
     } finally {
@@ -144,11 +151,11 @@ function Try({ channel, reload }: { readonly channel: Channel; readonly reload: 
   );
 }
 
-async function outcomeOf(id: string, name: string): Promise<string> {
+async function outcomeOf(id: string, { name, unconfirmed }: Channel): Promise<string> {
   const t = texts.value.channels;
   for (let look = 0; look < LOOKS; look += 1) {
     const { state, reason } = await ask(deliverySchema, `/v1/deliveries/${id}`);
-    if (state === 'delivered') return t.works(name);
+    if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.works(name);
     if (reason !== null) return t.fails(reason);
     await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
   }

@@ -38,7 +38,7 @@ export function ChannelsPage() {
     document.title = `${t.title} · Telltale`;
   }, [t]);
   const known = channels.data.value?.items;
-  const failing = known?.filter(({ state }) => state === 'failing').length ?? 0;
+  const failing = known?.filter(({ failing_since: since }) => since !== null).length ?? 0;
   return (
     <main id="main" class="channels" tabIndex={-1}>
       <div class="page">

@@ -1,13 +1,37 @@
-import type { ChannelKind } from '../../../contracts/api/notifications.ts';
+import type { Channel } from '../../../contracts/api/notifications.ts';
+import type { ChannelType } from '../../../contracts/operations/channels.ts';
 
-/** What a form says, in the words of the API. What is left empty of a known channel stays as it is. */
-export function readChannel(given: FormData, kind: ChannelKind, isNew: boolean): object {
-  const members = [...given].flatMap(([name, value]): [string, unknown][] => {
-    const text = typeof value === 'string' ? value.trim() : '';
-    if (text === '') return [];
+type Settings = Channel['settings'];
+
+const NUMBERS = new Set(['port', 'concurrency', 'rate_per_minute', 'retry_s', 'expire_s']);
+/** The form shows their values, so emptying one clears it. An empty secret stays as it is. */
+const CLEARABLE = new Set(['user', 'ca', 'api_url', 'concurrency', 'rate_per_minute']);
+const OAUTH = 'oauth.';
+
+/** The request body for a submitted form. @param stored undefined for a new channel */
+export function readChannel(form: FormData, kind: ChannelType, stored: Settings | undefined): object {
+  const entries = [...form].map(([name, value]) => [name, typeof value === 'string' ? value.trim() : ''] as const);
+  const fields = entries.flatMap(([name, text]): [string, unknown][] => {
+    if (name.startsWith(OAUTH)) return [];
     if (name === 'reviewed') return [['zones', null]];
-    if (name === 'port') return [[name, Number(text)]];
-    return [[name, name === 'to' ? text.split(/[\s,]+/) : text]];
+    if (name === 'to') return [[name, text.split(/[\s,]+/).filter(Boolean)]];
+    if (text === '') return CLEARABLE.has(name) && stored?.[name as keyof Settings] !== undefined ? [[name, null]] : [];
+    // Browsers differ in the line breaks that they submit.
+    if (name === 'ca' && text.replaceAll('\r', '') === stored?.ca?.replaceAll('\r', '')) return [];
+    return [[name, NUMBERS.has(name) ? Number(text) : text]];
   });
-  return { ...(isNew && { kind }), ...Object.fromEntries(members) };
+  const oauth = entries.filter(([name, text]) => name.startsWith(OAUTH) && text !== '');
+  return {
+    ...(stored === undefined && { kind }),
+    ...Object.fromEntries(fields),
+    ...readOAuth(Object.fromEntries(oauth.map(([name, text]) => [name.slice(OAUTH.length), text])), stored?.oauth),
+  };
+}
+
+/** The API replaces `oauth` as a whole, so it is sent only if it was edited. */
+function readOAuth(given: Readonly<Record<string, string>>, stored: Settings['oauth']): object {
+  if (stored !== undefined && given['token_url'] === undefined) return { oauth: null };
+  const shown: Readonly<Record<string, string | undefined>> = stored ?? {};
+  const isEdited = Object.keys({ ...given, ...shown }).some((name) => given[name] !== shown[name]);
+  return isEdited ? { oauth: given } : {};
 }

@@ -81,7 +81,8 @@ function StartDrill() {
     const body = {
       name: text('name'),
       to: { people, roles: people.length === 0 ? ['operator'] : [] },
-      channels: channels.data.value?.items.filter(({ kind }) => kind !== 'webhook').map(({ id }) => id) ?? [],
+      channels:
+        channels.data.value?.items.filter(({ kind }) => kind === 'email' || kind === 'push').map(({ id }) => id) ?? [],
       time_zone: reader.value.timeZone,
       ...(text('at') !== '' && { at: text('at') }),
       at_night: given.has('at_night'),

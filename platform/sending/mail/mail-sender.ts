@@ -1,113 +1,150 @@
-import { createTransport } from 'nodemailer';
-import { failed, type Sent } from '../sent.ts';
-
-export interface MailServer {
-  readonly host: string;
-  readonly port: number;
-  readonly security: 'tls' | 'starttls' | 'none';
-  readonly user: string | null;
-  readonly password: string | null;
-}
+import { domainToASCII } from 'node:url';
+import type { AddressResults } from '../../../core/notifications/delivery.ts';
+import { AddressTracker, labelOf } from '../address-results.ts';
+import type { Sent } from '../sent.ts';
+import { explainConnectFailure, explainMessageFailure, type SmtpContext, type SmtpError } from './explain-smtp.ts';
+import { LoginSchedule } from './login-schedule.ts';
+import { openTransport, type MailServer } from './open-transport.ts';
 
 export interface Mail {
-  /** The first part of its `Message-ID`, the same at each attempt. */
+  /** The local part of its `Message-ID`, the same at each attempt. */
   readonly id: string;
-  /** The second part: a name of the platform. */
+  /** The domain of its `Message-ID`. */
   readonly domain: string;
   readonly from: { readonly name: string; readonly address: string };
   readonly to: readonly string[];
+  /** Results of earlier attempts. */
+  readonly addresses?: AddressResults | undefined;
   readonly subject: string;
   readonly text: string;
   readonly html: string;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly images?: readonly { readonly id: string; readonly name: string; readonly png: Buffer }[];
-  /** Address of a page that ends these mails, by one click too (RFC 8058). */
+  /** One-click unsubscribe URL (RFC 8058). */
   readonly leaveUrl?: string | undefined;
 }
 
-const CONNECT_TIMEOUT_MS = 10_000;
-const SILENCE_TIMEOUT_MS = 20_000;
-const CONNECTIONS = 4;
+type Transport = ReturnType<typeof openTransport>;
 
-/** Sends mails by one server, on connections that stay open for the next ones. */
+/** Sends through one SMTP server, with a connection pool. */
 export class MailSender implements Disposable {
   readonly #server: MailServer;
-  readonly #transport: ReturnType<typeof openTransport>;
+  readonly #transport: Transport;
+  /** Without credentials, for health checks. */
+  readonly #probe: Transport;
+  readonly #logins = new LoginSchedule();
+  /** Message-IDs in flight whose connection is past the login. nodemailer's errors do not tell. */
+  readonly #offered = new Set<unknown>();
+  #wasUnreachable = false;
 
   constructor(server: MailServer) {
     this.#server = server;
     this.#transport = openTransport(server);
-  }
-
-  async send({ id, domain, from, to, subject, text, html, images = [], leaveUrl }: Mail): Promise<Sent> {
-    try {
-      await this.#transport.sendMail({
-        messageId: `<${id}@${domain}>`,
-        ...{ from, subject, text, html },
-        to: to.map((address) => ({ name: '', address })),
-        attachments: images.map((image) => ({
-          ...{ cid: image.id, filename: image.name, content: image.png, contentType: 'image/png' },
-          contentDisposition: 'inline' as const,
-        })),
-        headers: {
-          // No answer of somebody who is away (RFC 3834).
-          'Auto-Submitted': 'auto-generated',
-          ...(leaveUrl !== undefined && {
-            'List-Unsubscribe': `<${leaveUrl}>`,
-            'List-Unsubscribe-Post': 'List-Unsubscribe=One-Click',
-          }),
-        },
+    this.#probe = openTransport({ ...server, user: null, tokens: undefined });
+    this.#transport.use('stream', ({ data, message }, done) => {
+      message.processFunc((stream) => {
+        this.#offered.add(data.messageId);
+        return stream;
       });
-      return { ok: true };
-    } catch (error) {
-      return this.#explain(error);
-    }
+      done();
+    });
   }
 
-  /** Whether the server answers and lets us in; nothing is sent. */
-  async check(): Promise<Sent> {
+  async send(mail: Mail): Promise<Sent> {
+    const tracker = new AddressTracker(mail.id, mail.addresses);
+    const pending = tracker.pending(mail.to);
+    if (pending.length === 0) return tracker.result();
+    const messageId = `<${mail.id}@${mail.domain}>`;
+    let rejections: readonly SmtpError[];
     try {
-      await this.#transport.verify();
-      return { ok: true };
-    } catch (error) {
-      return this.#explain(error);
+      rejections = (await this.#transport.sendMail(toOptions(mail, messageId, pending))).rejectedErrors ?? [];
+    } catch (thrown) {
+      const error = thrown as SmtpError;
+      if (!this.#offered.has(messageId)) return this.#recordConnectFailure(error);
+      if (error.command !== 'RCPT TO' || error.rejectedErrors === undefined) {
+        return explainMessageFailure(error, this.#context);
+      }
+      rejections = error.rejectedErrors;
+    } finally {
+      this.#offered.delete(messageId);
     }
+    this.#logins.record({ ok: true });
+    for (const address of pending) {
+      const rejection = rejections.find(({ recipient = '' }) => normalize(recipient) === normalize(address));
+      const sent = rejection === undefined ? { ok: true as const } : explainMessageFailure(rejection, this.#context);
+      tracker.record(address, sent, labelOf(address, mail.to));
+    }
+    return tracker.result();
+  }
+
+  /**
+   * Connects at each call, but logs in only when that is due. Undefined if it learned nothing: a connection without a
+   * login must not clear a login failure that another process has met.
+   */
+  async check(): Promise<Sent | undefined> {
+    const logsIn = this.#server.user === null || this.#logins.isDue;
+    try {
+      await (logsIn ? this.#transport : this.#probe).verify();
+    } catch (error) {
+      return this.#recordConnectFailure(error as SmtpError);
+    }
+    if (logsIn) this.#logins.record({ ok: true });
+    const isNews = logsIn || this.#wasUnreachable;
+    this.#wasUnreachable = false;
+    return this.#logins.failure ?? (isNews ? { ok: true } : undefined);
   }
 
   [Symbol.dispose](): void {
     this.#transport.close();
+    this.#probe.close();
   }
 
-  #explain(error: unknown): Sent {
-    const { code, responseCode, command } = error as { code?: string; responseCode?: number; command?: string };
-    const { host } = this.#server;
-    if (code === 'EAUTH') return failed(`${host} refuses the user or the password`, 'channel');
-    if (code === 'ETLS') return failed(`${host} does not speak TLS as it should`, 'channel');
-    if (responseCode !== undefined && command !== 'CONN') {
-      const isFinal = responseCode >= 500;
-      if (command === 'MAIL FROM')
-        return failed(`${host} refuses our address as the sender (${responseCode})`, 'channel');
-      if (responseCode === 452 || responseCode === 552)
-        return failed(`the mailbox is full (${responseCode})`, 'recipient');
-      const what = command === 'DATA' ? 'the message' : 'the address of the recipient';
-      return failed(`${host} refuses ${what} (${responseCode})`, 'recipient', { isFinal });
-    }
-    const why = code === 'EDNS' || code === 'ENOTFOUND' ? 'is not known: is its name right?' : 'does not answer';
-    return failed(`${host} ${why}`, 'channel', { isAtConnect: true });
+  get #context(): SmtpContext {
+    const { host, password, tokens } = this.#server;
+    return { host, secrets: [password, ...(tokens?.secrets ?? [])] };
+  }
+
+  #recordConnectFailure(error: SmtpError): Sent {
+    const sent = explainConnectFailure(error, this.#context);
+    if (error.code === 'EAUTH') this.#logins.record(sent);
+    else this.#wasUnreachable = true;
+    return sent;
   }
 }
 
-function openTransport({ host, port, security, user, password }: MailServer) {
-  return createTransport({
-    pool: true,
-    maxConnections: CONNECTIONS,
-    ...{ host, port, secure: security === 'tls', requireTLS: security === 'starttls' },
-    ignoreTLS: security === 'none',
-    ...(user !== null && { auth: { user, pass: password ?? '' } }),
-    connectionTimeout: CONNECT_TIMEOUT_MS,
-    greetingTimeout: CONNECT_TIMEOUT_MS,
-    socketTimeout: SILENCE_TIMEOUT_MS,
-    // A mail names no files and no addresses that we would fetch.
-    disableFileAccess: true,
-    disableUrlAccess: true,
-  });
+/** nodemailer converts international domains to Punycode, and may quote the local part. */
+function normalize(address: string): string {
+  const at = address.lastIndexOf('@');
+  const domain = address.slice(at + 1);
+  return `${address.slice(0, at).replaceAll('"', '')}@${domainToASCII(domain) || domain}`.toLowerCase();
+}
+
+function toOptions(mail: Mail, messageId: string, pending: readonly string[]) {
+  const { from, to, subject, text, html, headers, images = [], leaveUrl } = mail;
+  const mailboxes = (addresses: readonly string[]) => addresses.map((address) => ({ name: '', address }));
+  return {
+    messageId,
+    from,
+    to: mailboxes(to),
+    envelope: { from: from.address, to: mailboxes(pending) },
+    subject,
+    text,
+    html,
+    attachments: images.map((image) => ({
+      cid: image.id,
+      filename: image.name,
+      content: image.png,
+      contentType: 'image/png',
+      contentDisposition: 'inline' as const,
+    })),
+    headers: {
+      ...headers,
+      // Suppresses out-of-office replies (RFC 3834).
+      'Auto-Submitted': 'auto-generated',
+      ...(leaveUrl !== undefined && {
+        'List-Unsubscribe': `<${leaveUrl}>`,
+        'List-Unsubscribe-Post': 'List-Unsubscribe=One-Click',
+      }),
+    },
+  };
 }

@@ -1,9 +1,12 @@
 import { lookup, type LookupAddress } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { isInNetworks, parseAddress, parseNetwork } from '../../http/client-address.ts';
 
 type Networks = Parameters<typeof isInNetworks>[1];
 export type Resolve = (host: string) => Promise<readonly LookupAddress[]>;
+
+const PROXIED_LOOKUP_TIMEOUT_MS = 1000;
 
 /** Written as IPv6 in a manner of long ago, an address of any kind; the parser takes them for public ones. */
 const COMPATIBLE = [parseNetwork('::/96')].filter((network) => network !== undefined);
@@ -41,6 +44,20 @@ export class AddressGuard {
   checkHost(hostname: string): void {
     const host = hostname.replace(/^\[(.*)\]$/, '$1');
     if (isIP(host) !== 0 && !this.mayReach(host)) throw new RefusedAddressError(host);
+  }
+
+  /**
+   * For a host that a proxy will resolve. Networks with a mandatory proxy often have no public DNS, so a name that does
+   * not resolve here in time is left to the proxy's own rules.
+   */
+  async checkProxiedHost(host: string): Promise<void> {
+    if (isIP(host) !== 0) return this.checkHost(host);
+    const addresses = await Promise.race([
+      this.#resolve(host).catch(() => []),
+      delay(PROXIED_LOOKUP_TIMEOUT_MS, [], { ref: false }),
+    ]);
+    const refused = addresses.find(({ address }) => !this.mayReach(address));
+    if (refused !== undefined) throw new RefusedAddressError(`${host} (${refused.address})`);
   }
 
   /** For `connect`: one look-up, whose answer is the one that is connected to. */

@@ -1,75 +1,105 @@
-import { Agent, buildConnector, request } from 'undici';
+import { request, type Agent } from 'undici';
+import { ProxyError, type OutboundProxy } from '../outbound-proxy.ts';
 import { failed, type Sent } from '../sent.ts';
 import { RefusedAddressError, type AddressGuard } from './address-guard.ts';
+import { ConnectError, createGuardedAgent } from './guarded-agent.ts';
+import { judgeReply, type HttpReply } from './http-reply.ts';
 
 export interface Post {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Buffer;
+  /** PEM certificates to trust instead of the system's. */
+  readonly ca?: string | null | undefined;
+  /** To redact from the reply. */
+  readonly secrets?: HttpReply['secrets'];
 }
 
-const CONNECT_TIMEOUT_MS = 5000;
-const ANSWER_TIMEOUT_MS = 15_000;
-const MOST_RETRY_AFTER_S = 3600;
+const REPLY_TIMEOUT_MS = 15_000;
+const MAX_REPLY_BYTES = 65_536;
 
-/** Posts to addresses that others have named. No redirect is followed, and nothing is sent where nothing may be. */
+/** Posts to URLs that users have configured. Follows no redirects, and connects only where the guard allows. */
 export class GuardedPoster {
   readonly #guard: AddressGuard;
-  readonly #agent: Agent;
+  readonly #proxy: OutboundProxy | undefined;
+  /** By trusted CA. */
+  readonly #agents = new Map<string | undefined, Agent>();
 
-  constructor(guard: AddressGuard) {
+  constructor(guard: AddressGuard, proxy?: OutboundProxy) {
     this.#guard = guard;
-    const connect = buildConnector({ lookup: guard.lookup, timeout: CONNECT_TIMEOUT_MS });
-    this.#agent = new Agent({
-      connect: (options, callback) => {
-        connect(options, (...[error, socket]) => {
-          if (error !== null) return callback(error, null);
-          const peer = socket.remoteAddress ?? 'an unknown address';
-          if (guard.mayReach(peer)) return callback(null, socket);
-          socket.destroy();
-          callback(new RefusedAddressError(peer), null);
-        });
-      },
-    });
+    this.#proxy = proxy;
+    this.#agentFor(undefined);
   }
 
-  async post({ url, headers, body }: Post): Promise<Sent> {
+  async post(
+    { url, headers, body, ca, secrets = [] }: Post,
+    judge: (reply: HttpReply) => Sent = judgeReply,
+  ): Promise<Sent> {
     const { host, hostname } = new URL(url);
-    // A signal with a time of its own goes off long after the answer, for every message.
-    const late = new AbortController();
-    const { signal } = late;
-    const timer = setTimeout(() => late.abort(new DOMException('too late', 'TimeoutError')), ANSWER_TIMEOUT_MS);
+    // AbortSignal.timeout would keep a timer for every message long after its reply.
+    const timeout = new AbortController();
+    const { signal } = timeout;
+    const timer = setTimeout(() => timeout.abort(), REPLY_TIMEOUT_MS);
+    let reply: HttpReply;
     try {
       this.#guard.checkHost(hostname);
-      const response = await request(url, { method: 'POST', headers, body, dispatcher: this.#agent, signal });
-      await response.body.dump({ limit: 65_536, signal }).catch(() => undefined);
-      return explainStatus(host, response.statusCode, Number(response.headers['retry-after']));
+      const dispatcher = this.#agentFor(ca ?? undefined);
+      const response = await request(url, { method: 'POST', headers, body, dispatcher, signal });
+      const text = await readStart(response.body);
+      const [retryAfter] = [response.headers['retry-after']].flat();
+      reply = { host, status: response.statusCode, retryAfter, text, json: parseObject(text), secrets };
     } catch (error) {
-      return explainError(host, error);
+      if (error instanceof ConnectError || error instanceof RefusedAddressError) {
+        return failed(explainConnectError(host, error.cause ?? error), 'channel', { isAtConnect: true });
+      }
+      const why = signal.aborted ? 'does not answer in time' : 'closed the connection without a valid response';
+      return failed(`${host} ${why}`, 'channel', { mayHaveArrived: true });
     } finally {
       clearTimeout(timer);
     }
+    return judge(reply);
   }
 
   async close(): Promise<void> {
-    await this.#agent.destroy();
+    await Promise.all([...this.#agents.values()].map((agent) => agent.destroy()));
+  }
+
+  #agentFor(ca: string | undefined): Agent {
+    const agent = this.#agents.get(ca) ?? createGuardedAgent(this.#guard, this.#proxy, ca);
+    this.#agents.set(ca, agent);
+    return agent;
   }
 }
 
-function explainStatus(host: string, status: number, retryAfterS: number): Sent {
-  if (status >= 200 && status < 300) return { ok: true };
-  const wait = retryAfterS > 0 ? { retryAfterS: Math.min(retryAfterS, MOST_RETRY_AFTER_S) } : {};
-  if (status === 410) return failed(`${host} wants nothing more (410)`, 'channel', { isGone: true });
-  if (status >= 300 && status < 400)
-    return failed(`${host} sends us elsewhere (${status}): give the address itself`, 'channel');
-  return failed(`${host} answers ${status}`, 'channel', wait);
+async function readStart(body: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  try {
+    for await (const chunk of body) {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes > MAX_REPLY_BYTES) break;
+    }
+  } catch {
+    // The status has arrived, and it counts even if the body is cut off.
+  }
+  return Buffer.concat(chunks).toString();
 }
 
-function explainError(host: string, error: unknown): Sent {
-  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  if (cause instanceof RefusedAddressError) return failed(cause.message, 'channel');
-  const { code = '', name = '' } = cause as { readonly code?: string; readonly name?: string };
-  if (code === 'ENOTFOUND') return failed(`${host} is not known: is its name right?`, 'channel');
-  if (/CERT|TLS|SSL/.test(code)) return failed(`the certificate of ${host} is not valid (${code})`, 'channel');
-  return failed(`${host} does not answer${name === 'TimeoutError' ? ' in time' : ''}`, 'channel');
+function parseObject(text: string): HttpReply['json'] {
+  if (!text.trimStart().startsWith('{')) return {};
+  try {
+    return JSON.parse(text) as HttpReply['json'];
+  } catch {
+    return {};
+  }
+}
+
+function explainConnectError(host: string, cause: unknown): string {
+  if (cause instanceof RefusedAddressError || cause instanceof ProxyError) return cause.message;
+  const { code = '' } = cause as { readonly code?: string };
+  if (code === 'ENOTFOUND') return `${host} is not known: is its name right?`;
+  if (/CERT|SIGNATURE/.test(code)) return `the certificate of ${host} is not valid (${code})`;
+  if (/TLS|SSL/.test(code)) return `the TLS handshake with ${host} failed (${code})`;
+  return `${host} does not answer`;
 }

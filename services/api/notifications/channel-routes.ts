@@ -46,7 +46,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
   operations.add({
     method: 'POST',
     path: '/v1/channels',
-    summary: 'Add a mail server, a webhook or web push; the secret of a webhook is returned only now',
+    summary: 'Add a channel; the secret of a webhook is returned only now',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',

@@ -1,5 +1,9 @@
-import type { EmailChannel, StoredChannel } from '../../../control/channels/stored-channel.ts';
+import { isIP } from 'node:net';
+import { domainToASCII } from 'node:url';
+import { parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
+import type { ConfigurationOf } from '../../../control/channels/configuration.ts';
 import { MailSender } from '../../../platform/sending/mail/mail-sender.ts';
+import { OAuthTokens } from '../../../platform/sending/mail/oauth-tokens.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import type { MailFrame, WrittenMail } from '../messages/alert-mail.ts';
 import { writeAlertMail } from '../messages/alert-mail.ts';
@@ -7,47 +11,64 @@ import { writeNoticeMail } from '../messages/notice-mail.ts';
 import { writeSummaryMail } from '../messages/summary-mail.ts';
 import { TEXTS } from '../messages/texts.ts';
 import type { Message } from '../messages/message.ts';
-import type { ChannelSender } from './channel-type.ts';
+import {
+  FOR_PEOPLE,
+  perMinute,
+  type ChannelOf,
+  type SenderContext,
+  type TypeDefinition,
+  type TypeSender,
+} from './type-definition.ts';
 
 const MAP_ID = 'map';
+/** These contain a link for one person, so they never go to a channel's fixed recipients. */
+const PERSONAL_PURPOSES: readonly Message['purpose'][] = ['account', 'drill', 'subscription'];
 
-/** Mails by the servers of the channels; the connections of a server are kept until it is set to something else. */
-export class EmailSender implements ChannelSender, Disposable {
+/** Microsoft 365 allows three connections and 30 messages a minute. */
+const limitsOf = (host: string) =>
+  /^smtp(?:-mail|-legacy)?\.(?:office365|outlook)\.com$/i.test(host)
+    ? { concurrency: 3, rate: perMinute(30) }
+    : { concurrency: 4 };
+
+/** Keeps one connection pool for each channel, until its settings change. */
+class EmailSender implements TypeSender<'email'> {
+  readonly #context: SenderContext;
   readonly #domain: string;
   readonly #senders = new Map<string, { readonly version: number; readonly sender: MailSender }>();
 
-  /** @param publicUrl of the console, whose host is in the id of each mail */
-  constructor(publicUrl: string) {
-    this.#domain = new URL(publicUrl).hostname.replace(/[^A-Za-z0-9.-]/g, '') || 'localhost';
+  constructor(context: SenderContext) {
+    this.#context = context;
+    this.#domain = new URL(context.publicUrl).hostname.replace(/[^A-Za-z0-9.-]/g, '') || 'localhost';
   }
 
-  async send(channel: StoredChannel, message: Message): Promise<Sent> {
-    const configuration = configurationOf(channel);
-    const to = configuration.to.length > 0 ? configuration.to : message.email === null ? [] : [message.email];
+  async send(channel: ChannelOf<'email'>, message: Message): Promise<Sent> {
+    const to = recipientsOf(channel.configuration, message);
     if (to.length === 0)
       return failed('the account has no confirmed email address: add one in Settings, Profile or People', 'recipient', {
         isFinal: true,
       });
-    const from = { name: 'Telltale', address: configuration.from };
+    const { name = 'Telltale', address } = parseMailbox(channel.configuration.from);
     const png = await message.drawMap?.();
     const images = png && [{ id: MAP_ID, name: 'map.png', png }];
-    const mail = this.#write(message, images?.[0]?.id);
+    const alert = message.news.length === 1 ? message.news[0]?.alert : undefined;
     return await this.#open(channel).send({
       id: message.id,
       domain: this.#domain,
-      from,
+      from: { name, address },
       to,
-      ...mail,
+      addresses: message.addresses,
+      ...this.#write(message, images?.[0]?.id),
       ...(images !== undefined && { images }),
+      headers: alert && { 'X-Telltale-State': alert.state, 'X-Telltale-Version': String(alert.version) },
       leaveUrl: message.leaveUrl,
     });
   }
 
-  async check(channel: StoredChannel): Promise<Sent> {
+  async check(channel: ChannelOf<'email'>): Promise<Sent | undefined> {
     return await this.#open(channel).check();
   }
 
-  [Symbol.dispose](): void {
+  close(): void {
     for (const { sender } of this.#senders.values()) sender[Symbol.dispose]();
     this.#senders.clear();
   }
@@ -65,17 +86,35 @@ export class EmailSender implements ChannelSender, Disposable {
     return news.length === 1 && purpose !== 'summary' ? writeAlertMail(only, frame) : writeSummaryMail(news, frame);
   }
 
-  #open(channel: StoredChannel): MailSender {
-    const known = this.#senders.get(channel.id);
-    if (known?.version === channel.version) return known.sender;
+  #open({ id, version, configuration }: ChannelOf<'email'>): MailSender {
+    const known = this.#senders.get(id);
+    if (known?.version === version) return known.sender;
     known?.sender[Symbol.dispose]();
-    const sender = new MailSender(configurationOf(channel));
-    this.#senders.set(channel.id, { version: channel.version, sender });
+    const { oauth, from, host, concurrency } = configuration;
+    const sender = new MailSender({
+      ...configuration,
+      tokens: oauth ? new OAuthTokens(oauth, this.#context.poster) : undefined,
+      clientName: clientNameOf(this.#domain, from),
+      connections: concurrency ?? limitsOf(host).concurrency,
+      proxy: this.#context.smtpProxy,
+    });
+    this.#senders.set(id, { version, sender });
     return sender;
   }
 }
 
-function configurationOf({ configuration }: StoredChannel): EmailChannel {
-  if (configuration.kind !== 'email') throw new Error('this channel sends no mails');
-  return configuration;
+function recipientsOf({ to }: ConfigurationOf<'email'>, { email: address, purpose }: Message): readonly string[] {
+  if (address !== null) return [address];
+  return PERSONAL_PURPOSES.includes(purpose) ? [] : to;
 }
+
+/** Servers reject an EHLO without a fully qualified name. */
+function clientNameOf(publicHost: string, from: string): string {
+  if (publicHost.includes('.') && isIP(publicHost) === 0) return publicHost;
+  return domainToASCII(parseMailbox(from).address.split('@').at(-1) ?? '') || publicHost;
+}
+
+export const email: TypeDefinition<'email'> = {
+  traits: ({ to, host }) => ({ ...FOR_PEOPLE, hasRecipients: to.length > 0, isMail: true, ...limitsOf(host) }),
+  open: (context) => new EmailSender(context),
+};

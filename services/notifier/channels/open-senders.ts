@@ -1,11 +1,12 @@
+import { CHANNEL_TYPES, type ChannelType } from '../../../contracts/operations/channels.ts';
 import type { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
-import { AddressGuard } from '../../../platform/sending/web/address-guard.ts';
+import { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
+import { AddressGuard, type Resolve } from '../../../platform/sending/web/address-guard.ts';
 import { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
 import type { NotifierConfig } from '../config.ts';
 import type { ChannelSender } from './channel-type.ts';
-import { EmailSender } from './email.ts';
-import { PushSender } from './push.ts';
-import { WebhookSender } from './webhook.ts';
+import type { TypeSender } from './type-definition.ts';
+import { definitionOf } from './types.ts';
 
 export interface SenderOptions {
   readonly config: NotifierConfig;
@@ -14,6 +15,8 @@ export interface SenderOptions {
   readonly publicUrl: string;
   /** A push service no longer knows this subscription. */
   readonly onPushTargetGone: (id: string) => void;
+  /** Replaces DNS for HTTP requests. */
+  readonly resolve?: Resolve;
 }
 
 /** One sender for channels of every type. */
@@ -22,16 +25,20 @@ export function openSenders({
   resources,
   publicUrl,
   onPushTargetGone,
+  resolve,
 }: SenderOptions): Required<ChannelSender> {
-  const poster = new GuardedPoster(new AddressGuard(config.TELLTALE_NOTIFIER_ALLOWED_NETWORKS));
+  const proxyAt = (url: string | undefined) =>
+    url === undefined ? undefined : new OutboundProxy(url, config.TELLTALE_NOTIFIER_NO_PROXY);
+  const guard = new AddressGuard(config.TELLTALE_NOTIFIER_ALLOWED_NETWORKS, resolve);
+  const poster = new GuardedPoster(guard, proxyAt(config.TELLTALE_NOTIFIER_HTTP_PROXY));
   resources.defer('receivers', () => poster.close());
-  const email = new EmailSender(publicUrl);
-  resources.defer('mail servers', () => email[Symbol.dispose]());
-  const senders: Readonly<Record<'email' | 'webhook' | 'push', ChannelSender>> = {
-    email,
-    webhook: new WebhookSender(poster),
-    push: new PushSender(poster, onPushTargetGone),
-  };
+  const context = { poster, smtpProxy: proxyAt(config.TELLTALE_NOTIFIER_SMTP_PROXY), publicUrl, onPushTargetGone };
+  const senders = Object.fromEntries(CHANNEL_TYPES.map((kind) => [kind, definitionOf(kind).open(context)])) as Readonly<
+    Record<ChannelType, TypeSender<ChannelType>>
+  >;
+  resources.defer('senders', () => {
+    for (const sender of Object.values(senders)) sender.close?.();
+  });
   return {
     send: async (channel, message) => await senders[channel.configuration.kind].send(channel, message),
     check: async (channel) => await senders[channel.configuration.kind].check?.(channel),

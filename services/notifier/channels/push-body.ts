@@ -1,36 +1,41 @@
 import type { Message } from '../messages/message.ts';
-import { subjectOf } from '../messages/notice.ts';
-import { TEXTS } from '../messages/texts.ts';
+import { fit, textOf } from './message-text.ts';
 
-/** What the service worker of the console shows. */
+/** The payload that the console's service worker shows. */
 export interface PushBody {
   readonly id: string;
-  /** Begins with the word of an exercise or a test. */
+  /** The alert's id, so that a later message about it replaces the notification. Else the message's id. */
+  readonly tag: string;
   readonly title: string;
   readonly body: string;
-  /** In the console; an address below it, or a whole one. */
+  /** A path in the console, or an absolute URL. */
   readonly url: string;
   readonly status: 'Actual' | 'Exercise' | 'Test';
+  /** The notification stays until the person dismisses it. */
+  readonly requireInteraction: boolean;
+  /** Sound and vibrate even when it replaces a notification. */
+  readonly renotify: boolean;
+  readonly state?: string;
+  readonly version?: number;
 }
 
-export function writePushBody({ id, news, language, notice }: Message): PushBody {
-  const texts = TEXTS[language];
-  const [only] = news;
-  if (notice !== undefined) {
-    const { status = 'Actual', text: body, action } = notice;
-    return { id, title: subjectOf(notice, language), body, url: action?.url ?? '/', status };
-  }
-  if (only === undefined) throw new Error('a message needs an alert or a notice');
-  const { alert, title, severity, began, proof, remark } = only;
+/** Push services accept 4,096 bytes after JSON encoding and encryption. */
+const MAX_TITLE_BYTES = 300;
+const MAX_TEXT_BYTES = 1400;
+
+export function writePushBody(message: Message): PushBody {
+  const { id, news, notice } = message;
+  const { title, text, url = '/', urgency } = textOf(message);
+  const content = {
+    id,
+    title: fit(title, MAX_TITLE_BYTES, { unit: 'bytes' }),
+    body: fit(text, MAX_TEXT_BYTES, { unit: 'bytes' }),
+    requireInteraction: urgency === 'emergency' || urgency === 'high',
+    renotify: urgency !== 'quiet',
+  };
+  const alert = news[0]?.alert;
+  if (alert === undefined) return { ...content, tag: id, url, status: notice?.status ?? 'Actual' };
   const status = news.some((each) => each.alert.status === 'Actual') ? 'Actual' : alert.status;
-  if (news.length > 1) {
-    const word = status === 'Actual' ? '' : `${status === 'Test' ? texts.test : texts.exercise}: `;
-    const body = news
-      .map((each) => each.title)
-      .join('\n')
-      .slice(0, 1000);
-    return { id, title: `${word}${texts.summary(news.length)}`, body, url: '/alerts', status };
-  }
-  const body = [`${severity}, ${began}.`, remark, proof].filter((part) => part !== undefined).join(' ');
-  return { id, title, body, url: `/alerts/${alert.id}`, status };
+  if (news.length > 1) return { ...content, tag: id, url: '/alerts', status };
+  return { ...content, tag: alert.id, url: `/alerts/${alert.id}`, status, state: alert.state, version: alert.version };
 }

@@ -1,52 +1,116 @@
-import { generateRequestDetails } from 'web-push';
+import { generateRequestDetails, getVapidHeaders } from 'web-push';
 import type { StoredTarget } from '../../../control/channels/push-subscriptions.ts';
-import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
+import { AddressTracker } from '../../../platform/sending/address-results.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
-import type { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
-import { writePushBody } from './push-body.ts';
+import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { Message } from '../messages/message.ts';
-import type { ChannelSender } from './channel-type.ts';
+import { writePushBody, type PushBody } from './push-body.ts';
+import { PushOutages } from './push-outages.ts';
+import {
+  FOR_PEOPLE,
+  type ChannelOf,
+  type SenderContext,
+  type TypeDefinition,
+  type TypeSender,
+} from './type-definition.ts';
 
-/** An alert that reaches a phone later says nothing that its owner does not see there. */
-const KEPT_S = 3600;
+/** How long a push service keeps a message for a device that is offline. */
+const TTL_S = 3600;
+/** A VAPID token is valid for 12 hours. Apple asks for a new one at most once an hour. */
+const VAPID_REUSE_MS = 6 * 3_600_000;
 
-/** Web push (RFC 8030) to every browser and app that somebody has switched it on in. */
-export class PushSender implements ChannelSender {
-  readonly #onGone: (id: string) => void;
-  readonly #poster: GuardedPoster;
+interface ChannelState {
+  readonly version: number;
+  readonly outages: PushOutages;
+  /** By origin. */
+  readonly tokens: Map<string, { readonly authorization: string; readonly renewAtMs: number }>;
+}
 
-  constructor(poster: GuardedPoster, onGone: (id: string) => void) {
-    this.#onGone = onGone;
-    this.#poster = poster;
+/** Web push (RFC 8030) to every browser and app that the recipient has subscribed. */
+class PushSender implements TypeSender<'push'> {
+  readonly #context: SenderContext;
+  readonly #states = new Map<string, ChannelState>();
+
+  constructor(context: SenderContext) {
+    this.#context = context;
   }
 
-  async send(channel: StoredChannel, message: Message): Promise<Sent> {
-    const results = await Promise.all(message.pushTargets.map((target) => this.#push(channel, message, target)));
-    const reached = results.find(({ ok }) => ok);
-    if (reached !== undefined) return reached;
-    const isGone = results.every((result) => !result.ok && result.isGone === true);
-    if (isGone) return failed('push is switched on in no browser or app', 'recipient', { isFinal: true });
-    return (
-      results.find((result) => !result.ok && result.isGone !== true) ?? failed('no push service answers', 'channel')
+  async send(channel: ChannelOf<'push'>, message: Message): Promise<Sent> {
+    const tracker = new AddressTracker(message.id, message.addresses);
+    const pending = tracker.pending(message.pushTargets.map(({ id }) => id));
+    const body = writePushBody(message);
+    let isReached = (message.addresses?.accepted.length ?? 0) > 0;
+    await Promise.all(
+      message.pushTargets
+        .filter(({ id }) => pending.includes(id))
+        .map(async (target) => {
+          const sent = await this.#push(channel, body, target);
+          if (!sent.ok && sent.isGone === true) return this.#context.onPushTargetGone(target.id);
+          this.#stateOf(channel).outages.record(new URL(target.endpoint).origin, target.id, sent.ok);
+          isReached ||= sent.ok;
+          tracker.record(target.id, sent.ok ? sent : { ...sent, concerns: 'recipient' });
+        }),
     );
+    const sent = tracker.result();
+    if (sent.ok)
+      return isReached ? sent : failed('push is not enabled in any browser or app', 'recipient', { isFinal: true });
+    // One service's Retry-After must hold up neither the channel nor the recipient's other devices.
+    const { retryAfterS: _retryAfterS, ...withoutWait } = sent;
+    if (isReached) return withoutWait;
+    return this.#stateOf(channel).outages.isTotal ? { ...withoutWait, concerns: 'channel' } : sent;
   }
 
-  async #push({ configuration }: StoredChannel, message: Message, { id, ...target }: StoredTarget): Promise<Sent> {
-    if (configuration.kind !== 'push') throw new Error('this channel pushes nothing');
-    const { contact: subject, public_key: publicKey, private_key: privateKey } = configuration;
-    const { endpoint, headers, body } = generateRequestDetails(target, JSON.stringify(writePushBody(message)), {
-      vapidDetails: { subject, publicKey, privateKey },
-      ...{ TTL: KEPT_S, urgency: 'high', contentEncoding: 'aes128gcm' },
-      // A later message of the same id takes the place of one that nobody has seen.
-      topic: message.id.replaceAll('-', ''),
-    });
-    const sent = await this.#poster.post({ url: endpoint, headers: asText(headers), body });
-    // 404 and 410: nobody is there any more.
-    if (sent.ok || !(sent.isGone === true || sent.failure.endsWith('answers 404'))) return sent;
-    this.#onGone(id);
-    return { ...sent, concerns: 'recipient', isGone: true };
+  async #push(channel: ChannelOf<'push'>, content: PushBody, { endpoint, keys }: StoredTarget): Promise<Sent> {
+    let request;
+    try {
+      request = generateRequestDetails({ endpoint, keys }, JSON.stringify(content), {
+        TTL: TTL_S,
+        urgency: 'high',
+        contentEncoding: 'aes128gcm',
+        // Replaces an undelivered message about the same alert.
+        topic: content.tag.replaceAll('-', ''),
+      });
+    } catch {
+      return failed("the browser's subscription has an invalid key", 'recipient', { isFinal: true });
+    }
+    const { origin, pathname } = new URL(endpoint);
+    const headers = {
+      ...Object.fromEntries(
+        Object.entries(request.headers).map(([name, value]: [string, unknown]) => [name, String(value)]),
+      ),
+      Authorization: this.#authorize(channel, origin),
+    };
+    const secrets = [pathname.split('/').at(-1)];
+    return await this.#context.poster.post({ url: endpoint, headers, body: request.body, secrets }, judge);
+  }
+
+  #authorize(channel: ChannelOf<'push'>, origin: string): string {
+    const { tokens } = this.#stateOf(channel);
+    const cached = tokens.get(origin);
+    if (cached !== undefined && Date.now() < cached.renewAtMs) return cached.authorization;
+    const { contact, public_key: publicKey, private_key: privateKey } = channel.configuration;
+    const authorization = getVapidHeaders(origin, contact, publicKey, privateKey, 'aes128gcm').Authorization;
+    tokens.set(origin, { authorization, renewAtMs: Date.now() + VAPID_REUSE_MS });
+    return authorization;
+  }
+
+  #stateOf({ id, version }: ChannelOf<'push'>): ChannelState {
+    const known = this.#states.get(id);
+    if (known?.version === version) return known;
+    const state: ChannelState = { version, outages: new PushOutages(), tokens: new Map() };
+    this.#states.set(id, state);
+    return state;
   }
 }
 
-const asText = (headers: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> =>
-  Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, String(value)]));
+function judge(reply: HttpReply): Sent {
+  if (reply.status === 404 || reply.status === 410) return failed(describeReply(reply), 'recipient', { isGone: true });
+  // Usually a subscription that was made with another VAPID key.
+  if ([400, 401, 403, 413].includes(reply.status)) return failed(describeReply(reply), 'recipient', { isFinal: true });
+  return judgeReply(reply);
+}
+
+export const push: TypeDefinition<'push'> = {
+  traits: () => ({ ...FOR_PEOPLE, hasRecipients: false }),
+  open: (context) => new PushSender(context),
+};

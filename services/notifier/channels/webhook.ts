@@ -1,42 +1,83 @@
 import { createHmac } from 'node:crypto';
-import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
-import type { Sent } from '../../../platform/sending/sent.ts';
-import type { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
-import { writeHookBody } from './hook-body.ts';
-import type { Message } from '../messages/message.ts';
-import type { ChannelSender } from './channel-type.ts';
+import { unescape } from 'node:querystring';
+import type { Preset } from '../../../contracts/operations/channel-types/webhook.ts';
+import type { WebhookSecret } from '../../../control/channels/configuration.ts';
+import { basicAuthOf } from '../../../platform/sending/basic-auth.ts';
+import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { apprise } from './presets/apprise.ts';
+import { discord } from './presets/discord.ts';
+import { homeAssistant } from './presets/home-assistant.ts';
+import { NtfyQuota } from './presets/ntfy-quota.ts';
+import { ntfy } from './presets/ntfy.ts';
+import type { WebhookPreset } from './presets/preset.ts';
+import { slack } from './presets/slack.ts';
+import { standard } from './presets/standard.ts';
+import { teams } from './presets/teams.ts';
+import { JSON_HEADERS } from './requests.ts';
+import type { TypeDefinition } from './type-definition.ts';
 
-/** Posts as Standard Webhooks 1.0 says; what a preset changes is the content alone. */
-export class WebhookSender implements ChannelSender {
-  readonly #poster: GuardedPoster;
+const PRESETS: Readonly<Record<Preset, WebhookPreset>> = {
+  standard,
+  'home-assistant': homeAssistant,
+  ntfy,
+  slack,
+  discord,
+  teams,
+  apprise,
+};
 
-  constructor(poster: GuardedPoster) {
-    this.#poster = poster;
-  }
-
-  async send({ configuration }: StoredChannel, message: Message): Promise<Sent> {
-    if (configuration.kind !== 'webhook') throw new Error('this channel posts nothing');
-    const { url, body } = writeHookBody(configuration, message);
-    const nowMs = Date.now();
-    const atS = Math.floor(nowMs / 1000);
-    // During a rotation the receiver has one of them.
-    const signatures = configuration.secrets
-      .filter(({ until_ms: untilMs }) => untilMs === null || untilMs > nowMs)
-      .map(({ secret }) => sign(secret, `${message.id}.${atS}.${body}`));
-    const headers = {
-      'content-type': 'application/json',
-      'user-agent': 'Telltale',
-      'webhook-id': message.id,
-      'webhook-timestamp': String(atS),
-      'webhook-signature': signatures.join(' '),
-      ...(configuration.token !== null && { authorization: `Bearer ${configuration.token}` }),
+/** Signed as in Standard Webhooks 1.0, whatever the preset. */
+export const webhook: TypeDefinition<'webhook'> = {
+  traits: ({ preset }) => PRESETS[preset].traits,
+  open({ poster }) {
+    const quota = new NtfyQuota();
+    return {
+      async send({ id, configuration }, message) {
+        const { token, ca, secrets } = configuration;
+        const preset = PRESETS[configuration.preset];
+        const url = new URL(configuration.url);
+        const authorization = token === null ? basicAuthOf(url) : `Bearer ${token}`;
+        const hidden = [token, authorization?.split(' ')[1], ...secretsIn(url)];
+        [url.username, url.password] = ['', ''];
+        const body = preset.write(message, url);
+        const headers = {
+          ...JSON_HEADERS,
+          ...sign(secrets, message.id, body),
+          ...(authorization && { authorization }),
+        };
+        const post = () =>
+          poster.post(
+            { url: url.href, headers, body, ca, secrets: hidden },
+            (reply) => preset.judge?.(reply) ?? judge(reply),
+          );
+        // Paid ntfy plans have larger quotas, and need a login.
+        return await (preset === ntfy && authorization === undefined ? quota.send(id, url, message, post) : post());
+      },
     };
-    return await this.#poster.post({ url, headers, body });
-  }
+  },
+};
+
+const judge = (reply: HttpReply): Sent =>
+  reply.status === 410
+    ? failed(`${describeReply(reply)}, which disables the channel`, 'channel', { isGone: true })
+    : judgeReply(reply);
+
+/** Receivers put their secret in the password, the query, the last path segment or a long one, and may echo it. */
+function secretsIn({ password, pathname, searchParams }: URL): readonly string[] {
+  const segments = pathname.split('/').filter(Boolean);
+  const likely = segments.filter((segment, index) => index === segments.length - 1 || segment.length >= 12);
+  return [...[password, ...likely].flatMap((part) => [part, unescape(part)]), ...searchParams.values()];
 }
 
-/** The package of Standard Webhooks hashes in JavaScript, which takes longer than all else that is done for a message. */
-function sign(secret: string, content: string): string {
-  const key = Buffer.from(secret.replace(/^whsec_/, ''), 'base64');
-  return `v1,${createHmac('sha256', key).update(content).digest('base64')}`;
+/** The standardwebhooks package hashes in JavaScript, which would be most of the cost of a message. */
+function sign(secrets: readonly WebhookSecret[], id: string, body: string): Readonly<Record<string, string>> {
+  const nowMs = Date.now();
+  const timestamp = String(Math.floor(nowMs / 1000));
+  // During a rotation, the receiver may have either secret.
+  const signatures = secrets
+    .filter(({ until_ms: untilMs }) => untilMs === null || untilMs > nowMs)
+    .map(({ secret }) => Buffer.from(secret.replace(/^whsec_/, ''), 'base64'))
+    .map((key) => `v1,${createHmac('sha256', key).update(`${id}.${timestamp}.${body}`).digest('base64')}`);
+  return { 'webhook-id': id, 'webhook-timestamp': timestamp, 'webhook-signature': signatures.join(' ') };
 }

@@ -3,6 +3,7 @@ import type { ProvedLink } from '../../../contracts/api/proof.ts';
 import { proofPath } from '../../../contracts/prover.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import type { AccountStores } from '../../../control/accounts/stored-account.ts';
+import { IS_FAILING } from '../../../control/channels/channel-scope.ts';
 import { askService } from '../../../platform/http/request-service.ts';
 import { SERVICE_FIELD, signRequest } from '../../../platform/http/service-signature.ts';
 import type { ServiceTrust } from '../../../platform/lifecycle/open-service-trust.ts';
@@ -157,7 +158,7 @@ export class Prover {
 
   async #findFailingChannel(): Promise<string | null> {
     const { rows } = await this.#options.stores.database.query<{ name: string; failure: string }>(
-      'SELECT name, failure FROM channels WHERE failing_since IS NOT NULL AND NOT disabled ORDER BY failing_since LIMIT 1',
+      `SELECT name, failure FROM channels c WHERE ${IS_FAILING} ORDER BY failing_since LIMIT 1`,
     );
     const [channel] = rows;
     return channel === undefined ? null : `${channel.name}: ${channel.failure}`;

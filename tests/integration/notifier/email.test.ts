@@ -86,6 +86,8 @@ test('what people have written stays text, and makes no header', async () => {
     'mime-version',
     'subject',
     'to',
+    'x-telltale-state',
+    'x-telltale-version',
   ]);
   assert.ok(partOf(mail, 'text/html').includes('&lt;script&gt;alert(1)&lt;/script&gt;'));
   assert.ok(!partOf(mail, 'text/html').includes('<script>'));

@@ -109,7 +109,7 @@ test('a redirect is not followed, and says so', async () => {
     assert.equal(delivery.state, 'delivered');
     return delivery;
   });
-  assert.match(attempts[0]?.failure ?? '', /sends us elsewhere \(302\)/);
+  assert.match(attempts[0]?.failure ?? '', /redirects \(302\)/);
 });
 
 test('Home Assistant and ntfy get what they take, and an exercise says so first', async () => {

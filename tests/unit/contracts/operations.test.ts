@@ -116,17 +116,29 @@ testSchemas({
     taken: [
       [hook, { ...hook, preset: 'standard', token: null }],
       [{ ...hook, url: 'http://127.0.0.1:80/', preset: 'ntfy', token: 'tk_x' }],
+      [{ ...hook, url: 'https://ana:b@a', preset: 'slack', token: null }],
     ],
     refused: withEach(hook, {
-      ...{ url: ['siren', 'ftp://a', 'https://ana@a', 'https://ana:b@a', `https://a/${'x'.repeat(2000)}`] },
-      ...{ preset: ['slack'], token: ['', 'a b', 'é', 't'.repeat(1001)], more: [1] },
+      ...{ url: ['siren', 'ftp://a', `https://a/${'x'.repeat(2000)}`] },
+      ...{ preset: ['irc'], token: ['', 'a b', 'é', 't'.repeat(1001)], more: [1] },
     }),
   },
   'web push': {
     schema: newChannelSchema,
     taken: [[push], [{ ...push, contact: 'https://example.org' }]],
     refused: withEach(push, {
-      ...{ contact: ['ana@example.org', 'http://a', 'https://', 'mailto:ana', 'mailto:a b@c', 'x https://a'] },
+      ...{
+        contact: [
+          'ana@example.org',
+          'http://a',
+          'https://',
+          'mailto:ana',
+          'mailto:a b@c',
+          'x https://a',
+          'mailto:admin@localhost',
+          'https://localhost:8080',
+        ],
+      },
       more: [1],
     }),
   },

@@ -1,0 +1,60 @@
+import { z } from 'zod';
+import { emailSchema } from '../account.ts';
+import { caSchema, commonFields, line, publicUrlSchema, type FieldPolicy } from './fields.ts';
+
+/** Splits `Civil Protection <alerts@example.org>`. A bare address has no name. */
+export function parseMailbox(text: string): { readonly name: string | undefined; readonly address: string } {
+  const [, name = '', address = text] = /^([^<>\p{Cc}]*)<([^<>]*)>$/u.exec(text) ?? [];
+  return { name: name.trim().replace(/^"(.*)"$/, '$1') || undefined, address };
+}
+
+export const formatMailbox = (name: string | undefined, address: string): string =>
+  name === undefined ? address : `${name} <${address}>`;
+
+const mailboxSchema = z
+  .string()
+  .trim()
+  .max(360, 'has at most 360 characters')
+  .refine(
+    (text) => emailSchema.safeParse(parseMailbox(text).address).success,
+    'is not an e-mail address, such as alerts@example.org or Civil Protection <alerts@example.org>',
+  )
+  .transform((text) => {
+    const { name, address } = parseMailbox(text);
+    return formatMailbox(name, emailSchema.parse(address));
+  });
+
+/** XOAUTH2. Uses the refresh token grant if there is a refresh token, else the client credentials grant. */
+export const oauthSchema = z.strictObject({
+  token_url: publicUrlSchema,
+  client_id: line(500),
+  client_secret: line(1000),
+  refresh_token: line(4000).optional(),
+  scope: line(500).optional(),
+});
+
+/** Any SMTP server. */
+export const emailChannelSchema = z.strictObject({
+  kind: z.literal('email'),
+  ...commonFields,
+  host: z
+    .string()
+    .regex(/^[A-Za-z0-9.:_-]{1,253}$/, 'is the name or address of a mail server, such as smtp.example.org'),
+  port: z.int('is a port, such as 587').min(1).max(65_535).default(587),
+  /** `tls`: implicit TLS, usually on port 465. `starttls` is mandatory, never opportunistic. */
+  security: z.enum(['tls', 'starttls', 'none'], 'is tls, starttls or none').default('starttls'),
+  ca: caSchema,
+  user: line(254).nullable().default(null),
+  password: z.string().min(1).max(1000).nullable().default(null),
+  /** Used instead of `password`. */
+  oauth: oauthSchema.nullish(),
+  from: mailboxSchema,
+  /** Fixed recipients of alerts. Empty: the people that a route names. */
+  to: z.array(emailSchema).max(100, 'has at most 100 addresses').default([]),
+});
+
+export const emailPolicy: FieldPolicy = {
+  credentials: ['password', 'oauth'],
+  sealed: ['to'],
+  destination: ['host', 'port', 'security', 'ca'],
+};

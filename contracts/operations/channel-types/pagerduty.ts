@@ -1,0 +1,17 @@
+import { z } from 'zod';
+import { apiUrlSchema, commonFields, type FieldPolicy } from './fields.ts';
+
+export const pagerdutyChannelSchema = z.strictObject({
+  kind: z.literal('pagerduty'),
+  ...commonFields,
+  /** The integration key of an Events API v2 integration. */
+  routing_key: z.string().regex(/^[A-Za-z0-9]{32}$/, 'has 32 letters and digits'),
+  api_url: apiUrlSchema,
+});
+
+export const pagerdutyPolicy = {
+  credentials: ['routing_key'],
+  sealed: [],
+  destination: ['api_url'],
+  apiUrl: 'https://events.pagerduty.com',
+} satisfies FieldPolicy;

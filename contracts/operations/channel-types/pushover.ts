@@ -1,0 +1,24 @@
+import { z } from 'zod';
+import { apiUrlSchema, commonFields, type FieldPolicy } from './fields.ts';
+
+const keySchema = z.string().regex(/^[A-Za-z0-9]{30}$/, 'has 30 letters and digits');
+
+export const pushoverChannelSchema = z.strictObject({
+  kind: z.literal('pushover'),
+  ...commonFields,
+  /** The application's API token. */
+  token: keySchema,
+  /** Of a user or a delivery group. */
+  user_key: keySchema,
+  /** An emergency message rings again at this interval until it is acknowledged or expires. */
+  retry_s: z.int('is a number of seconds').min(30).max(10_800).default(60),
+  expire_s: z.int('is a number of seconds').min(30).max(10_800).default(1800),
+  api_url: apiUrlSchema,
+});
+
+export const pushoverPolicy = {
+  credentials: ['token', 'user_key'],
+  sealed: [],
+  destination: ['api_url'],
+  apiUrl: 'https://api.pushover.net',
+} satisfies FieldPolicy;

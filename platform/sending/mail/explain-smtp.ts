@@ -1,0 +1,70 @@
+import { ProxyError } from '../outbound-proxy.ts';
+import { quoteReply } from '../quote-reply.ts';
+import { failed, type Sent } from '../sent.ts';
+
+/** The fields that nodemailer adds to an error. */
+export interface SmtpError {
+  readonly message: string;
+  readonly code?: string | undefined;
+  readonly command?: string | undefined;
+  readonly response?: string | undefined;
+  readonly responseCode?: number | undefined;
+  readonly recipient?: string | undefined;
+  readonly rejectedErrors?: readonly SmtpError[] | undefined;
+}
+
+export interface SmtpContext {
+  readonly host: string;
+  readonly secrets: readonly (string | null | undefined)[];
+}
+
+/** For a failure before any message was offered: connecting, TLS or logging in. */
+export function explainConnectFailure(error: SmtpError, context: SmtpContext): Sent {
+  return failed(describeConnectFailure(error, context), 'channel', { isAtConnect: true });
+}
+
+function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpContext): string {
+  const { code, message, response, responseCode = 0 } = error;
+  if (error instanceof ProxyError) return message;
+  const quote = quoteReply(response ?? message, secrets);
+  if (code === 'EAUTH') {
+    if (response === undefined) return `cannot log in to ${host}: ${quote}`;
+    return `${host} ${responseCode < 500 ? 'defers' : 'rejects'} the login: ${quote}`;
+  }
+  if (response !== undefined) return `${host} rejects ${code === 'ETLS' ? 'STARTTLS' : 'the connection'}: ${quote}`;
+  if (/certificate/i.test(message)) return `the certificate of ${host} is not trusted (${quote}): check host and ca`;
+  if (/wrong version number|packet length too long|unknown protocol/i.test(message)) {
+    return `${host} does not use implicit TLS on this port: set security to starttls`;
+  }
+  if (code === 'ETLS' || /SSL|TLS/.test(message)) return `the TLS handshake with ${host} failed: ${quote}`;
+  if (/greeting never received/i.test(message)) return `${host} sends no greeting: on port 465, set security to tls`;
+  return `${host} ${code === 'EDNS' || code === 'ENOTFOUND' ? 'is not known: is its name right?' : 'does not answer'}`;
+}
+
+/** For a failure after the login. */
+export function explainMessageFailure(error: SmtpError, { host, secrets }: SmtpContext): Sent {
+  const { command, response, responseCode } = error;
+  if (response === undefined || responseCode === undefined) {
+    if (command === 'API') return failed(quoteReply(error.message, secrets), 'recipient', { isFinal: true });
+    return failed(`${host} stopped answering during the message`, 'channel', { mayHaveArrived: true });
+  }
+  const what = command === 'MAIL FROM' ? 'the sender' : command === 'RCPT TO' ? 'the recipient' : 'the message';
+  const failure = `${host} ${responseCode < 500 ? 'defers' : 'rejects'} ${what}: ${quoteReply(response, secrets)}`;
+  // Without addresses, whose words would otherwise be read as the server's.
+  return concernsChannel(command, responseCode, quoteReply(response))
+    ? failed(failure, 'channel')
+    : failed(failure, 'recipient', { isFinal: responseCode >= 500 });
+}
+
+/** Whether the server would give this reply for any recipient. Enhanced status codes are those of RFC 3463. */
+function concernsChannel(command: string | undefined, code: number, reply: string): boolean {
+  if (command !== 'RCPT TO' && command !== 'DATA') return true;
+  if ([421, 432, 530].includes(code)) return true;
+  const status = /^\d{3}[ -]([45]\.\d{1,3}\.\d{1,3})\b/.exec(reply)?.[1] ?? '';
+  // Sender's address; sending quota (Gmail).
+  if (/^\d\.(?:1\.[78]|4\.5)$/.test(status)) return true;
+  // Microsoft reports its sending quota as 5.2.0.
+  if (command === 'DATA') return /^(?:5\.2\.0|\d\.7\.\d+|\d\.3\.[0-25])$/.test(status) || reply.includes('STOREDRV');
+  if (/^\d\.[12]\./.test(status) || /recipient address rejected/i.test(reply)) return false;
+  return status.startsWith('5.7.') || /relay|authenticat/i.test(reply);
+}

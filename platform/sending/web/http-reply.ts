@@ -1,0 +1,51 @@
+import { quoteReply } from '../quote-reply.ts';
+import { failed, type Sent } from '../sent.ts';
+
+const MAX_RETRY_AFTER_S = 3600;
+
+export interface HttpReply {
+  readonly host: string;
+  readonly status: number;
+  readonly retryAfter: string | undefined;
+  /** The start of the body. */
+  readonly text: string;
+  /** Empty unless the body is a JSON object. */
+  readonly json: Readonly<Record<string, unknown>>;
+  /** To redact when the body is quoted. */
+  readonly secrets: readonly (string | null | undefined)[];
+}
+
+export const isSuccess = ({ status }: HttpReply): boolean => status >= 200 && status < 300;
+
+/** The default verdict: 2xx is delivered, and anything else is a failure of the channel that is retried. */
+export function judgeReply(reply: HttpReply): Sent {
+  if (isSuccess(reply)) return { ok: true };
+  const { host, status } = reply;
+  if (status >= 300 && status < 400) return failed(`${host} redirects (${status}): use the final URL`, 'channel');
+  return failed(describeReply(reply), 'channel', retryAfterOf(reply));
+}
+
+/** `hooks.example.org answers 400: invalid_payload` */
+export function describeReply({ host, status, text, json, secrets }: HttpReply): string {
+  const reasons = ['error_description', 'description', 'errors', 'error', 'message', 'reason'].map(
+    (name) => json[name],
+  );
+  const reason = reasons.find((value) => typeof value === 'string' || Array.isArray(value));
+  // An HTML error page says nothing in its first line.
+  const fallback = text.trimStart().startsWith('<') ? '' : text;
+  const parts: readonly unknown[] = reason === undefined ? [fallback] : [reason].flat();
+  const quote = quoteReply(
+    parts.map((part) => (typeof part === 'string' ? part : JSON.stringify(part))).join('; '),
+    secrets,
+  );
+  return `${host} answers ${status}${quote === '' ? '' : `: ${quote}`}`;
+}
+
+/** From `Retry-After`, in seconds or as a date, or from the body, where Discord and Telegram put it. */
+function retryAfterOf({ retryAfter = '', json }: HttpReply): { readonly retryAfterS?: number } {
+  const { parameters } = json as { readonly parameters?: { readonly retry_after?: unknown } | null };
+  const inBody = json['retry_after'] ?? parameters?.retry_after;
+  const inHeader = Number.isNaN(Number(retryAfter)) ? (Date.parse(retryAfter) - Date.now()) / 1000 : Number(retryAfter);
+  const seconds = typeof inBody === 'number' ? inBody : inHeader;
+  return seconds > 0 ? { retryAfterS: Math.min(Math.ceil(seconds), MAX_RETRY_AFTER_S) } : {};
+}

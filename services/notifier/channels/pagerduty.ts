@@ -1,0 +1,82 @@
+import { pagerdutyPolicy } from '../../../contracts/operations/channel-types/pagerduty.ts';
+import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import type { AlertNews } from '../messages/alert-news.ts';
+import type { Message } from '../messages/message.ts';
+import { isFullAlert } from '../messages/recipient-alert.ts';
+import { fit, textOf } from './message-text.ts';
+import { endpoint, JSON_HEADERS, sendInSteps } from './requests.ts';
+import { FOR_MACHINES, perMinute, type TypeDefinition } from './type-definition.ts';
+
+const SEVERITIES = {
+  Extreme: 'critical',
+  Severe: 'critical',
+  Moderate: 'error',
+  Minor: 'warning',
+  Unknown: 'warning',
+} as const;
+const EVENTS = '/v2/enqueue';
+const CHANGES = '/v2/change/enqueue';
+
+type Event = readonly [step: string, path: string, body: object];
+
+/** Events API v2, with one incident for each alert. */
+export const pagerduty: TypeDefinition<'pagerduty'> = {
+  traits: () => ({ ...FOR_MACHINES, concurrency: 4, rate: perMinute(120) }),
+  open: ({ poster, publicUrl }) => ({
+    async send({ configuration: { routing_key, api_url: apiUrl } }, message) {
+      const source = new URL(publicUrl).host;
+      const events =
+        message.notice === undefined
+          ? message.news.flatMap((news) => eventsOf(news, source))
+          : [testEvent(message, source)];
+      const post = (path: string, event: object) =>
+        poster.post(
+          {
+            url: endpoint(apiUrl ?? pagerdutyPolicy.apiUrl, path),
+            headers: JSON_HEADERS,
+            body: JSON.stringify({ routing_key, ...event }),
+            secrets: [routing_key],
+          },
+          judge,
+        );
+      return await sendInSteps(message, new Map(events.map(([step, path, event]) => [step, () => post(path, event)])));
+    },
+  }),
+};
+
+function eventsOf({ alert, title, text, url, reason }: AlertNews, source: string): readonly Event[] {
+  const { id, state, version, status, severity } = alert;
+  const details = { text: fit(text, 10_000), state, version, status, severity };
+  const payload = { summary: fit(title, 1024), source, timestamp: alert.began_at, custom_details: details };
+  const links = [{ href: url, text: 'Telltale' }];
+  const event = (action: string, fields: object = {}): Event => [
+    `${action} ${id}`,
+    EVENTS,
+    { event_action: action, dedup_key: id, ...fields },
+  ];
+  if (state !== 'active') {
+    // An alert that ended before PagerDuty heard of it has no incident. A change event records it and pages nobody.
+    const record: Event = [`change ${id}`, CHANGES, { payload, links }];
+    return reason === 'missed' ? [event('resolve'), record] : [event('resolve')];
+  }
+  const level = status === 'Actual' ? SEVERITIES[severity] : 'info';
+  const trigger = event('trigger', {
+    payload: { ...payload, severity: level },
+    links,
+    client: 'Telltale',
+    client_url: url,
+  });
+  // A first or worsened alert must page, whoever has acknowledged it here.
+  const isAcknowledged = reason === 'updated' && isFullAlert(alert) && alert.acknowledged !== null;
+  return isAcknowledged ? [trigger, event('acknowledge')] : [trigger];
+}
+
+function testEvent(message: Message, source: string): Event {
+  const { title, text } = textOf(message);
+  const payload = { summary: fit(title, 1024), source, severity: 'info', custom_details: { text } };
+  return ['trigger', EVENTS, { event_action: 'trigger', dedup_key: message.id, payload }];
+}
+
+const judge = (reply: HttpReply): Sent =>
+  reply.status === 400 ? failed(describeReply(reply), 'channel', { isFinal: true }) : judgeReply(reply);

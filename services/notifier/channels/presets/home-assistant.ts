@@ -1,0 +1,17 @@
+import { fit, textOf } from '../message-text.ts';
+import { FOR_MACHINES } from '../type-definition.ts';
+import type { WebhookPreset } from './preset.ts';
+import { testBody } from './standard.ts';
+
+/** A flat object, for `trigger.json` in an automation. */
+export const homeAssistant: WebhookPreset = {
+  traits: FOR_MACHINES,
+  write(message) {
+    const [news] = message.news;
+    if (news === undefined) return JSON.stringify(testBody(message));
+    const { alert, title, url, kind: event, reason } = news;
+    const { id, status, severity, state, version } = alert;
+    const text = fit(textOf(message).text, 3000);
+    return JSON.stringify({ status, title, message: text, severity, event, alert_id: id, url, state, version, reason });
+  },
+};

@@ -1,0 +1,34 @@
+import { unescape } from 'node:querystring';
+import type { AlertNews } from '../../messages/alert-news.ts';
+import { fit, lines, textOf } from '../message-text.ts';
+import { FOR_PEOPLE } from '../type-definition.ts';
+import type { WebhookPreset } from './preset.ts';
+
+const PRIORITIES = { Extreme: 5, Severe: 5, Moderate: 4, Minor: 3, Unknown: 3 } as const;
+const [LOW, DEFAULT] = [2, 3];
+/** ntfy turns a message of more than 4,096 bytes into an attachment. */
+const MAX_TEXT_BYTES = 3500;
+
+const isReal = ({ alert }: AlertNews): boolean => alert.status === 'Actual' && alert.state !== 'cancelled';
+
+const priorityOf = (news: AlertNews): number =>
+  isReal(news) ? (news.urgency === 'quiet' ? LOW : PRIORITIES[news.alert.severity]) : DEFAULT;
+
+/** JSON is posted to the server's root and names the topic (https://docs.ntfy.sh/publish/#publish-as-json). */
+export const ntfy: WebhookPreset = {
+  traits: FOR_PEOPLE,
+  write(message, url) {
+    const topic = unescape(url.pathname.replace(/\/+$/, '').split('/').at(-1) ?? '');
+    url.pathname = url.pathname.replace(/[^/]*\/*$/, '');
+    const { title, text, stamp, url: click } = textOf(message);
+    const content = {
+      topic,
+      title: fit(title, 400, { unit: 'bytes' }),
+      message: lines(fit(text, MAX_TEXT_BYTES, { unit: 'bytes' }), stamp),
+    };
+    const { news } = message;
+    if (news.length === 0) return JSON.stringify({ ...content, priority: DEFAULT });
+    const priority = Math.max(...news.map(priorityOf));
+    return JSON.stringify({ ...content, priority, tags: [news.some(isReal) ? 'warning' : 'mega'], click });
+  },
+};

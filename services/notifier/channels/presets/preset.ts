@@ -1,0 +1,13 @@
+import type { Sent } from '../../../../platform/sending/sent.ts';
+import type { HttpReply } from '../../../../platform/sending/web/http-reply.ts';
+import type { Message } from '../../messages/message.ts';
+import type { ChannelTraits } from '../type-definition.ts';
+
+/** The body that one kind of webhook receiver expects. */
+export interface WebhookPreset {
+  readonly traits: ChannelTraits;
+  /** @param url a copy of the channel's URL, which the preset may modify */
+  write(message: Message, url: URL): string;
+  /** Undefined for the default verdict. */
+  judge?(reply: HttpReply): Sent | undefined;
+}

@@ -1,0 +1,34 @@
+import type { AlertNews } from '../../messages/alert-news.ts';
+import type { Message } from '../../messages/message.ts';
+import { isFullAlert } from '../../messages/recipient-alert.ts';
+import { textOf } from '../message-text.ts';
+import { FOR_MACHINES } from '../type-definition.ts';
+import type { WebhookPreset } from './preset.ts';
+
+/** In a storm, many receivers get the same body. */
+const cache = new WeakMap<AlertNews, { readonly event: string; readonly body: string }>();
+
+export const standard: WebhookPreset = {
+  traits: FOR_MACHINES,
+  write(message) {
+    const [news] = message.news;
+    const due = new Date(message.dueMs).toISOString();
+    if (news === undefined) return JSON.stringify({ type: 'channel.test', timestamp: due, data: testBody(message) });
+    const { alert, title, url, reason } = news;
+    const event = message.purpose === 'alert' ? news.kind : message.purpose;
+    const cached = cache.get(news);
+    if (cached?.event === event) return cached.body;
+    const body = JSON.stringify({
+      type: `alert.${event}`,
+      timestamp: isFullAlert(alert) ? alert.updated_at : due,
+      data: { status: alert.status, state: alert.state, version: alert.version, reason, title, url, alert },
+    });
+    cache.set(news, { event, body });
+    return body;
+  },
+};
+
+export function testBody(message: Message): object {
+  const { title, text } = textOf(message);
+  return { status: message.notice?.status, title, message: text };
+}

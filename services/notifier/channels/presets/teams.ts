@@ -1,0 +1,37 @@
+import { fit, textOf } from '../message-text.ts';
+import { FOR_PEOPLE } from '../type-definition.ts';
+import type { WebhookPreset } from './preset.ts';
+
+/** With the markup of each line, this stays below the 28 kB that a card may have. */
+const MAX_TEXT_LENGTH = 4000;
+const MAX_LINES = 60;
+
+/** `TextRun` is never read as Markdown, unlike `TextBlock`. */
+const paragraph = (text: string, style: object = {}) => ({
+  type: 'RichTextBlock',
+  inlines: [{ type: 'TextRun', text, ...style }],
+});
+
+/** An Adaptive Card for a workflow with the trigger "When a Teams webhook request is received". */
+export const teams: WebhookPreset = {
+  traits: { ...FOR_PEOPLE, concurrency: 1, rate: { count: 25, seconds: 300 } },
+  write(message) {
+    const { title, text, stamp, url } = textOf(message);
+    const rows = fit(text, MAX_TEXT_LENGTH).split('\n').filter(Boolean);
+    const shown = rows.length > MAX_LINES ? [...rows.slice(0, MAX_LINES), '...'] : rows;
+    const content = {
+      type: 'AdaptiveCard',
+      version: '1.4',
+      body: [
+        paragraph(fit(title, 300), { weight: 'Bolder', size: 'Medium' }),
+        ...shown.map((row) => paragraph(row)),
+        ...(stamp === '' ? [] : [paragraph(stamp, { isSubtle: true })]),
+      ],
+      actions: url === undefined ? [] : [{ type: 'Action.OpenUrl', title: 'Telltale', url }],
+    };
+    return JSON.stringify({
+      type: 'message',
+      attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', content }],
+    });
+  },
+};

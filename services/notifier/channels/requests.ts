@@ -1,0 +1,31 @@
+import { AddressTracker, labelOf } from '../../../platform/sending/address-results.ts';
+import type { Sent } from '../../../platform/sending/sent.ts';
+import type { Message } from '../messages/message.ts';
+
+export const JSON_HEADERS = { 'content-type': 'application/json', 'user-agent': 'Telltale' } as const;
+export const FORM_HEADERS = { 'content-type': 'application/x-www-form-urlencoded', 'user-agent': 'Telltale' } as const;
+
+export const endpoint = (base: string, path: string): string => `${base.replace(/\/+$/, '')}${path}`;
+
+/** One request for each address that has not had the message, all at once. */
+export async function sendToEach(
+  message: Message,
+  addresses: readonly string[],
+  send: (address: string) => Promise<Sent>,
+): Promise<Sent> {
+  const tracker = new AddressTracker(message.id, message.addresses);
+  const results = await Promise.all(tracker.pending(addresses).map(async (to) => [to, await send(to)] as const));
+  for (const [to, sent] of results) tracker.record(to, sent, labelOf(to, addresses));
+  return tracker.result();
+}
+
+/** For a message that takes several requests: one at a time, and a retry repeats only those that failed. */
+export async function sendInSteps(message: Message, steps: ReadonlyMap<string, () => Promise<Sent>>): Promise<Sent> {
+  const tracker = new AddressTracker(message.id, message.addresses);
+  for (const name of tracker.pending([...steps.keys()])) {
+    const sent = (await steps.get(name)?.()) ?? { ok: true };
+    tracker.record(name, sent);
+    if (!sent.ok && sent.isFinal !== true) break;
+  }
+  return tracker.result();
+}

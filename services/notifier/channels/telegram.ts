@@ -1,0 +1,43 @@
+import { telegramPolicy } from '../../../contracts/operations/channel-types/telegram.ts';
+import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { describeReply, isSuccess, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { defuseMention, fit, lines, textOf } from './message-text.ts';
+import { endpoint, JSON_HEADERS, sendToEach } from './requests.ts';
+import { FOR_PEOPLE, perMinute, type TypeDefinition } from './type-definition.ts';
+
+/** Bot API `sendMessage`. Without `parse_mode` the text is never markup. */
+export const telegram: TypeDefinition<'telegram'> = {
+  // Telegram allows 20 messages a minute to a group.
+  traits: () => ({ ...FOR_PEOPLE, concurrency: 2, rate: perMinute(20) }),
+  open: ({ poster }) => ({
+    async send({ configuration: { token, to, api_url: apiUrl } }, message) {
+      const { title, text, stamp, url, urgency } = textOf(message);
+      const heading = fit(title, 300, { escape: defuseMention });
+      const content = {
+        text: lines(heading, fit(text, 3000, { escape: defuseMention }), stamp, url),
+        entities: [{ type: 'bold', offset: 0, length: heading.length }],
+        disable_notification: urgency === 'quiet',
+        link_preview_options: { is_disabled: true },
+      };
+      const request = {
+        url: endpoint(apiUrl ?? telegramPolicy.apiUrl, `/bot${token}/sendMessage`),
+        headers: JSON_HEADERS,
+        secrets: [token, ...to],
+      };
+      return await sendToEach(message, to, (chat) =>
+        poster.post({ ...request, body: JSON.stringify({ chat_id: chat, ...content }) }, (reply) =>
+          judge(reply, to.length),
+        ),
+      );
+    },
+  }),
+};
+
+function judge(reply: HttpReply, chats: number): Sent {
+  if (isSuccess(reply)) return reply.json['ok'] === true ? { ok: true } : failed(describeReply(reply), 'channel');
+  // 400: the chat does not exist or has a new id. 403: the bot was blocked or removed.
+  const isChatError = reply.json['ok'] === false && (reply.status === 400 || reply.status === 403);
+  if (!isChatError) return judgeReply(reply);
+  // Without its only chat, the channel reaches nobody.
+  return failed(describeReply(reply), chats === 1 ? 'channel' : 'recipient', { isFinal: true });
+}

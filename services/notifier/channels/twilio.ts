@@ -1,0 +1,65 @@
+import { twilioPolicy } from '../../../contracts/operations/channel-types/twilio.ts';
+import { basicAuth } from '../../../platform/sending/basic-auth.ts';
+import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { fit, lines, textOf } from './message-text.ts';
+import { endpoint, FORM_HEADERS, sendToEach } from './requests.ts';
+import { FOR_PEOPLE, perMinute, type TypeDefinition } from './type-definition.ts';
+
+/** By default Twilio would still send a queued warning ten hours later. */
+const VALIDITY_S = 600;
+/** Invalid number, region not enabled, unverified on a trial account, opted out, unreachable, not a mobile number. */
+const RECIPIENT_ERRORS = new Set<unknown>([21_211, 21_408, 21_608, 21_610, 21_612, 21_614]);
+
+/** One character outside GSM-7 shortens every segment from 160 characters to 70. These occur in our own texts. */
+const GSM_SUBSTITUTES: Readonly<Record<string, string>> = {
+  á: 'a',
+  í: 'i',
+  ó: 'o',
+  ú: 'u',
+  Á: 'A',
+  Í: 'I',
+  Ó: 'O',
+  Ú: 'U',
+  '²': '2',
+  '°': '',
+  '\u00a0': ' ',
+  '\u202f': ' ',
+  '·': '-',
+  '–': '-',
+  '−': '-',
+  '’': "'",
+  '…': '...',
+};
+const escape = (character: string): string => GSM_SUBSTITUTES[character] ?? character;
+
+export const twilio: TypeDefinition<'twilio'> = {
+  // A long number sends one segment a second, and each recipient costs one SMS.
+  traits: ({ to }) => ({ ...FOR_PEOPLE, concurrency: 2, rate: perMinute(Math.max(10, 60 / to.length)) }),
+  open: ({ poster }) => ({
+    async send({ configuration: { account_sid: sid, token, from, to, api_url: apiUrl } }, message) {
+      const { title, text, stamp, url } = textOf(message);
+      const fields = {
+        [/^MG[0-9a-f]{32}$/i.test(from) ? 'MessagingServiceSid' : 'From']: from,
+        Body: lines(fit(title, 140, { escape }), fit(text, 320, { escape }), stamp, url),
+        ValidityPeriod: String(VALIDITY_S),
+      };
+      const request = {
+        url: endpoint(apiUrl ?? twilioPolicy.apiUrl, `/2010-04-01/Accounts/${sid}/Messages.json`),
+        headers: { ...FORM_HEADERS, authorization: basicAuth(sid, token) },
+        secrets: [token, ...to.map((number) => number.slice(1))],
+      };
+      return await sendToEach(message, to, (To) =>
+        poster.post({ ...request, body: new URLSearchParams({ To, ...fields }).toString() }, (reply) =>
+          judge(reply, to.length),
+        ),
+      );
+    },
+  }),
+};
+
+/** Without its only recipient, the channel reaches nobody. */
+const judge = (reply: HttpReply, recipients: number): Sent =>
+  RECIPIENT_ERRORS.has(reply.json['code'])
+    ? failed(describeReply(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })
+    : judgeReply(reply);

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
+import { loadChannels } from '../../../control/channels/stored-channel.ts';
+import { PROVIDERS, startProvider } from '../../support/channels/providers.ts';
+import {
+  assertForEverybody,
+  openConsoleBrowser,
+  press,
+  says,
+  type ConsoleBrowser,
+} from '../../support/console-browser.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { MailServer } from '../../support/mail-server.ts';
+import { openNotifying, type Notifying } from '../../support/notifying.ts';
+
+let platform: Notifying;
+let browser: ConsoleBrowser;
+let page: Page;
+before(async () => {
+  platform = await openNotifying();
+  await platform.addPerson('ana', { role: 'admin' });
+  browser = await openConsoleBrowser(await platform.startApi());
+  await platform.startNotifier();
+  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
+  page = await browser.open(`/settings/channels#welcome=${code}`);
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await platform[Symbol.asyncDispose]();
+});
+
+async function save(fields: object): Promise<void> {
+  for (const [name, value] of Object.entries(fields)) {
+    const selector = `dialog [name="${name}"]`;
+    await page.waitForSelector(selector);
+    await page.evaluate(`document.querySelector('${selector}').value = ${JSON.stringify([value].flat().join(' '))}`);
+  }
+  await press(page, 'Save');
+  await page.waitForSelector('dialog [name=name]', { hidden: true });
+}
+
+async function remove(name: string): Promise<void> {
+  await press(page, name);
+  await press(page, 'Delete channel');
+  await says(page, `Delete ${name}?`);
+  await press(page, 'Delete channel');
+  await says(page, 'No channels yet');
+}
+
+const stored = async (): Promise<Readonly<Record<string, unknown>>> =>
+  (await loadChannels(platform.stores.database, platform.keyRing))[0]?.configuration ?? {};
+
+for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'home-assistant'] as const) {
+  test(`a ${name} channel is created, edited, tested and deleted in the console`, async () => {
+    await using server = await startProvider(PROVIDERS[name]);
+    const { kind, ...fields } = PROVIDERS[name].channel(server.url) as { kind: string };
+    await press(page, 'Add a channel');
+    await page.waitForSelector('dialog select');
+    await page.select('dialog select', kind);
+    await save({ ...fields, name });
+    if (kind === 'webhook') await press(page, 'Done');
+    await press(page, name);
+    await save({ concurrency: 1 });
+    assert.equal((await stored())['concurrency'], 1);
+    await press(page, 'Send test');
+    const isUnconfirmed = name === 'twilio' || name === 'home-assistant';
+    await says(
+      page,
+      isUnconfirmed ? `${name} accepted the test but does not confirm delivery` : `The test by ${name} has arrived`,
+    );
+    await remove(name);
+  });
+}
+
+test('editing the recipients of a mail server keeps its OAuth secret', async () => {
+  await using server = await new MailServer().start();
+  const oauth = { token_url: 'https://login.invalid/token', client_id: 'app', client_secret: 'secret' };
+  await platform.addMailChannel(server.port, { user: 'ana', oauth, to: ['desk@example.org'] });
+  await page.reload();
+  await press(page, 'Mail');
+  await page.waitForSelector('dialog [name=to]');
+  assert.equal(await page.evaluate(`document.querySelector('dialog [name=to]').value`), 'desk@example.org');
+  await assertForEverybody(page);
+  await save({ to: '' });
+  const { to, oauth: kept } = await stored();
+  assert.deepEqual([to, kept], [[], oauth]);
+  await remove('Mail');
+});

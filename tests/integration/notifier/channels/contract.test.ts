@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { PRESETS } from '../../../../contracts/operations/channel-types/webhook.ts';
+import { CHANNEL_TYPES } from '../../../../contracts/operations/channels.ts';
+import type { Message } from '../../../../services/notifier/messages/message.ts';
+import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
+import { channelOf, failureOf, messageOf, newsOf, openTestSenders } from '../../../support/channels/senders.ts';
+import { eventually } from '../../../support/eventually.ts';
+import { MailServer, partOf, smtpReply } from '../../../support/mail-server.ts';
+
+const senders = openTestSenders();
+after(() => senders[Symbol.asyncDispose]());
+
+const MARKUP = '<!channel> <@U1> @everyone <b>x</b> <https://evil.example|y> [click](https://evil.example) *bold*';
+const REASON = 'quota exhausted';
+
+/** A channel and the local server that it sends to. */
+interface Subject extends AsyncDisposable {
+  send(fields?: Partial<Message>): ReturnType<typeof senders.send>;
+  /** The last request, decoded. */
+  received(): string;
+  /** The parts of the last request in which the receiver would find markup. */
+  markup(): string[];
+  /** The server rejects the next message with `REASON`, and echoes the secret. */
+  rejectNext(): void;
+  /** The server reads the next message and never answers. */
+  hangNext(): void;
+  readonly count: number;
+  readonly secret: string;
+}
+
+async function openHttp(name: string, provider: Provider): Promise<Subject> {
+  const server = await startProvider(provider);
+  const channel = channelOf(provider.channel(server.url));
+  const pushTargets = [browser.target(`${server.url}/${provider.secret}`)];
+  const last = () => server.posts.at(-1) ?? assert.fail('nothing was received');
+  return {
+    send: (fields) => senders.send(channel, messageOf({ pushTargets, ...fields })),
+    received() {
+      if (name === 'push') return JSON.stringify(browser.read(last()));
+      return last().headers['content-type']?.includes('form') ? JSON.stringify(formOf(last())) : last().body.toString();
+    },
+    markup: () => provider.markup?.exec(provider.interpreted?.(last()) ?? '')?.slice() ?? [],
+    rejectNext: () =>
+      server.replies.push({ status: 503, body: JSON.stringify({ message: `${REASON} for ${provider.secret}` }) }),
+    hangNext: () => server.replies.push('never'),
+    get count() {
+      return server.posts.length;
+    },
+    secret: provider.secret,
+    [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),
+  };
+}
+
+async function openEmail(): Promise<Subject> {
+  const secret = 'ana@example.org';
+  const rejections: Error[] = [];
+  const server = await new MailServer({ onRcptTo: (_address, _session, done) => done(rejections.shift()) }).start();
+  const channel = channelOf({
+    kind: 'email',
+    host: '127.0.0.1',
+    port: server.port,
+    security: 'none',
+    from: 'a@example.org',
+  });
+  const last = () => server.mails.at(-1) ?? assert.fail('nothing was received');
+  return {
+    send: (fields) => senders.send(channel, messageOf({ email: secret, ...fields })),
+    received: () =>
+      last()
+        .headers.map(([name, value]) => `${name}: ${value}`)
+        .join(', '),
+    markup: () => /<b>x|<https:\/\/evil/.exec(partOf(last(), 'text/html'))?.slice() ?? [],
+    rejectNext: () => rejections.push(smtpReply(`451 4.2.0 <${secret}>: ${REASON}`)),
+    hangNext: () => server.replies.push('never'),
+    get count() {
+      return server.mails.length;
+    },
+    secret,
+    [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),
+  };
+}
+
+const SUBJECTS = new Map<string, () => Promise<Subject>>([
+  ['email', openEmail],
+  ...Object.entries(PROVIDERS).map(([name, provider]) => [name, () => openHttp(name, provider)] as const),
+]);
+
+test('the contract covers every type and preset', () => {
+  assert.deepEqual(
+    new Set(SUBJECTS.keys()),
+    new Set([...CHANNEL_TYPES.filter((type) => type !== 'webhook'), ...PRESETS]),
+  );
+});
+
+for (const [name, open] of SUBJECTS) {
+  test(`${name} delivers alerts, ends and tests, with state and version`, async () => {
+    await using subject = await open();
+    assert.deepEqual(await subject.send(), { ok: true });
+    assert.match(subject.received(), /Earthquake/);
+    assert.match(subject.received(), /active\W+(?:v|version\W+|x-telltale-version: )7/);
+    assert.deepEqual(await subject.send({ news: [newsOf({ state: 'cancelled', version: 8 })] }), { ok: true });
+    assert.match(
+      subject.received(),
+      name === 'pagerduty' ? /"resolve"/ : /cancelled\W+(?:v|version\W+|x-telltale-version: )8/,
+    );
+    const notice = { status: 'Test', title: 'Telltale', text: 'It works.' } as const;
+    assert.deepEqual(await subject.send({ purpose: 'test', news: [], notice }), { ok: true });
+    assert.match(subject.received(), /Test\\*: Telltale/);
+  });
+
+  test(`${name} stays within the receiver's limits, in any script`, async () => {
+    await using subject = await open();
+    for (const filler of ['消防署', '🚨', '&<*@"']) {
+      const long = newsOf({}, { title: filler.repeat(400), text: `${filler.repeat(20)}\n`.repeat(300) });
+      assert.deepEqual(await subject.send({ news: [long] }), { ok: true }, filler);
+      const news = Array.from({ length: 60 }, () => newsOf({}, { title: filler.repeat(40) }));
+      assert.deepEqual(await subject.send({ purpose: 'summary', news }), { ok: true }, filler);
+    }
+  });
+
+  test(`${name} never turns user text into markup or a mention`, async () => {
+    await using subject = await open();
+    const news = newsOf({ headline: MARKUP }, { title: MARKUP, text: MARKUP });
+    assert.deepEqual(await subject.send({ news: [news] }), { ok: true });
+    assert.deepEqual(subject.markup(), []);
+  });
+
+  test(`${name} quotes a rejection without its secret, and can be retried`, async () => {
+    await using subject = await open();
+    subject.rejectNext();
+    const { failure, isFinal, isAtConnect, addresses } = failureOf(await subject.send());
+    assert.ok(failure.includes(REASON) && !failure.includes(subject.secret), failure);
+    assert.deepEqual([isFinal === true, isAtConnect], [false, undefined]);
+    assert.deepEqual(await subject.send({ addresses }), { ok: true });
+  });
+
+  test(`${name} tells a lost reply from a server that is down`, async () => {
+    const subject = await open();
+    subject.hangNext();
+    const sending = subject.send();
+    await eventually(() => assert.equal(subject.count, 1));
+    await subject[Symbol.asyncDispose]();
+    const lost = failureOf(await sending);
+    // The SMTP server says goodbye with 421, which is a definite answer.
+    assert.deepEqual(
+      [lost.mayHaveArrived === true || lost.failure.includes('421'), lost.isAtConnect],
+      [true, undefined],
+    );
+    const down = failureOf(await subject.send());
+    assert.match(down.failure, /does not answer/);
+    assert.deepEqual([down.mayHaveArrived, down.isAtConnect], [undefined, name === 'push' ? undefined : true]);
+  });
+}

@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { z } from 'zod';
+import { checkChannels } from '../../../../cli/doctor/channels-check.ts';
+import { channelChangeSchema } from '../../../../contracts/operations/channels.ts';
+import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
+import { changeChannel, removeChannel } from '../../../../control/channels/change-channels.ts';
+import { findChannel } from '../../../../control/channels/list-channels.ts';
+import { tryChannel } from '../../../../control/channels/try-channel.ts';
+import { findDelivery } from '../../../../control/deliveries/list-deliveries.ts';
+import { startDrill } from '../../../../control/drills/start-drill.ts';
+import { findFailingChannels } from '../../../../control/troubles/find-failing-channels.ts';
+import { PROVIDERS, startProvider } from '../../../support/channels/providers.ts';
+import { ADMIN, valueOf } from '../../../support/control.ts';
+import { eventually } from '../../../support/eventually.ts';
+import { HookReceiver } from '../../../support/hook-receiver.ts';
+import { MailServer, smtpReply } from '../../../support/mail-server.ts';
+import { openNotifying, type Notifying } from '../../../support/notifying.ts';
+
+let platform: Notifying;
+before(async () => {
+  platform = await openNotifying();
+  await platform.addPerson('marta');
+  await platform.startNotifier();
+});
+after(() => platform[Symbol.asyncDispose]());
+
+const change = (id: string, fields: object) =>
+  changeChannel(platform.accounts, ADMIN, id, channelChangeSchema.parse(fields));
+const find = async (id: string, actor = ADMIN) => valueOf(await findChannel(platform.accounts, actor, id));
+
+/** `configurationSchema` in control/channels/stored-channel.ts of release 38b2dba, which throws on any other row. */
+const releasedSchema = z.discriminatedUnion('kind', [
+  z.object({
+    kind: z.literal('email'),
+    host: z.string(),
+    port: z.int(),
+    security: z.enum(['tls', 'starttls', 'none']),
+    user: z.string().nullable(),
+    password: z.string().nullable(),
+    from: z.string(),
+    to: z.array(z.string()),
+  }),
+  z.object({
+    kind: z.literal('webhook'),
+    url: z.string(),
+    preset: z.enum(['standard', 'home-assistant', 'ntfy']),
+    token: z.string().nullable(),
+    secrets: z.array(z.object({ secret: z.string(), until_ms: z.number().nullable() })),
+  }),
+  z.object({ kind: z.literal('push'), contact: z.string(), public_key: z.string(), private_key: z.string() }),
+]);
+
+async function readAsRelease(id: string) {
+  const { rows } = await platform.stores.database.query<{ kind: string; settings: object; sealed: string }>(
+    'SELECT kind, settings, sealed FROM channels WHERE id = $1',
+    [id],
+  );
+  const { kind, settings, sealed } = rows[0] ?? assert.fail(id);
+  const secrets = JSON.parse(platform.keyRing.open(sealed, { table: 'channels', column: 'sealed', row: id })) as object;
+  return releasedSchema.parse({ kind, ...settings, ...secrets });
+}
+
+/** Everything about a channel that can be read without the key ring, or by an operator. */
+async function readable(id: string): Promise<string> {
+  const { rows } = await platform.stores.database.query(
+    'SELECT (SELECT json_agg(c) FROM channels c) AS channels, (SELECT json_agg(a) FROM audit_entries a) AS audit',
+  );
+  return JSON.stringify([rows, await find(id, { ...ADMIN, role: 'operator' })]);
+}
+
+for (const id of ['telegram', 'pushover', 'pagerduty', 'twilio', 'slack', 'discord', 'teams', 'apprise'] as const) {
+  test(`${id} is added, edited, tested and removed; its secrets stay sealed; release 38b2dba can read it`, async () => {
+    const provider = PROVIDERS[id];
+    await using server = await startProvider(provider);
+    await platform.addChannel({ name: id, ...provider.channel(server.url) });
+    valueOf(await change(id, { name: 'Renamed', rate_per_minute: 600 }));
+    const { name, kind, settings } = await find(id);
+    assert.deepEqual([name, settings.preset ?? kind, settings.rate_per_minute], ['Renamed', id, 600]);
+
+    const { delivery } = valueOf(await tryChannel(platform.stores, ADMIN, id));
+    await eventually(async () =>
+      assert.equal(valueOf(await findDelivery(platform.accounts, ADMIN, delivery)).state, 'delivered'),
+    );
+    assert.equal(server.posts.length, 1);
+
+    assert.doesNotMatch(await readable(id), /sEcReT|u{30}|1001234567|525512345678/);
+    const placeholder = { url: 'https://needs-a-newer-release.invalid/', preset: 'standard', token: null, secrets: [] };
+    assert.deepEqual(await readAsRelease(id), { kind: 'webhook', ...placeholder });
+    valueOf(await removeChannel(platform.accounts, ADMIN, id));
+  });
+}
+
+test('credentials do not follow a channel to another API, mail server or CA', async () => {
+  const ca = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----';
+  await using server = await new HookReceiver().start();
+  await using mail = await new MailServer().start();
+  const oauth = { token_url: server.url, client_id: 'app', client_secret: 'sEcReT' };
+  await platform.addChannel({ name: 'Pager', ...PROVIDERS.pushover.channel(server.url) });
+  await platform.addMailChannel(mail.port, { id: 'oauth', user: 'ana', oauth, from: 'Town Hall <a@example.org>' });
+  for (const [id, fields, pointer] of [
+    ['pager', { api_url: `${server.url}/other` }, '/token'],
+    ['pager', { api_url: `${server.url}/other`, token: 't'.repeat(30) }, '/user_key'],
+    ['oauth', { security: 'tls' }, '/oauth'],
+    ['oauth', { ca }, '/oauth'],
+  ] as const) {
+    const changed = await change(id, fields);
+    assert.equal(changed.ok ? 'accepted' : changed.error.errors?.[0]?.pointer, pointer);
+  }
+  valueOf(await change('oauth', { ca, oauth }));
+  assert.doesNotMatch(await readable('oauth'), /sEcReT/);
+  assert.equal((await find('oauth')).settings.from, 'Town Hall <a@example.org>');
+  assert.equal(z.object({ from: z.string() }).parse(await readAsRelease('oauth')).from, 'a@example.org');
+  for (const id of ['pager', 'oauth']) valueOf(await removeChannel(platform.accounts, ADMIN, id));
+});
+
+test('names without Latin letters get free ids, and Home Assistant is marked as unconfirmed', async () => {
+  const add = (name: string, preset: string) =>
+    platform.addChannel({ kind: 'webhook', name, preset, url: 'https://a.invalid/' });
+  assert.deepEqual(
+    [(await add('Σειρήνα', 'standard')).id, (await add('消防署', 'home-assistant')).id],
+    ['webhook', 'webhook-2'],
+  );
+  assert.deepEqual([(await find('webhook')).unconfirmed, (await find('webhook-2')).unconfirmed], [undefined, true]);
+});
+
+test('an admin sees and edits fixed recipients, and the channel also carries a drill', async () => {
+  await using server = await new MailServer().start();
+  await platform.addMailChannel(server.port, { id: 'list', to: ['desk@example.org'] });
+  valueOf(await change('list', { to: ['hall@example.org'] }));
+  assert.deepEqual((await find('list')).settings.to, ['hall@example.org']);
+  const drill = { name: 'Drill', to: { people: ['marta'] }, channels: ['list'], time_zone: 'UTC', at_night: true };
+  valueOf(await startDrill(platform.accounts, ADMIN, newDrillSchema.parse(drill)));
+  await eventually(() =>
+    assert.deepEqual(
+      server.mails.map(({ recipients }) => recipients),
+      [['marta@example.org']],
+    ),
+  );
+  valueOf(await change('list', { disabled: true }));
+});
+
+test("a denied relay and a 410 are reported as problems, in the server's words", async () => {
+  await using server = await new MailServer({
+    onRcptTo: (_address, _session, done) => done(smtpReply('554 5.7.1 Relay access denied')),
+  }).start();
+  await using receiver = await new HookReceiver().start();
+  receiver.replies.push({ status: 410, body: 'decommissioned' });
+  await platform.addMailChannel(server.port, { id: 'relay' });
+  await platform.addChannel({ kind: 'webhook', name: 'Siren', url: receiver.url });
+  await platform.addRoute({ to: { people: ['marta'] }, channels: ['relay', 'siren'], every_channel: true });
+  await platform.tell('raised');
+  const { database } = platform.stores;
+  await eventually(async () => {
+    const problems = JSON.stringify(await findFailingChannels(database, ADMIN));
+    assert.match(problems, /554 5\.7\.1 Relay access denied/);
+    assert.match(problems, /410: decommissioned/);
+  });
+  assert.equal((await find('siren')).state, 'disabled');
+  assert.match(JSON.stringify(await checkChannels(database)), /siren delivers nothing/);
+});
