@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { newChannelSchema } from '../../../contracts/operations/channels.ts';
+import { CHANNEL_TYPES, newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { parseRules } from '../../../control/rules/parse-rules.ts';
 import { createProgram } from '../../../cli/program.ts';
@@ -28,6 +28,11 @@ test('every channel and route of the manual can be added', () => {
   newChannelSchema.parse(channel);
   assert.ok(routes.length >= 2);
   for (const route of routes) newRouteSchema.parse(route);
+});
+
+test('the manual has a valid example of every channel type', () => {
+  const kinds = findJson('docs/channels.md').map((channel) => newChannelSchema.parse(channel).kind);
+  assert.deepEqual(new Set(kinds), new Set(CHANNEL_TYPES));
 });
 
 /** What a page writes as code: lines of its blocks, and words between backticks. */
