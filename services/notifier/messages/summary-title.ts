@@ -1,9 +1,14 @@
 import { severitySchema } from '../../../core/alerts/alert.ts';
-import type { AlertNews } from './alert-news.ts';
+import type { RecipientAlert } from './recipient-alert.ts';
 import { TEXTS, type Language } from './texts.ts';
 
+interface Titled {
+  readonly alert: RecipientAlert;
+  readonly title: string;
+}
+
 /** Real alerts before exercises, active before ended, then by severity, then the newest. */
-export const worstFirst = (news: readonly AlertNews[]): readonly AlertNews[] =>
+export const worstFirst = <T extends Titled>(news: readonly T[]): readonly T[] =>
   news.toSorted(
     ({ alert: a }, { alert: b }) =>
       Number(a.status !== 'Actual') - Number(b.status !== 'Actual') ||
@@ -13,7 +18,7 @@ export const worstFirst = (news: readonly AlertNews[]): readonly AlertNews[] =>
   );
 
 /** `Too warm: Freezer 2, and 3 more alerts`. It starts with "Exercise" or "Test" if no alert is real. */
-export function summaryTitle(news: readonly AlertNews[], language: Language): string {
+export function summaryTitle(news: readonly Titled[], language: Language): string {
   const [worst] = worstFirst(news);
   if (worst === undefined) return TEXTS[language].summary(0);
   return news.length === 1 ? worst.title : TEXTS[language].andMore(worst.title, news.length - 1);

@@ -7,7 +7,7 @@ import { QUORUM_RULES } from '../../../support/earthquakes.ts';
 
 test('the renderer is warmed up once, and only when an earthquake email is possible', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
-  const render = t.mock.method(MapRenderer.prototype, 'render', async () => Buffer.of());
+  const render = t.mock.method(MapRenderer.prototype, 'render', () => Promise.resolve(Buffer.of()));
   const [earthquake, gunshot] = QUORUM_RULES;
   const channels = new Map([['a', { configuration: { kind: 'webhook' } }]]);
   const rules = new Map([['a', { rule: earthquake }]]);
