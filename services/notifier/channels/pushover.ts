@@ -29,9 +29,10 @@ export const pushover: TypeDefinition<'pushover'> = {
           judge,
         );
       const steps = new Map<string, () => Promise<Sent>>();
-      for (const { alert } of message.news) {
-        // Only real alerts are ever emergencies, and summaries never are.
-        if (alert.state === 'active' || alert.status !== 'Actual' || message.purpose === 'summary') continue;
+      for (const { alert, reason } of message.news) {
+        // Only real alerts are emergencies. A summary can carry the end of one that was sent on its own.
+        if (alert.state === 'active' || alert.status !== 'Actual') continue;
+        if (message.purpose === 'summary' && reason === 'missed') continue;
         steps.set(`cancel ${alert.id}`, post(`/1/receipts/cancel_by_tag/${alert.id}.json`, {}));
       }
       steps.set('message', post('/1/messages.json', { user, ...writeFields(configuration, message) }));

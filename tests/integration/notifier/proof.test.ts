@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { findProof } from '../../../control/proof/find-proof.ts';
+import { addRoute } from '../../../control/routes/change-routes.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { Prover, type ProverOptions } from '../../../services/notifier/prove/prove-links.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
@@ -71,4 +74,18 @@ test('a key that ingest does not get to know is replaced again, as long as it do
     for (const { api_key_id: key } of rows) keys.add(key);
   }
   assert.equal(keys.size, 3);
+});
+
+test('a channel that its receiver disabled is reported for as long as a route uses it', async () => {
+  await work(60_000);
+  await stores.database.query(
+    `INSERT INTO channels (id, kind, name, settings, sealed, disabled, failing_since, failure)
+     VALUES ('siren', 'webhook', 'Siren', '{}', '', true, now(), 'answers 410')`,
+  );
+  await stores.database.query('DELETE FROM proofs');
+  await prover().pass(go);
+  assert.equal(await broken(), undefined);
+  valueOf(await addRoute(stores, ADMIN, newRouteSchema.parse({ channels: ['siren'] })));
+  await prover().pass(go);
+  assert.deepEqual((await findProof(stores)).broken, { link: 'channels', failure: 'Siren: answers 410' });
 });

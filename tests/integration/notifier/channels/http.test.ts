@@ -105,6 +105,16 @@ test('a Pushover emergency repeats until its alert ends; a 4xx is never repeated
   assert.deepEqual([rejected.isFinal, rejected.concerns, down.retryAfterS], [true, 'channel', 5]);
 });
 
+test('a Pushover emergency also stops when its end comes in a summary', async () => {
+  await using server = await open(PROVIDERS.pushover);
+  const missed = newsOf({ id: 'other', state: 'cleared' }, { reason: 'missed' });
+  await server.send({ purpose: 'summary', news: [missed, ...CANCELLED.news] });
+  assert.deepEqual(
+    server.posts.map(({ path }) => path),
+    [`/1/receipts/cancel_by_tag/${ALERT_ID}.json`, '/1/messages.json'],
+  );
+});
+
 test('PagerDuty has one incident for each alert, and a missed alert pages nobody', async () => {
   await using server = await open(PROVIDERS.pagerduty);
   await server.send();

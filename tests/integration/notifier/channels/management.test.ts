@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { z } from 'zod';
 import { checkChannels } from '../../../../cli/doctor/channels-check.ts';
@@ -11,6 +14,7 @@ import { findDelivery } from '../../../../control/deliveries/list-deliveries.ts'
 import { startDrill } from '../../../../control/drills/start-drill.ts';
 import { findFailingChannels } from '../../../../control/troubles/find-failing-channels.ts';
 import { PROVIDERS, startProvider } from '../../../support/channels/providers.ts';
+import { runTelltale } from '../../../support/command-line.ts';
 import { ADMIN, valueOf } from '../../../support/control.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { HookReceiver } from '../../../support/hook-receiver.ts';
@@ -90,6 +94,25 @@ for (const id of ['telegram', 'pushover', 'pagerduty', 'twilio', 'slack', 'disco
     valueOf(await removeChannel(platform.accounts, ADMIN, id));
   });
 }
+
+test('the command line manages a channel, and asks to confirm a test that was only queued', async (t) => {
+  await using server = await startProvider(PROVIDERS.twilio);
+  const folder = mkdtempSync(join(tmpdir(), 'telltale-channel-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'channel.json');
+  const run = async (...args: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await runTelltale(['channels', ...args], platform.settings);
+    assert.equal(code, 0, stderr);
+    return stdout + stderr;
+  };
+  writeFileSync(file, JSON.stringify({ name: 'SMS', ...PROVIDERS.twilio.channel(server.url) }));
+  await run('add', file);
+  writeFileSync(file, JSON.stringify({ to: ['+525511111111', '+525522222222'] }));
+  await run('set', 'sms', file);
+  assert.match(await run('test', 'sms'), /check that the test arrived/);
+  assert.equal(server.posts.length, 2);
+  await run('remove', 'sms');
+});
 
 test('credentials do not follow a channel to another API, mail server or CA', async () => {
   const ca = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----';
