@@ -745,6 +745,7 @@ CREATE TABLE public.routes (
     disabled boolean DEFAULT false NOT NULL,
     version integer DEFAULT 1 NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
+    all_clear boolean DEFAULT false NOT NULL,
     CONSTRAINT routes_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text))
 );
 

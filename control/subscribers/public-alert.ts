@@ -43,7 +43,7 @@ function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert[
   return { votes, needed, listening, within_m, took_s };
 }
 
-/** The radius within which subscribers are emailed; see services/notifier/plan/plan-subscribers.ts. */
+/** The radius within which subscribers are emailed; see services/notifier/dispatch/alert-feed.ts. */
 function strongWithinKm({ evidence: { origin, readings } }: Transition, devices: DevicePositions): number {
   if (origin === undefined) return 0;
   const felt = readings.flatMap(({ device, value }) => {

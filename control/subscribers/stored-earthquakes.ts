@@ -33,20 +33,11 @@ const SELECT_EARTHQUAKES = `
 
 /** Actual earthquakes: active ones first, then the newest. */
 export async function listEarthquakes(database: Pool, since: Date, limit: number): Promise<readonly PublicAlert[]> {
-  const rest = `a.status = 'Actual' AND a.raised_at >= $2 ORDER BY a.state = 'active' DESC, a.raised_at DESC LIMIT $3`;
-  return await query(database, rest, [since, limit]);
-}
-
-/** By id, without the alerts that are not earthquakes. */
-export async function findEarthquakes(
-  database: Pool,
-  ids: readonly string[],
-): Promise<ReadonlyMap<string, PublicAlert>> {
-  return new Map((await query(database, 'a.id = ANY($2)', [ids])).map((alert) => [alert.id, alert]));
-}
-
-async function query(database: Pool, rest: string, values: readonly unknown[]): Promise<readonly PublicAlert[]> {
-  const { rows } = await database.query<Row>(`${SELECT_EARTHQUAKES} AND ${rest}`, [NON_SEISMIC_CATEGORIES, ...values]);
+  const { rows } = await database.query<Row>(
+    `${SELECT_EARTHQUAKES} AND a.status = 'Actual' AND a.raised_at >= $2
+     ORDER BY a.state = 'active' DESC, a.raised_at DESC LIMIT $3`,
+    [NON_SEISMIC_CATEGORIES, since, limit],
+  );
   return rows.map(({ note, definition, positions, ...transition }) =>
     toPublicAlert({ ...transition, note: note ?? undefined }, definition, new Map(Object.entries(positions))),
   );

@@ -135,11 +135,12 @@ export async function endSubscription(
 
 const noSuchSubscription = () => refuse('not-found', 'this link has expired: subscribe again');
 
-/** Those that write to people, the failing ones last. */
+/** Shared mail servers, the failing ones last. Those with fixed recipients are used only if there is no other. */
 async function findMailChannels(client: PoolClient): Promise<readonly string[]> {
-  const { rows } = await client.query<{ id: string }>(
-    `SELECT id FROM channels WHERE ${IS_SHARED_MAIL_SERVER}
+  const { rows } = await client.query<{ id: string; is_plain: boolean }>(
+    `SELECT id, ${IS_SHARED_MAIL_SERVER} AS is_plain FROM channels WHERE kind = 'email' AND NOT disabled AND zones IS NULL
      ORDER BY failing_since IS NOT NULL, id`,
   );
-  return rows.map(({ id }) => id);
+  const plain = rows.filter((row) => row.is_plain);
+  return (plain.length > 0 ? plain : rows).map(({ id }) => id);
 }

@@ -74,6 +74,8 @@ export interface TrackedAlert {
 /** A receiver that lags further behind than this gets only the latest version. */
 export const MAX_LAG_MS = 10_000;
 const MAX_RECENT = 64;
+/** Cancels the alerts that are left when a rule or the demo is removed. */
+const REMOVAL_ACTOR = 'operator:telltale';
 
 /** Folds a transition into the alert. Returns `before` itself for one that is already known. */
 export function trackChange(before: TrackedAlert | undefined, change: AlertChange): TrackedAlert {
@@ -182,6 +184,6 @@ function unacknowledgedOf({ version, decidedMs, acknowledged }: Snapshot): Track
 /** Only a person, or a quorum that recounted its votes, finds an alert false. Detection also cancels when the set-up changes. */
 function endCauseOf({ kind, actor, rule_kind: ruleKind, evidence }: AlertChange): EndCause | null {
   if (kind !== 'cancelled') return kind === 'cleared' ? 'resolved' : null;
-  if (actor !== 'detection') return 'false-alarm';
+  if (actor !== 'detection') return actor === REMOVAL_ACTOR ? 'unwatched' : 'false-alarm';
   return ruleKind === 'quorum' && (evidence.fraction ?? 0) > 0 ? 'false-alarm' : 'unwatched';
 }

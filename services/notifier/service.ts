@@ -31,6 +31,7 @@ export const CHECK_CHANNELS_EVERY_MS = 20_000;
 const MEASURE_EVERY_MS = 5000;
 const HEARTBEAT_EVERY_MS = 400;
 const PROJECT_EVERY_MS = 250;
+const SYNC_EVERY_MS = 100;
 /** For each phase of stopping. A send without a reply by then is repeated later, with the same id. */
 const STOP_WITHIN_MS = 1000;
 
@@ -83,7 +84,6 @@ export async function startNotifier({
     redis,
     reader,
     metrics,
-    loopMetrics,
     defaultConcurrency: config.TELLTALE_NOTIFIER_JOBS,
     submit: queue.submit,
   });
@@ -107,7 +107,8 @@ export async function startNotifier({
   const backlog = new Backlog(stores, redis);
   const loops = (
     [
-      { name: 'heartbeat', pauseMs: HEARTBEAT_EVERY_MS, pass: () => coordinator.heartbeat() },
+      { name: 'plan deliveries', pauseMs: HEARTBEAT_EVERY_MS, pass: () => coordinator.heartbeat() },
+      { name: 'queue deliveries', pauseMs: SYNC_EVERY_MS, pass: () => coordinator.syncDatabase() },
       { name: 'project directory', pauseMs: PROJECT_EVERY_MS, pass: () => coordinator.project() },
       {
         name: 'check channels',

@@ -34,7 +34,6 @@ const CHANNELS = {
   siren: HOOK,
   horn: HOOK,
 };
-export type ChannelId = keyof typeof CHANNELS;
 
 export const OUTAGE: Sent = { ok: false, failure: 'it answers 503', concerns: 'channel' };
 export const ORIGIN = { lat: 17, lon: -98 };

@@ -28,8 +28,8 @@ interface Lane<T> {
   starts: number[];
 }
 
-/** Public subscribers leave this share of a rate limit to machines and staff. */
-const RESERVED_RATE_SHARE = 0.2;
+/** Shares of a rate limit. The rest is kept for higher priorities. */
+const RATE_SHARE = { staff: 0.8, public: 0.7 };
 
 /** Releases messages by priority, within each channel's own concurrency and rate limit. */
 export class ChannelScheduler<T extends Ready> {
@@ -45,7 +45,8 @@ export class ChannelScheduler<T extends Ready> {
 
   /** Returns whether it was waiting. */
   remove({ id, channel, priority }: Ready): boolean {
-    return this.#lanes.get(channel)?.queues[priority]?.delete(id) ?? false;
+    const queue = this.#laneOf(channel).queues[priority];
+    return queue !== undefined && queue.delete(id);
   }
 
   /** Counts a send in flight, or its end. */
@@ -107,8 +108,8 @@ function openAtMs(
   const slots = priority === PRIORITY.urgent ? concurrency : isFailing ? 1 : Math.max(1, concurrency - 1);
   if (inFlight >= slots) return Infinity;
   if (rate === undefined) return 0;
-  const allowed =
-    priority < PRIORITY.public ? rate.count : Math.max(1, Math.floor(rate.count * (1 - RESERVED_RATE_SHARE)));
+  const share = priority === PRIORITY.urgent ? 1 : priority < PRIORITY.public ? RATE_SHARE.staff : RATE_SHARE.public;
+  const allowed = Math.max(1, Math.floor(rate.count * share));
   const blocking = starts.at(-allowed);
   return blocking === undefined ? 0 : blocking + rate.seconds * 1000;
 }

@@ -35,6 +35,10 @@ export class Coordinator {
     this.#term.wake();
   }
 
+  async syncDatabase(): Promise<void> {
+    await this.#term?.syncDatabase();
+  }
+
   /** Finds a failing channel before anybody needs it. */
   async checkChannels(sender: Required<ChannelSender>): Promise<boolean> {
     const term = this.#term;

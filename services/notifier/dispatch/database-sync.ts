@@ -23,6 +23,7 @@ export class DatabaseSync {
   readonly #context: SyncContext;
   readonly #dispatcher: Dispatcher;
   readonly #feed: AlertFeed;
+  #passing: Promise<unknown> = Promise.resolve();
   #isRebuilt = false;
   #recordedCursor: string | undefined;
   #polledMs = -Infinity;
@@ -45,6 +46,13 @@ export class DatabaseSync {
 
   /** @param plannedCursor the last transition whose deliveries are all committed */
   async pass(plannedCursor: string | undefined): Promise<void> {
+    // Passes take turns: two at once could write an older state of a delivery over a newer one.
+    const passing = this.#passing.then(async () => await this.#pass(plannedCursor));
+    this.#passing = passing.catch(() => undefined);
+    await passing;
+  }
+
+  async #pass(plannedCursor: string | undefined): Promise<void> {
     const { database, redis, store } = this.#context;
     await this.rebuild();
     await flushHistory(redis, database);

@@ -113,6 +113,8 @@ export class LiveRouting {
         return [{ id, zones, ...traitsOf(configuration), isFailing: failure !== null, retryFromMs }];
       },
     );
+    const servers = channels.filter(({ isMail, zones }) => isMail && zones === null);
+    const plain = servers.filter(({ hasRecipients }) => !hasRecipients);
     return {
       routes: [...directory.routes.values()],
       people: directory.accounts,
@@ -120,9 +122,7 @@ export class LiveRouting {
       stoppedMails: directory.stoppedMails,
       mutes: registry.mutes,
       subscribers: [],
-      subscriberChannels: channels.flatMap(({ id, isMail, hasRecipients, zones }) =>
-        isMail && !hasRecipients && zones === null ? [id] : [],
-      ),
+      subscriberChannels: (plain.length > 0 ? plain : servers).map(({ id }) => id),
     };
   }
 }

@@ -1,6 +1,4 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { LoopMetrics } from '../../../platform/lifecycle/loop-metrics.ts';
-import { RunLoop } from '../../../platform/lifecycle/run-loop.ts';
 import { within } from '../../../platform/lifecycle/within.ts';
 import type { SendJob } from '../send-job.ts';
 import { LEASE_MS, logFields, type Heartbeat } from '../store/notifier-store.ts';
@@ -12,7 +10,6 @@ import { JobWatch } from './job-watch.ts';
 export interface TermContext extends DispatcherContext, FeedContext, SyncContext {
   /** Hands a job to the queue, or runs it in this process. */
   readonly submit: (job: SendJob, isQueueStuck: boolean) => void;
-  readonly loopMetrics: LoopMetrics;
 }
 
 const RENEW_EVERY_MS = 500;
@@ -57,22 +54,26 @@ export class Term {
     this.wake();
   }
 
+  /** Writes the history, and takes over what waits in PostgreSQL. */
+  async syncDatabase(): Promise<void> {
+    try {
+      await this.#sync?.pass(this.#plannedCursor);
+    } catch (error) {
+      this.dispatcher.withdrawOutbox();
+      throw error;
+    } finally {
+      this.wake();
+    }
+  }
+
   /** Resolves after `stop`, with the lease released. Rejects if the lease is lost or Redis fails. */
   async run(vacantMs: number, stop: AbortSignal): Promise<void> {
     const ended = new AbortController();
     const signal = AbortSignal.any([stop, ended.signal]);
     signal.addEventListener('abort', () => this.wake(), { once: true });
-    const { log, loopMetrics: metrics } = this.#context;
-    const history = new RunLoop({
-      name: 'write history',
-      log,
-      metrics,
-      pauseMs: 100,
-      pass: () => this.#syncDatabase(),
-    });
     let readError: Error | undefined;
     try {
-      const feed = await this.#whileRenewing(this.#takeOver(vacantMs, history));
+      const feed = await this.#whileRenewing(this.#takeOver(vacantMs));
       void this.#read(feed, signal).catch((error: unknown) => {
         readError = new Error('the alert stream cannot be read', { cause: error });
         ended.abort();
@@ -81,14 +82,13 @@ export class Term {
       if (readError !== undefined) throw readError;
       await feed.catchUp();
       await this.#commit(feed, true);
-      await this.#sync?.pass(this.#plannedCursor).catch(() => undefined);
+      await this.syncDatabase().catch(() => undefined);
     } finally {
       ended.abort();
-      void history.close();
     }
   }
 
-  async #takeOver(vacantMs: number, history: RunLoop): Promise<AlertFeed> {
+  async #takeOver(vacantMs: number): Promise<AlertFeed> {
     const { store, directory, registry } = this.#context;
     const [fields, recorded] = await Promise.all([
       store.loadLog(),
@@ -107,11 +107,10 @@ export class Term {
       own === undefined || (isStale && isAfter(recorded, own)) ? recorded : own,
     );
     const sync = new DatabaseSync(this.#context, this.dispatcher, feed);
-    this.#sync = sync;
     // The stream first: history knows less of an alert than its transitions do.
     await feed.catchUp();
     const rebuilt = sync.rebuild().catch(() => undefined);
-    void rebuilt.then(() => history.start());
+    void rebuilt.then(() => (this.#sync = sync));
     await within(isStale ? REBUILD_WAIT_MS.stale : REBUILD_WAIT_MS.failover, rebuilt);
     if (isStale) await feed.applyRecords();
     await feed.endOrphans();
@@ -128,17 +127,6 @@ export class Term {
       await this.#write({ fields: new Map() });
     }
     return await done;
-  }
-
-  async #syncDatabase(): Promise<void> {
-    try {
-      await this.#sync?.pass(this.#plannedCursor);
-    } catch (error) {
-      this.dispatcher.withdrawOutbox();
-      throw error;
-    } finally {
-      this.wake();
-    }
   }
 
   async #read(feed: AlertFeed, signal: AbortSignal): Promise<void> {

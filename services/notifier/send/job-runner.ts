@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
 import { coversZones } from '../../../control/zone-scope.ts';
-import { accountIdOf } from '../../../core/notifications/routing.ts';
+import { accountIdOf, OWN_RECIPIENT } from '../../../core/notifications/routing.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
@@ -68,8 +68,10 @@ export class JobRunner {
         const isReady = claimed.status === 'fulfilled' && composer.status === 'fulfilled';
         this.#running.add(entry);
         const attempt = await (isReady ? this.#send(message, composer.value) : Promise.resolve(undefined)).catch(
-          (error: unknown) =>
-            void log.warn({ err: error, delivery: message.id }, 'a message could not be loaded or recorded'),
+          (error: unknown) => {
+            log.warn({ err: error, delivery: message.id }, 'a message could not be loaded or recorded');
+            return undefined;
+          },
         );
         this.#running.delete(entry);
         this.#report({ job: job.id, message: message.id, atMs: Date.now(), attempt, wasStarted: isReady });
@@ -85,13 +87,19 @@ export class JobRunner {
   }
 
   async #sendAlert(message: AlertMessage, composer: JobComposer): Promise<Attempt | undefined> {
-    const { channels, accounts } = this.#context.directory;
+    const { directory } = this.#context;
+    const { channels, accounts } = directory;
     const channel = channels.get(message.channel);
     if (channel === undefined) {
       const sent = failed('the channel was removed, or this process lacks the key to read it', 'recipient');
       return { sent, tookMs: 0, channelVersion: 0 };
     }
     const account = accounts.get(accountIdOf(message.recipient) ?? '');
+    const subscriber = directory.findSubscriber(message.recipient.replace('subscriber:', ''));
+    if (message.recipient !== OWN_RECIPIENT && account === undefined && subscriber === undefined) {
+      const sent = failed('the recipient was disabled or has unsubscribed', 'recipient', { isFinal: true });
+      return { sent, tookMs: 0, channelVersion: 0 };
+    }
     return await this.#attempt(channel, account === undefined ? [] : account.zones, () =>
       composer.compose(message, channel),
     );

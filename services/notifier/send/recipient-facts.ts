@@ -11,9 +11,6 @@ interface Sources extends AlertSurroundings {
   readonly parsedRule: Rule | undefined;
 }
 
-/** Cancels the alerts that are left when a rule or the demo is removed. */
-const REMOVAL_ACTOR = 'operator:telltale';
-
 export function findFacts(
   alert: TrackedAlert,
   snapshot: Snapshot,
@@ -23,8 +20,7 @@ export function findFacts(
   const { kind, evidence } = snapshot;
   // A machine that gets every transition may be sent an active version of an alert that has ended since.
   const hasEnded = kind === 'cleared' || kind === 'cancelled';
-  const isRemoval = snapshot.actor === REMOVAL_ACTOR;
-  const cause = hasEnded ? (isRemoval ? 'unwatched' : (alert.end ?? 'resolved')) : undefined;
+  const cause = hasEnded ? (alert.end ?? 'resolved') : undefined;
   // An absence is dated by its first transition: an acknowledgement repeats the evidence with a later time.
   const measured = cause !== undefined || alert.ruleKind === 'absence' ? alert.peak : snapshot;
   const isPublic = zones === 'public';

@@ -15,7 +15,8 @@ let server: MailServer;
 before(async () => {
   platform = await openNotifying();
   server = await new MailServer().start();
-  await platform.addMailChannel(server.port);
+  // The only mail server has fixed recipients, who must get none of these emails.
+  await platform.addMailChannel(server.port, { to: ['townhall@example.org'] });
   await platform.stores.database.query(
     `INSERT INTO devices (id, registry_version, position) VALUES ('coast', 1, ST_SetSRID(ST_MakePoint($1, $2), 4326)), ('border', 1, ST_SetSRID(ST_MakePoint($3, $4), 4326))`,
     [OMETEPEC.lon, OMETEPEC.lat, TIJUANA.lon, TIJUANA.lat],
@@ -57,6 +58,7 @@ test('a stranger confirms, hears of earthquakes there and of none elsewhere, and
   const wanted = newSubscriptionSchema.parse({ email: 'eva@example.org', time_zone: 'America/Mexico_City', ...area });
   valueOf(await subscribe(platform.accounts, wanted, null));
   const first = await nextMail();
+  assert.deepEqual(first.recipients, ['eva@example.org']);
   assert.match(partOf(first, 'text/plain'), /Earthquakes near Acapulco de Juárez/);
   for (const type of ['text/plain', 'text/html'] as const) assert.match(partOf(first, type), /GeoNames.*CC BY 4\.0/s);
   await shake('coast', OMETEPEC, 'before');

@@ -50,9 +50,9 @@ async function nextPost(): Promise<ReceivedPost> {
   });
 }
 
-async function newestDelivery() {
-  const [delivery] = valueOf(await listDeliveries(platform.accounts, ADMIN, { limit: 1 })).items;
-  assert.ok(delivery);
+async function newestDelivery(alert: string) {
+  const [delivery] = valueOf(await listDeliveries(platform.accounts, ADMIN, { alert, limit: 1 })).items;
+  assert.ok(delivery, 'it is not in the history');
   return delivery;
 }
 
@@ -83,10 +83,10 @@ test('while a secret is rotated both sign', async () => {
 });
 
 test('a message can be sent once more, with its id', async () => {
-  await platform.tell('raised', { subject: 'dev-4' });
+  const { alert_id: alert } = await platform.tell('raised', { subject: 'dev-4' });
   await nextPost();
   const { id } = await eventually(async () => {
-    const delivery = await newestDelivery();
+    const delivery = await newestDelivery(alert);
     assert.equal(delivery.state, 'delivered');
     return delivery;
   });
@@ -101,11 +101,11 @@ test('a message can be sent once more, with its id', async () => {
 
 test('a redirect is not followed, and says so', async () => {
   receiver.replies.push({ status: 302, headers: { location: `${receiver.url}/elsewhere` } });
-  await platform.tell('raised', { subject: 'dev-5' });
+  const { alert_id: alert } = await platform.tell('raised', { subject: 'dev-5' });
   await eventually(() => assert.equal(receiver.posts.length, 2));
   assert.deepEqual(new Set(receiver.posts.map(({ path }) => path)), new Set(['/siren']));
   const { attempts } = await eventually(async () => {
-    const delivery = await newestDelivery();
+    const delivery = await newestDelivery(alert);
     assert.equal(delivery.state, 'delivered');
     return delivery;
   });
@@ -128,12 +128,15 @@ test('Home Assistant and ntfy get what they take, and an exercise says so first'
 
 test('410 ends it: nothing more is posted until somebody switches the channel on again', async () => {
   receiver.replies.push({ status: 410 });
-  await platform.tell('raised', { subject: 'dev-7' });
+  const { alert_id: alert } = await platform.tell('raised', { subject: 'dev-7' });
   await eventually(async () =>
     assert.equal(valueOf(await findChannel(platform.accounts, ADMIN, 'siren')).state, 'disabled'),
   );
-  const { id, state, reason } = await newestDelivery();
-  assert.deepEqual([state, reason?.includes('410')], ['failed', true]);
+  const id = await eventually(async () => {
+    const delivery = await newestDelivery(alert);
+    assert.deepEqual([delivery.state, delivery.reason?.includes('410')], ['failed', true]);
+    return delivery.id;
+  });
   await platform.tell('raised', { subject: 'dev-8' });
   valueOf(await repeatDelivery(platform.accounts, ADMIN, id));
   await eventually(async () =>

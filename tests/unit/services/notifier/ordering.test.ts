@@ -153,7 +153,7 @@ test('an earthquake that is found hours later is not announced as live, but repo
   assert.deepEqual(world.takeDelivered(), ['siren missed', 'subscriber:00-0 missed']);
 });
 
-test('a rate limit holds in every window, and subscribers leave a fifth of it to staff', () => {
+test('a rate limit holds in every window, and lower priorities leave a part of it to higher ones', () => {
   const scheduler = new ChannelScheduler<Ready>();
   const state = {
     concurrency: 100,
@@ -175,10 +175,12 @@ test('a rate limit holds in every window, and subscribers leave a fifth of it to
     return [messages.map(([{ id }]) => id.charAt(0)).join(''), wakeMs];
   };
   offer('p', 4);
-  assert.deepEqual(take(0), ['p'.repeat(24), 60_000]);
-  offer('s', 0);
-  assert.deepEqual(take(1000), ['s'.repeat(6), 60_000]);
-  assert.deepEqual(take(60_000), ['s'.repeat(24), 61_000]);
+  assert.deepEqual(take(0), ['p'.repeat(21), 60_000]);
+  offer('s', 2);
+  assert.deepEqual(take(1000), ['s'.repeat(3), 60_000]);
+  offer('u', 0);
+  assert.deepEqual(take(2000), ['u'.repeat(6), 60_000]);
+  assert.deepEqual(take(60_000), ['u'.repeat(21), 61_000]);
 });
 
 test('a flapping alert with a dead receiver keeps the log bounded, and the receiver gets the owed end and the newest alerts', () => {
