@@ -1,4 +1,5 @@
 import { destinationOf, isNews, isRepeat, type Delivery } from './delivery.ts';
+import { quietUntilMs } from './quiet-hours.ts';
 import type { Routing } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -41,12 +42,16 @@ export function chooseSends(
     const waiting = all.filter(({ state }) => state === 'waiting');
     wakeMs = Math.min(wakeMs, ...waiting.map(({ dueMs }) => dueMs).filter((dueMs) => dueMs > nowMs));
     if (waiting.some(({ inFlightSinceMs }) => inFlightSinceMs !== undefined)) continue;
+    const indexOf = ({ alert }: Delivery): number => order.get(alert) ?? -1;
+    const newestDue = Math.max(...waiting.filter(({ dueMs }) => dueMs <= nowMs).map(indexOf));
     const due = waiting
-      .filter(({ dueMs }) => dueMs <= nowMs)
       .flatMap((delivery) => {
-        const index = order.get(delivery.alert) ?? -1;
+        const index = indexOf(delivery);
         const alert = alerts[index];
-        return alert === undefined ? [] : [{ index, ...toSend(delivery, alert, routing) }];
+        if (alert === undefined || wouldEndLaterAlert(delivery, all, alerts, routing)) return [];
+        const isDue =
+          delivery.dueMs <= nowMs || (index < newestDue && isHeldOnlyByStorm(delivery, alert, routing, nowMs));
+        return isDue ? [{ index, ...toSend(delivery, alert, all, routing) }] : [];
       })
       .sort(
         (a, b) => a.index - b.index || a.version - b.version || Number(isNews(b.delivery)) - Number(isNews(a.delivery)),
@@ -69,6 +74,26 @@ export function chooseSends(
   return { sends, wakeMs };
 }
 
+/** A receiver may have a single on/off state, so a late end waits until the alert that it got since is over too. */
+function wouldEndLaterAlert(
+  { alert, channel }: Delivery,
+  all: readonly Delivery[],
+  alerts: readonly TrackedAlert[],
+  { channels }: Routing,
+): boolean {
+  const last = alerts.at(-1);
+  if (last === undefined || last.id === alert || last.end !== null || channels.get(channel)?.isMachine !== true)
+    return false;
+  return all.some((each) => each.alert === last.id && each.sentVersion !== undefined);
+}
+
+/** Such a summary is sent early when a later alert of the same rule and device is due, to keep their order. */
+function isHeldOnlyByStorm(delivery: Delivery, alert: TrackedAlert, routing: Routing, nowMs: number): boolean {
+  const route =
+    delivery.purpose === 'summary' ? routing.routes.find(({ id }) => id === delivery.route)?.route : undefined;
+  return route !== undefined && route.summary_at === undefined && quietUntilMs(routing, route, alert, nowMs) <= nowMs;
+}
+
 /** A retry waits for its backoff, unless the channel has recovered or a newer message is stuck behind it. */
 function readyAtMs(first: Delivery, due: readonly Send[], all: readonly Delivery[], { channels }: Routing): number {
   const retryFromMs = channels.get(first.channel)?.retryFromMs ?? 0;
@@ -78,7 +103,7 @@ function readyAtMs(first: Delivery, due: readonly Send[], all: readonly Delivery
   return Math.max(notBeforeMs, isStale(first) || isBlocking ? 0 : (first.retryMs ?? 0));
 }
 
-function toSend(delivery: Delivery, alert: TrackedAlert, { channels }: Routing): Send {
+function toSend(delivery: Delivery, alert: TrackedAlert, all: readonly Delivery[], { channels }: Routing): Send {
   const channel = channels.get(delivery.channel);
   const { latest, recent } = alert;
   const isReplay =
@@ -86,7 +111,9 @@ function toSend(delivery: Delivery, alert: TrackedAlert, { channels }: Routing):
     isNews(delivery) &&
     !isRepeat(delivery) &&
     recent.some(({ version }) => version === delivery.version);
-  const priority = priorityOf(delivery, alert, channel?.needsEnd === true);
+  const mayBeOn =
+    channel?.needsEnd === true && all.some((each) => each.alert === alert.id && each.arrived !== undefined);
+  const priority = priorityOf(delivery, alert, mayBeOn);
   const isOutdated = isRepeat(delivery) && alert.end !== null && delivery.kind !== latest.kind;
   const { kind, reason } = isOutdated
     ? ({ kind: latest.kind, reason: latest.kind === 'cancelled' ? 'cancelled' : 'resolved' } as const)
@@ -94,9 +121,9 @@ function toSend(delivery: Delivery, alert: TrackedAlert, { channels }: Routing):
   return { delivery, version: isReplay ? delivery.version : latest.version, kind, reason, priority };
 }
 
-function priorityOf({ route, reason, purpose }: Delivery, alert: TrackedAlert, needsEnd: boolean): Priority {
+function priorityOf({ route, reason, purpose }: Delivery, alert: TrackedAlert, mayBeOn: boolean): Priority {
   if (route === null) return reason === 'missed' ? PRIORITY.publicLow : PRIORITY.public;
-  if (reason === 'missed' || purpose === 'summary' || (reason === 'resolved' && !needsEnd)) return PRIORITY.low;
+  if (purpose === 'summary' || ((reason === 'missed' || reason === 'resolved') && !mayBeOn)) return PRIORITY.low;
   const { severity } = alert.end === null ? alert.latest : alert.peak;
   if (alert.latest.status !== 'Actual') return PRIORITY.normal;
   if (alert.ruleKind === 'quorum' || severity === 'Extreme') return PRIORITY.urgent;

@@ -1,4 +1,5 @@
 import { isNews, isRepeat, isSettled, type Delivery } from './delivery.ts';
+import { isAtLeast } from './route-match.ts';
 import { OWN_RECIPIENT, type FallbackChain, type Hop } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -85,17 +86,20 @@ export class DeliveryPlan {
       }
       const delivery = this.#plan(scope, hop, need, tried, chain.slice(position + 1));
       tried.push(delivery);
-      if (!this.#isInTrouble(delivery, hop)) break;
+      if (position === chain.length - 1 || !this.#isInTrouble(delivery, hop, scope)) break;
     }
     for (const { id, version } of tried) (version <= coveredUpTo ? this.#covered : this.#wanted).add(id);
   }
 
-  #isInTrouble({ dueMs, attempts, state, inFlightSinceMs = Infinity }: Delivery, { channel }: Hop): boolean {
+  #isInTrouble(delivery: Delivery, { channel }: Hop, { alert, route }: Scope): boolean {
+    const { dueMs, attempts, state, inFlightSinceMs = Infinity } = delivery;
     if (dueMs > this.#nowMs) return false;
-    this.wakeAt(inFlightSinceMs + FALLBACK_AFTER_MS);
-    return (
-      channel.isFailing || attempts > 0 || state === 'failed' || inFlightSinceMs + FALLBACK_AFTER_MS <= this.#nowMs
-    );
+    // For a pressing alert, the time in the channel's queue counts too.
+    const isPressing =
+      alert.end === null && (alert.ruleKind === 'quorum' || isAtLeast(alert.latest.severity, 'Severe'));
+    const overdueMs = (isPressing && route !== null ? dueMs : inFlightSinceMs) + FALLBACK_AFTER_MS;
+    this.wakeAt(overdueMs);
+    return channel.isFailing || attempts > 0 || state === 'failed' || overdueMs <= this.#nowMs;
   }
 
   #plan(scope: Scope, hop: Hop, need: Need, tried: readonly Delivery[], later: FallbackChain): Delivery {

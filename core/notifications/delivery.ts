@@ -144,6 +144,8 @@ export const isRepeat = ({ state, repeatedMs }: Delivery): boolean => state === 
 export const isSettled = (delivery: Delivery): boolean =>
   delivery.state === 'delivered' || delivery.isCovered === true || isRepeat(delivery);
 
+export const isEnd = ({ kind }: Pick<Delivery, 'kind'>): boolean => kind === 'cleared' || kind === 'cancelled';
+
 /** A state message, as opposed to a request for an acknowledgement. */
 export const isNews = ({ purpose }: Pick<Delivery, 'purpose'>): boolean => purpose === 'alert' || purpose === 'summary';
 

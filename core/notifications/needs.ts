@@ -1,11 +1,9 @@
 import type { Need } from './delivery-plan.ts';
-import { isNews, isSettled, type Delivery } from './delivery.ts';
+import { isEnd, isNews, isSettled, type Delivery } from './delivery.ts';
 import { isWorse, MAX_LAG_MS, type Snapshot, type TrackedAlert } from './tracked-alert.ts';
 
 /** A machine gets every transition only while that delays the latest one by no more than this. */
 const MAX_BACKLOG_MS = 1000;
-
-const isEnd = ({ kind }: Pick<Delivery, 'kind'>): boolean => kind === 'cleared' || kind === 'cancelled';
 
 /** The recipient has the message, or is about to. */
 const isUnderWay = (delivery: Delivery): boolean => isSettled(delivery) || delivery.inFlightSinceMs !== undefined;
@@ -70,7 +68,7 @@ export function personNeed(
     const snapshot = { ...latest, version: Math.max(firstVersion, levelVersion) };
     return informed.length === 0 ? newsNeed(snapshot, 'raised', 'raised') : newsNeed(snapshot, 'updated', 'worsened');
   }
-  if (informed.some((delivery) => isEnd(delivery) && delivery.version === latest.version)) return undefined;
+  if (informed.some((delivery) => isEnd(delivery) && delivery.version >= latest.version)) return undefined;
   if (latest.kind === 'cancelled') return mayKnow(history) ? endNeed(alert, true) : undefined;
   const isStarted = informed.length > 0 || history.some(({ arrived }) => arrived === 'yes');
   return !isStarted || wantsAllClear ? endNeed(alert, isStarted) : undefined;
@@ -86,7 +84,7 @@ export function askNeed(
   const isSent = history.some(
     (each) => each.purpose === purpose && each.version === version && each.step === step && isSettled(each),
   );
-  const kind = version === 1 ? 'raised' : 'updated';
+  const kind = version === 1 || !history.some(({ arrived }) => arrived === 'yes') ? 'raised' : 'updated';
   return isSent ? undefined : { ...ask, kind, severity: latest.severity, status: latest.status, reason: purpose };
 }
 

@@ -6,7 +6,7 @@ import { quietUntilMs } from './quiet-hours.ts';
 import { passesFilters } from './route-match.ts';
 import { findChains, type FallbackChain, type Hop, type Routing, type RoutingRoute } from './routing.ts';
 import { countMessage } from './storm.ts';
-import { isLocated, type Snapshot, type TrackedAlert } from './tracked-alert.ts';
+import { isLocated, MAX_LAG_MS, snapshotAt, type Snapshot, type TrackedAlert } from './tracked-alert.ts';
 
 export interface PlanContext {
   readonly plan: DeliveryPlan;
@@ -124,6 +124,10 @@ class RoutePlanner {
     const isLatestOnly = position > 0 || this.#quietUntilMs > nowMs;
     const firstVersion = isLatestOnly ? alert.latest.version : Math.max(this.#progress.version, sent);
     const need = machineNeed(alert, history, firstVersion, nowMs);
+    // If it waits that long for its channel, the latest version takes its place.
+    if (need !== undefined && need.version < alert.latest.version) {
+      this.#context.plan.wakeAt(snapshotAt(alert, need.version).decidedMs + MAX_LAG_MS + 1);
+    }
     return isEndOwed ? need : this.#hold(need);
   }
 
@@ -145,9 +149,11 @@ class RoutePlanner {
     if (need === undefined) return undefined;
     if (need.purpose === 'summary' && this.#route.route.summary_at !== undefined) return need;
     const alert = this.#alert;
+    const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + LIVE_EARTHQUAKE_MS;
+    if (alert.end === null && isLocated(alert)) this.#context.plan.wakeAt(liveUntilMs + 1);
     const isStale =
       alert.end === null
-        ? isLocated(alert) && this.#quietUntilMs - Math.max(need.dueMs ?? 0, alert.detectedMs) > LIVE_EARTHQUAKE_MS
+        ? isLocated(alert) && this.#quietUntilMs > liveUntilMs
         : this.#quietUntilMs > this.#context.nowMs && this.#quietUntilMs - alert.latest.decidedMs > MAX_HOLD_MS;
     return isStale ? undefined : { ...need, dueMs: Math.max(need.dueMs ?? 0, this.#quietUntilMs) };
   }

@@ -10,6 +10,7 @@ import type { TrackedAlert } from './tracked-alert.ts';
 export function planSubscribers({ plan, routing, nowMs }: PlanContext, alert: TrackedAlert): void {
   const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
   const scope = { alert, route: null, everyChannel: false };
+  if (alert.end === null && routing.subscribers.length > 0) plan.wakeAt(alert.detectedMs + LIVE_EARTHQUAKE_MS + 1);
   for (const subscriber of routing.subscribers) {
     const chain = channels.map((channel) => ({ channel, recipient: `subscriber:${subscriber.id}` }));
     plan.want(scope, chain, (hop) => subscriberNeed(alert, subscriber, plan.historyOf(scope, hop), nowMs));

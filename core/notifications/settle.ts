@@ -1,5 +1,5 @@
 import type { DeliveryPlan } from './delivery-plan.ts';
-import { destinationOf, isNews, isRepeat, isSettled, type Delivery } from './delivery.ts';
+import { destinationOf, isEnd, isNews, isRepeat, isSettled, type Delivery } from './delivery.ts';
 import { maySee, type Routing } from './routing.ts';
 import { isWorse, type TrackedAlert } from './tracked-alert.ts';
 
@@ -34,7 +34,8 @@ export function settle({ plan, alerts, routing, nowMs }: SettleInput): readonly 
     if (delivery.state !== 'waiting')
       return plan.isWanted(delivery) || !isObsolete(delivery, siblings) ? [delivery] : [];
     if (delivery.inFlightSinceMs !== undefined) return [delivery];
-    const isOvertaken = delivery.purpose !== 'summary' && index < (newestSent.get(destinationOf(delivery)) ?? 0);
+    const isOvertaken =
+      index < (newestSent.get(destinationOf(delivery)) ?? 0) && !mayArriveLate(delivery, siblings, routing);
     const isCovered = !plan.isWanted(delivery) && plan.isCovered(delivery);
     const note = isOvertaken
       ? 'a later alert of the same rule and device was already sent'
@@ -46,6 +47,14 @@ export function settle({ plan, alerts, routing, nowMs }: SettleInput): readonly 
     // An overtaken message counts as covered, so that it is not planned again.
     return [{ ...delivery, state: 'skipped', note, doneMs: nowMs, isCovered: isCovered || isOvertaken || undefined }];
   });
+}
+
+/** A daily summary and an end that is owed are sent even after a later alert. */
+function mayArriveLate(delivery: Delivery, siblings: readonly Delivery[], { routes, channels }: Routing): boolean {
+  if (delivery.purpose === 'summary')
+    return routes.find(({ id }) => id === delivery.route)?.route.summary_at !== undefined;
+  const isOwed = delivery.kind === 'cancelled' || channels.get(delivery.channel)?.needsEnd === true;
+  return isEnd(delivery) && isOwed && !isRepeat(delivery) && siblings.some(({ arrived }) => arrived !== undefined);
 }
 
 function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: Routing): string | undefined {

@@ -55,6 +55,8 @@ export interface TrackedAlert {
   readonly position: Position | null;
   readonly beganMs: number;
   readonly raisedMs: number;
+  /** Its place among the alerts of its rule and subject: `raisedMs`, unless the clock had gone back. */
+  readonly order: number;
   /** When detection last reported on it. */
   readonly detectedMs: number;
   readonly latest: Snapshot;
@@ -104,6 +106,30 @@ export function trackChange(before: TrackedAlert | undefined, change: AlertChang
   };
 }
 
+/** For an alert that was first seen in the middle of its life: puts its earlier transitions before what is known. */
+export function withEarlierChanges(known: TrackedAlert, changes: readonly AlertChange[]): TrackedAlert {
+  const earlier = changes.filter(({ decided_us: decidedUs }) => decidedUs / 1000 < known.raisedMs);
+  if (earlier.length === 0) return known;
+  const seen = [known.peak, ...known.recent, known.latest].sort((a, b) => a.version - b.version);
+  const all = [...earlier, ...seen.map((snapshot) => toChange(known, snapshot))];
+  const whole = all.reduce<TrackedAlert | undefined>(trackChange, undefined) ?? known;
+  const { beganMs, raisedMs, peak, levelVersion, unacknowledged } = whole;
+  return { ...known, beganMs, raisedMs, peak, levelVersion, unacknowledged };
+}
+
+export function toChange(alert: TrackedAlert, snapshot: Snapshot): AlertChange {
+  const { version, kind, severity, status, actor, zones, evidence, acknowledged } = snapshot;
+  return {
+    ...{ alert_id: alert.id, rule: alert.rule, rule_kind: alert.ruleKind, subject: alert.subject },
+    ...{ headline: alert.headline, position: alert.position, version, kind, severity, status, actor, zones, evidence },
+    at_us: snapshot.atMs * 1000,
+    decided_us: snapshot.decidedMs * 1000,
+    acknowledged_by: acknowledged?.by,
+    acknowledged_until_us: acknowledged?.untilMs ? acknowledged.untilMs * 1000 : undefined,
+    note: snapshot.note ?? undefined,
+  };
+}
+
 /** Ends an active alert that the alert log no longer has. */
 export function endAsLost(alert: TrackedAlert, nowMs: number): TrackedAlert {
   const { latest } = alert;
@@ -140,6 +166,7 @@ function startTracking(change: AlertChange): TrackedAlert {
     position: change.position,
     beganMs: latest.atMs,
     raisedMs: latest.decidedMs,
+    order: latest.decidedMs,
     detectedMs: latest.decidedMs,
     latest,
     recent: [],

@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import type { Redis } from './open-redis.ts';
 
 /** A Lua script on a connection: sent by its hash, loaded when the server does not know it. Answers the raw reply. */
-export type Script = (keys: readonly string[], values: readonly (string | number)[]) => Promise<unknown>;
+export type Script = (keys: readonly string[], values: readonly ScriptValue[]) => Promise<unknown>;
+
+/** An array is flattened. Use one for very many values, which would overflow the stack as separate arguments. */
+type ScriptValue = string | number | readonly string[];
 
 /** @param file beside the module that uses it; the build copies it there */
 export function readScript(file: string, moduleUrl: string): string {

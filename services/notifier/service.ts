@@ -69,7 +69,7 @@ export async function startNotifier({
     log,
     store: new NotifierStore(redis, randomUUID()),
     directory: new Directory(redis, keyRing, log),
-    registry: new RegistryView(redis),
+    registry: new RegistryView(redis, log),
   };
   const maps = openMaps({ ...shared, config, resources });
   const runner = new JobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps });
@@ -86,8 +86,12 @@ export async function startNotifier({
     metrics,
     defaultConcurrency: config.TELLTALE_NOTIFIER_JOBS,
     submit: queue.submit,
+    onNewTerm: () => runner.reportAgain(),
   });
   resources.defer('jobs', async () => {
+    queue.pause();
+    // Without a standby it goes on coordinating, to record the results of the last sends.
+    if (coordinator.hasStandby) void coordinator.close();
     await within(STOP_WITHIN_MS, runner.drain());
     await within(
       STOP_WITHIN_MS,

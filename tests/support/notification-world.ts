@@ -72,6 +72,7 @@ export class NotificationWorld {
   readonly #subscribers = new Map<string, Subscriber[]>();
   readonly #registry = { mutes: new Map<string, readonly Mute[]>() };
   readonly #directory;
+  readonly #transitions: AlertChange[] = [];
   readonly #committed = new Map<string, string>();
   #dispatcher: Dispatcher;
   #inFlight: InFlight[] = [];
@@ -191,6 +192,28 @@ export class NotificationWorld {
     this.#append({ ...before, ...changes[action] });
   }
 
+  /** Redis has lost everything. */
+  loseRedis(): void {
+    this.#committed.clear();
+    this.#dispatcher = this.#open();
+  }
+
+  /** Merges an alert's transitions up to a version, and its deliveries, as PostgreSQL would have them. */
+  importFromDatabase(alert: string, upTo = Infinity): void {
+    const changes = this.#transitions.filter(({ alert_id: id, version }) => id === alert && version <= upTo);
+    const deliveries = [...this.history.values()].filter((delivery) => delivery.alert === alert);
+    const start = { version: 1, sinceMs: (changes[0]?.decided_us ?? 0) / 1000, reach: null };
+    const progress = {
+      evaluated: changes.length,
+      routes: Object.fromEntries([...this.routes.keys()].map((id) => [id, start])),
+    };
+    this.#dispatcher.import(
+      changes.map((change) => ({ change })),
+      this.nowMs,
+    );
+    this.#dispatcher.merge({ alert, changes, isActive: true, deliveries, progress }, this.nowMs);
+  }
+
   /** Runs timers and receivers up to that time. */
   advance(seconds = 0): void {
     const endMs = this.nowMs + seconds * 1000;
@@ -237,6 +260,7 @@ export class NotificationWorld {
     this.nowMs += 1;
     const change = { ...next, version: next.version + 1, at_us: this.nowMs * 1000, decided_us: this.nowMs * 1000 };
     this.alerts.set(change.alert_id, change);
+    this.#transitions.push(change);
     const warnedArea = change.evidence.origin && { centre: ORIGIN, radiusM: 50_000 };
     this.#dispatcher.receive({ change, warnedArea }, this.nowMs);
     return change.alert_id;

@@ -3,6 +3,7 @@ import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { parseZoneRecord, type DeviceRecord } from '../../../contracts/registry.ts';
 import { muteSchema, type Mute } from '../../../core/detection/in-force.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readDevices } from '../../../platform/redis/read-projection.ts';
 
@@ -16,20 +17,30 @@ export interface ProjectedRule {
   readonly rule: Rule | undefined;
 }
 
-/** Rules, zone names and devices, from the worker's projection of the registry. */
+/**
+ * Rules, zone names and devices, from the worker's projection of the registry. On Redis Cluster that lies on another node, so
+ * no read rejects: a message with less detail is better than none.
+ */
 export class RegistryView {
   rules: ReadonlyMap<string, ProjectedRule> = new Map();
   /** By rule id. Replaced only when a mute changes. */
   mutes: ReadonlyMap<string, readonly Mute[]> = new Map();
   readonly #redis: Redis;
+  readonly #log: Logger;
+  #isFailing = false;
   readonly #zoneNames = new Map<string, string | undefined>();
   #version: string | null = null;
 
-  constructor(redis: Redis) {
+  constructor(redis: Redis, log: Logger) {
     this.#redis = redis;
+    this.#log = log;
   }
 
   async refresh(): Promise<void> {
+    await this.#orElse(this.#readRules(), undefined);
+  }
+
+  async #readRules(): Promise<void> {
     const version = await this.#redis.get(redisKeys.registryVersion);
     if (version === null || version === this.#version) return;
     const projected = Object.entries(await this.#redis.hgetall(redisKeys.rules));
@@ -44,15 +55,28 @@ export class RegistryView {
   }
 
   async readDevices(ids: readonly string[]): Promise<ReadonlyMap<string, DeviceRecord>> {
-    return await readDevices(this.#redis, ids);
+    return ids.length === 0 ? new Map() : await this.#orElse(readDevices(this.#redis, ids), new Map());
   }
 
   /** Undefined for a zone that does not exist. Cached, because a zone's record holds its whole area. */
   async readZoneNames(ids: readonly string[]): Promise<ReadonlyMap<string, string | undefined>> {
     const unknown = [...new Set(ids)].filter((id) => !this.#zoneNames.has(id));
-    const records = unknown.length === 0 ? [] : await this.#redis.hmget(redisKeys.zones, ...unknown);
-    for (const [index, id] of unknown.entries()) this.#zoneNames.set(id, parseZoneRecord(records[index] ?? null)?.name);
+    const records = unknown.length === 0 ? [] : await this.#orElse(this.#redis.hmget(redisKeys.zones, ...unknown), []);
+    for (const [index, json] of records.entries())
+      this.#zoneNames.set(unknown[index] ?? '', parseZoneRecord(json)?.name);
     return new Map(ids.map((id) => [id, this.#zoneNames.get(id)]));
+  }
+
+  async #orElse<T>(reading: Promise<T>, fallback: T): Promise<T> {
+    try {
+      const value = await reading;
+      this.#isFailing = false;
+      return value;
+    } catch (error) {
+      if (!this.#isFailing) this.#log.warn({ err: error }, 'the registry cannot be read from Redis');
+      this.#isFailing = true;
+      return fallback;
+    }
   }
 
   #parse(id: string, json: string): ProjectedRule {

@@ -92,7 +92,7 @@ export class AlertFeed {
       .filter(
         ({ kind, alert_id: id }) => kind === 'raised' || kind === 'updated' || this.#dispatcher.logs.findAlert(id),
       );
-    for (const located of await this.locate(transitions)) this.#dispatcher.track(located, Date.now());
+    for (const located of await this.locate(transitions)) this.#dispatcher.import([located], Date.now());
   }
 
   /** Catches up, then ends the tracked alerts that are active although the alert log has lost them. */
@@ -100,14 +100,21 @@ export class AlertFeed {
     const active = [...this.#dispatcher.logs.series].flatMap(({ key, alerts }) =>
       alerts.flatMap(({ id, end }) => (end === null ? [{ key, id }] : [])),
     );
+    const read = async (hash: string): Promise<readonly (string | null)[]> =>
+      active.length === 0
+        ? []
+        : ((await this.#context.redis.call('hmget', [hash, ...active.map(({ key }) => key)])) as (string | null)[]);
     // Read before the stream, so that a real end in between is applied first.
-    const states =
-      active.length === 0 ? [] : await this.#context.redis.hmget(redisKeys.alertState, ...active.map(({ key }) => key));
+    const [states, records] = await Promise.all([read(redisKeys.alertState), read(redisKeys.alertRecords)]);
     await this.catchUp();
     for (const [index, { id }] of active.entries()) {
       const json = states[index];
       const state = json ? parseAlertState(json) : undefined;
-      if (state?.alertId !== id || !state.active) this.#dispatcher.endAsLost(id, Date.now());
+      if (state?.alertId === id && state.active) continue;
+      // PostgreSQL may just be behind on a real end.
+      const last = parseAlertRecord(records[index] ?? '')?.transition;
+      if (last?.alert_id === id) this.#dispatcher.import([{ change: last }], Date.now());
+      this.#dispatcher.endAsLost(id, Date.now());
     }
   }
 

@@ -53,6 +53,10 @@ export class AlertLogs {
     return this.#byAlert.get(id)?.alerts.find((alert) => alert.id === id);
   }
 
+  lastOf(rule: string, subject: string): TrackedAlert | undefined {
+    return this.#series.get(`${rule}|${subject}`)?.alerts.at(-1);
+  }
+
   /** Adds or replaces an alert. An earlier one of its series that is still active has lost its end, and is ended. */
   putAlert(alert: TrackedAlert, nowMs: number): Series {
     const key = `${alert.rule}|${alert.subject}`;
@@ -62,7 +66,7 @@ export class AlertLogs {
     this.#idleSince.delete(alert.id);
     const before = new Set(series.alerts);
     series.alerts = [...series.alerts.filter(({ id }) => id !== alert.id), alert]
-      .sort((a, b) => a.raisedMs - b.raisedMs)
+      .sort((a, b) => a.order - b.order)
       .map((each, index, all) => (each.end === null && index < all.length - 1 ? endAsLost(each, nowMs) : each));
     for (const each of series.alerts) {
       if (!before.has(each)) this.#changes.fields.set(logFields.alert(each.id), each);

@@ -2,26 +2,48 @@ import { randomUUID } from 'node:crypto';
 import type { ChannelSender } from '../channels/channel-type.ts';
 import { DirectoryProjector } from '../directory/directory-projector.ts';
 import { toStorable } from '../send/job-runner.ts';
+import { LEASE_MS, type Heartbeat } from '../store/notifier-store.ts';
 import { Term, type TermContext } from './term.ts';
+
+export interface CoordinatorContext extends TermContext {
+  /** Called when any process has begun a term. */
+  readonly onNewTerm: () => void;
+}
+
+/** A process whose terms keep failing this soon leaves the next turn to another one. */
+const SHORT_TERM_MS = 10_000;
+const MAX_SHORT_TERMS = 3;
 
 /** One notifier process at a time decides what is sent; all of them send. This competes for that role. */
 export class Coordinator {
-  readonly #context: TermContext;
+  readonly #context: CoordinatorContext;
   readonly #projector: DirectoryProjector;
   readonly #stop = new AbortController();
   #term: Term | undefined;
   #running: Promise<void> | undefined;
+  #heartbeat: Heartbeat | undefined;
+  #shortTerms = 0;
+  #abstainUntilMs = 0;
 
-  constructor(context: TermContext) {
+  constructor(context: CoordinatorContext) {
     this.#context = context;
     this.#projector = new DirectoryProjector(context.database, context.redis);
+  }
+
+  /** Another process could take over. */
+  get hasStandby(): boolean {
+    return (this.#heartbeat?.liveProcesses.size ?? 0) > 1;
   }
 
   /** Shows that this process is alive, follows the configuration, and begins a term if nobody coordinates. */
   async heartbeat(): Promise<void> {
     const { store, directory, registry } = this.#context;
-    const id = this.#term === undefined && !this.#stop.signal.aborted ? randomUUID() : undefined;
+    const isCandidate =
+      this.#term === undefined && !this.#stop.signal.aborted && performance.now() > this.#abstainUntilMs;
+    const id = isCandidate ? randomUUID() : undefined;
     const heartbeat = await store.heartbeat(id);
+    if (heartbeat.term !== this.#heartbeat?.term) this.#context.onNewTerm();
+    this.#heartbeat = heartbeat;
     if (id !== undefined && heartbeat.lease !== undefined) this.#begin(id, heartbeat.lease);
     await Promise.all([directory.refresh(), registry.refresh()]);
     await this.#term?.watchJobs(heartbeat);
@@ -67,9 +89,15 @@ export class Coordinator {
     const term = new Term(id, revision, this.#context);
     log.info('this process now coordinates notifications');
     this.#term = term;
+    const startedMs = performance.now();
     this.#running = term
       .run(vacantMs, this.#stop.signal)
-      .catch((error: unknown) => log.warn({ err: error }, 'this process no longer coordinates notifications'))
+      .catch((error: unknown) => {
+        log.warn({ err: error }, 'this process no longer coordinates notifications');
+        this.#shortTerms = performance.now() - startedMs < SHORT_TERM_MS ? this.#shortTerms + 1 : 0;
+        if (this.#shortTerms >= MAX_SHORT_TERMS && this.hasStandby)
+          this.#abstainUntilMs = performance.now() + 2 * LEASE_MS;
+      })
       .finally(() => (this.#term = undefined));
   }
 }

@@ -74,13 +74,16 @@ export class DatabaseSync {
     const { database, directory } = this.#context;
     for (let start = 0; start < ids.length; start += IMPORT_AT_ONCE) {
       const histories = await readHistories(database, ids.slice(start, start + IMPORT_AT_ONCE), directory.routes);
-      // An ended earthquake warns no new subscriber.
-      const live = await this.#feed.locate(histories.flatMap(({ changes, isActive }) => (isActive ? changes : [])));
-      const ended = histories.flatMap(({ changes, isActive }) =>
-        isActive ? [] : changes.map((change) => ({ change })),
+      const located = await Promise.all(
+        // An ended earthquake warns no new subscriber.
+        histories.map(async ({ changes, isActive }) =>
+          isActive ? await this.#feed.locate(changes) : changes.map((change) => ({ change })),
+        ),
       );
       await this.#feed.whileHeld(async () => {
-        for (const located of [...ended, ...live]) this.#dispatcher.track(located, Date.now());
+        // PostgreSQL can be ahead of the reader, and the stream decides the order of alerts.
+        await this.#feed.catchUp();
+        for (const changes of located) this.#dispatcher.import(changes, Date.now());
         for (const history of histories) this.#dispatcher.merge(history, Date.now());
         await this.#feed.endOrphans();
       });

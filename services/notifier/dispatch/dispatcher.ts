@@ -4,6 +4,7 @@ import { isAtLeast } from '../../../core/notifications/route-match.ts';
 import {
   endAsLost,
   trackChange,
+  withEarlierChanges,
   type AlertChange,
   type TrackedAlert,
 } from '../../../core/notifications/tracked-alert.ts';
@@ -78,19 +79,31 @@ export class Dispatcher {
     for (const series of this.logs.series) this.#reconciler.markSeries(series);
   }
 
-  track({ change, warnedArea }: LocatedChange, nowMs: number): void {
-    const before = this.logs.findAlert(change.alert_id);
-    const after = trackChange(before, change);
-    if (after !== before) this.#put(warnedArea === undefined ? after : { ...after, warnedArea }, nowMs);
+  /** Applies stored transitions of one alert, oldest first. They may begin before, or end after, what is known of it. */
+  import(history: readonly LocatedChange[], nowMs: number): void {
+    const known = this.logs.findAlert(history[0]?.change.alert_id ?? '');
+    const whole =
+      known &&
+      withEarlierChanges(
+        known,
+        history.map(({ change }) => change),
+      );
+    const alert = history.reduce(fold, whole);
+    if (alert !== undefined && alert !== known) this.#put(alert, nowMs);
   }
 
-  /** As `track`, for a transition from the stream, which also ends drills if it is a real alert. */
+  /** Applies a transition from the stream. A real alert also ends drills. */
   receive(located: LocatedChange, nowMs: number): void {
-    const { alert_id: id, kind, status, severity, decided_us: decidedUs } = located.change;
+    const { alert_id: id, rule, subject, kind, status, severity, decided_us: decidedUs } = located.change;
     if (kind === 'raised' && status === 'Actual' && isAtLeast(severity, 'Moderate')) {
       this.changes.realAlerts.push({ id, atMs: decidedUs / 1000 });
     }
-    this.track(located, nowMs);
+    const known = this.logs.findAlert(id);
+    const alert = fold(known, located);
+    if (alert === known) return;
+    // The stream decides which alert is the newest, whatever the clock said.
+    const order = known?.order ?? Math.max(alert.order, (this.logs.lastOf(rule, subject)?.order ?? 0) + 1);
+    this.#put({ ...alert, order }, nowMs);
   }
 
   endAsLost(id: string, nowMs: number): void {
@@ -103,7 +116,13 @@ export class Dispatcher {
     const routes = this.logs.partitionOf({ alert, recipient: '' });
     if (routes === undefined) return;
     const known = routes.progress[alert];
-    const merged = { ...progress, ...known, routes: { ...progress.routes, ...known?.routes }, isClosed: undefined };
+    const earlier = Object.entries(progress.routes).filter(
+      ([id, { version }]) => version < (known?.routes[id]?.version ?? Infinity),
+    );
+    const merged = {
+      evaluated: (known ?? progress).evaluated,
+      routes: { ...known?.routes, ...Object.fromEntries(earlier) },
+    };
     this.logs.putProgress({ alert, progress: merged });
     for (const stored of deliveries) {
       const partition = this.logs.partitionOf(stored) ?? routes;
@@ -153,6 +172,11 @@ export class Dispatcher {
   #put(alert: TrackedAlert, nowMs: number): void {
     this.#reconciler.markSeries(this.logs.putAlert(alert, nowMs));
   }
+}
+
+function fold(before: TrackedAlert | undefined, { change, warnedArea }: LocatedChange): TrackedAlert {
+  const after = trackChange(before, change);
+  return after === before || warnedArea === undefined ? after : { ...after, warnedArea };
 }
 
 function mergeDelivery(own: Delivery, stored: Delivery, nowMs: number): Delivery {

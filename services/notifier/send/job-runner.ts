@@ -18,6 +18,7 @@ export interface RunnerContext extends ComposerContext {
 }
 
 const REPORT_AGAIN_MS = 250;
+const REMEMBERED_RESULTS = 1000;
 
 /** Runs send jobs: one attempt for each message, reported to the coordinator as soon as it ends. */
 export class JobRunner {
@@ -26,6 +27,8 @@ export class JobRunner {
   readonly #running = new Set<readonly [string, string]>();
   readonly #jobs = new Set<Promise<void>>();
   #results: SendResult[] = [];
+  /** The latest results that Redis has acknowledged. */
+  #reported: SendResult[] = [];
   #reporting: Promise<void> | undefined;
   #isStopping = false;
   #isStopped = false;
@@ -39,6 +42,11 @@ export class JobRunner {
     const running = this.#run(job);
     this.#jobs.add(running);
     await running.finally(() => this.#jobs.delete(running));
+  }
+
+  /** For a new term: a failover of Redis may have lost results that it had acknowledged. Applying one twice is harmless. */
+  reportAgain(): void {
+    for (const result of this.#reported.splice(0)) this.#report(result);
   }
 
   /** Takes no more jobs. Resolves when those in progress have ended. */
@@ -143,6 +151,7 @@ export class JobRunner {
       this.#results = [];
       try {
         await this.#context.store.appendResults(results);
+        this.#reported = [...this.#reported, ...results].slice(-REMEMBERED_RESULTS);
       } catch {
         if (this.#isStopped) break;
         this.#results = [...results, ...this.#results];

@@ -6,7 +6,7 @@ import type { SeenDevices } from '../../../control/alerts/seen-devices.ts';
 import { toPublicAlert } from '../../../control/subscribers/public-alert.ts';
 import type { Zones } from '../../../control/zone-scope.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import type { Snapshot, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import { toChange, type Snapshot, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { Vote } from '../map/draw-map.ts';
 
 /** What Redis knows around an alert. */
@@ -79,28 +79,7 @@ export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: Aler
 }
 
 export const toSubscriberView = (alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings): PublicAlert =>
-  toPublicAlert(
-    {
-      alert_id: alert.id,
-      rule: alert.rule,
-      rule_kind: alert.ruleKind,
-      subject: alert.subject,
-      headline: alert.headline,
-      position: alert.position,
-      version: snapshot.version,
-      kind: snapshot.kind,
-      severity: snapshot.severity,
-      status: snapshot.status,
-      actor: snapshot.actor,
-      at_us: snapshot.atMs * 1000,
-      decided_us: snapshot.decidedMs * 1000,
-      note: snapshot.note ?? undefined,
-      zones: [...snapshot.zones],
-      evidence: snapshot.evidence,
-    },
-    around.rule,
-    around.devices,
-  );
+  toPublicAlert({ ...toChange(alert, snapshot), zones: [...snapshot.zones] }, around.rule, around.devices);
 
 /** The triggered stations in these zones, numbered in the order of their triggers. */
 export function findVotes({ evidence }: Snapshot, { devices }: AlertSurroundings, zones: Zones): readonly Vote[] {

@@ -40,6 +40,11 @@ export class SendQueue {
     void (isQueueStuck ? runHere() : this.#queue.queue.add('deliver', job).catch(runHere));
   };
 
+  /** Leaves new jobs to the other processes. */
+  pause(): void {
+    this.#worker.worker.pause(true).catch(() => undefined);
+  }
+
   /** Rejects if the queue does not answer. */
   async ping(): Promise<void> {
     await this.#queue.queue.getWaitingCount();

@@ -5,8 +5,8 @@
 -- ARGV[1] process, ARGV[2] its TTL in milliseconds
 -- ARGV[3] id for a new term, or "" if the process does not want the lease, ARGV[4] TTL of the lease
 --
--- Returns {revision, milliseconds since the previous lease expired, live processes}. The revision is -1 unless the lease
--- was acquired.
+-- Returns {revision, milliseconds since the previous lease expired, live processes, latest term}. The revision is -1
+-- unless the lease was acquired.
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
@@ -20,11 +20,11 @@ for i = 1, #processes, 2 do
     redis.call('HDEL', KEYS[2], processes[i])
   end
 end
-local lease = redis.call('HMGET', KEYS[1], 'process', 'until', 'revision')
+local lease = redis.call('HMGET', KEYS[1], 'process', 'until', 'revision', 'term')
 local expiry = tonumber(lease[2] or '0')
 if ARGV[3] == '' or (expiry > now and lease[1] ~= ARGV[1]) then
-  return { -1, 0, live }
+  return { -1, 0, live, lease[4] or '' }
 end
 local revision = tonumber(lease[3] or '0')
 redis.call('HSET', KEYS[1], 'process', ARGV[1], 'term', ARGV[3], 'revision', revision, 'until', string.format('%.0f', now + ARGV[4]))
-return { revision, math.max(0, now - expiry), live }
+return { revision, math.max(0, now - expiry), live, ARGV[3] }

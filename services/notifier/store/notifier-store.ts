@@ -27,6 +27,8 @@ export interface Heartbeat {
   /** Undefined unless the lease was acquired. `vacantMs`: how long nobody held it. */
   readonly lease: { readonly revision: number; readonly vacantMs: number } | undefined;
   readonly liveProcesses: ReadonlySet<string>;
+  /** The latest term, of any process. */
+  readonly term: string;
 }
 
 export interface Commit {
@@ -39,7 +41,7 @@ export interface Commit {
   readonly isLast?: boolean;
 }
 
-const heartbeatSchema = z.tuple([z.number(), z.number(), z.array(z.string())]);
+const heartbeatSchema = z.tuple([z.number(), z.number(), z.array(z.string()), z.string()]);
 const claimSchema = z.tuple([z.number(), z.string()]);
 
 /** The notifier's state in Redis. Only the holder of the lease writes the log; any process claims jobs and reports results. */
@@ -66,8 +68,8 @@ export class NotifierStore {
   async heartbeat(term = ''): Promise<Heartbeat> {
     const keys = [redisKeys.notifyLease, redisKeys.notifyProcesses];
     const reply = await this.#heartbeat(keys, [this.process, PROCESS_TTL_MS, term, LEASE_MS]);
-    const [revision, vacantMs, live] = heartbeatSchema.parse(reply);
-    return { lease: revision < 0 ? undefined : { revision, vacantMs }, liveProcesses: new Set(live) };
+    const [revision, vacantMs, live, latest] = heartbeatSchema.parse(reply);
+    return { lease: revision < 0 ? undefined : { revision, vacantMs }, liveProcesses: new Set(live), term: latest };
   }
 
   /** False if the term is over. */
@@ -75,7 +77,7 @@ export class NotifierStore {
     const keys = [redisKeys.notifyLease, redisKeys.notifyLog, redisKeys.notifyHistory, redisKeys.notifyResults];
     const pairs = [...fields].flatMap(([field, value]) => [field, toJson(value)]);
     const head = [term, revision, isLast ? 0 : LEASE_MS, toJson(history), resultsUpTo];
-    return (await this.#commit(keys, [...head, ...pairs])) === 1;
+    return (await this.#commit(keys, [...head, pairs])) === 1;
   }
 
   async loadLog(): Promise<ReadonlyMap<string, string>> {

@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
 import { repeatDelivery } from '../../../control/deliveries/repeat-delivery.ts';
+import { createLogger } from '../../../platform/log/logger.ts';
+import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { NotifierStore } from '../../../services/notifier/store/notifier-store.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { quorumOf, storeQuorums } from '../../support/earthquakes.ts';
@@ -11,6 +14,7 @@ import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, jsonOf, type ReceivedPost } from '../../support/hook-receiver.ts';
 import { MailServer, partOf } from '../../support/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
+import { startRedis } from '../../support/redis.ts';
 
 const OUTAGE = { status: 503, headers: { 'retry-after': '3600' } };
 
@@ -211,4 +215,38 @@ test('a zone’s mail server never gets the address of an account outside the zo
   const [delivery] = await untilHistory(platform, ['raised failed']);
   assert.match(delivery?.reason ?? '', /only accounts within its zones/);
   assert.deepEqual(server.mails, []);
+});
+
+test('one step can commit as many fields as an earthquake has subscribers in a city', async () => {
+  await using server = await startRedis();
+  const redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  using _connection = { [Symbol.dispose]: () => redis.disconnect() };
+  const store = new NotifierStore(redis, 'process');
+  await store.heartbeat('term');
+  const fields = new Map(Array.from({ length: 100_000 }, (_, index) => [`delivery|${index}`, 1]));
+  assert.equal(await store.commit({ term: 'term', revision: 0, fields }), true);
+  assert.equal(await redis.hlen(redisKeys.notifyLog), fields.size);
+});
+
+test('a result that Redis has lost is reported again, so the end of the alert is not held up', async () => {
+  await using siren = await openSiren();
+  const { platform, receiver } = siren;
+  const { redis } = platform.stores;
+  await platform.startNotifier();
+  let reply = (): void => undefined;
+  receiver.replies.push(new Promise((resolve) => (reply = () => resolve({ status: 204 }))));
+  await platform.tell('raised');
+  await siren.untilEvents(['raised']);
+  const inFlight = await redis.hgetall(redisKeys.notifyLog);
+  reply();
+  await untilHistory(platform, ['raised delivered']);
+  // As a replica that takes over without the last writes.
+  await redis
+    .multi()
+    .del(redisKeys.notifyLog)
+    .hset(redisKeys.notifyLog, inFlight)
+    .hset(redisKeys.notifyLease, 'revision', 0)
+    .exec();
+  await platform.tell('cleared');
+  await siren.untilEvents(['raised', 'cleared']);
 });

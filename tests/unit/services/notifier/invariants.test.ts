@@ -125,7 +125,7 @@ function assertMaySend(world: NotificationWorld, next: Attempted): void {
   );
   const isOvertaken = earlier.some((each) => order.indexOf(each.alert) > order.indexOf(next.alert));
   assert.ok(
-    next.purpose === 'summary' || (next.kind === 'cancelled' && !MACHINES.includes(next.channel)) || !isOvertaken,
+    (next.kind === 'cancelled' && !MACHINES.includes(next.channel)) || !isOvertaken,
     'an older alert follows a newer one',
   );
   assert.ok(next.recipient !== 'account:eva' || alert.zones.includes('south'), 'somebody gets what they may not see');

@@ -202,3 +202,61 @@ test('a flapping alert with a dead receiver keeps the log bounded, and the recei
     ['alert-1 raised 1', 'alert-1 cleared 2', 'alert-202 cleared 2', 'alert-301 raised 1'],
   );
 });
+
+test('a start that waits for a busy channel is replaced by the end', () => {
+  const world = open({ channels: ['siren'] });
+  world.delays.set('siren', 15_000);
+  for (let device = 2; device < 60; device += 1) world.report('Minor', `dev-${device}`);
+  world.advance(1);
+  const alert = world.report('Minor');
+  world.advance(2);
+  world.act('cancel');
+  world.advance(200);
+  assert.deepEqual(
+    events(world).filter((event) => event.startsWith(`${alert} `)),
+    [`${alert} cancelled 2`],
+  );
+});
+
+test('a siren that may have got the start gets the end before other alerts', () => {
+  const world = open({ channels: ['siren'] });
+  world.delays.set('siren', 3000);
+  world.shake();
+  for (let device = 1; device < 100; device += 1) world.report('Minor', `dev-${device}`);
+  world.advance(1);
+  world.act('clear', 'quake');
+  world.restart({ sendersDie: true, downS: 20 });
+  world.advance(3.1);
+  assert.ok(events(world).includes('alert-1 cleared 2'), 'the end waits behind Minor alerts');
+});
+
+test('everybody queued behind a hanging channel gets an earthquake by the next one after 5 s', () => {
+  const world = open({ to: { roles: ['operator'] }, channels: ['mail', 'push'] });
+  for (let person = 0; person < 12; person += 1) world.addPerson(`operator-${person}`);
+  world.delays.set('mail', 30_000);
+  world.shake();
+  world.advance(5.1);
+  assert.equal(delivered(world, 'push').length, 14);
+});
+
+test('a summary is sent early rather than after a later alert of the same device', () => {
+  const world = open({ storm: { after: 1, within_s: 60 } });
+  world.report('Minor', 'dev-2');
+  world.report('Minor');
+  world.advance(1);
+  world.act('clear');
+  world.report('Extreme');
+  world.advance(100);
+  assert.deepEqual(events(world, 'mail'), ['alert-1 raised 1', 'alert-2 cleared 2', 'alert-3 raised 1']);
+  assert.ok((world.attempts.at(-1)?.atMs ?? Infinity) < world.nowMs - 99_000);
+});
+
+test('subscribers who are still queued ten minutes after the last update get no live warning', () => {
+  const world = new NotificationWorld();
+  world.addSubscribers(30);
+  world.delays.set('mail', 110_000);
+  world.shake();
+  const startMs = world.nowMs;
+  world.advance(2000);
+  assert.equal(Math.max(...world.attempts.map(({ atMs }) => atMs - startMs)), 550_000);
+});

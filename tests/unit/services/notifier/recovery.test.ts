@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { NotificationWorld, OUTAGE } from '../../../support/notification-world.ts';
+
+function open(route: object) {
+  const world = new NotificationWorld();
+  world.setRoute('duty', route);
+  const within = (seconds: number): readonly string[] => {
+    world.advance(seconds);
+    return world.takeDelivered();
+  };
+  return { world, within };
+}
+
+test('the end of a lost alert reaches the siren, but only once the alert after it is over too', () => {
+  const { world, within } = open({ channels: ['siren'] });
+  const lost = world.report('Severe');
+  within(1);
+  world.loseRedis();
+  world.report('Severe', 'dev-1', { alert_id: 'next', kind: 'raised', version: 0 });
+  assert.deepEqual(within(1), ['siren raised']);
+  world.importFromDatabase(lost);
+  assert.deepEqual(within(100), []);
+  world.act('clear');
+  world.advance(1);
+  assert.deepEqual(world.attempts.map(({ alert, kind }) => `${alert} ${kind}`).sort(), [
+    `${lost} cleared`,
+    'next cleared',
+  ]);
+});
+
+test('a waiting cancellation is imported as one, although a later alert is already tracked', () => {
+  const { world, within } = open({ all_clear: false });
+  const first = world.report('Minor');
+  within(1);
+  world.replies.set('mail', OUTAGE);
+  world.act('cancel');
+  within(1);
+  world.loseRedis();
+  world.replies.clear();
+  world.report('Minor');
+  world.importFromDatabase(first);
+  assert.deepEqual(within(10), ['ana cancelled', 'ana raised']);
+});
+
+test('an alert that is first seen in the middle of its life is not escalated again', () => {
+  const { world, within } = open({ escalation: [{ after_s: 300, to: { people: ['ben'] } }] });
+  const alert = world.report('Minor');
+  assert.deepEqual(within(400), ['ana raised', 'ben escalation']);
+  world.loseRedis();
+  world.report('Minor');
+  world.importFromDatabase(alert);
+  assert.deepEqual(within(1000), []);
+});
+
+test('an alert that is raised after the clock has gone back is sent', () => {
+  const { world, within } = open({ channels: ['siren'] });
+  world.report('Severe');
+  world.act('clear');
+  within(1);
+  world.nowMs -= 5000;
+  world.report('Severe');
+  assert.deepEqual(within(1), ['siren raised']);
+});
