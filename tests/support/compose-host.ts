@@ -101,7 +101,7 @@ export class ComposeHost {
         const mount = mounts.find(({ target }) => `${path}/`.startsWith(`${target}/`));
         return mount === undefined ? path : join(mount.path, path.slice(mount.target.length));
       })
-      .replaceAll(/(?<=\/\/|@)([\w.-]+):(\d+)/g, (_, host: string, port: string) => {
+      .replaceAll(/(?<=\/\/|@)([\w.-]+):(\d+)(?![^\s/@]*@)/g, (_, host: string, port: string) => {
         assert.ok(host === '127.0.0.1' || host in this.#compose.services, `unknown host ${host}`);
         return `127.0.0.1:${this.port(port)}`;
       })
