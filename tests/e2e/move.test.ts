@@ -100,7 +100,7 @@ test('an embedded installation moves to PostgreSQL and Redis, also after an inte
   await using _api = await start('api');
   await using _notifier = await start('notifier');
   await town.assertIntact();
-  await town.assertPendingAreDelivered(database.url);
+  await town.assertPendingAreDelivered();
   await town.network.send('after-move', [4]);
   await using expected = await openExpected(database.url);
   await expected.add(town.network.acknowledged);

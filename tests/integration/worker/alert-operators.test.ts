@@ -35,7 +35,7 @@ test('who acknowledges an alert is told with it until it ends, and the next one 
     [2, 'operator:ana', 'ana', 'On my way.'],
   );
   assert.deepEqual(acknowledged?.evidence, raised?.evidence);
-  const updated = await log.append(transitionRequest('updated', 2, { severity: 'Extreme' }), FENCE);
+  const updated = await log.append(transitionRequest('updated', 2, { severity: 'Minor' }), FENCE);
   assert.deepEqual(
     [updated?.version, updated?.actor, updated?.acknowledged_by, updated?.note],
     [3, 'detection', 'ana', undefined],
