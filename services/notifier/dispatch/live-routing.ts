@@ -91,6 +91,10 @@ export class LiveRouting {
     for (const channel of channels.values()) {
       const known = this.#health.get(channel.id);
       if ((known?.version ?? 0) < channel.version) this.#set(initialHealth(channel, known !== undefined, nowMs));
+      else if (known?.version === channel.version && (known.failure === null) !== (channel.failing_since === null)) {
+        // PostgreSQL is behind, or Redis lost the health that it was written from.
+        this.#changes.channels.push({ id: channel.id, version: channel.version, failure: known.failure });
+      }
     }
     for (const id of this.#health.keys()) {
       if (channels.has(id)) continue;

@@ -20,7 +20,6 @@ type DeliveryRow = Omit<Delivery, keyof DeliveryDetails | 'note' | 'route' | 'in
   Partial<Pick<Delivery, 'note' | 'route' | 'insteadOf'>> & {
     readonly about?: Partial<DeliveryDetails>;
     readonly createdMs: number;
-    readonly nextMs: number;
   };
 
 const usOf = (column: string): string => `round(extract(epoch FROM ${column}) * 1000000)`;
@@ -45,7 +44,7 @@ const SELECT_DELIVERIES = `
     'id', id, 'alert', alert_id, 'route', route_id, 'channel', channel_id, 'recipient', recipient, 'purpose', purpose,
     'version', alert_version, 'kind', kind, 'severity', severity, 'fallbacks', next_channels, 'insteadOf', instead_of,
     'state', state, 'note', reason, 'attempts', attempts, 'groupId', told_as, 'about', about,
-    'createdMs', ${wholeMsOf('created_at')}, 'dueMs', ${wholeMsOf('wanted_at')}, 'nextMs', ${wholeMsOf('due_at')},
+    'createdMs', ${wholeMsOf('created_at')}, 'dueMs', ${wholeMsOf('wanted_at')},
     'doneMs', ${wholeMsOf('done_at')}, 'repeatedMs', ${wholeMsOf('repeated_at')})) AS delivery
   FROM deliveries WHERE alert_id = ANY($1) AND (state <> 'skipped' OR attempts > 0 OR about ? 'isCovered')
   ORDER BY alert_version, wanted_at, id`;
@@ -129,9 +128,9 @@ function toHistory(
   return { alert, changes, isActive, deliveries, progress: { evaluated: last?.version ?? 0, routes: open } };
 }
 
-/** Rows of release 38b2dba have no details; these defaults are what it meant. */
+/** Rows of release 38b2dba have no details; these defaults are what it meant. A retry that is taken over is due at once. */
 function toDelivery(row: DeliveryRow, step: number, status: Delivery['status']): Delivery {
-  const { about, createdMs: _createdMs, nextMs, route = null, note = null, insteadOf = null, ...columns } = row;
+  const { about, createdMs: _createdMs, route = null, note = null, insteadOf = null, ...columns } = row;
   const { purpose, kind, state, attempts, version } = columns;
   const reasons = { raised: 'raised', updated: 'updated', cleared: 'resolved', cancelled: 'cancelled' } as const;
   const isDelivered = state === 'delivered';
@@ -139,7 +138,6 @@ function toDelivery(row: DeliveryRow, step: number, status: Delivery['status']):
     ...columns,
     ...{ route, note, insteadOf, step, status },
     reason: purpose === 'escalation' || purpose === 'reminder' ? purpose : reasons[kind],
-    retryMs: attempts > 0 && state === 'waiting' ? nextMs : undefined,
     lastAttempt: attempts > 0 ? { atMs: columns.doneMs ?? columns.dueMs, tookMs: 0 } : undefined,
     isCovered: note === 'another channel has told it' || undefined,
     ...about,

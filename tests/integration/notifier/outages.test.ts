@@ -112,7 +112,6 @@ test('when Redis is lost, the siren gets the end of the orphaned alert, and a pe
   receiver.posts.length = 0;
 
   await platform.stores.redis.flushall();
-  // The first success ends the channel's outage, so the pending message follows at once.
   await siren.untilEvents(['cleared', 'cleared']);
   assert.ok(receiver.posts.some((post) => alertIdOf(post) === id));
   assert.ok(receiver.posts.some(({ headers }) => headers['webhook-id'] === pending));
