@@ -39,7 +39,7 @@ export function chooseSends(
   const sends: Send[] = [];
   let wakeMs = Infinity;
   for (const all of destinations.values()) {
-    const waiting = all.filter(({ state }) => state === 'waiting');
+    const waiting = all.filter(({ state, channel }) => state === 'waiting' && routing.channels.has(channel));
     wakeMs = Math.min(wakeMs, ...waiting.map(({ dueMs }) => dueMs).filter((dueMs) => dueMs > nowMs));
     if (waiting.some(({ inFlightSinceMs }) => inFlightSinceMs !== undefined)) continue;
     const indexOf = ({ alert }: Delivery): number => order.get(alert) ?? -1;

@@ -81,6 +81,8 @@ export class DeliveryPlan {
       const need = needOf(hop, position);
       if (need === undefined) {
         const delivered = this.historyOf(scope, hop).filter(({ state }) => state === 'delivered');
+        // An escalation is for one person, whom a fixed destination does not replace.
+        if (hop.recipient === OWN_RECIPIENT && tried.some(isPersonalEscalation)) break;
         coveredUpTo = Math.max(0, ...delivered.map(({ sentVersion = 0 }) => sentVersion));
         break;
       }
@@ -166,6 +168,9 @@ export class DeliveryPlan {
     if (isRepeat(delivery)) this.#wanted.add(id);
   }
 }
+
+const isPersonalEscalation = ({ purpose, recipient }: Delivery): boolean =>
+  purpose === 'escalation' && recipient !== OWN_RECIPIENT;
 
 /** These names are part of the wire format: receivers deduplicate by the id. */
 function nameOf(

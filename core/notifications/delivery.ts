@@ -109,7 +109,8 @@ export function finishAttempt(delivery: Delivery, sent: Sent, tookMs: number, no
   const { retryAfterS, addresses = delivery.addresses } = sent;
   const isOutage = sent.concerns === 'channel';
   const retryMs =
-    sent.isFinal === true || sent.isGone === true
+    // A channel that is gone is disabled, and still owes the end of an alert.
+    sent.isFinal === true || (sent.isGone === true && !isEnd(delivery))
       ? undefined
       : nextAttemptMs({ attempts, firstDueMs: delivery.dueMs, nowMs, retryAfterS, isOutage });
   const isAccepted = (addresses?.accepted.length ?? 0) > 0;

@@ -1,7 +1,7 @@
 import { destinationOf, isNews, type Delivery } from './delivery.ts';
 import { machineNeed, mayKnow, personNeed } from './needs.ts';
-import type { PlanContext } from './plan-route.ts';
-import { maySee } from './routing.ts';
+import { MAX_HOLD_MS, type PlanContext } from './plan-route.ts';
+import { maySee, type RoutingChannel } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
 /**
@@ -14,7 +14,7 @@ export function planOwedEnds(context: PlanContext, alert: TrackedAlert): void {
   const seen = new Set<string>();
   for (const delivery of plan.deliveries) {
     const { route, recipient } = delivery;
-    const channel = routing.channels.get(delivery.channel);
+    const channel = routing.channels.get(delivery.channel) ?? findDisabled(context, alert, delivery);
     const key = `${route}|${destinationOf(delivery)}`;
     if (delivery.alert !== alert.id || route === null || channel === undefined || seen.has(key)) continue;
     const mayBeOn = channel.needsEnd && delivery.sentVersion !== undefined;
@@ -40,4 +40,18 @@ export function planOwedEnds(context: PlanContext, alert: TrackedAlert): void {
       : personNeed(alert, mayBeOn ? own : history, first, true);
     plan.want(scope, [hop], () => need);
   }
+}
+
+/** The disabled channel of a delivery that may have switched its receiver on. */
+function findDisabled(
+  { plan, routing, nowMs }: PlanContext,
+  alert: TrackedAlert,
+  delivery: Delivery,
+): RoutingChannel | undefined {
+  const channel = routing.disabledChannels.get(delivery.channel);
+  const untilMs = alert.latest.decidedMs + MAX_HOLD_MS;
+  if (delivery.alert !== alert.id || channel?.needsEnd !== true || delivery.arrived === undefined || nowMs >= untilMs)
+    return undefined;
+  plan.wakeAt(untilMs);
+  return channel;
 }

@@ -19,8 +19,8 @@ export interface PlanContext {
 
 /** An earthquake message that is this overdue waits for the alert's end, and then reports it as over. */
 export const LIVE_EARTHQUAKE_MS = 10 * 60_000;
-/** The end of an alert waits no longer than this for a mute or a schedule. */
-const MAX_HOLD_MS = 7 * 86_400_000;
+/** The end of an alert waits no longer than this for a mute, a schedule or a disabled channel. */
+export const MAX_HOLD_MS = 7 * 86_400_000;
 
 /** Plans what one route sends about one alert. Returns its progress; undefined while it has never matched. */
 export function planRoute(
@@ -92,15 +92,19 @@ class RoutePlanner {
     );
     const isEscalated = (chain: FallbackChain): boolean =>
       chain.some((hop) => this.#historyOf(hop).some((each) => each.purpose === 'escalation' && isSettled(each)));
-    for (const chain of distinct([...first, ...steps.flat().filter(isEscalated)], this.#scope)) {
+    const notified = distinct([...first, ...steps.flat().filter(isEscalated)], this.#scope);
+    for (const chain of notified) {
       plan.want(this.#scope, chain, (hop, position) => this.#newsFor(hop, position));
     }
     const { unacknowledged, end } = this.#alert;
     if (end === null && unacknowledged !== null && route.summary_at === undefined) {
       const version = Math.max(unacknowledged.version, this.#progress.version);
-      const sinceMs = Math.max(unacknowledged.sinceMs, this.#progress.sinceMs);
+      // Nobody can acknowledge an alert that still waits for a summary.
+      const { grouping } = this.#progress;
+      const heldMs = grouping?.version === this.#progress.version ? (grouping.untilMs ?? 0) : 0;
+      const sinceMs = Math.max(unacknowledged.sinceMs, this.#progress.sinceMs, heldMs);
       this.#escalate(steps, version, sinceMs);
-      for (const chain of first) this.#remind(chain, version, sinceMs, unacknowledged.isExpiry);
+      for (const chain of notified) this.#remind(chain, version, sinceMs, unacknowledged.isExpiry);
     }
     return this.#progress;
   }
@@ -189,7 +193,8 @@ class RoutePlanner {
     const step = Math.max(-1, ...reminders.filter(isOver).map((each) => each.step)) + 1;
     const everyS = this.#route.route.remind_every_s;
     const lastMs = Math.max(sinceMs, ...done.filter(isOver).map(({ doneMs = 0 }) => doneMs));
-    const dueMs = isExpiry && step === 0 ? sinceMs : everyS === undefined ? undefined : lastMs + everyS * 1000;
+    const isAskedAgain = isExpiry && step === 0 && lastMs === sinceMs;
+    const dueMs = isAskedAgain ? sinceMs : everyS === undefined ? undefined : lastMs + everyS * 1000;
     if (dueMs === undefined || done.length === 0) return;
     const ask = { purpose: 'reminder', version, step, dueMs } as const;
     this.#context.plan.want(this.#scope, people, (hop) => this.#hold(askNeed(this.#alert, this.#historyOf(hop), ask)));

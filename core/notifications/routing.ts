@@ -42,7 +42,6 @@ export interface Person {
   readonly zones: Zones;
 }
 
-/** An enabled channel. */
 export interface RoutingChannel {
   readonly id: string;
   readonly zones: Zones;
@@ -69,7 +68,10 @@ export interface Routing {
   readonly routes: readonly RoutingRoute[];
   /** By account id. */
   readonly people: ReadonlyMap<string, Person>;
+  /** The enabled ones. */
   readonly channels: ReadonlyMap<string, RoutingChannel>;
+  /** They keep the ends that they owe until they are enabled again. */
+  readonly disabledChannels: ReadonlyMap<string, RoutingChannel>;
   /** `<route>|<account>` of each account that has unsubscribed from a route's emails. */
   readonly stoppedMails: ReadonlySet<string>;
   /** By rule id. */

@@ -1,6 +1,6 @@
 import type { DeliveryPlan } from './delivery-plan.ts';
 import { destinationOf, isEnd, isNews, isRepeat, isSettled, type Delivery } from './delivery.ts';
-import { maySee, type Routing } from './routing.ts';
+import { maySee, OWN_RECIPIENT, type Routing } from './routing.ts';
 import { isWorse, type TrackedAlert } from './tracked-alert.ts';
 
 const COVERED = 'another channel delivered it';
@@ -34,6 +34,9 @@ export function settle({ plan, alerts, routing, nowMs }: SettleInput): readonly 
     if (delivery.state !== 'waiting')
       return plan.isWanted(delivery) || !isObsolete(delivery, siblings) ? [delivery] : [];
     if (delivery.inFlightSinceMs !== undefined) return [delivery];
+    if (routing.disabledChannels.has(delivery.channel) && plan.isWanted(delivery) && !isRepeat(delivery)) {
+      return [delivery.note === null ? { ...delivery, note: 'waits until the channel is enabled' } : delivery];
+    }
     const isOvertaken =
       index < (newestSent.get(destinationOf(delivery)) ?? 0) && !mayArriveLate(delivery, siblings, routing);
     const isCovered = !plan.isWanted(delivery) && plan.isCovered(delivery);
@@ -77,7 +80,9 @@ function explainUnwanted(
   { routes }: Routing,
 ): string {
   const isSame = (other: Delivery): boolean =>
-    other.version === delivery.version && other.step === delivery.step && isNews(other) === isNews(delivery);
+    delivery.recipient === OWN_RECIPIENT
+      ? (other.insteadOf ?? other.id) === (delivery.insteadOf ?? delivery.id)
+      : other.version === delivery.version && other.step === delivery.step && other.reason === delivery.reason;
   if (siblings.some((other) => other.state === 'delivered' && isSame(other))) return COVERED;
   const route = routes.find(({ id }) => id === delivery.route);
   if (delivery.route !== null && route === undefined) return 'the route was removed';
@@ -88,7 +93,7 @@ function explainUnwanted(
   if (end !== null) return 'the alert had ended';
   if (!isNews(delivery) && latest.acknowledged !== null) return `acknowledged by ${latest.acknowledged.by}`;
   if (!isNews(delivery) && (unacknowledged?.version ?? 0) > delivery.version) return 'the escalation was restarted';
-  return delivery.route === null ? 'no longer needed' : 'the route no longer asks for it';
+  return 'no longer needed';
 }
 
 /** Bounds the log of a long alert: PostgreSQL keeps the history. */

@@ -139,6 +139,12 @@ export class NotificationWorld {
     this.#directory.revision += 1;
   }
 
+  switchChannel(id: string, disabled: boolean): void {
+    const channel = this.#directory.channels.get(id)!;
+    this.#directory.channels.set(id, { ...channel, disabled, version: channel.version + 1 });
+    this.#directory.revision += 1;
+  }
+
   activeAlert(subject = 'dev-1'): AlertChange | undefined {
     const last = [...this.alerts.values()].findLast((alert) => alert.subject === subject);
     return last?.kind === 'raised' || last?.kind === 'updated' ? last : undefined;

@@ -110,19 +110,21 @@ export class LiveRouting {
 
   #build(): Routing {
     const { directory, registry } = this.#sources;
-    const channels = [...directory.channels.values()].flatMap(
-      ({ id, zones, disabled, configuration }): RoutingChannel[] => {
-        const { failure = null, retryFromMs = 0 } = this.#health.get(id) ?? {};
-        if (disabled || failure?.isGone === true) return [];
-        return [{ id, zones, ...traitsOf(configuration), isFailing: failure !== null, retryFromMs }];
-      },
-    );
+    const channels: RoutingChannel[] = [];
+    const disabledChannels = new Map<string, RoutingChannel>();
+    for (const { id, zones, disabled, configuration } of directory.channels.values()) {
+      const { failure = null, retryFromMs = 0 } = this.#health.get(id) ?? {};
+      const channel = { id, zones, ...traitsOf(configuration), isFailing: failure !== null, retryFromMs };
+      if (disabled || failure?.isGone === true) disabledChannels.set(id, channel);
+      else channels.push(channel);
+    }
     const servers = channels.filter(({ isMail, zones }) => isMail && zones === null);
     const plain = servers.filter(({ hasRecipients }) => !hasRecipients);
     return {
       routes: [...directory.routes.values()],
       people: directory.accounts,
       channels: new Map(channels.map((channel) => [channel.id, channel])),
+      disabledChannels,
       stoppedMails: directory.stoppedMails,
       mutes: registry.mutes,
       subscribers: [],

@@ -88,7 +88,7 @@ test('escalation and reminders start when the alert first matches the route', ()
   assert.deepEqual(within(1000), []);
   world.report('Extreme');
   assert.deepEqual(within(299), ['ana raised']);
-  assert.deepEqual(within(1000), ['ben escalation', 'ana reminder', 'ana reminder']);
+  assert.deepEqual(within(1000), ['ben escalation', 'ana reminder', 'ben reminder', 'ana reminder']);
 });
 
 test('a higher severity asks for a new acknowledgement', () => {
@@ -213,4 +213,39 @@ test('a daily summary has everything in one message, at its time of day', () => 
     new Set(['2026-11-24T07:00:00.000Z']),
   );
   assert.equal(new Set(world.attempts.map(({ id }) => id)).size, 1);
+});
+
+test('a siren whose channel is disabled, or that answers 410, gets the end when it is enabled again', () => {
+  for (const how of ['disabled', 'gone']) {
+    const { world, within } = open({ channels: ['siren'] });
+    world.report('Severe');
+    within(1);
+    if (how === 'disabled') world.switchChannel('siren', true);
+    else world.replies.set('siren', { ok: false, failure: '410', concerns: 'channel', isGone: true });
+    world.act('clear');
+    world.advance(1);
+    world.report('Severe', 'dev-2');
+    world.act('clear', 'dev-2');
+    for (let hour = 0; hour < 3; hour += 1) assert.deepEqual(within(3600), []);
+    world.replies.clear();
+    world.switchChannel('siren', false);
+    assert.deepEqual(within(1), ['siren resolved']);
+  }
+});
+
+test('a fixed destination does not replace the person that an alert is escalated to', () => {
+  const { world, within } = open({ channels: ['mail', 'phone'], escalation: DUTY.escalation });
+  world.replies.set('mail', OUTAGE);
+  world.report('Minor');
+  assert.deepEqual(within(310), ['phone raised', 'phone escalation']);
+  world.replies.clear();
+  assert.deepEqual(within(100), ['ben escalation']);
+});
+
+test('an alert that waits for a summary escalates from when that is sent', () => {
+  const { world, within } = open({ storm: { after: 1, within_s: 600 }, escalation: DUTY.escalation });
+  world.report('Minor');
+  world.report('Minor', 'dev-2');
+  assert.deepEqual(within(899), ['ana raised', 'ben escalation', 'ana raised']);
+  assert.deepEqual(within(2), ['ben escalation']);
 });
