@@ -24,37 +24,89 @@ interface RoutesProps {
 export function Routes({ routes, choices, reload }: RoutesProps) {
   const t = texts.value.routes;
   const isAdmin = me.value?.role === 'admin';
-  const add = async (): Promise<void> => {
-    const channel = choices.channels.find(({ zones }) => zones === null) ?? choices.channels[0];
-    const { timeZone } = reader.value;
-    const body = {
-      ...{ id: `route-${Date.now().toString(36)}`, time_zone: timeZone, min_severity: 'Moderate' },
-      ...{ to: { people: [], roles: ['operator'] }, channels: [channel?.id], zones: channel?.zones ?? undefined },
-    };
-    try {
-      await ask(listedRouteSchema, '/v1/routes', { method: 'POST', body });
-      reload();
-    } catch (error) {
-      tellFailure(error);
-    }
-  };
+  const [isAdding, setAdding] = useState(false);
   return (
     <section class="panel" aria-labelledby="routes">
       <header>
         <h2 id="routes">{t.heading}</h2>
         {isAdmin && (
           <span class="end">
-            <button class="btn" onClick={() => void add()}>
+            <button class="btn" onClick={() => setAdding(true)}>
               <Icon name="plus" /> {t.add}
             </button>
           </span>
         )}
       </header>
-      {routes.length === 0 && <Empty title={t.none} hint={t.noneHint} />}
+      {isAdding && <DraftRow choices={choices} reload={reload} close={() => setAdding(false)} />}
+      {routes.length === 0 && !isAdding && <Empty title={t.none} hint={t.noneHint} />}
       {routes.map((route) => (
         <RouteRow key={`${route.id} ${route.version}`} route={route} choices={choices} reload={reload} />
       ))}
     </section>
+  );
+}
+
+interface DraftProps {
+  readonly choices: Choices;
+  readonly reload: () => void;
+  readonly close: () => void;
+}
+
+function defaultRoute({ channels }: Choices): Route {
+  const channel = channels.find(({ zones }) => zones === null) ?? channels[0];
+  return routeSchema.parse({
+    time_zone: reader.value.timeZone,
+    min_severity: 'Moderate',
+    to: { roles: ['operator'] },
+    channels: [channel?.id],
+    all_clear: true,
+    ...(channel?.zones && { zones: channel.zones }),
+  });
+}
+
+/** A new route stays local until it is saved, because a stored route applies to active alerts at once. */
+function DraftRow({ choices, reload, close }: DraftProps) {
+  const t = texts.value.routes;
+  const [id] = useState(() => `route-${Date.now().toString(36)}`);
+  const [initial] = useState(() => defaultRoute(choices));
+  const [route, setRoute] = useState(initial);
+  const [isSaving, setSaving] = useState(false);
+  const save = async (): Promise<void> => {
+    setSaving(true);
+    try {
+      await ask(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
+      reload();
+      close();
+    } catch (error) {
+      tellFailure(error);
+      setSaving(false);
+    }
+  };
+  return (
+    <div class="route changed">
+      <p class="title">
+        <b>{t.draft}</b> {t.draftHint}
+      </p>
+      <p class="sentence">
+        <Slots
+          route={route}
+          saved={initial}
+          disabled={false}
+          choices={choices}
+          change={(part, value) => setRoute(changePart(route, part, value, reader.value.timeZone))}
+        />
+      </p>
+      <AllClear route={route} disabled={false} change={setRoute} />
+      <div class="save" role="status">
+        <Preview route={route} />
+        <button class="btn" disabled={isSaving} onClick={close}>
+          {t.discard}
+        </button>
+        <button class="btn main" disabled={isSaving} onClick={() => void save()}>
+          {t.save}
+        </button>
+      </div>
+    </div>
   );
 }
 
@@ -139,11 +191,14 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   );
 }
 
-function Preview({ route, before }: { readonly route: Route; readonly before: number }) {
+function Preview({ route, before }: { readonly route: Route; readonly before?: number }) {
   const t = texts.value.routes;
   const preview = useResource(JSON.stringify(route), (signal) =>
     ask(routePreviewSchema, '/v1/routes/preview', { method: 'POST', body: route, signal }),
   );
   const alerts = preview.data.value?.alerts;
-  return <span>{alerts !== undefined && `${t.would(alerts)}, ${t.difference(alerts - before)}.`}</span>;
+  if (alerts === undefined) return <span />;
+  return (
+    <span>{before === undefined ? t.would(alerts) : `${t.would(alerts)}, ${t.difference(alerts - before)}`}.</span>
+  );
 }

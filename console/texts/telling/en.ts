@@ -146,6 +146,8 @@ export const telling = (span: (of: Span) => string) => ({
   routes: {
     heading: 'Who is told',
     add: 'Add a route',
+    draft: 'New route',
+    draftHint: 'Not saved yet. Once saved, it also applies to active alerts.',
     allClear: 'Also notify people when an alert is resolved',
     none: 'Nobody is told of anything',
     noneHint: 'A route says who is told about which alerts.',

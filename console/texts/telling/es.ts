@@ -143,6 +143,8 @@ export const telling = (span: (of: Span) => string): ReturnType<typeof english> 
   routes: {
     heading: 'A quién se avisa',
     add: 'Añadir una ruta',
+    draft: 'Ruta nueva',
+    draftHint: 'Sin guardar. Al guardarla, también se aplica a las alertas activas.',
     allClear: 'Notificar también a las personas cuando se resuelva una alerta',
     none: 'No se avisa a nadie de nada',
     noneHint: 'Una ruta dice a quién se avisa de qué alertas.',
