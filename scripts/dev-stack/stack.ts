@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICE_NAMES, type ServiceName } from '../../contracts/services.ts';
 import { tellBroker } from '../../cli/broker-logins/tell-broker.ts';
 import type { CommandFailure } from '../process/failure.ts';
@@ -8,9 +9,10 @@ import { describeExit } from '../process/exit-status.ts';
 import { openGuard, type Guard } from '../process/guard.ts';
 import { runProcess, type RunningProcess } from '../process/running-process.ts';
 import { standBack } from '../process/stand-back.ts';
-import { startBroker } from './broker.ts';
+import { hasSavedLogins, startBroker } from './broker.ts';
 import { requireFreePorts } from './check-ports.ts';
 import { compiledProgram } from './compiled.ts';
+import { findDatabaseOutage } from './database-outage.ts';
 import { plainEnvironment, serviceEnvironment, type IngestBroker, type Stores } from './environment.ts';
 import { ALL_INTERFACES } from './lan-access.ts';
 import { lockFolder } from './lock-folder.ts';
@@ -25,6 +27,7 @@ import { startService, type StartedService } from './start-service.ts';
 import { withoutLogin } from './urls.ts';
 
 const STOP_DEADLINE_MS = 10_000;
+const DATABASE_RETRY_MS = 1000;
 /** Alerts do not wait for somebody who looks at pages or has a report made. */
 const STAND_BACK: readonly ServiceName[] = ['api', 'jobs'];
 
@@ -60,7 +63,7 @@ export class Stack {
     this.onClose(this.#guard);
     const redisUrl = this.settings.REDIS_URL ?? (await this.#startRedis());
     const databaseUrl = this.settings.DATABASE_URL ?? (await this.#startDatabase());
-    await this.run('migrate', ['scripts/migrate.js'], { redisUrl, databaseUrl });
+    const isMigrationDeferred = await this.#migrateOrDefer({ redisUrl, databaseUrl });
     const people = {
       keyRing: await loadKeyRing(folder, process.env),
       tokensFolder: join(folder, 'tokens'),
@@ -68,8 +71,9 @@ export class Stack {
     };
     // The broadcaster reads the public keys when it starts.
     await openSigningKeys(people.tokensFolder, false);
-    const stores = { redisUrl, databaseUrl, people, broker: await this.#findBroker(redisUrl, databaseUrl) };
-    await this.#startServices(stores);
+    const broker = await this.#findBroker(redisUrl, databaseUrl, isMigrationDeferred);
+    const stores = { redisUrl, databaseUrl, people, broker };
+    await this.#startServices(stores, isMigrationDeferred);
     return stores;
   }
 
@@ -110,6 +114,40 @@ export class Stack {
     return this.#uncleanStops;
   }
 
+  /** Returns true if the database is down and the services start first: alerts and notifications do not need it. */
+  async #migrateOrDefer(stores: Stores): Promise<boolean> {
+    const { DATABASE_URL: url, TELLTALE_DEV_DIR: folder } = this.settings;
+    const outage = url === undefined ? undefined : await findDatabaseOutage(url);
+    if (outage === undefined) {
+      await this.run('migrate', ['scripts/migrate.js'], stores);
+      return false;
+    }
+    const warning = `The database at DATABASE_URL does not answer (${outage}).`;
+    // On a first start, the broker has no login files to fall back on.
+    if (startsBroker(this.settings) && !hasSavedLogins(folder)) {
+      this.#tell(`${warning} Waiting for it, because the first start needs it.`);
+      await this.#migrateWhenReachable(stores);
+      return false;
+    }
+    this.#tell(`${warning} Starting without it: alerts and notifications run, the console waits for the database.`);
+    return true;
+  }
+
+  async #migrateWhenReachable(stores: Stores): Promise<void> {
+    const isDown = async (): Promise<boolean> => (await findDatabaseOutage(stores.databaseUrl)) !== undefined;
+    for (;;) {
+      while (!this.#closing && (await isDown())) await delay(DATABASE_RETRY_MS);
+      try {
+        await this.run('migrate', ['scripts/migrate.js'], stores);
+        this.#tell('The database is available and migrated.');
+        return;
+      } catch (error) {
+        // A second outage during the migration must not stop the running services.
+        if (this.#closing || !(await isDown())) throw error;
+      }
+    }
+  }
+
   async #startRedis(): Promise<string> {
     const folder = this.settings.TELLTALE_DEV_DIR;
     const redis = await startRedis(
@@ -140,7 +178,7 @@ export class Stack {
   }
 
   /** The one that the user named, else one of our own; undefined where Mosquitto is not installed. */
-  async #findBroker(redisUrl: string, databaseUrl: string): Promise<IngestBroker | undefined> {
+  async #findBroker(redisUrl: string, databaseUrl: string, useSavedLogins: boolean): Promise<IngestBroker | undefined> {
     const { MQTT_URL: url } = this.settings;
     if (url !== undefined) {
       this.#mqttUrl = withoutLogin(url);
@@ -150,7 +188,7 @@ export class Stack {
     const { TELLTALE_DEV_MQTT_PORT: port, TELLTALE_DEV_DIR: devDir } = this.settings;
     const logPath = this.logPath('mosquitto');
     const host = this.settings.TELLTALE_DEV_LAN_HOST === undefined ? undefined : ALL_INTERFACES;
-    const broker = await startBroker({ host, port, devDir, databaseUrl, logPath }, this.#openGuard());
+    const broker = await startBroker({ host, port, devDir, databaseUrl, logPath, useSavedLogins }, this.#openGuard());
     this.#keepRunning(broker.process);
     const { process: running, logins: target } = broker;
     const reload = () => !running.hasExited && tellBroker(running.pid);
@@ -159,7 +197,7 @@ export class Stack {
     return broker.ingest;
   }
 
-  async #startServices(stores: Stores): Promise<void> {
+  async #startServices(stores: Stores, isMigrationDeferred: boolean): Promise<void> {
     this.#tell('Starting the services...');
     const guard = this.#openGuard();
     const started: (StartedService & { readonly service: ServiceName })[] = [];
@@ -171,6 +209,7 @@ export class Stack {
       this.#keepRunning(each.running);
       started.push({ ...each, service });
     }
+    if (isMigrationDeferred) await this.#migrateWhenReachable(stores);
     for (const { untilReady } of started) await untilReady();
     for (const { service, running } of started) if (STAND_BACK.includes(service)) await standBack(running.pid);
   }
