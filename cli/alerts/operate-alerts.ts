@@ -22,7 +22,7 @@ interface ActionOptions extends OutputOptions {
 
 export async function acknowledgeAlert(alertId: string, options: ActionOptions): Promise<void> {
   const alert = await act(control.acknowledgeAlert, alertId, options);
-  tellDone(options, alert, `${options.by} looks after ${alertId}`);
+  tellDone(options, alert, `${options.by} acknowledged ${alertId}`);
 }
 
 export async function cancelAlert(alertId: string, options: ActionOptions): Promise<void> {
@@ -33,7 +33,7 @@ export async function cancelAlert(alertId: string, options: ActionOptions): Prom
 export async function releaseAlert(alertId: string, options: ActionOptions): Promise<void> {
   const release: typeof control.cancelAlert = (stores, actor, id) => control.releaseAlert(stores, actor, id);
   const alert = await act(release, alertId, options);
-  tellDone(options, alert, `${options.by} looks after ${alertId} no more`);
+  tellDone(options, alert, `${options.by} removed the acknowledgement of ${alertId}`);
 }
 
 export async function commentAlert(alertId: string, text: string, options: ActionOptions): Promise<void> {

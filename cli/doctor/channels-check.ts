@@ -5,10 +5,16 @@ import { ok, problem, warning, type Finding } from './finding.ts';
 /** A notifier takes what is due within a second. */
 const TAKEN_WITHIN_S = 60;
 
-/** Whether people are reached; nothing where nobody has added a channel. */
+/** Reports failing channels and a stalled notifier. No findings if no channel is in use. */
 export async function checkChannels(database: Pool): Promise<readonly Finding[]> {
-  const { rows } = await database.query<{ id: string; failure: string | null; needs_review: boolean; untaken: number }>(
-    `SELECT id, needs_review, CASE WHEN failing_since IS NOT NULL THEN failure END AS failure,
+  const { rows } = await database.query<{
+    id: string;
+    disabled: boolean;
+    failure: string | null;
+    needs_review: boolean;
+    untaken: number;
+  }>(
+    `SELECT id, disabled, needs_review, CASE WHEN failing_since IS NOT NULL THEN failure END AS failure,
        (SELECT count(*)::int FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL
           AND due_at < now() - ${TAKEN_WITHIN_S} * interval '1 second') AS untaken
      FROM channels c WHERE NOT disabled OR (${IS_FAILING}) ORDER BY id`,
@@ -16,6 +22,7 @@ export async function checkChannels(database: Pool): Promise<readonly Finding[]>
   const [first] = rows;
   if (first === undefined) return [];
   const failing = rows.filter(({ failure }) => failure !== null);
+  const enabled = rows.filter(({ disabled }) => !disabled).length;
   return [
     ...(first.untaken > 0
       ? [
@@ -26,11 +33,13 @@ export async function checkChannels(database: Pool): Promise<readonly Finding[]>
           ),
         ]
       : []),
-    ...failing.map(({ id, failure }) =>
+    ...failing.map(({ id, disabled, failure }) =>
       problem(
         'channels',
         `the channel ${id} delivers nothing: ${failure ?? ''}`,
-        `correct it with "telltale channels set ${id} <file>"`,
+        disabled
+          ? `fix the receiver, then run "telltale channels enable ${id}"`
+          : `correct it with "telltale channels set ${id} <file>"`,
       ),
     ),
     ...rows
@@ -43,7 +52,7 @@ export async function checkChannels(database: Pool): Promise<readonly Finding[]>
         ),
       ),
     ...(first.untaken === 0 && failing.length === 0
-      ? [ok('channels', `people are reached by ${rows.length} channels`)]
+      ? [ok('channels', `${enabled} ${enabled === 1 ? 'channel is' : 'channels are'} enabled, and none is failing`)]
       : []),
   ];
 }

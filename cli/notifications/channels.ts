@@ -73,8 +73,13 @@ export async function testChannel(
   { to, ...options }: OutputOptions & { readonly to?: string },
 ): Promise<void> {
   await withSealed(async (stores) => {
-    const { delivery: deliveryId } = takeOutcome(await tryChannel(stores, localOperator(), id, to));
     const { unconfirmed } = takeOutcome(await findChannel(stores, localOperator(), id));
+    const queued = await tryChannel(stores, localOperator(), id, to);
+    // The channel exists, so what was not found is the default recipient: the operating system user.
+    if (!queued.ok && queued.error.code === 'not-found' && to === undefined) {
+      throw new CommandFailure(`${id} has no recipients of its own: add --to <username>`, { code: 'not-found' });
+    }
+    const { delivery: deliveryId } = takeOutcome(queued);
     const success = unconfirmed
       ? `${id} accepted the test, but it also accepts messages that it cannot deliver: check that the test arrived`
       : `a test has arrived by ${id}`;

@@ -1,4 +1,4 @@
-import { deliveriesQuerySchema } from '../../contracts/api/notifications.ts';
+import { deliveriesQuerySchema, type Delivery } from '../../contracts/api/notifications.ts';
 import { listDeliveries as list } from '../../control/deliveries/list-deliveries.ts';
 import { repeatDelivery as repeat } from '../../control/deliveries/repeat-delivery.ts';
 import { parseInput } from '../../control/outcome.ts';
@@ -19,13 +19,30 @@ export async function listDeliveries({ json = false, ...choice }: DeliveryOption
   const query = takeOutcome(parseInput(deliveriesQuerySchema, choice));
   await withStores(async (stores) => {
     const { items } = takeOutcome(await list(stores, localOperator(), query));
-    const rows = items.map(({ id, created_at: at, alert, purpose, recipient, channel, state, reason }) => [
-      ...[id, at, alert?.headline ?? purpose, recipient?.handle ?? ''],
-      ...[channel.id, state, reason ?? ''],
-    ]);
-    const heads = ['delivery', 'at', 'what', 'who', 'channel', 'state', 'why'];
+    const rows = items.map((delivery) => {
+      const { id, alert, recipient, channel, state, reason } = delivery;
+      return [
+        ...[id, typeOf(delivery), channel.id, state, timeOf(delivery)],
+        ...[recipient?.handle ?? '', alert?.headline ?? '', reason ?? ''],
+      ];
+    });
+    const heads = ['delivery', 'type', 'channel', 'state', 'time', 'recipient', 'alert', 'reason'];
     tellResult({ json }, { deliveries: items }, items.length === 0 ? ['no messages'] : formatTable(heads, rows));
   });
+}
+
+const TRANSITION_LABELS = { raised: 'start', updated: 'update', cleared: 'all-clear', cancelled: 'cancellation' };
+
+function typeOf({ purpose, alert }: Delivery): string {
+  if (alert === null || (purpose !== 'alert' && purpose !== 'summary')) return purpose;
+  const label = TRANSITION_LABELS[alert.kind];
+  return purpose === 'summary' ? `${label} (summary)` : label;
+}
+
+/** When it reached its final state, or when its next attempt is due. */
+function timeOf({ due_at: dueAt, done_at: doneAt }: Delivery): string {
+  const time = (dueAt ?? doneAt ?? '').replace(/\.\d+Z$/, 'Z');
+  return dueAt === null ? time : `due ${time}`;
 }
 
 export async function repeatDelivery(id: string, options: OutputOptions): Promise<void> {

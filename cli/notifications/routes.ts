@@ -15,11 +15,11 @@ const ALL = { limit: 2000 };
 export async function listRoutes(options: OutputOptions): Promise<void> {
   await withStores(async (stores) => {
     const { items } = takeOutcome(await list(stores, localOperator(), ALL));
-    const rows = items.map(({ id, name, to, channels, alerts, disabled }) => [
-      ...[id, name, [...to.people, ...to.roles].join(', ')],
-      ...[channels.join(', '), String(alerts), disabled ? 'disabled' : ''],
+    const rows = items.map(({ id, name, to, channels, alerts, disabled, without_mails: unsubscribed }) => [
+      ...[id, disabled ? 'disabled' : 'enabled', name, [...to.people, ...to.roles].join(', ')],
+      ...[channels.join(', '), String(alerts), unsubscribed.join(', ')],
     ]);
-    const heads = ['route', 'name', 'tells', 'by', 'alerts in 30 days', ''];
+    const heads = ['route', 'state', 'name', 'recipients', 'channels', 'alerts in 30 days', 'unsubscribed from email'];
     tellResult(options, { routes: items }, items.length === 0 ? ['no routes'] : formatTable(heads, rows));
   });
 }

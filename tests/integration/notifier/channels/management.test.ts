@@ -180,5 +180,5 @@ test("a denied relay and a 410 are reported as problems, in the server's words",
     assert.match(problems, /410: decommissioned/);
   });
   assert.equal((await find('siren')).state, 'disabled');
-  assert.match(JSON.stringify(await checkChannels(database)), /siren delivers nothing/);
+  assert.match(JSON.stringify(await checkChannels(database)), /siren delivers nothing.+channels enable siren/);
 });

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { checkChannels } from '../../../cli/doctor/channels-check.ts';
+import { runTelltale } from '../../support/command-line.ts';
+import { eventually } from '../../support/eventually.ts';
+import { HookReceiver } from '../../support/hook-receiver.ts';
+import { MailServer } from '../../support/mail-server.ts';
+import { openNotifying, type Notifying } from '../../support/notifying.ts';
+
+let platform: Notifying;
+let siren: HookReceiver;
+before(async () => {
+  platform = await openNotifying();
+  siren = await new HookReceiver().start();
+  await platform.addChannel({ kind: 'webhook', name: 'Siren', url: siren.url });
+  await platform.addRoute({ id: 'siren', channels: ['siren'] });
+  await platform.startNotifier();
+});
+after(async () => {
+  await platform[Symbol.asyncDispose]();
+  await siren[Symbol.asyncDispose]();
+});
+
+async function run(...args: string[]): Promise<string> {
+  const { stdout, stderr } = await runTelltale(args, platform.settings);
+  return stdout + stderr;
+}
+
+test('doctor counts the enabled channels', async () => {
+  assert.match(
+    JSON.stringify(await checkChannels(platform.stores.database)),
+    /1 channel is enabled, and none is failing/,
+  );
+});
+
+test('alerts ack and alerts release say what they did', async () => {
+  const { alert_id: id } = await platform.tell('raised');
+  await eventually(() => assert.equal(siren.posts.length, 1));
+  assert.equal(await run('alerts', 'ack', id, '--by', 'maria'), `maria acknowledged ${id}\n`);
+  assert.equal(await run('alerts', 'release', id, '--by', 'maria'), `maria removed the acknowledgement of ${id}\n`);
+});
+
+test('deliveries list tells a start from an all-clear, and shows when a retry is due', async () => {
+  await using horn = await new HookReceiver().start();
+  await platform.addChannel({ kind: 'webhook', name: 'Horn', url: horn.url });
+  await platform.addRoute({ id: 'horn', channels: ['horn'], rules: ['flood'] });
+  horn.replies.push({ status: 204 }, { status: 503, headers: { 'retry-after': '3600' } });
+  await platform.tell('raised', { rule: 'flood' });
+  await eventually(() => assert.equal(horn.posts.length, 1));
+  await platform.tell('cleared', { rule: 'flood' });
+  await eventually(async () => {
+    const table = await run('deliveries', 'list', '--channel', 'horn');
+    assert.match(table, /start +horn +delivered +\d{4}-\S+Z /);
+    const [, due = ''] = /all-clear +horn +waiting +due (\S+Z) .*503/.exec(table) ?? [];
+    assert.ok(Date.parse(due) > Date.now(), table);
+  });
+});
+
+test('routes list shows the state and who has unsubscribed', async () => {
+  const { id } = await platform.addPerson('marta');
+  await platform.stores.database.query(`INSERT INTO stopped_mails (route_id, account_id) VALUES ('siren', $1)`, [id]);
+  assert.match(await run('routes', 'list'), /state .*unsubscribed from email\n[^]*siren +enabled .*marta\n/);
+  await run('routes', 'disable', 'siren');
+  assert.match(await run('routes', 'list'), /siren +disabled /);
+});
+
+test('channels test asks for --to if the channel has no recipients', async () => {
+  await using server = await new MailServer().start();
+  await platform.addMailChannel(server.port);
+  assert.match(await run('channels', 'test', 'mail'), /mail has no recipients of its own: add --to <username>/);
+  assert.match(await run('channels', 'test', 'mail', '--to', 'nobody'), /there is no account nobody/);
+  assert.doesNotMatch(await run('channels', 'test', 'missing'), /--to/);
+});
