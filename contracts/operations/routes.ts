@@ -68,7 +68,8 @@ export const routeSchema = z.strictObject({
     .array(
       z.strictObject({
         after_s: z.int().min(1).max(604_800),
-        to: audienceSchema,
+        /** Defaults to nobody, for channels with a fixed destination. Always stored: release 38b2dba requires it. */
+        to: audienceSchema.default(() => ({ people: [], roles: [] })),
         channels: channelsOfRoute.optional(),
       }),
     )

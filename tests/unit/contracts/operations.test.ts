@@ -277,7 +277,7 @@ testSchemas({
               { after: 1, within_s: 1, more: 1 },
             ],
           },
-          escalation: [[{ after_s: 0, to: {} }], [{ after_s: 1 }], [{ after_s: 1, to: {}, more: 1 }]],
+          escalation: [[{ after_s: 0, to: {} }], [{ to: {} }], [{ after_s: 1, to: {}, more: 1 }]],
           to: [{ people: ['Ana'] }, { roles: ['owner'] }, { more: 1 }],
         },
       ),
