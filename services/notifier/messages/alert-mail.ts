@@ -1,6 +1,7 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
 import { arrivalHead, type AlertNews } from './alert-news.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
+import { titleOf } from './describe-state.ts';
 import { formatTime, joinPresent } from './format.ts';
 import {
   button,
@@ -42,9 +43,16 @@ export interface MailFrame {
 
 /** Arrival times are clock times, not a countdown: an email may be read late. */
 export function writeAlertMail(news: AlertNews, frame: MailFrame): WrittenMail {
-  const { alert, title, severity } = news;
-  const subject = alert.status === 'Actual' && alert.state === 'active' ? `${title}, ${severity.toLowerCase()}` : title;
-  return { subject, text: writeText(news, frame), html: writeHtml(news, frame) };
+  return { subject: writeSubject(news, frame.language), text: writeText(news, frame), html: writeHtml(news, frame) };
+}
+
+function writeSubject({ alert, title, severity, reason }: AlertNews, language: Language): string {
+  if (alert.state !== 'active') return title;
+  const subject =
+    reason === 'reminder' || reason === 'escalation'
+      ? titleOf(alert, ALERT_TEXTS[language].subjectPrefixes[reason], language)
+      : title;
+  return alert.status === 'Actual' ? `${subject}, ${severity.toLowerCase()}` : subject;
 }
 
 function writeText(news: AlertNews, { language, timeZone, sentMs, reason, leaveUrl }: MailFrame): string {

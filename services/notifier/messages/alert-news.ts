@@ -57,6 +57,8 @@ export interface NewsContext extends Locale {
 
 /** S waves cross the largest listed area, 400 km, in about two minutes. */
 const WAVES_TRAVEL_MS = 180_000;
+/** Rule kinds whose evidence is a value, which could be mistaken for the current one after the alert has ended. */
+const VALUE_RULE_KINDS: ReadonlySet<string> = new Set(['threshold', 'rate', 'deviation']);
 
 export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: NewsContext): AlertNews {
   const { language, publicUrl, kind, reason, nowMs, lateByMs } = context;
@@ -78,7 +80,7 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
     alert,
     kind,
     reason,
-    title: titleOf(alert, outcome, language),
+    title: titleOf(alert, outcome && texts.outcomes[outcome], language),
     urgency: urgencyOf(alert, { isEarthquake: earthquake !== undefined, isStale: hasPassed && lateByMs > 0 }),
     severity: TEXTS[language].severities[alert.severity],
     outcome: outcome && texts.outcomes[outcome],
@@ -100,9 +102,12 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
 
 function proofOf(alert: RecipientAlert, { end, measurement }: AlertFacts, context: NewsContext): string | undefined {
   if (end?.cause === 'false-alarm') return undefined;
+  const { language, nowMs } = context;
+  const evidence = measurement ? describeMeasurement(measurement, context, nowMs) : describeQuorum(alert, language);
+  const isPeakValue = end !== undefined && VALUE_RULE_KINDS.has(measurement?.ruleKind ?? '');
   const sentences = [
-    measurement ? describeMeasurement(measurement, context, context.nowMs) : describeQuorum(alert, context.language),
-    end?.cause === 'resolved' ? describeRecovery(alert, context.language) : undefined,
+    end?.cause === 'resolved' ? describeRecovery(alert, language) : undefined,
+    isPeakValue && evidence !== undefined ? ALERT_TEXTS[language].atPeak(evidence) : evidence,
   ];
   return withoutControls(joinPresent(sentences, ' ')) || undefined;
 }

@@ -11,6 +11,7 @@ const en = {
     unwatched: 'No longer monitored',
     lost: 'Status unknown',
   },
+  subjectPrefixes: { reminder: 'Reminder', escalation: 'Unacknowledged' },
   resolved: 'This alert is over.',
   missed: 'This alert began and ended before you were notified.',
   cancelledByOperator: 'This was a false alarm: an operator cancelled it.',
@@ -42,7 +43,8 @@ const en = {
     beyond: (limit: string) => `, outside ±${limit}.`,
     unknown: (limit: string) => ` (threshold: ${limit}).`,
   },
-  recovered: (value: string) => `It recovered to ${value}.`,
+  recovered: (value: string) => `The value recovered to ${value}.`,
+  atPeak: (measurement: string) => `At peak severity: ${measurement}`,
   silent: (device: string, time: string, limit: string) =>
     `${device} sent no readings for more than ${limit} after ${time}.`,
   geofence: (device: string, when: 'inside' | 'outside', zone: string | undefined) =>
@@ -67,6 +69,7 @@ const es: typeof en = {
     unwatched: 'Ya no se supervisa',
     lost: 'Estado desconocido',
   },
+  subjectPrefixes: { reminder: 'Recordatorio', escalation: 'Sin reconocer' },
   resolved: 'Esta alerta ha terminado.',
   missed: 'Esta alerta empezó y terminó antes de que se te notificara.',
   cancelledByOperator: 'Fue una falsa alarma: un operador la canceló.',
@@ -97,7 +100,8 @@ const es: typeof en = {
     beyond: (limit) => `, fuera de ±${limit}.`,
     unknown: (limit) => ` (umbral: ${limit}).`,
   },
-  recovered: (value) => `Volvió a ${value}.`,
+  recovered: (value) => `El valor volvió a ${value}.`,
+  atPeak: (measurement) => `En la gravedad máxima: ${measurement}`,
   silent: (device, time, limit) => `${device} no envió lecturas durante más de ${limit} desde las ${time}.`,
   geofence: (device, when, zone) =>
     `${device} indicó una posición ${when === 'inside' ? 'dentro' : 'fuera'} de la zona ${zone ?? 'supervisada'}.`,

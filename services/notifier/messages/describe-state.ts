@@ -13,13 +13,13 @@ export const outcomeOf = ({ cause }: AlertEnd, reason: SendReason): Outcome =>
   cause === 'resolved' && reason === 'missed' ? 'missed' : cause;
 
 /** `Exercise: Resolved: Too warm: Freezer 2`. Whether it is real always comes first. */
-export function titleOf(alert: RecipientAlert, outcome: Outcome | undefined, language: Language): string {
+export function titleOf(alert: RecipientAlert, prefix: string | undefined, language: Language): string {
   const texts = ALERT_TEXTS[language];
   const { status, headline, near, wave } = alert;
   const device = isFullAlert(alert) ? alert.device : null;
   const parts = [
     status === 'Actual' ? undefined : wordOf(status, language),
-    outcome && texts.outcomes[outcome],
+    prefix,
     device === null && wave !== null && near !== null ? texts.near(headline, near.name) : headline,
     device?.name,
   ];
@@ -46,8 +46,10 @@ export function describeEnd(end: AlertEnd, reason: SendReason, language: Languag
 export function describeCourse(alert: RecipientAlert, end: AlertEnd, began: string, language: Language): string {
   const texts = ALERT_TEXTS[language];
   if (end.cause === 'false-alarm') return texts.began(began);
+  // A quorum starts and ends at the event times of its triggers, which says nothing about how long it was active.
+  const isQuorum = !isFullAlert(alert) || alert.rule.kind === 'quorum';
   const start =
-    end.cause === 'resolved' && alert.ended_at !== null
+    end.cause === 'resolved' && !isQuorum && alert.ended_at !== null
       ? texts.lasted(formatDuration(Math.max(0, Date.parse(alert.ended_at) - Date.parse(alert.began_at))), began)
       : texts.began(began);
   return `${start} ${texts.peak(TEXTS[language].severities[end.peakSeverity])}`;

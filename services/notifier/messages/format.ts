@@ -56,6 +56,8 @@ const UNIT_SYMBOLS: ReadonlyMap<string, string> = new Map([
   ['m/s2', 'm/s²'],
   ['Cel', '°C'],
   ['%RH', '%'],
+  // SenML's unit for a dimensionless ratio.
+  ['/', ''],
 ]);
 
 export const unitSymbol = (unit: string): string => UNIT_SYMBOLS.get(unit) ?? unit;
@@ -64,7 +66,7 @@ export const unitSymbol = (unit: string): string => UNIT_SYMBOLS.get(unit) ?? un
 export function formatValue(value: number, unit: string | null, language: Language, digits: number): string {
   const maximumSignificantDigits = Math.min(21, Math.max(digits, Math.abs(value).toFixed(0).length));
   const number = value.toLocaleString(language, { maximumSignificantDigits });
-  return unit === null ? number : `${number} ${unitSymbol(unit)}`;
+  return joinPresent([number, unitSymbol(unit ?? '')], ' ');
 }
 
 /** User text must not add lines to a message, or headers to an email. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { endAsLost } from '../../../../core/notifications/tracked-alert.ts';
 import { summaryTitle } from '../../../../services/notifier/messages/alert-news.ts';
-import { formatMoment } from '../../../../services/notifier/messages/format.ts';
+import { formatMoment, formatValue } from '../../../../services/notifier/messages/format.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
 
 const COMMON = { id: 'mains', version: 1, severity: 'Minor', headline: 'Low voltage', scope: { metrics: ['v'] } };
@@ -83,8 +83,8 @@ test('an all-clear gives the duration and the peak, and asks for nothing', async
   const { news, mail } = await assertSays(
     track(...RECOVERED),
     { rule, reason: 'resolved' },
-    /is over\.\n.+ lasted 5 min 12 s\. Peak severity: Extreme\.\nMains meter measured 150 V, below 180 V\. It recovered to 230 V\./,
-    /^Resuelta: .+ha terminado\..+duró 5 min 12 s\. Gravedad máxima: Extrema\..+150 V/s,
+    /is over\.\n.+ lasted 5 min 12 s\. Peak severity: Extreme\.\nThe value recovered to 230 V\. At peak severity: Mains meter measured 150 V, below 180 V\./,
+    /^Resuelta: .+ha terminado\..+duró 5 min 12 s\. Gravedad máxima: Extrema\.\nEl valor volvió a 230 V\. En la gravedad máxima: .+150 V/s,
   );
   assert.equal(mail.subject, 'Resolved: Low voltage: Mains meter');
   assert.equal(news.urgency, 'quiet');
@@ -144,6 +144,28 @@ test('a late message says so and stays loud while its condition holds; a reminde
     (await compose(alert, { rule, reason: 'reminder' })).news.remark,
     'It is still active and unacknowledged.',
   );
+});
+
+test('reminders and escalations have their own subjects, and an exercise still says so first', async () => {
+  const subject = async (setting: Setting, change = {}) =>
+    (await compose(track({ ...reading(205.2), ...change }), { rule, ...setting })).mail.subject;
+  assert.equal(await subject({}), 'Low voltage: Mains meter, minor');
+  assert.equal(await subject({ reason: 'reminder' }), 'Reminder: Low voltage: Mains meter, minor');
+  assert.equal(await subject({ reason: 'escalation' }), 'Unacknowledged: Low voltage: Mains meter, minor');
+  assert.match(await subject({ reason: 'reminder', language: 'es' }), /^Recordatorio: /);
+  assert.match(await subject({ reason: 'escalation', language: 'es' }), /^Sin reconocer: /);
+  assert.match(await subject({ reason: 'reminder' }, { status: 'Exercise' }), /^Exercise: Reminder: /);
+});
+
+test('a ratio has no unit symbol', () => {
+  assert.equal(formatValue(0.5, '/', 'en', 3), '0.5');
+});
+
+test('the all-clear of a quorum gives no duration', async () => {
+  const alert = track({ rule_kind: 'quorum', headline: 'Earthquake' }, { kind: 'cleared' });
+  const { news } = await compose(alert, { reason: 'resolved' });
+  assert.match(news.course ?? '', /^It began at .+\. Peak severity: Minor\.$/);
+  assert.doesNotMatch(news.text, /lasted/);
 });
 
 test('a time has its date unless it is today for the recipient', () => {
