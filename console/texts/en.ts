@@ -26,7 +26,7 @@ export const en = {
     names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`,
   more: (names: string, others: number) => (others === 0 ? names : `${names} and ${others} more`),
 
-  ...telling(span),
+  ...telling(),
 
   severity: {
     Extreme: 'Extreme',

@@ -31,7 +31,7 @@ export const es: Texts = {
   },
   more: (names, others) => (others === 0 ? names : `${names} y ${others} más`),
 
-  ...telling(span),
+  ...telling(),
 
   severity: {
     Extreme: 'Extrema',

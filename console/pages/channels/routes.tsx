@@ -121,7 +121,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   const {
     id,
     version,
-    disabled: _disabled,
+    disabled: isDisabled,
     alerts,
     without_mails: withoutMails,
     read_only: isShared,
@@ -144,11 +144,13 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   const remove = async (): Promise<void> => {
     try {
       await ask(z.unknown(), path, { method: 'DELETE' });
-      tell(t.removed, () => {
+      const undo = (): void => {
         void ask(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...saved } })
           .catch(tellFailure)
           .finally(reload);
-      });
+      };
+      // The API creates routes enabled, so undo would make a disabled route live.
+      tell(t.removed, isDisabled ? undefined : undo);
     } catch (error) {
       tellFailure(error);
     }
@@ -156,6 +158,11 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   };
   return (
     <div class={`route${isChanged ? ' changed' : ''}`}>
+      {(saved.name !== '' || isDisabled) && (
+        <p class="title">
+          {saved.name !== '' && <b>{saved.name}</b>} {isDisabled && <strong class="disabled">{t.disabled}</strong>}
+        </p>
+      )}
       <p class="sentence">
         <Slots
           route={route}

@@ -32,7 +32,7 @@ export function readSentence(route: Route): Sentence {
     hours: readHours(schedule),
     who: readAudience(to),
     by: channels.length === 1 ? (channels[0] ?? '') : OTHER,
-    wait: step === undefined ? '' : others.length > 0 || step.after_s % 60 !== 0 ? OTHER : String(step.after_s / 60),
+    wait: step === undefined ? '' : others.length > 0 ? OTHER : String(step.after_s / 60),
     next: step === undefined ? 'admin' : readAudience(step.to),
   };
 }
@@ -41,7 +41,7 @@ function readHours(schedule: Route['schedule']): string {
   if (schedule === undefined) return '';
   const [window, ...others] = schedule.windows;
   const found = Object.entries(HOURS).find(
-    ([, { from, to }]) => window?.from === from && window.to === to && window.days.length === ALL_DAYS.length,
+    ([, { from, to }]) => window?.from === from && window.to === to && new Set(window.days).size === ALL_DAYS.length,
   );
   return others.length === 0 ? (found?.[0] ?? OTHER) : OTHER;
 }
@@ -81,8 +81,8 @@ export function changePart(route: Route, part: Part, value: string, timeZone: st
       return { ...route, channels: [value] };
     case 'wait': {
       if (value === '') return { ...route, escalation: [] };
-      const [{ to } = { to: writeAudience('admin') }] = route.escalation;
-      return { ...route, escalation: [{ after_s: Number(value) * 60, to }] };
+      const [step = { to: writeAudience('admin') }] = route.escalation;
+      return { ...route, escalation: [{ ...step, after_s: Math.round(Number(value) * 60) }] };
     }
     case 'next': {
       const [step = { after_s: 300 }] = route.escalation;

@@ -1,6 +1,7 @@
 import type { Route } from '../../../contracts/operations/routes.ts';
 import { texts, type Texts } from '../../texts/texts.ts';
 import type { Choices } from './choices.ts';
+import { RouteDescription } from './describe-route.ts';
 import { OTHER, QUAKES, readSentence, WAITS_MIN, type Part } from './sentence.ts';
 
 interface SlotsProps {
@@ -15,29 +16,47 @@ interface SlotsProps {
 export function Slots({ route, saved, choices, disabled, change }: SlotsProps) {
   const t = texts.value;
   const [sentence, before] = [readSentence(route), readSentence(saved)];
+  const description = new RouteDescription(route, choices, t);
+  const [step] = route.escalation;
   const slot = (part: Part) => (
     <Slot
       part={part}
       disabled={disabled}
       value={sentence[part]}
       isNew={sentence[part] !== before[part]}
-      options={optionsOf(part, route, choices, t)}
+      options={optionsOf(part, route, description, choices, t)}
       change={(value) => change(part, value)}
     />
   );
   return (
     <>
       {slot('severity')} {t.routes.in} {slot('zone')}, {slot('hours')}
-      {t.routes.to} {slot('who')} {t.routes.by} {slot('by')}
-      {route.summary_at !== undefined && t.routes.daily(route.summary_at)}
-      {t.routes.after} {slot('wait')}
-      {sentence.wait !== '' && (
+      {route.schedule !== undefined && ` (${route.schedule.time_zone})`},{' '}
+      {description.usesAudience() && (
         <>
-          {' '}
-          {t.routes.withoutAnswer} {slot('next')}
+          {t.routes.to} {slot('who')}{' '}
         </>
       )}
-      .
+      {t.routes.by} {slot('by')}. {/* The notifier does not escalate a route with a daily summary. */}
+      {route.summary_at === undefined && (
+        <>
+          {slot('wait')}
+          {step !== undefined && sentence.wait !== OTHER && (
+            <>
+              {description.usesAudience(step.channels) && (
+                <>
+                  {' '}
+                  {t.routes.to} {slot('next')}
+                </>
+              )}
+              {(step.channels !== undefined || !description.usesAudience()) &&
+                ` ${t.routes.by} ${description.channels(step.channels)}`}
+            </>
+          )}
+          {step !== undefined && `, ${t.routes.unlessAcknowledged}`}.{' '}
+        </>
+      )}
+      {description.notes().join(' ')}
     </>
   );
 }
@@ -53,54 +72,75 @@ interface SlotProps {
   readonly change: (value: string) => void;
 }
 
+/** A select cannot wrap, and a longer label would be cut off on a phone. */
+const MAX_SELECT_LENGTH = 26;
+
 function Slot({ part, value, isNew, options, disabled, change }: SlotProps) {
   const t = texts.value.routes;
+  const label = options.find(([option]) => option === value)?.[1] ?? '';
+  const isLong = label.length > MAX_SELECT_LENGTH;
   return (
-    <select
-      class={`slot${isNew ? ' new' : ''}`}
-      aria-label={t.parts[part]}
-      value={value}
-      disabled={disabled}
-      onChange={(event) => change(event.currentTarget.value)}
-    >
-      {options.map(([option, text]) => (
-        <option key={option} value={option}>
-          {text}
-        </option>
-      ))}
-    </select>
+    <>
+      {isLong && <b class={`slot-text${isNew ? ' new' : ''}`}>{label}</b>}
+      {!(isLong && disabled) && (
+        <select
+          class={`slot${isLong ? ' compact' : isNew ? ' new' : ''}`}
+          aria-label={t.parts[part]}
+          value={value}
+          disabled={disabled}
+          onChange={(event) => change(event.currentTarget.value)}
+        >
+          {options.map(([option, text]) => (
+            <option key={option} value={option}>
+              {text}
+            </option>
+          ))}
+        </select>
+      )}
+    </>
   );
 }
 
-/** With what it is now, where that is none of the usual ones. */
-function optionsOf(part: Part, route: Route, choices: Choices, t: Texts): Options {
-  const usual = usualOptions(part, choices, t);
+/** The standard options, plus the current value if it is not among them. */
+function optionsOf(part: Part, route: Route, description: RouteDescription, choices: Choices, t: Texts): Options {
+  const standard = standardOptions(part, route, description, choices, t);
   const value = readSentence(route)[part];
-  if (usual.some(([option]) => option === value)) return usual;
-  if (part === 'wait' && value !== OTHER) return [...usual, [value, t.routes.minutes(Number(value))]];
-  const names = value === OTHER ? severalOf(part, route, choices, t) : [value.replace(/^@/, '')];
-  return [...usual, [value, names.length === 0 ? t.routes.other : t.and(names)]];
+  if (standard.some(([option]) => option === value)) return standard;
+  return [...standard, [value, currentLabel(part, value, route, description, t)]];
 }
 
-/** What stands together where a list has one at a time. */
-function severalOf(part: Part, { rules, zones, to, channels }: Route, choices: Choices, t: Texts): readonly string[] {
-  const named = (ids: readonly string[], all: readonly { readonly id: string; readonly name: string }[]) =>
-    ids.map((id) => all.find((each) => each.id === id)?.name ?? id);
+function currentLabel(part: Part, value: string, route: Route, description: RouteDescription, t: Texts): string {
+  const [step] = route.escalation;
   switch (part) {
     case 'severity':
-      return rules ?? [];
+      return description.filter();
     case 'zone':
-      return named(zones ?? [], choices.zones);
-    case 'by':
-      return named(channels, choices.channels);
+      return description.zones();
+    case 'hours':
+      return description.schedule();
     case 'who':
-      return [...to.roles.map((role) => t.routes.roles[role]), ...to.people];
-    default:
-      return [];
+      return description.audience(route.to);
+    case 'by':
+      return description.channels();
+    case 'wait':
+      return value === OTHER ? description.escalation() : waitLabel(step?.after_s ?? 0, description, t);
+    case 'next':
+      return description.audience(step?.to ?? NOBODY, step?.channels);
   }
 }
 
-function usualOptions(part: Part, { channels, zones, people }: Choices, t: Texts): Options {
+const NOBODY: Route['to'] = { people: [], roles: [] };
+
+const waitLabel = (seconds: number, description: RouteDescription, { routes }: Texts): string =>
+  routes.escalate(routes.after(description.duration(seconds)));
+
+function standardOptions(
+  part: Part,
+  route: Route,
+  description: RouteDescription,
+  { channels, zones, people }: Choices,
+  t: Texts,
+): Options {
   const { routes } = t;
   switch (part) {
     case 'severity':
@@ -123,12 +163,15 @@ function usualOptions(part: Part, { channels, zones, people }: Choices, t: Texts
     case 'next':
       return [
         ...(['viewer', 'operator', 'admin'] as const).map((role) => [role, routes.roles[role]] as const),
-        ...people.map(({ handle, name }) => [`@${handle}`, name] as const),
-        ['', routes.nobody],
+        ...people.map(({ handle, name }) => [`@${handle}`, name || handle] as const),
+        ['', description.audience(NOBODY, part === 'next' ? route.escalation[0]?.channels : undefined)],
       ];
     case 'by':
-      return channels.map(({ id, name }) => [id, name]);
+      return channels.map(({ id }) => [id, description.channels([id])]);
     case 'wait':
-      return [['', routes.never], ...WAITS_MIN.map((minutes) => [String(minutes), routes.minutes(minutes)] as const)];
+      return [
+        ['', routes.never],
+        ...WAITS_MIN.map((minutes) => [String(minutes), waitLabel(minutes * 60, description, t)] as const),
+      ];
   }
 }

@@ -1,9 +1,7 @@
-import type { Span } from '../../format/times.ts';
-
 const many = (count: number, one: string, others: string): string => (count === 1 ? one : others);
 
 /** Who is told of what, by what, and whether it arrived. */
-export const telling = (span: (of: Span) => string) => ({
+export const telling = () => ({
   push: {
     here: 'Notify me in this browser',
     on: 'Notifications are on in this browser',
@@ -166,8 +164,8 @@ export const telling = (span: (of: Span) => string) => ({
       hours: 'Hours',
       who: 'Who',
       by: 'Channel',
-      wait: 'How long',
-      next: 'Who is next',
+      wait: 'Escalation',
+      next: 'Escalation recipients',
     },
     every: 'Every alert',
     quakes: 'Every earthquake',
@@ -177,16 +175,37 @@ export const telling = (span: (of: Span) => string) => ({
     anyHour: 'at any hour',
     day: 'from 07:00 to 22:00',
     night: 'from 22:00 to 07:00',
-    to: ', to',
+    to: 'to',
     nobody: 'nobody',
-    roles: { viewer: 'everybody', operator: 'all operators', admin: 'all admins' },
+    roles: { viewer: 'everybody', operator: 'operators and admins', admin: 'all admins' },
     by: 'by',
-    daily: (time: string) => `, once a day at ${time}`,
-    after: '; after',
-    never: 'no time',
-    minutes: (count: number) => span({ count, unit: 'min' }),
-    withoutAnswer: 'without an answer to',
-    other: 'as it is set',
+    or: (names: readonly string[]) => new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names),
+    disabled: 'Disabled: this route sends no new alerts',
+    ofType: (types: string) => `of type ${types}`,
+    earthquakeType: 'Earthquake',
+    fromRule: (rules: string) => `from rule ${rules}`,
+    days: { mon: 'Mon', tue: 'Tue', wed: 'Wed', thu: 'Thu', fri: 'Fri', sat: 'Sat', sun: 'Sun' },
+    dayRange: (first: string, last: string) => `${first} to ${last}`,
+    everyDay: 'every day',
+    allDay: 'all day',
+    hours: (from: string, to: string) => `from ${from} to ${to}`,
+    channelRecipients: 'the channel’s recipients',
+    disabledChannel: (name: string) => `${name} (disabled)`,
+    fallback: (earlier: string, name: string) => `${earlier}, then ${name} if that fails`,
+    never: 'No escalation',
+    escalate: (steps: string) => `Escalate ${steps}`,
+    after: (time: string) => `after ${time}`,
+    unlessAcknowledged: 'unless acknowledged',
+    reminders: (time: string) => `Reminders every ${time} until acknowledged.`,
+    noReminders: (time: string) => `Reminders (every ${time}) are not sent to machine channels.`,
+    daily: (time: string, zone: string) =>
+      `Sent as a daily summary at ${time} (${zone}), without escalation or reminders.`,
+    notSummarised: (channels: string) => `Alerts by ${channels} are sent individually.`,
+    fixedDestination: (channels: string) => `Messages by ${channels} go to the channel’s own recipients.`,
+    skipped: (channels: string) => `Skips ${channels}, because the route names no recipients.`,
+    statuses: { Actual: 'real alerts', Exercise: 'exercises', Test: 'tests' },
+    appliesTo: (statuses: string) => `Applies to ${statuses}.`,
+    appliesOnlyTo: (statuses: string) => `Applies only to ${statuses}.`,
   },
   drills: {
     title: 'Drills',

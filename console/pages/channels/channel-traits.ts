@@ -1,0 +1,11 @@
+import type { Channel } from '../../../contracts/api/notifications.ts';
+
+// These mirror `traits` of the channel types in services/notifier/channels, which the API does not expose.
+
+/** Whether the channel sends to a fixed destination instead of the accounts that a route names. */
+export const hasOwnRecipients = ({ kind, settings }: Channel): boolean =>
+  kind === 'email' ? (settings.recipients ?? 0) > 0 : kind !== 'push';
+
+/** Whether the receiver is a program that keeps alert state. It gets no reminders or summaries. */
+export const isMachineChannel = ({ kind, settings: { preset = 'standard' } }: Channel): boolean =>
+  kind === 'pagerduty' || (kind === 'webhook' && (preset === 'standard' || preset === 'home-assistant'));

@@ -1,0 +1,134 @@
+import type { Channel } from '../../../contracts/api/notifications.ts';
+import type { Audience, Route } from '../../../contracts/operations/routes.ts';
+import type { Texts } from '../../texts/en.ts';
+import { hasOwnRecipients, isMachineChannel } from './channel-traits.ts';
+import type { Choices } from './choices.ts';
+
+const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
+const ROLES = ['viewer', 'operator', 'admin'] as const;
+
+const nameOf = (id: string, all: readonly { readonly id: string; readonly name: string }[]): string =>
+  all.find((each) => each.id === id)?.name ?? id;
+
+const isEmpty = ({ people, roles }: Audience): boolean => people.length + roles.length === 0;
+
+/** Phrases for any stored route, including values that only the API can set. */
+export class RouteDescription {
+  readonly #route: Route;
+  readonly #choices: Choices;
+  readonly #t: Texts;
+
+  constructor(route: Route, choices: Choices, t: Texts) {
+    this.#route = route;
+    this.#choices = choices;
+    this.#t = t;
+  }
+
+  filter(): string {
+    const { min_severity: severity, kinds, rules } = this.#route;
+    const { routes: t, rule } = this.#t;
+    const types = kinds?.map((kind) => (kind === 'quorum' ? t.earthquakeType : (rule.kinds[kind] ?? kind)));
+    return [
+      severity === undefined ? t.every : t.above(this.#t.severity[severity]),
+      types && t.ofType(t.or(types)),
+      rules && t.fromRule(t.or(rules)),
+    ]
+      .filter(Boolean)
+      .join(' ');
+  }
+
+  zones(): string {
+    return this.#t.routes.or((this.#route.zones ?? []).map((id) => nameOf(id, this.#choices.zones)));
+  }
+
+  schedule(): string {
+    const { and, routes: t } = this.#t;
+    const windows = (this.#route.schedule?.windows ?? []).map(({ days, from, to }) => {
+      const sorted = DAYS.filter((day) => days.includes(day));
+      const names = sorted.map((day) => t.days[day]);
+      const isRange = sorted.length > 2 && DAYS.join().includes(sorted.join());
+      const listed = isRange ? t.dayRange(names[0] ?? '', names.at(-1) ?? '') : names.join(', ');
+      const hours = from === '00:00' && to === '24:00' ? t.allDay : t.hours(from, to);
+      return `${sorted.length === DAYS.length ? t.everyDay : listed} ${hours}`;
+    });
+    return and(windows);
+  }
+
+  /** A role includes the roles above it, so only the lowest is named. */
+  audience(to: Audience, channels = this.#route.channels): string {
+    const { and, routes: t } = this.#t;
+    if (isEmpty(to)) return this.#find(channels).some(hasOwnRecipients) ? t.channelRecipients : t.nobody;
+    const role = ROLES.find((each) => to.roles.includes(each));
+    const names = to.people.map(
+      (handle) => this.#choices.people.find((each) => each.handle === handle)?.name || handle,
+    );
+    return and(role === undefined ? names : [...names, t.roles[role]]);
+  }
+
+  /** False if every channel has a fixed destination, so that the audience has no effect. */
+  usesAudience(ids = this.#route.channels): boolean {
+    const channels = this.#find(ids);
+    return channels.length < ids.length || !channels.every(hasOwnRecipients);
+  }
+
+  channels(ids = this.#route.channels): string {
+    const { and, routes: t } = this.#t;
+    const names = ids.map((id) => {
+      const channel = this.#choices.channels.find((each) => each.id === id);
+      return channel?.disabled === true ? t.disabledChannel(channel.name) : (channel?.name ?? id);
+    });
+    return this.#route.every_channel ? and(names) : names.reduce((earlier, name) => t.fallback(earlier, name));
+  }
+
+  /** All steps, in the order in which they fall due. */
+  escalation(): string {
+    const t = this.#t.routes;
+    const steps = this.#route.escalation
+      .toSorted((a, b) => a.after_s - b.after_s)
+      .map(({ after_s: afterS, to, channels }) => {
+        const audience = this.usesAudience(channels) ? ` ${t.to} ${this.audience(to, channels)}` : '';
+        const by = channels !== undefined || audience === '' ? ` ${t.by} ${this.channels(channels)}` : '';
+        return `${t.after(this.duration(afterS))}${audience}${by}`;
+      });
+    return t.escalate(steps.join('; '));
+  }
+
+  /** Exact, unlike `spanOf`, which rounds. */
+  duration(seconds: number): string {
+    const { span } = this.#t;
+    if (seconds % 86_400 === 0) return span({ count: seconds / 86_400, unit: 'days' });
+    if (seconds % 3600 === 0) return span({ count: seconds / 3600, unit: 'h' });
+    return span(seconds % 60 === 0 ? { count: seconds / 60, unit: 'min' } : { count: seconds, unit: 's' });
+  }
+
+  /** Sentences for the settings that have no slot. */
+  notes(): readonly string[] {
+    const { status, summary_at: summaryAt, remind_every_s: remindS, time_zone: timeZone, to } = this.#route;
+    const { and, routes: t } = this.#t;
+    const channels = this.#find(this.#route.channels);
+    const names = (some: readonly Channel[]): string => and(some.map(({ name }) => name));
+    const machines = channels.filter(isMachineChannel);
+    const fixed = channels.filter(hasOwnRecipients);
+    const personal = channels.filter((channel) => !hasOwnRecipients(channel));
+    const reachesPeople = machines.length < this.#route.channels.length;
+    const notes: string[] = [];
+    if (summaryAt !== undefined) {
+      if (reachesPeople) notes.push(t.daily(summaryAt, timeZone));
+      if (reachesPeople && machines.length > 0) notes.push(t.notSummarised(names(machines)));
+    } else if (remindS !== undefined) {
+      notes.push(reachesPeople ? t.reminders(this.duration(remindS)) : t.noReminders(this.duration(remindS)));
+    }
+    if (fixed.length > 0 && personal.length > 0) {
+      notes.push(isEmpty(to) ? t.skipped(names(personal)) : t.fixedDestination(names(fixed)));
+    }
+    if (status.some((each) => each !== 'Actual')) {
+      const listed = and([...new Set(status)].map((each) => t.statuses[each]));
+      notes.push(status.includes('Actual') ? t.appliesTo(listed) : t.appliesOnlyTo(listed));
+    }
+    return notes;
+  }
+
+  #find(ids: readonly string[]): readonly Channel[] {
+    return ids.flatMap((id) => this.#choices.channels.find((each) => each.id === id) ?? []);
+  }
+}
