@@ -6,6 +6,7 @@ import { ask } from '../../api/api.ts';
 import { Dialog } from '../../pieces/dialog.tsx';
 import { texts } from '../../texts/texts.ts';
 import { ChannelFields } from './channel-fields.tsx';
+import { isMachineChannel } from './channel-traits.ts';
 import { readChannel } from './read-channel.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
@@ -32,6 +33,7 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
     await ask(channelSchema, path, { method: 'PATCH', body });
     saved(null);
   };
+  const isMachine = channel !== null && isMachineChannel(channel);
   if (isDeleting && channel !== null) {
     const remove = async (): Promise<void> => {
       await ask(z.unknown(), path, { method: 'DELETE' });
@@ -41,7 +43,7 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
       <Dialog
         key="delete"
         title={t.deleteTitle(channel.name)}
-        hint={t.deleteHint}
+        hint={isMachine ? `${t.deleteMachineHint} ${t.deleteHint}` : t.deleteHint}
         action={t.delete}
         run={remove}
         closed={closed}
@@ -91,6 +93,7 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
           <input type="checkbox" name="reviewed" /> {t.confirm}
         </label>
       )}
+      {isMachine && <p>{t.disableMachineHint}</p>}
       {channel !== null && (
         <button type="button" class="link delete" onClick={() => setDeleting(true)}>
           {t.delete}

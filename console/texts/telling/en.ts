@@ -139,7 +139,10 @@ export const telling = () => ({
     byDefault: 'default',
     delete: 'Delete channel',
     deleteTitle: (name: string) => `Delete ${name}?`,
-    deleteHint: 'Its delivery history is deleted too. Remove it from all routes first.',
+    disableMachineHint:
+      'While this channel is disabled, a receiver that holds an active alert is not notified of its end. It gets the end only once the channel is enabled again.',
+    deleteMachineHint: 'A receiver that holds an active alert will never get its end: reset it there yourself.',
+    deleteHint: 'The delivery history is deleted too. Remove the channel from all routes first.',
   },
   routes: {
     heading: 'Who is told',

@@ -137,7 +137,10 @@ export const telling = (): ReturnType<typeof english> => ({
     byDefault: 'predeterminado',
     delete: 'Eliminar canal',
     deleteTitle: (name) => `¿Eliminar ${name}?`,
-    deleteHint: 'También se elimina su historial de entregas. Quítelo antes de todas las rutas.',
+    disableMachineHint:
+      'Mientras este canal esté desactivado, un receptor con una alerta activa no recibe su fin. Solo lo recibe cuando el canal se activa de nuevo.',
+    deleteMachineHint: 'Un receptor con una alerta activa nunca recibirá su fin: restablézcalo manualmente.',
+    deleteHint: 'También se elimina el historial de entregas. Quite antes el canal de todas las rutas.',
   },
   routes: {
     heading: 'A quién se avisa',

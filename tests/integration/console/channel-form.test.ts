@@ -9,6 +9,7 @@ import {
   openConsoleBrowser,
   press,
   says,
+  textOf,
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -41,10 +42,16 @@ async function save(fields: object): Promise<void> {
   await page.waitForSelector('dialog [name=name]', { hidden: true });
 }
 
-async function remove(name: string): Promise<void> {
+async function remove(name: string, isMachine = false): Promise<void> {
   await press(page, name);
+  await says(page, 'Delete channel');
+  assert.equal(
+    (await textOf(page, 'dialog')).includes('gets the end only once the channel is enabled again'),
+    isMachine,
+  );
   await press(page, 'Delete channel');
   await says(page, `Delete ${name}?`);
+  assert.equal((await textOf(page, 'dialog')).includes('will never get its end'), isMachine);
   await press(page, 'Delete channel');
   await says(page, 'No channels yet');
 }
@@ -70,7 +77,7 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'home-assista
       page,
       isUnconfirmed ? `${name} accepted the test but does not confirm delivery` : `The test by ${name} has arrived`,
     );
-    await remove(name);
+    await remove(name, name === 'pagerduty' || name === 'home-assistant');
   });
 }
 
