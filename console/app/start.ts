@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import { ApiError } from '../api/api-error.ts';
 import { loadPlatform } from '../api/load-platform.ts';
 import { hasSession, me, resume, signIn } from '../api/session.ts';
+import { restoreAcknowledgeLink } from './acknowledge-link.ts';
 import { redeemEmailCode, saveEmailCode } from './confirm-email.ts';
 import { findPage } from './pages.tsx';
 import { go } from './router.ts';
@@ -33,6 +34,7 @@ export function finishSignIn(): void {
   challenge.value = undefined;
   startFailure.value = undefined;
   if (location.pathname === '/sign-in') go('/', 'replace');
+  restoreAcknowledgeLink();
   void redeemEmailCode();
 }
 

@@ -92,6 +92,7 @@ export const en = {
     youAreOnItUntil: (clock: string) => `You are on it until ${clock}`,
     take: 'Acknowledge',
     takeQuestion: (title: string) => `Acknowledge “${title}”?`,
+    needsOperator: 'Acknowledging an alert needs the operator role. You are signed in as a viewer.',
     takeHint: 'This stops escalation and reminders, unless the alert gets worse.',
     why: 'Why this alert?',
     undo: 'Undo',

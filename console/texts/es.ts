@@ -97,6 +97,7 @@ export const es: Texts = {
     youAreOnItUntil: (clock) => `Usted se ocupa hasta las ${clock}`,
     take: 'Reconocer',
     takeQuestion: (title) => `¿Reconocer «${title}»?`,
+    needsOperator: 'Para reconocer una alerta se necesita el rol de operador. Su rol es el de observador.',
     takeHint: 'Se detienen el escalado y los recordatorios, salvo que la alerta empeore.',
     why: '¿Por qué esta alerta?',
     undo: 'Deshacer',

@@ -2,7 +2,7 @@ import { useRef, useState } from 'preact/hooks';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { me } from '../../api/session.ts';
-import { address } from '../../app/router.ts';
+import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { spanOf } from '../../format/times.ts';
 import { agreementOf, strongestOf, titleOf } from '../../pieces/alert-words.ts';
 import { positionOf, shakingAt } from '../../pieces/arrivals.ts';
@@ -27,7 +27,9 @@ export function Lead({ alert, places, show }: LeadProps) {
   const [isCancelling, setCancelling] = useState(false);
   const proof = agreementOf(alert, t, locale, 1) ?? strongestOf(alert, t, locale);
   const rest = [alert.agreement && t.one.itTakes(alert.agreement.needed), warningOf(alert, places, t)];
-  const mayAct = alert.state === 'active' && me.value?.role !== 'viewer';
+  const isViewer = me.value?.role === 'viewer';
+  const mayAct = alert.state === 'active' && !isViewer;
+  const wantsAcknowledge = isAcknowledgeLink() && alert.state === 'active' && alert.acknowledged === null;
   return (
     <header class="lead">
       <div>
@@ -35,6 +37,11 @@ export function Lead({ alert, places, show }: LeadProps) {
         <p class="why">
           <b>{proof}</b> {rest.filter(Boolean).join(' ')}
         </p>
+        {wantsAcknowledge && isViewer && (
+          <p class="why" role="status">
+            <b>{t.alert.needsOperator}</b>
+          </p>
+        )}
       </div>
       {mayAct && (
         <div class="do">
@@ -56,9 +63,7 @@ export function Lead({ alert, places, show }: LeadProps) {
               {t.one.cancel}
             </button>
           )}
-          {address.value.hash === '#take' && alert.acknowledged === null && (
-            <AcknowledgeDialog alert={alert} show={show} />
-          )}
+          {wantsAcknowledge && <AcknowledgeDialog alert={alert} show={show} />}
           {isCancelling && <CancelDialog alert={alert} show={show} closed={() => setCancelling(false)} />}
         </div>
       )}

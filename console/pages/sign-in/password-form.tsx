@@ -1,5 +1,6 @@
 import { ApiError } from '../../api/api-error.ts';
 import { signIn } from '../../api/session.ts';
+import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { hasEmailCode } from '../../app/confirm-email.ts';
 import { challenge, startFailure } from '../../app/start.ts';
 import { textOf } from '../../format/text-of.ts';
@@ -20,7 +21,13 @@ export function PasswordForm() {
   const t = texts.value.signIn;
   const problem = startFailure.value === 'link-used' ? t.linkUsed : explainSsoRefusal();
   return (
-    <AuthForm title={t.title} action={t.submit} submit={submit} messages={{ unauthorized: t.wrong }} problem={problem}>
+    <AuthForm
+      title={isAcknowledgeLink() ? t.toAcknowledge : t.title}
+      action={t.submit}
+      submit={submit}
+      messages={{ unauthorized: t.wrong }}
+      problem={problem}
+    >
       {hasEmailCode() && <p>{t.toConfirm}</p>}
       <label class="field">
         {t.login} <input class="input" name="email" autocomplete="username" autocapitalize="none" required />

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { me } from '../../api/session.ts';
 import { useSignInWays } from '../../api/use-sign-in-ways.ts';
+import { saveAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { Flag } from '../../app/flag.tsx';
 import { challenge, invitation, startFailure } from '../../app/start.ts';
 import { Icon } from '../../pieces/icon.tsx';
@@ -44,7 +45,7 @@ function Forms() {
       <>
         <PasswordForm />
         {provider !== undefined && (
-          <a class="btn" href="/v1/sessions/provider">
+          <a class="btn" href="/v1/sessions/provider" onClick={saveAcknowledgeLink}>
             {t.withProvider(provider)}
           </a>
         )}

@@ -10,6 +10,7 @@ export const signIn = {
   wrong: 'Wrong username, email or password.',
   tooMany: (seconds: number) => `Too many attempts. Try again in ${seconds} s.`,
   linkUsed: 'This link has been used or has expired. Use “Forgot password?” to get a new one.',
+  toAcknowledge: 'Sign in to acknowledge the alert',
   toConfirm: 'Sign in with your username to confirm your email address.',
   opening: 'Signing in',
   back: 'Back to sign-in',

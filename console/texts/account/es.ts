@@ -11,6 +11,7 @@ export const signIn: typeof english.signIn = {
   wrong: 'Usuario, correo o contraseña incorrectos.',
   tooMany: (seconds) => `Demasiados intentos. Vuelva a intentarlo en ${seconds} s.`,
   linkUsed: 'Este enlace ya se usó o ha caducado. Use «¿Olvidó su contraseña?» para obtener otro.',
+  toAcknowledge: 'Inicie sesión para reconocer la alerta',
   toConfirm: 'Inicie sesión con su nombre de usuario para confirmar su correo.',
   opening: 'Iniciando sesión',
   back: 'Volver al inicio de sesión',

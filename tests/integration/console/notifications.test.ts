@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
+import { PasswordHashes } from '../../../platform/crypto/password-hashes.ts';
 import { openConsoleBrowser, press, says, type ConsoleBrowser } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MailServer, partOf } from '../../support/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
+
+const PASSWORD = 'walk by the sea';
 
 let platform: Notifying;
 let server: MailServer;
@@ -59,6 +62,26 @@ test('the acknowledge link asks first; messages that are not due are not missing
     assert.ok(server.mails[0], 'no email has come');
     return /\/alerts\/[\w-]+#take/.exec(partOf(server.mails[0], 'text/plain'))?.[0] ?? '';
   });
+  await platform.addPerson('vera', { role: 'viewer' });
+  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'vera'));
+  const viewer = await browser.open(`/alerts#welcome=${code}`);
+  await viewer.waitForSelector('header.top');
+  await viewer.goto(origin + link);
+  await says(viewer, 'Acknowledging an alert needs the operator role.');
+  assert.equal(await viewer.$('dialog'), null);
+  await viewer.close();
+
+  await platform.addPerson('olga');
+  const hash = await new PasswordHashes().hash(PASSWORD);
+  await platform.stores.database.query(`UPDATE accounts SET password_hash = $1 WHERE handle = 'olga'`, [hash]);
+  const signedOut = await browser.open(link);
+  await says(signedOut, 'Sign in to acknowledge the alert');
+  await signedOut.type('[name=email]', 'olga');
+  await signedOut.type('[name=password]', PASSWORD);
+  await press(signedOut, 'Sign in');
+  await says(signedOut, 'Acknowledge “Too warm at Freezer”?');
+  await signedOut.close();
+
   await page.goto(origin + link);
   await says(page, 'Acknowledge “Too warm at Freezer”?');
   await says(page, '1 of 1 message arrived');

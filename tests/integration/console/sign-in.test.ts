@@ -141,4 +141,13 @@ test('a user joins with single sign-on, and manages the link and the address in 
     await says(page, outcome);
     await page.waitForFunction(`document.querySelector('dialog') === null`);
   }
+
+  // An acknowledge link survives the round trip to the provider.
+  const link = `${api.url}/alerts/00000000-0000-7000-8000-000000000000#take`;
+  await signOut(page);
+  await page.goto(link);
+  await says(page, 'Sign in to acknowledge the alert');
+  await page.locator('a[href="/v1/sessions/provider"]').click();
+  await page.waitForSelector('header.top');
+  await page.waitForFunction(`location.href === '${link}'`);
 });
