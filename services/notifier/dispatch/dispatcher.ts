@@ -34,6 +34,8 @@ export interface LocatedChange {
 
 const MAX_MESSAGES_IN_JOB = 100;
 const SWEEP_EVERY_MS = 10_000;
+/** An urgent job needs several round trips to Redis, and each would wait for a slice of background work. */
+const YIELD_TO_URGENT_MS = 100;
 
 /** The coordinator's state in memory. It does no I/O: events go in, and `step` returns what to commit and send. */
 export class Dispatcher {
@@ -46,6 +48,7 @@ export class Dispatcher {
   readonly #scheduler = new ChannelScheduler<ReadyAlert | ReadyOutbox>();
   readonly #reconciler: Reconciler;
   #sweptMs = 0;
+  #yieldUntilMs = 0;
 
   constructor(context: DispatcherContext) {
     const { directory, metrics, log } = context;
@@ -152,6 +155,8 @@ export class Dispatcher {
   step(nowMs: number): {
     readonly jobs: readonly Pick<SendJob, 'id' | 'alerts' | 'messages'>[];
     readonly wakeMs: number;
+    /** Some partitions are not reconciled yet. */
+    readonly isBehind: boolean;
   } {
     const reconciler = this.#reconciler;
     reconciler.run(nowMs);
@@ -161,12 +166,24 @@ export class Dispatcher {
     }
     const isCurrent = (ready: ReadyAlert | ReadyOutbox): boolean =>
       !('send' in ready) || reconciler.isCurrent(ready.partition);
-    const { messages, wakeMs } = this.#scheduler.take(nowMs, this.routing.stateOf, isCurrent);
-    const inOrder = messages.toSorted(([a], [b]) => a.priority - b.priority);
+    const take = () => this.#scheduler.take(nowMs, this.routing.stateOf, isCurrent);
+    const first = take();
+    const sinceYieldMs = Math.abs(nowMs - this.#yieldUntilMs);
+    // At most half of the time, so that a stream of urgent messages cannot starve subscribers.
+    if (sinceYieldMs > YIELD_TO_URGENT_MS && first.messages.some(([{ priority }]) => priority === PRIORITY.urgent)) {
+      this.#yieldUntilMs = nowMs + YIELD_TO_URGENT_MS;
+    }
+    const isYielding = nowMs < this.#yieldUntilMs && this.#yieldUntilMs - nowMs <= YIELD_TO_URGENT_MS;
+    const runsBackground = reconciler.isBehind && !isYielding;
+    if (runsBackground) reconciler.runBackground(nowMs);
+    const { messages, wakeMs } = runsBackground ? take() : { ...first, messages: [] };
+    const inOrder = [...first.messages, ...messages].sort(([a], [b]) => a.priority - b.priority);
     const jobs = Array.from({ length: Math.ceil(inOrder.length / MAX_MESSAGES_IN_JOB) }, (_, index) =>
       this.jobs.start(inOrder.slice(index * MAX_MESSAGES_IN_JOB, (index + 1) * MAX_MESSAGES_IN_JOB), nowMs),
     );
-    return { jobs, wakeMs: Math.min(wakeMs, reconciler.wakeMs) };
+    const { isBehind, nextTimerMs } = reconciler;
+    const backgroundMs = isBehind ? (isYielding ? this.#yieldUntilMs : 0) : Infinity;
+    return { jobs, isBehind, wakeMs: Math.min(wakeMs, nextTimerMs, backgroundMs) };
   }
 
   #put(alert: TrackedAlert, nowMs: number): void {

@@ -44,8 +44,8 @@ export class Reconciler {
     this.#context = context;
   }
 
-  get wakeMs(): number {
-    return this.isBehind ? 0 : this.#nextTimerMs;
+  get nextTimerMs(): number {
+    return this.#nextTimerMs;
   }
 
   get isBehind(): boolean {
@@ -78,6 +78,10 @@ export class Reconciler {
     this.#followRouting(nowMs);
     this.#fireTimers(nowMs);
     for (const partition of this.#dirty) this.#reconcile(partition, nowMs);
+  }
+
+  /** One time slice of the work that can wait. */
+  runBackground(nowMs: number): void {
     const untilMs = performance.now() + BACKGROUND_SLICE_MS;
     for (const partition of this.#background) {
       this.#reconcile(partition, nowMs);

@@ -143,9 +143,9 @@ export class Term {
       if (performance.now() - this.#committed.atMs >= RENEW_EVERY_MS) await this.#write({ fields: new Map() });
       return Infinity;
     }
-    const { jobs, wakeMs } = this.dispatcher.step(Date.now());
+    const { jobs, wakeMs, isBehind } = this.dispatcher.step(Date.now());
     await this.#commit(feed, false);
-    if (wakeMs > 0 || this.#plannedCursor === undefined) this.#plannedCursor = this.#committed.cursor;
+    if (!isBehind || this.#plannedCursor === undefined) this.#plannedCursor = this.#committed.cursor;
     const isQueueStuck = performance.now() < this.#bypassQueueUntilMs;
     for (const job of jobs) submit({ ...job, term: this.#id, directory: revision }, isQueueStuck);
     return wakeMs;

@@ -260,3 +260,17 @@ test('subscribers who are still queued ten minutes after the last update get no 
   world.advance(2000);
   assert.equal(Math.max(...world.attempts.map(({ atMs }) => atMs - startMs)), 550_000);
 });
+
+test('subscribers are planned only after the siren has had time to get an earthquake', () => {
+  const world = open({ channels: ['siren'] });
+  world.addSubscribers(10);
+  world.advance(1);
+  world.shake();
+  world.advance(0.099);
+  assert.deepEqual(
+    [...world.history.values()].map(({ channel }) => channel),
+    ['siren'],
+  );
+  world.advance(1);
+  assert.equal(delivered(world, 'mail').length, 10);
+});
