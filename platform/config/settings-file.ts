@@ -34,7 +34,8 @@ export function readSettingsFile(folder: string): Environment {
   if (!existsSync(path)) return {};
   const settings = {};
   // `parseEnv` reports no errors, and on Node 20 a malformed line swallows the next one: validate and parse each line.
-  for (const [index, text] of readTextFile(path).split('\n').entries()) {
+  const lines = readTextFile(path).split(/\r\n?|\n/);
+  for (const [index, text] of lines.entries()) {
     const line = text.trim();
     if (line === '' || line.startsWith('#')) continue;
     const [, name, value = ''] = ASSIGNMENT.exec(line) ?? [];

@@ -20,6 +20,11 @@ test('the settings file may have a BOM, CRLF, comments, quotes and export', asyn
   assert.deepEqual(withSettingsFile(env), { ...env, A: '1', B: 'x#y', C: '3', D: '' });
 });
 
+test('a comment ends at a carriage return, so the settings after it are read', async (t) => {
+  const env = await createDataFolder(t, '# comment\rA=1\rB=2\r');
+  assert.deepEqual(withSettingsFile(env), { ...env, A: '1', B: '2' });
+});
+
 test('the environment wins, whether a setting is given as NAME or NAME_FILE', async (t) => {
   const env = { ...(await createDataFolder(t, 'A=file\nB_FILE=/b\nC=file\n')), A: 'env', B: 'env', C_FILE: '/c' };
   assert.deepEqual(withSettingsFile(env), env);
