@@ -1,8 +1,7 @@
+import { ROLES, type Role } from '../core/roles.ts';
 import { refuse, type Refusal } from './outcome.ts';
 
-/** Each may do what those before it may. */
-const ROLES = ['viewer', 'operator', 'admin'] as const;
-export type Role = (typeof ROLES)[number];
+export type { Role };
 
 /** Who asks for something, and what that one may see and do. */
 export interface Actor {

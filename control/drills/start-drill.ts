@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { NewDrill } from '../../contracts/operations/drills.ts';
 import { accept } from '../../core/result.ts';
+import { ROLES } from '../../core/roles.ts';
 import { localMomentMs } from '../../core/time/local-moment.ts';
 import { handleOf } from '../alerts/stored-alert.ts';
 import type { Actor } from '../actor.ts';
@@ -69,8 +70,7 @@ function isNight(ms: number, timeZone: string): boolean {
   return hour >= NIGHT_FROM_H || hour < NIGHT_TO_H;
 }
 
-/** Whoever may do more has the lower roles too. */
-const ROLES = ['viewer', 'operator', 'admin'] as const;
+/** Addressing a role also addresses every more privileged role. */
 const rolesFrom = (roles: NewDrill['to']['roles']): readonly string[] =>
   ROLES.slice(Math.min(...roles.map((role) => ROLES.indexOf(role)), ROLES.length));
 

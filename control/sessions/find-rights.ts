@@ -1,5 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Pool } from 'pg';
+import { ROLES } from '../../core/roles.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';
 import type { Actor, Role } from '../actor.ts';
 import { refuse, type Outcome } from '../outcome.ts';
@@ -99,7 +100,6 @@ async function noteUse(database: Pool, id: string): Promise<void> {
   });
 }
 
-const ROLES: readonly Role[] = ['viewer', 'operator', 'admin'];
 const SCOPES: Readonly<Record<string, Role>> = { read: 'viewer', operate: 'operator', administer: 'admin' };
 
 const lowerOf = (a: Role, b: Role): Role => ROLES[Math.min(ROLES.indexOf(a), ROLES.indexOf(b))] ?? 'viewer';

@@ -1,13 +1,13 @@
 import type { Mute } from '../detection/in-force.ts';
 import type { Position } from '../geo/position.ts';
+import { ROLES, type Role } from '../roles.ts';
 import { overlapsZones, type AlertChoice } from './route-match.ts';
 
 type Zones = readonly string[] | null;
-const ROLES = ['viewer', 'operator', 'admin'] as const;
 
 export interface Audience {
   readonly people: readonly string[];
-  readonly roles: readonly (typeof ROLES)[number][];
+  readonly roles: readonly Role[];
 }
 
 export interface RoutePolicy extends AlertChoice {
@@ -38,7 +38,7 @@ export interface RoutingRoute {
 export interface Person {
   readonly id: string;
   readonly handle: string;
-  readonly role: (typeof ROLES)[number];
+  readonly role: Role;
   readonly zones: Zones;
 }
 

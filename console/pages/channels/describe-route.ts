@@ -1,11 +1,11 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { Audience, Route } from '../../../contracts/operations/routes.ts';
+import { ROLES } from '../../../core/roles.ts';
 import type { Texts } from '../../texts/en.ts';
 import { hasOwnRecipients, isMachineChannel } from './channel-traits.ts';
 import type { Choices } from './choices.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
-const ROLES = ['viewer', 'operator', 'admin'] as const;
 
 const nameOf = (id: string, all: readonly { readonly id: string; readonly name: string }[]): string =>
   all.find((each) => each.id === id)?.name ?? id;

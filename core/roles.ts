@@ -1,0 +1,3 @@
+/** In ascending order of privilege: each role has the permissions of those before it. */
+export const ROLES = ['viewer', 'operator', 'admin'] as const;
+export type Role = (typeof ROLES)[number];
