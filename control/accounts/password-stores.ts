@@ -7,6 +7,6 @@ export interface PasswordStores extends AccountStores {
 /** Deliberately slow: see platform/crypto/password-hashes.ts. */
 export interface Passwords {
   hash(password: string): Promise<string>;
-  /** @param hash undefined if the account has none; the call then takes as long and returns false */
+  /** Without a hash it returns false after the usual delay, so timing does not reveal which accounts have a password. */
   verify(hash: string | undefined, password: string): Promise<boolean>;
 }

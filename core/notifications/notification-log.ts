@@ -13,7 +13,7 @@ export interface RouteProgress {
 }
 
 export interface AlertProgress {
-  /** Routes have been matched against every version up to this one. */
+  /** The highest version of the alert that has been matched against the routes. */
   readonly evaluated: number;
   /** By route id. */
   readonly routes: Readonly<Record<string, RouteProgress>>;

@@ -54,7 +54,7 @@ export class RouteDescription {
     return and(windows);
   }
 
-  /** A role includes the roles above it, so only the lowest is named. */
+  /** A route to a role also notifies more privileged roles, so only the least privileged one is shown. */
   audience(to: Audience, channels = this.#route.channels): string {
     const { and, routes: t } = this.#t;
     if (isEmpty(to)) return this.#find(channels).some(hasOwnRecipients) ? t.channelRecipients : t.nobody;

@@ -11,7 +11,7 @@ const mutesSchema = z.looseObject({ mutes: z.array(muteSchema).min(1) });
 
 export interface ProjectedRule {
   readonly json: string;
-  /** Possibly written by another release. */
+  /** The stored rule, not validated: another release may have written fields that this one rejects. */
   readonly definition: unknown;
   /** Undefined if this release cannot parse it. */
   readonly rule: Rule | undefined;

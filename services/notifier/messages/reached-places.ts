@@ -33,7 +33,7 @@ export function findReachedPlaces(
     .sort((a, b) => a.atMs - b.atMs);
   if (home === undefined || homeName === undefined) return towns;
   const { yourLocation, weaker } = ALERT_TEXTS[language];
-  // A subscription has a radius, so its centre can be outside the area.
+  // A subscription matches by radius, so the subscriber's own location can be outside the area of strong shaking.
   const name = distanceM(front.origin, home) <= strongWithinM ? homeName : weaker(homeName);
   return [{ name: yourLocation(name), atMs: strongShakingMs(front, home) }, ...towns];
 }

@@ -50,7 +50,7 @@ export function channelOf(input: object): StoredChannel {
   return { id: randomUUID(), name, version: 1, zones: null, ...health, configuration };
 }
 
-/** Senders read only the finished texts and a few fields of the alert. */
+/** A minimal fixture: channel senders read only the rendered texts and a few fields of the alert. */
 export function newsOf(alert: Partial<Alert> = {}, news: Partial<AlertNews> = {}): AlertNews {
   const at = '2026-11-21T09:11:14.000Z';
   const fields = { id: ALERT_ID, version: 7, state: 'active', status: 'Actual', severity: 'Extreme', ...alert };

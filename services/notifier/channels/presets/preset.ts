@@ -8,6 +8,6 @@ export interface WebhookPreset {
   readonly traits: ChannelTraits;
   /** @param url a copy of the channel's URL, which the preset may modify */
   write(message: Message, url: URL): string;
-  /** Undefined for the default verdict. */
+  /** Classifies a reply that is specific to this service. Returns undefined to use the webhook's default handling. */
   judge?(reply: HttpReply): Sent | undefined;
 }

@@ -105,7 +105,7 @@ function apply(world: NotificationWorld, next: Event): void {
 
 const isEnd = ({ kind }: Pick<AlertChange, 'kind'>): boolean => kind === 'cleared' || kind === 'cancelled';
 
-/** What must hold whenever a message is sent. */
+/** Asserts the invariants that apply to each send attempt, given the attempts before it. */
 function assertMaySend(world: NotificationWorld, next: Attempted): void {
   const alert = world.alerts.get(next.alert)!;
   const order = [...world.alerts.keys()];
