@@ -1,7 +1,8 @@
-import type { Pool } from 'pg';
+import type { Pool, PoolClient } from 'pg';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { fieldOf } from '../../../contracts/stream-fields.ts';
 import type { Delivery } from '../../../core/notifications/delivery.ts';
+import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DeliveryDetails, HistoryEntry } from './history-entry.ts';
 
@@ -59,16 +60,13 @@ async function write(database: Pool, entries: readonly HistoryEntry[]): Promise<
     }
   }
   for (const channel of entries.flatMap(({ channels }) => channels)) await writeChannel(database, channel);
-  await inBatches(
-    database,
-    UPSERT_DELIVERIES,
-    [...latest.values()].map(({ delivery, createdMs }) => toRow(delivery, createdMs)),
-  );
-  await inBatches(
-    database,
-    INSERT_ATTEMPTS,
-    entries.flatMap(({ attempts }) => attempts),
-  );
+  const rows = [...latest.values()].map(({ delivery, createdMs }) => toRow(delivery, createdMs));
+  const attempts = entries.flatMap((entry) => entry.attempts);
+  // One transaction, so that a reader never sees a delivery's state without the attempt that led to it.
+  await inTransaction(database, async (client) => {
+    await inBatches(client, UPSERT_DELIVERIES, rows);
+    await inBatches(client, INSERT_ATTEMPTS, attempts);
+  });
   await inBatches(
     database,
     `UPDATE drills SET ends_at = ${timeOf('a."atMs"')}, ended_by = a.id FROM json_to_recordset($1) AS a (id uuid, "atMs" float8)
@@ -77,7 +75,7 @@ async function write(database: Pool, entries: readonly HistoryEntry[]): Promise<
   );
 }
 
-async function inBatches(database: Pool, statement: string, rows: readonly object[]): Promise<void> {
+async function inBatches(database: Pool | PoolClient, statement: string, rows: readonly object[]): Promise<void> {
   for (let start = 0; start < rows.length; start += ROWS_AT_ONCE) {
     await database.query(statement, [JSON.stringify(rows.slice(start, start + ROWS_AT_ONCE))]);
   }
