@@ -1,6 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { z } from 'zod';
+import { shakingSchema } from '../seismology/shaking.ts';
 
 /** CAP 1.2 severities, worst first. */
 export const severitySchema = z.enum(['Extreme', 'Severe', 'Moderate', 'Minor', 'Unknown']);
@@ -60,6 +61,8 @@ export const evidenceSchema = z.object({
   fraction: z.number().optional(),
   /** Where and when it began, as far as arrivals tell. */
   origin: originSchema.optional(),
+  /** Magnitude and expected intensity of an earthquake. */
+  shaking: shakingSchema.optional(),
   readings: z.array(evidenceReadingSchema),
 });
 export type Evidence = z.infer<typeof evidenceSchema>;

@@ -17,6 +17,7 @@ export function isEarthquake(
   rule: Rule | undefined,
 ): boolean {
   if (transition.rule_kind !== 'quorum') return false;
+  if (transition.evidence.shaking !== undefined) return true;
   const isLocated = transition.evidence.origin !== undefined;
   if (rule === undefined) return isLocated;
   // The cancellation of an alert orphaned by a worker crash has no origin.

@@ -22,7 +22,9 @@ export interface PublicView {
   readonly actor: 'detection' | 'operator:anonymous';
   readonly position: Position | null;
   readonly zones: string[];
-  readonly evidence: Pick<Evidence, 'rule_version' | 'limit' | 'measure' | 'fraction' | 'origin'> & { readings: [] };
+  readonly evidence: Pick<Evidence, 'rule_version' | 'limit' | 'measure' | 'fraction' | 'origin' | 'shaking'> & {
+    readings: [];
+  };
 }
 
 type Source = Omit<PublicView, 'actor' | 'evidence'> & { readonly actor: string; readonly evidence: Evidence };
@@ -57,6 +59,7 @@ export function toPublicView(earthquake: Source): PublicView {
         time_us: origin.time_us,
         error_m: origin.error_m,
       },
+      shaking: evidence.shaking,
       readings: [],
     },
   };

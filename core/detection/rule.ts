@@ -141,6 +141,16 @@ export const quorumRuleSchema = z.strictObject({
     .array(z.strictObject({ severity: severitySchema, peak: z.number().positive() }))
     .max(5)
     .default([]),
+  /** Severities by the highest expected intensity (MMI) of an earthquake. They replace `levels` once it is estimated. */
+  intensity_levels: z
+    .array(z.strictObject({ severity: severitySchema, intensity: z.number().min(2).max(10) }))
+    .min(1)
+    .max(5)
+    .optional(),
+  /** Also alerts when independent sites measure sustained ground motion of this intensity (MMI), with or without onsets. */
+  strong_motion: z.strictObject({ intensity: z.number().min(3).max(10).default(3) }).optional(),
+  /** Fits `k`, `fraction` and `window_s` to the spacing of the stations: the given values hold where they are far apart. */
+  adaptive: z.boolean().optional(),
   /** The alert clears this long after the last device that triggered. */
   clear_after_s: z.number().positive().max(86_400).default(60),
   /** A device with more triggers that led to no alert within this time has no vote. */

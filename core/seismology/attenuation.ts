@@ -1,0 +1,42 @@
+/**
+ * Published ground-motion prediction equations. Distances are epicentral; amplitudes are SI.
+ *
+ * They were fitted to shallow earthquakes in California and Japan. Beyond about 300 km or M7.3 they are extrapolations.
+ */
+
+/** Every source is taken to be this deep: a few stations cannot resolve depth. */
+const DEPTH_KM = 20;
+const M_PER_CM = 0.01;
+
+/** `log10 Y = a·M − b·X − d·log10 X + e`, with `X = R + c1·exp(c2·(M − 5))·(atan(M − 5) + 1.4)`, in cm and km. */
+type Coefficients = readonly [a: number, b: number, c1: number, c2: number, d: number, e: number];
+
+/** Cua and Heaton (2007). */
+const P_DISPLACEMENT_ROCK: Coefficients = [0.95, 1.7e-7, 2.16, 1.08, 1.27, -4.96];
+const S_DISPLACEMENT_ROCK: Coefficients = [1.03, 1.01e-7, 1.09, 1.13, 1.43, -4.34];
+const S_VELOCITY_SOIL: Coefficients = [0.88649, 8.4e-4, 1.39, 0.95, 1.4729, -2.2498];
+
+export const pWaveDisplacementM = (magnitude: number, distanceM: number): number =>
+  cuaHeaton(P_DISPLACEMENT_ROCK, magnitude, distanceM);
+
+export const sWaveDisplacementM = (magnitude: number, distanceM: number): number =>
+  cuaHeaton(S_DISPLACEMENT_ROCK, magnitude, distanceM);
+
+export const peakVelocityMS = (magnitude: number, distanceM: number): number =>
+  cuaHeaton(S_VELOCITY_SOIL, magnitude, distanceM);
+
+/** Zhao et al. (2006), on rock. */
+export function peakAccelerationMS2(magnitude: number, distanceM: number): number {
+  const km = slantKm(distanceM);
+  const nearSourceKm = 0.0055 * Math.exp(1.08 * magnitude);
+  return M_PER_CM * Math.exp(1.101 * magnitude - 0.00564 * km - Math.log(km + nearSourceKm) + 1.182);
+}
+
+function cuaHeaton([a, b, c1, c2, d, e]: Coefficients, magnitude: number, distanceM: number): number {
+  const km = slantKm(distanceM) + c1 * Math.exp(c2 * (magnitude - 5)) * (Math.atan(magnitude - 5) + 1.4);
+  return M_PER_CM * 10 ** (a * magnitude - b * km - d * Math.log10(km) + e);
+}
+
+function slantKm(distanceM: number): number {
+  return Math.sqrt((distanceM / 1000) ** 2 + DEPTH_KM ** 2);
+}

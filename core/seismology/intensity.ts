@@ -1,0 +1,37 @@
+/** Modified Mercalli intensity (MMI), as a real number. Its class is the integer part: 4.9 is IV, light. */
+import { peakAccelerationMS2, peakVelocityMS } from './attenuation.ts';
+
+export const MIN_INTENSITY = 1;
+export const MAX_INTENSITY = 10;
+/** Places are warned from an expected III on, in order to reach those that get IV. */
+export const WARNING_INTENSITY = 3;
+
+/** Beyond this the equations say nothing. */
+const MAX_RADIUS_M = 1_500_000;
+const RADIUS_PRECISION_M = 50;
+
+export const intensityClass = (intensity: number): number => Math.floor(intensity);
+
+/** Worden et al. (2012): the larger of the intensities by peak acceleration and by peak velocity. */
+export function intensityOfMotion(accelerationMS2: number, velocityMS: number): number {
+  const [logGal, logCmS] = [Math.log10(accelerationMS2 * 100), Math.log10(velocityMS * 100)];
+  const byAcceleration = logGal <= 1.57 ? 1.78 + 1.55 * logGal : -1.6 + 3.7 * logGal;
+  const byVelocity = logCmS <= 0.53 ? 3.78 + 1.47 * logCmS : 2.89 + 3.16 * logCmS;
+  return Math.min(MAX_INTENSITY, Math.max(MIN_INTENSITY, byAcceleration, byVelocity));
+}
+
+export function expectedIntensity(magnitude: number, distanceM: number): number {
+  return intensityOfMotion(peakAccelerationMS2(magnitude, distanceM), peakVelocityMS(magnitude, distanceM));
+}
+
+/** Distance from the epicentre up to which more than this intensity is expected; undefined if it is expected nowhere. */
+export function intensityRadiusM(magnitude: number, intensity: number): number | undefined {
+  if (expectedIntensity(magnitude, 0) <= intensity) return undefined;
+  let [insideM, outsideM] = [0, MAX_RADIUS_M];
+  while (outsideM - insideM > RADIUS_PRECISION_M) {
+    const middleM = (insideM + outsideM) / 2;
+    if (expectedIntensity(magnitude, middleM) > intensity) insideM = middleM;
+    else outsideM = middleM;
+  }
+  return Math.round(outsideM);
+}

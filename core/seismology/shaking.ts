@@ -1,0 +1,104 @@
+/**
+ * The expected shaking that an earthquake alert carries, and how to read it.
+ *
+ * The worker evaluates the ground-motion model once and publishes it as rings of intensity. Every consumer interpolates
+ * between the rings, so all of them agree without knowing the model.
+ */
+import { z } from 'zod';
+import { distanceM, type Position } from '../geo/position.ts';
+import { expectedIntensity, intensityRadiusM, MIN_INTENSITY } from './intensity.ts';
+
+/** At least this intensity (MMI) is expected within the radius. */
+const ringSchema = z.object({ intensity: z.number(), radius_m: z.number() });
+export type Ring = z.infer<typeof ringSchema>;
+
+/** Rings around one centre, innermost first. Centres are coarsened, so that they reveal no device's position. */
+const footprintSchema = z.object({ lat: z.number(), lon: z.number(), rings: z.array(ringSchema) });
+export type Footprint = z.infer<typeof footprintSchema>;
+
+export const shakingSchema = z.object({
+  /** Absent while there is no origin, or fewer than two sites have measured it. */
+  magnitude: z.number().optional(),
+  /** The current estimate around the epicentre. Absent without a magnitude. */
+  source: footprintSchema.optional(),
+  /** Measured shaking, assumed to extend around each site that measured it. */
+  sites: z.array(footprintSchema),
+  /** Covers `source` and `sites` of this and every earlier version: it never shrinks. */
+  warned: z.array(footprintSchema),
+  s_wave_m_s: z.number(),
+  /** Zones that `warned` reaches with intensity III or more, and the highest intensity in each. They grant no rights. */
+  warned_zones: z.array(z.object({ zone: z.string(), intensity: z.number() })).optional(),
+});
+export type Shaking = z.infer<typeof shakingSchema>;
+
+/** The part of an alert's evidence that describes an earthquake. */
+export interface ShakingEvidence {
+  readonly origin?: (Position & { readonly depth_m: number; readonly time_us: number }) | undefined;
+  readonly shaking?: Shaking | undefined;
+}
+
+export interface LocalShaking {
+  /** By the current estimate, which may fall. For display. */
+  readonly intensity: number;
+  /** The highest that any version expected. For deciding who is warned. */
+  readonly warnedIntensity: number;
+  /** Of the S wave, Unix microseconds. Undefined without an origin. */
+  readonly arrivalUs: number | undefined;
+}
+
+/** Intensity is close to linear in the logarithm of the distance plus this. */
+const INTERPOLATION_OFFSET_M = 10_000;
+
+/** Undefined for an alert without an estimate of shaking. */
+export function shakingAt({ origin, shaking }: ShakingEvidence, place: Position): LocalShaking | undefined {
+  if (shaking === undefined) return undefined;
+  const travelS = origin && Math.hypot(distanceM(origin, place), origin.depth_m) / shaking.s_wave_m_s;
+  return {
+    intensity: intensityAt(expectedFootprints(shaking), place),
+    warnedIntensity: intensityAt(shaking.warned, place),
+    arrivalUs: origin && Math.round(origin.time_us + (travelS ?? 0) * 1e6),
+  };
+}
+
+export function expectedFootprints({ source, sites }: Pick<Shaking, 'source' | 'sites'>): readonly Footprint[] {
+  return source === undefined ? sites : [source, ...sites];
+}
+
+export function intensityAt(footprints: readonly Footprint[], place: Position): number {
+  return intensityBy(footprints, (centre) => distanceM(centre, place));
+}
+
+/** The highest intensity in an area. @param distanceToM from a centre to the nearest point of the area; 0 inside it */
+export function intensityBy(footprints: readonly Footprint[], distanceToM: (centre: Position) => number): number {
+  let highest = MIN_INTENSITY;
+  for (const footprint of footprints) {
+    highest = Math.max(highest, intensityAtDistance(footprint.rings, distanceToM(footprint)));
+  }
+  return highest;
+}
+
+export function intensityAtDistance(rings: readonly Ring[], awayM: number): number {
+  const index = rings.findIndex(({ radius_m: radiusM }) => awayM <= radiusM);
+  const [inner, outer] = [rings[index - 1], rings[index]];
+  if (outer === undefined) return MIN_INTENSITY;
+  if (inner === undefined) return outer.intensity;
+  const fromInner = (radiusM: number): number =>
+    Math.log((radiusM + INTERPOLATION_OFFSET_M) / (inner.radius_m + INTERPOLATION_OFFSET_M));
+  return inner.intensity + (fromInner(awayM) / fromInner(outer.radius_m)) * (outer.intensity - inner.intensity);
+}
+
+/** How far from its centre a footprint expects this intensity class or more; undefined if it does nowhere. */
+export function radiusOfClassM({ rings }: Footprint, intensityClass: number): number | undefined {
+  return rings.findLast(({ intensity }) => intensity >= intensityClass)?.radius_m;
+}
+
+/** The intensity at the epicentre, then one ring for each class down to I. */
+export function ringsOfMagnitude(magnitude: number): Ring[] {
+  const peak = Math.floor(expectedIntensity(magnitude, 0) * 100) / 100;
+  const rings = [{ intensity: peak, radius_m: 0 }];
+  for (let intensity = Math.floor(peak); intensity >= MIN_INTENSITY; intensity -= 1) {
+    const radiusM = intensityRadiusM(magnitude, intensity);
+    if (radiusM !== undefined) rings.push({ intensity, radius_m: radiusM });
+  }
+  return rings;
+}

@@ -1,0 +1,18 @@
+import { coarsenDevicePosition, coarsenEpicentre } from '../../core/geo/coarsen.ts';
+import { ringsOfMagnitude, type Shaking } from '../../core/seismology/shaking.ts';
+
+/** `evidence.shaking` of a located earthquake. @param before its previous version, whose warned area is retained */
+export function shakingOfMagnitude(
+  epicentre: { lat: number; lon: number },
+  magnitude: number,
+  before?: Shaking,
+): Shaking {
+  const source = { ...coarsenEpicentre(epicentre), rings: ringsOfMagnitude(magnitude) };
+  return { magnitude, source, sites: [], warned: [...(before?.warned ?? []), source], s_wave_m_s: 3700 };
+}
+
+/** `evidence.shaking` of an earthquake that has no origin yet. */
+export function shakingOfSites(positions: readonly { lat: number; lon: number }[], intensity: number): Shaking {
+  const sites = positions.map((at) => ({ ...coarsenDevicePosition(at), rings: [{ intensity, radius_m: 30_000 }] }));
+  return { sites, warned: sites, s_wave_m_s: 3700 };
+}
