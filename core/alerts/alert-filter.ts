@@ -1,6 +1,10 @@
 import { z } from 'zod';
-import { distanceM, wrapLongitude, type Position } from '../geo/position.ts';
+import { boxContains, boxesAround, distanceToBoxM, splitAtAntimeridian, type Box } from '../geo/box.ts';
+import { distanceM, type Position } from '../geo/position.ts';
+import { WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { intensityAtDistance } from '../seismology/shaking.ts';
 import { capStatusSchema, severitySchema, type CapStatus, type Severity } from './alert.ts';
+import { matchZones, minIntensitySchema, peakWarnedIntensity, type ZonedAlert } from './warned-area.ts';
 
 const MOST_ZONES = 50;
 const MOST_FILTERS = 20;
@@ -11,7 +15,10 @@ const RULE_KINDS = ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'qu
 const lat = z.number().min(-90).max(90);
 const lon = z.number().min(-180).max(180);
 
-/** What all of an alert has to be; a member that is left out asks for nothing, but for `status`, which is `Actual`. */
+/**
+ * All given fields must match. An earthquake matches `zones`, `bbox` and `near` by its location, and also wherever intensity
+ * III or more is expected.
+ */
 const alertFilterSchema = z
   .strictObject({
     /** In one of them. */
@@ -25,12 +32,18 @@ const alertFilterSchema = z
     near: z.strictObject({ lat, lon, radius_m: z.number().positive().max(20_100_000) }).optional(),
     /** `Unknown` counts as the least. */
     min_severity: severitySchema.optional(),
+    /** Expected in the filter's area, else in the token's zones, else anywhere. Alerts without an estimate ignore it. */
+    min_intensity: minIntensitySchema.optional(),
     /** Of the rule. */
     kinds: z.array(z.enum(RULE_KINDS)).min(1).max(RULE_KINDS.length).optional(),
     /** Exercises and tests have to be asked for. */
     status: z.array(capStatusSchema).min(1).max(3).default(['Actual']),
   })
-  .refine(({ bbox, near }) => bbox === undefined || near === undefined, 'a box or a circle, not both');
+  .refine(({ bbox, near }) => bbox === undefined || near === undefined, 'a box or a circle, not both')
+  .refine(({ min_intensity: intensity, kinds }) => intensity === undefined || kinds?.includes('quorum') !== false, {
+    path: ['min_intensity'],
+    message: 'applies only to earthquakes: add quorum to kinds, or remove it',
+  });
 export type AlertFilter = z.infer<typeof alertFilterSchema> & {
   /** Of whoever asks, who hears of these alone. No client can say it: `limitToZones` does. */
   readonly ownZones?: ReadonlySet<string>;
@@ -50,12 +63,11 @@ export function limitToZones(filters: AlertFilters, ownZones: ReadonlySet<string
 }
 
 /** What of an alert is filtered by. */
-export interface FilteredAlert {
+export interface FilteredAlert extends ZonedAlert {
   readonly severity: Severity;
   readonly status: CapStatus;
   readonly rule_kind: string;
   readonly position: Position | null;
-  readonly zones: readonly string[];
 }
 
 /** The same text for filters that let the same through, as far as their members tell. */
@@ -70,6 +82,7 @@ export function canonicalText(filters: AlertFilters): string {
       severity === undefined || severity === 'Unknown' ? 0 : severity,
       kinds === undefined || new Set(kinds).size === RULE_KINDS.length ? 0 : sorted(kinds),
       sorted(status),
+      filter.min_intensity ?? 0,
       ownZones === undefined ? 0 : [...ownZones].sort(),
     ]);
   });
@@ -82,14 +95,25 @@ export function letsThrough(filters: AlertFilters, alert: FilteredAlert): boolea
   return filters.some((filter) => isWanted(filter, alert));
 }
 
-function isWanted(filter: AlertFilter, { severity, status, rule_kind: kind, position, zones }: FilteredAlert): boolean {
+function isWanted(filter: AlertFilter, alert: FilteredAlert): boolean {
+  const { severity, status, rule_kind: kind, shaking } = alert;
   if (!filter.status.includes(status)) return false;
   if (filter.min_severity !== undefined && SEVERITIES.indexOf(severity) > SEVERITIES.indexOf(filter.min_severity)) {
     return false;
   }
   if (filter.kinds?.some((each) => each === kind) === false) return false;
-  if (filter.zones?.some((zone) => zones.includes(zone)) === false) return false;
-  return mayHear(filter.ownZones, zones) && isWithin(filter, position);
+  if (!concerns(filter.ownZones, alert)) return false;
+  const { zones, bbox, near, ownZones, min_intensity: minIntensity } = filter;
+  if (zones !== undefined && matchZones(zones, alert, minIntensity) === undefined) return false;
+  if (bbox !== undefined || near !== undefined) return matchesArea(filter, alert);
+  if (zones !== undefined || minIntensity === undefined || shaking === undefined) return true;
+  if (ownZones !== undefined) return matchZones(ownZones, alert, minIntensity) !== undefined;
+  return peakWarnedIntensity(shaking) >= minIntensity;
+}
+
+/** Whether the alert lies in these zones or warns one of them. @param ownZones undefined for all */
+export function concerns(ownZones: ReadonlySet<string> | undefined, alert: ZonedAlert): boolean {
+  return ownZones === undefined || matchZones(ownZones, alert) !== undefined;
 }
 
 /** Whether somebody may hear of what lies in these zones. @param ownZones that are theirs; undefined for all */
@@ -97,51 +121,27 @@ export function mayHear(ownZones: ReadonlySet<string> | undefined, zones: readon
   return ownZones === undefined || zones.some((zone) => ownZones.has(zone));
 }
 
-/** What happens at no place is in no box and in no circle. */
-function isWithin({ bbox, near }: AlertFilter, position: Position | null): boolean {
-  if (near !== undefined) return position !== null && distanceM(near, position) <= near.radius_m;
-  if (bbox === undefined) return true;
-  if (position === null) return false;
-  const [west, south, east, north] = bbox;
-  if (position.lat < south || position.lat > north) return false;
-  return west <= east ? position.lon >= west && position.lon <= east : position.lon >= west || position.lon <= east;
+/** An alert without a position is in no box and no circle. */
+function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, alert: FilteredAlert): boolean {
+  const { position, shaking } = alert;
+  const boxes = bbox === undefined ? [] : splitAtAntimeridian(...bbox);
+  const distanceToM = (from: Position): number =>
+    near === undefined
+      ? Math.min(...boxes.map((box) => distanceToBoxM(box, from)))
+      : Math.max(0, distanceM(near, from) - near.radius_m);
+  const isInside =
+    position !== null &&
+    (near === undefined ? boxes.some((box) => boxContains(box, position)) : distanceToM(position) === 0);
+  if (shaking === undefined) return isInside;
+  if (isInside && minIntensity === undefined) return true;
+  const required = minIntensity ?? WARNING_INTENSITY;
+  return shaking.warned.some((footprint) => intensityAtDistance(footprint.rings, distanceToM(footprint)) >= required);
 }
 
-/** Degrees; west is not above east. */
-export interface Box {
-  readonly west: number;
-  readonly south: number;
-  readonly east: number;
-  readonly north: number;
-}
-
-const METRES_PER_DEGREE = 111_194;
-/** The distance of two positions is not computed to the last digit. */
-const ROUNDING = 1 + 1e-9;
-
-/** Boxes that have everything that the filter lets through; undefined for a filter that does not ask where it is. */
+/** Bounding boxes of the filter's area; undefined if it has neither `bbox` nor `near`. */
 export function boxesOf({ bbox, near }: AlertFilter): readonly Box[] | undefined {
-  if (bbox !== undefined) {
-    const [west, south, east, north] = bbox;
-    return split(west, south, east, north);
-  }
-  if (near === undefined) return undefined;
-  const degrees = (near.radius_m / METRES_PER_DEGREE) * ROUNDING;
-  const [south, north] = [near.lat - degrees, near.lat + degrees];
-  // Around a pole every meridian is near.
-  if (south <= -90 || north >= 90)
-    return [{ west: -180, east: 180, south: Math.max(-90, south), north: Math.min(90, north) }];
-  const sine = Math.sin((degrees * Math.PI) / 180) / Math.cos((near.lat * Math.PI) / 180);
-  const lonDegrees = ((Math.asin(Math.min(1, sine)) * 180) / Math.PI) * ROUNDING;
-  return split(wrapLongitude(near.lon - lonDegrees), south, wrapLongitude(near.lon + lonDegrees), north);
-}
-
-function split(west: number, south: number, east: number, north: number): readonly Box[] {
-  if (west <= east) return [{ west, south, east, north }];
-  return [
-    { west, south, east: 180, north },
-    { west: -180, south, east, north },
-  ];
+  if (bbox !== undefined) return splitAtAntimeridian(...bbox);
+  return near && boxesAround(near, near.radius_m);
 }
 
 /**
@@ -163,7 +163,7 @@ export function decideMatchChange(
   const is = letsThrough(filters, after);
   if (before === undefined) return is ? 'within' : undefined;
   const was = letsThrough(filters, before);
-  if (was && !is) return filters.some(({ ownZones }) => mayHear(ownZones, after.zones)) ? 'leave' : 'vanish';
+  if (was && !is) return filters.some(({ ownZones }) => concerns(ownZones, after)) ? 'leave' : 'vanish';
   if (was) return 'within';
   return is && !isEnd ? 'enter' : undefined;
 }

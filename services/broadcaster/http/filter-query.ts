@@ -14,6 +14,7 @@ const querySchema = z
       .transform(([lat, lon, radius]) => ({ lat, lon, radius_m: radius }))
       .optional(),
     min_severity: z.string().optional(),
+    min_intensity: z.string().transform(Number).optional(),
     kinds: list.optional(),
     status: list.optional(),
   })

@@ -1,0 +1,81 @@
+/** Whom an earthquake concerns by its expected shaking. Shared by stream filters, tokens and notification routes. */
+import { z } from 'zod';
+import { MAX_INTENSITY, MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { intensityBy, type Shaking } from '../seismology/shaking.ts';
+
+const INTENSITY_RANGE = `must be a Modified Mercalli intensity from ${WARNING_INTENSITY} (weak) to ${MAX_INTENSITY}, as a number`;
+
+/** Nobody is warned below III, so a lower minimum would promise what it cannot deliver. */
+export const minIntensitySchema = z
+  .number(INTENSITY_RANGE)
+  .min(WARNING_INTENSITY, INTENSITY_RANGE)
+  .max(MAX_INTENSITY, INTENSITY_RANGE);
+
+export interface ZonedAlert {
+  readonly zones: readonly string[];
+  /** `evidence.shaking`. */
+  readonly shaking?: Shaking | undefined;
+}
+
+/** `zone`: the alert lies in one of the zones. `warned`: only its shaking reaches them, which grants just the public view. */
+export type ZoneMatch = 'zone' | 'warned';
+
+type WarnedZones = NonNullable<Shaking['warned_zones']>;
+
+/** One alert is matched against many filters, and may warn thousands of zones. */
+const indexes = new WeakMap<WarnedZones, ReadonlyMap<string, number>>();
+
+function indexOf(warnedZones: WarnedZones): ReadonlyMap<string, number> {
+  const known = indexes.get(warnedZones);
+  if (known !== undefined) return known;
+  const index = new Map(warnedZones.map(({ zone, intensity }) => [zone, intensity]));
+  indexes.set(warnedZones, index);
+  return index;
+}
+
+/** The highest intensity that any version expected anywhere. */
+export const peakWarnedIntensity = ({ warned }: Shaking): number => intensityBy(warned, () => 0);
+
+/** The highest intensity that any version expected in these zones; I if none of them is warned. */
+export function warnedIntensityInZones({ warned_zones: warnedZones }: Shaking, zones: Iterable<string>): number {
+  if (warnedZones === undefined) return MIN_INTENSITY;
+  const index = indexOf(warnedZones);
+  let highest = MIN_INTENSITY;
+  for (const zone of zones) highest = Math.max(highest, index.get(zone) ?? MIN_INTENSITY);
+  return highest;
+}
+
+/**
+ * How an alert concerns these zones; undefined if it does not.
+ *
+ * @param minIntensity required in the zones, even if the earthquake lies in one. Alerts without `shaking` ignore it.
+ */
+export function matchZones(
+  zones: ReadonlySet<string> | readonly string[],
+  { zones: alertZones, shaking }: ZonedAlert,
+  minIntensity?: number,
+): ZoneMatch | undefined {
+  const isInside = alertZones.some((zone) => ('has' in zones ? zones.has(zone) : zones.includes(zone)));
+  if (shaking === undefined) return isInside ? 'zone' : undefined;
+  if (isInside && minIntensity === undefined) return 'zone';
+  // The worker had no zone shapes: assume the worst rather than withhold a warning.
+  const isUnknown = isInside && shaking.warned_zones === undefined;
+  const intensity = isUnknown ? peakWarnedIntensity(shaking) : warnedIntensityInZones(shaking, zones);
+  if (intensity < (minIntensity ?? WARNING_INTENSITY)) return undefined;
+  return isInside ? 'zone' : 'warned';
+}
+
+/** The evidence as a zone-limited recipient sees it: no other zone is listed as warned. */
+export function limitWarnedZones<Evidence extends { readonly shaking?: Shaking | undefined }>(
+  evidence: Evidence,
+  ownZones: Iterable<string>,
+): Evidence {
+  const { shaking } = evidence;
+  if (shaking?.warned_zones === undefined) return evidence;
+  const index = indexOf(shaking.warned_zones);
+  const own = [...ownZones].sort().flatMap((zone) => {
+    const intensity = index.get(zone);
+    return intensity === undefined ? [] : [{ zone, intensity }];
+  });
+  return { ...evidence, shaking: { ...shaking, warned_zones: own } };
+}

@@ -1,0 +1,52 @@
+import { distanceM, wrapLongitude, type Position } from './position.ts';
+
+/** Degrees; west is not above east. */
+export interface Box {
+  readonly west: number;
+  readonly south: number;
+  readonly east: number;
+  readonly north: number;
+}
+
+const METRES_PER_DEGREE = 111_194;
+/** Margin for floating-point error in distances. */
+const ROUNDING = 1 + 1e-9;
+const RADIANS = Math.PI / 180;
+
+/** One box, or two if west is above east, which means across the antimeridian. */
+export function splitAtAntimeridian(west: number, south: number, east: number, north: number): readonly Box[] {
+  if (west <= east) return [{ west, south, east, north }];
+  return [
+    { west, south, east: 180, north },
+    { west: -180, south, east, north },
+  ];
+}
+
+/** Bounding boxes of a circle. */
+export function boxesAround(centre: Position, radiusM: number): readonly Box[] {
+  const degrees = (radiusM / METRES_PER_DEGREE) * ROUNDING;
+  const [south, north] = [centre.lat - degrees, centre.lat + degrees];
+  // A circle around a pole touches every meridian.
+  if (south <= -90 || north >= 90)
+    return [{ west: -180, east: 180, south: Math.max(-90, south), north: Math.min(90, north) }];
+  const sine = Math.sin(degrees * RADIANS) / Math.cos(centre.lat * RADIANS);
+  const lonDegrees = (Math.asin(Math.min(1, sine)) / RADIANS) * ROUNDING;
+  const [west, east] = [wrapLongitude(centre.lon - lonDegrees), wrapLongitude(centre.lon + lonDegrees)];
+  return splitAtAntimeridian(west, south, east, north);
+}
+
+export function boxContains({ west, south, east, north }: Box, { lat, lon }: Position): boolean {
+  return lat >= south && lat <= north && lon >= west && lon <= east;
+}
+
+/** Great-circle distance to the nearest point of the box; 0 inside it. */
+export function distanceToBoxM({ west, south, east, north }: Box, from: Position): number {
+  const clampLat = (lat: number): number => Math.min(north, Math.max(south, lat));
+  if (from.lon >= west && from.lon <= east) return distanceM(from, { lat: clampLat(from.lat), lon: from.lon });
+  const lon = Math.abs(wrapLongitude(west - from.lon)) <= Math.abs(wrapLongitude(east - from.lon)) ? west : east;
+  const cosine = Math.cos((lon - from.lon) * RADIANS);
+  // More than a quarter turn away, the nearest point of a meridian segment is one of its ends.
+  if (cosine <= 0) return Math.min(distanceM(from, { lat: south, lon }), distanceM(from, { lat: north, lon }));
+  const nearestLat = Math.atan2(Math.sin(from.lat * RADIANS), Math.cos(from.lat * RADIANS) * cosine) / RADIANS;
+  return distanceM(from, { lat: clampLat(nearestLat), lon });
+}
