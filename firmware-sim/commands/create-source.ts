@@ -19,12 +19,12 @@ export function createScenarioSource(
   devices: readonly FleetDevice[],
   startUs: number,
 ): PackSource {
-  const sites = devices.map(({ lat, lon }, index) => ({ index, position: { lat, lon } }));
   const { scenario: name, rate, seed, duration: durationS = DEFAULT_DURATION_S } = options;
+  const sampleUs = Math.round(1e6 / rate / samplesPerPack(options));
+  const sites = devices.map(({ lat, lon }, index) => ({ index, position: { lat, lon }, sampleUs }));
   const plan = { sites, startUs, rate, samplesPerPack: samplesPerPack(options), durationS };
   if (name === 'calm') return new ScenarioSource({ ...plan, scenario: createCalm(seed) });
   if (name === 'quake') return new ScenarioSource({ ...plan, scenario: createSchedule(options, devices, startUs) });
-  const sampleUs = Math.round(1e6 / rate / plan.samplesPerPack);
   const scenario = createFieldScenario(name, {
     ...{ seed, sites, startUs, sampleUs },
     durationS: durationS === 0 ? FIELD_DURATION_S : durationS,

@@ -23,9 +23,9 @@ const LEAST_REACH_DEG = 0.05;
 /** The quakes of a run, each decided by the seed and its number. */
 export class QuakeSchedule {
   readonly #options: QuakeScheduleOptions;
-  readonly #quakes = new Map<number, Quake>();
-  /** Beside those of the schedule, in the order of their times. */
-  readonly #extra: Quake[] = [];
+  readonly #active = new Map<number, Quake>();
+  /** Origin times of quakes added on request. */
+  readonly #extraMs: number[] = [];
   readonly #lat: Range;
   readonly #lon: Range;
 
@@ -37,37 +37,35 @@ export class QuakeSchedule {
 
   /** One more, on request. */
   add(originMs: number): void {
-    this.#extra.push(this.#create(-1 - this.#extra.length, originMs));
+    this.#extraMs.push(originMs);
   }
 
-  /** Those whose shaking is not over. */
+  /** Those whose shaking is not over; the same objects each time, because waveforms are cached by them. */
   shakingAt(timeMs: number): readonly Quake[] {
-    return this.#between(timeMs - SHAKING_ENDS_AFTER_S * 1000, timeMs);
+    const fromMs = timeMs - SHAKING_ENDS_AFTER_S * 1000;
+    return this.#between(fromMs, timeMs).map(({ number, originMs }) => {
+      const known = this.#active.get(number);
+      if (known !== undefined) return known;
+      // Releases the waveforms of past quakes.
+      for (const [past, quake] of this.#active) if (quake.originMs < fromMs) this.#active.delete(past);
+      const quake = this.#create(number, originMs);
+      this.#active.set(number, quake);
+      return quake;
+    });
   }
 
   until(timeMs: number): readonly Quake[] {
-    return this.#between(this.#options.firstMs, timeMs);
+    return this.#between(this.#options.firstMs, timeMs).map(({ number, originMs }) => this.#create(number, originMs));
   }
 
-  #between(fromMs: number, toMs: number): readonly Quake[] {
+  #between(fromMs: number, toMs: number): readonly { readonly number: number; readonly originMs: number }[] {
     const { firstMs, everyMs } = this.#options;
     const first = everyMs === 0 ? 0 : Math.max(0, Math.ceil((fromMs - firstMs) / everyMs));
     const last = everyMs === 0 ? 0 : Math.floor((toMs - firstMs) / everyMs);
-    const quakes: Quake[] = [];
-    for (let number = first; number <= last; number += 1) {
-      const quake = this.#quake(number);
-      if (quake.originMs >= fromMs && quake.originMs <= toMs) quakes.push(quake);
-    }
-    return [...quakes, ...this.#extra.filter(({ originMs }) => originMs >= fromMs && originMs <= toMs)];
-  }
-
-  #quake(number: number): Quake {
-    const known = this.#quakes.get(number);
-    if (known !== undefined) return known;
-    const { firstMs, everyMs } = this.#options;
-    const quake = this.#create(number, firstMs + number * everyMs);
-    this.#quakes.set(number, quake);
-    return quake;
+    const all = [];
+    for (let number = first; number <= last; number += 1) all.push({ number, originMs: firstMs + number * everyMs });
+    for (const [index, originMs] of this.#extraMs.entries()) all.push({ number: -1 - index, originMs });
+    return all.filter(({ originMs }) => originMs >= fromMs && originMs <= toMs);
   }
 
   #create(number: number, originMs: number): Quake {

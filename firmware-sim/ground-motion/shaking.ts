@@ -1,11 +1,12 @@
 import type { Position } from '../../core/geo/position.ts';
 import type { Vector } from '../pack.ts';
-import { betweenAt } from '../random.ts';
-import { hypocentralDistanceKm, peakAccelerationMs2 } from './attenuation.ts';
+import { gaussianAt, hash32 } from '../random.ts';
+import { hypocentralDistanceKm } from './attenuation.ts';
+import { modelPhase, PHASES, type Phase } from './phase-model.ts';
 import type { Quake } from './quake.ts';
+import { synthesize, type Waveform } from './synthesis.ts';
 
-export const P_SPEED_KM_S = 6;
-export const S_SPEED_KM_S = 3.5;
+export { P_SPEED_KM_S, S_SPEED_KM_S } from './phase-model.ts';
 /** After this long a quake is below the noise everywhere in its network. */
 export const SHAKING_ENDS_AFTER_S = 120;
 
@@ -13,99 +14,87 @@ export const SHAKING_ENDS_AFTER_S = 120;
 export interface Site {
   readonly index: number;
   readonly position: Position;
+  /** Sample interval of its sensor, which sets the bandwidth; 20 ms by default. */
+  readonly sampleUs?: number;
 }
 
-interface Phase {
-  readonly id: number;
-  readonly speedKmS: number;
-  /** Of the peak acceleration, along x, y and z. */
-  readonly share: Vector;
-  /** Of the time that the S wave takes to grow. */
-  readonly riseFactor: number;
-  readonly lowestHz: number;
-  readonly highestHz: number;
+/** Sensors outside this range read the waveform of the nearest interval within it. */
+const SAMPLE_US = { min: 5000, usual: 20_000, max: 100_000 };
+/** Standard deviations of log10 amplitude: of a site in all earthquakes, and of one earthquake at that site. */
+const SCATTER = { site: 0.15, record: 0.1 };
+/** Tells this use of the hash from others. */
+const SITES = 11;
+
+interface Arrival {
+  readonly phase: Phase;
+  readonly atUs: number;
+  /** Synthesised when the phase arrives, which spreads the cost for a large fleet. */
+  waveform: Waveform | undefined;
 }
 
-/** P shakes upwards and is quick, S shakes sideways and is five times as strong. */
-const PHASES: readonly Phase[] = [
-  { id: 1, speedKmS: P_SPEED_KM_S, share: [0.1, 0.1, 0.2], riseFactor: 0.4, lowestHz: 3, highestHz: 7 },
-  { id: 2, speedKmS: S_SPEED_KM_S, share: [1, 0.9, 0.6], riseFactor: 1, lowestHz: 1, highestHz: 3 },
-];
+interface Recording {
+  readonly distanceKm: number;
+  readonly sampleUs: number;
+  readonly gain: number;
+  readonly arrivals: readonly Arrival[];
+}
+
+const recordings = new WeakMap<Quake, WeakMap<Site, Recording>>();
 
 export function arrivalMs(distanceKm: number, quake: Quake, speedKmS: number): number {
   return quake.originMs + (distanceKm / speedKmS) * 1000;
 }
 
-interface Swing {
-  readonly radiansPerS: number;
-  readonly turn: number;
-  readonly share: number;
-}
-
-interface PhaseHere {
-  readonly arrivalMs: number;
-  readonly riseS: number;
-  readonly swings: readonly Swing[];
-}
-
-/** What does not change while a site shakes. */
-interface ShakingHere {
-  readonly peakMs2: number;
-  readonly phases: readonly PhaseHere[];
-}
-
-const known = new WeakMap<Quake, WeakMap<Site, ShakingHere>>();
-
-/** Acceleration of the ground in m/s2, without noise; nothing before the P wave arrives. */
+/**
+ * Acceleration of the ground in m/s2, without noise; nothing before the P wave arrives.
+ * Waveforms are cached by the identity of `site` and `quake`: pass the same objects for every sample.
+ */
 export function shakingAt(site: Site, quake: Quake, timeUs: number): Vector {
-  const { peakMs2, phases } = shakingHere(site, quake);
+  const { distanceKm, sampleUs, gain, arrivals } = recordingOf(site, quake);
   let [x, y, z] = [0, 0, 0];
-  for (const { arrivalMs: fromMs, riseS, swings } of phases) {
-    const elapsedS = (timeUs / 1000 - fromMs) / 1000;
-    if (elapsedS < 0) continue;
-    const strengthMs2 = peakMs2 * envelopeAt(elapsedS / riseS);
-    const along = (axis: number): number => {
-      const swing = swings[axis];
-      return swing === undefined ? 0 : strengthMs2 * swing.share * Math.sin(swing.radiansPerS * elapsedS + swing.turn);
-    };
-    x += along(0);
-    y += along(1);
-    z += along(2);
+  for (const arrival of arrivals) {
+    if (timeUs < arrival.atUs) break;
+    const { phase } = arrival;
+    arrival.waveform ??= synthesize(
+      modelPhase(phase, quake.magnitude, distanceKm),
+      sampleUs / 1e6,
+      hash32(quake.seed, site.index, PHASES.indexOf(phase)),
+    );
+    const index = Math.floor((timeUs - arrival.atUs) / sampleUs);
+    x += gain * phase.partition[0] * (arrival.waveform[0][index] ?? 0);
+    y += gain * phase.partition[1] * (arrival.waveform[1][index] ?? 0);
+    z += gain * phase.partition[2] * (arrival.waveform[2][index] ?? 0);
   }
   return [x, y, z];
 }
 
-function shakingHere(site: Site, quake: Quake): ShakingHere {
-  const ofQuake = known.get(quake) ?? new WeakMap<Site, ShakingHere>();
-  known.set(quake, ofQuake);
-  const here = ofQuake.get(site);
-  if (here !== undefined) return here;
-  const distanceKm = hypocentralDistanceKm(site.position, quake);
-  const riseS = strongMotionRiseS(quake.magnitude, distanceKm);
-  const computed: ShakingHere = {
-    peakMs2: peakAccelerationMs2(quake.magnitude, distanceKm),
-    phases: PHASES.map((phase) => ({
-      arrivalMs: arrivalMs(distanceKm, quake, phase.speedKmS),
-      riseS: riseS * phase.riseFactor,
-      swings: phase.share.map((share, axis) => swingOf(site.index, quake, phase, axis, share)),
+/** Peak ground acceleration on any axis, m/s2. */
+export function peakAccelerationMs2(site: Site, quake: Quake): number {
+  const { sampleUs, arrivals } = recordingOf(site, quake);
+  const fromUs = arrivals[0]?.atUs ?? 0;
+  let peak = 0;
+  for (let elapsedUs = sampleUs / 2; elapsedUs < SHAKING_ENDS_AFTER_S * 1e6; elapsedUs += sampleUs) {
+    peak = Math.max(peak, ...shakingAt(site, quake, fromUs + elapsedUs).map(Math.abs));
+  }
+  return peak;
+}
+
+function recordingOf(site: Site, quake: Quake): Recording {
+  const known = recordings.get(quake)?.get(site);
+  if (known !== undefined) return known;
+  const { index, position, sampleUs = SAMPLE_US.usual } = site;
+  const distanceKm = hypocentralDistanceKm(position, quake);
+  const siteTerm = gaussianAt(SITES, Math.round((position.lat + 90) * 1e4), Math.round((position.lon + 180) * 1e4));
+  const recording: Recording = {
+    distanceKm,
+    sampleUs: Math.min(SAMPLE_US.max, Math.max(SAMPLE_US.min, sampleUs)),
+    gain: 10 ** (SCATTER.site * siteTerm + SCATTER.record * gaussianAt(quake.seed, SITES, index)),
+    arrivals: PHASES.map((phase) => ({
+      phase,
+      atUs: arrivalMs(distanceKm, quake, phase.speedKmS) * 1000,
+      waveform: undefined,
     })),
   };
-  ofQuake.set(site, computed);
-  return computed;
-}
-
-/** Shaking lasts longer for a larger rupture, and spreads out on its way. */
-function strongMotionRiseS(magnitude: number, distanceKm: number): number {
-  return (0.6 + 0.02 * distanceKm) * 10 ** (0.3 * (magnitude - 5));
-}
-
-/** 0 at the onset, 1 after one rise time, then dying away exponentially. */
-function envelopeAt(rises: number): number {
-  return rises * Math.exp(1 - rises);
-}
-
-function swingOf(site: number, quake: Quake, phase: Phase, axis: number, share: number): Swing {
-  const hertz = betweenAt(phase.lowestHz, phase.highestHz, quake.seed, site, phase.id, axis, 1);
-  const turn = betweenAt(0, 1, quake.seed, site, phase.id, axis, 2);
-  return { radiansPerS: 2 * Math.PI * hertz, turn: 2 * Math.PI * turn, share };
+  recordings.set(quake, (recordings.get(quake) ?? new WeakMap<Site, Recording>()).set(site, recording));
+  return recording;
 }

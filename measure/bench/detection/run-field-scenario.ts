@@ -1,9 +1,14 @@
 import { DetectionRun, type RunTransition } from '../../../core/detection/detection-run.ts';
 import type { NumericReading } from '../../../core/detection/reading-evaluation.ts';
 import type { Rule } from '../../../core/detection/rule.ts';
-import { hypocentralDistanceKm, peakAccelerationMs2 } from '../../../firmware-sim/ground-motion/attenuation.ts';
+import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
-import { arrivalMs, P_SPEED_KM_S, type Site } from '../../../firmware-sim/ground-motion/shaking.ts';
+import {
+  arrivalMs,
+  P_SPEED_KM_S,
+  peakAccelerationMs2,
+  type Site,
+} from '../../../firmware-sim/ground-motion/shaking.ts';
 import { ACCELERATION_METRICS } from '../../../firmware-sim/pack.ts';
 import type { FieldScenario } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 
@@ -93,6 +98,6 @@ export function reachOf(quake: Quake, quakes: readonly Quake[], sites: readonly 
   if (fourth === undefined) return undefined;
   return {
     fourthUs: fourth.arrivalUs,
-    fourthPeakMs2: peakAccelerationMs2(quake.magnitude, hypocentralDistanceKm(fourth.site.position, quake)),
+    fourthPeakMs2: peakAccelerationMs2(fourth.site, quake),
   };
 }

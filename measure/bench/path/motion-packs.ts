@@ -32,7 +32,7 @@ export class MotionPacks {
   constructor() {
     this.#calm = Array.from({ length: CALM_PACKS }, (_, index) => encodeRest(index, 0, () => [0, 0, 0]));
     this.#shaking = Array.from({ length: SITES_PER_NETWORK }, (_, index) => {
-      const site: Site = { index, position: placeAt(MIDDLE, offsetKmOf(index)) };
+      const site: Site = { index, position: placeAt(MIDDLE, offsetKmOf(index)), sampleUs: offsetUs(1) };
       return Array.from({ length: SHAKES_S }, (__, second) =>
         encodeRest(index, second, (sinceS) =>
           shakingAt(site, QUAKE, ORIGIN_MS * 1000 + 1e6 * (sinceS + index / SITES_PER_NETWORK)),

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hypocentralDistanceKm, peakAccelerationMs2 } from '../../../firmware-sim/ground-motion/attenuation.ts';
+import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import { QuakeSchedule } from '../../../firmware-sim/ground-motion/quake-schedule.ts';
 import {
   arrivalMs,
   P_SPEED_KM_S,
+  peakAccelerationMs2,
   S_SPEED_KM_S,
   shakingAt,
   type Site,
@@ -42,7 +43,7 @@ test('nothing moves before the P wave, little before the S wave, everything afte
   assert.equal(peakBetween(site, quake.originMs - 5000, pMs), 0);
   const p = peakBetween(site, pMs + 1, sMs);
   const s = peakBetween(site, sMs, sMs + 10_000);
-  assert.ok(p > 0 && p < 0.3 * s, `P ${p}, S ${s}`);
+  assert.ok(p > 0.1 * s && p < 0.7 * s, `P ${p}, S ${s}`);
 });
 
 test('the shaking dies away', () => {
@@ -50,14 +51,55 @@ test('the shaking dies away', () => {
   assert.ok(peakBetween(site, quake.originMs + 60_000, quake.originMs + 61_000) < 0.005);
 });
 
-test('the farther and the smaller, the weaker', () => {
-  for (let km = 1; km < 200; km += 1) assert.ok(peakAccelerationMs2(5.5, km) > peakAccelerationMs2(5.5, km + 1));
-  assert.ok(peakAccelerationMs2(6, 20) > peakAccelerationMs2(5.5, 20));
+/** Geometric mean over 24 sites at one distance. */
+function typical(northKm: number, measure: (site: Site) => number): number {
+  const logs = Array.from({ length: 24 }, (_, index) => Math.log(measure(siteAt(index, northKm + index / 100))));
+  return Math.exp(logs.reduce((sum, value) => sum + value) / logs.length);
+}
+
+/** Root-mean-square Fourier amplitude of x in a band around a frequency. */
+function spectrumAt(site: Site, magnitude: number, hertz: number): number {
+  const source = { ...quake, magnitude };
+  const series = Array.from({ length: 2000 }, (_, i) => shakingAt(site, source, quake.originMs * 1000 + i * 20_000)[0]);
+  const amplitudes = [0.8, 0.9, 1, 1.1, 1.2].map((factor) => {
+    const step = 2 * Math.PI * factor * hertz * 0.02;
+    const project = (wave: (radians: number) => number) => series.reduce((sum, x, i) => sum + x * wave(step * i), 0);
+    return Math.hypot(project(Math.cos), project(Math.sin));
+  });
+  return Math.hypot(...amplitudes);
+}
+
+test('peak acceleration grows with magnitude and falls with distance', () => {
+  const peak = (magnitude: number, km: number) =>
+    typical(km, (site) => peakAccelerationMs2(site, { ...quake, magnitude }));
+  const [small, medium, large, distant] = [peak(4, 30), peak(5, 30), peak(7, 30), peak(7, 200)];
+  assert.ok(medium > 0.1 && medium < 0.4, `M5 at 30 km: ${medium} m/s2`);
+  assert.ok(small < medium / 2 && large > 4 * medium && distant < large / 8, [small, medium, large, distant].join(' '));
+});
+
+test('a larger earthquake gains far more at long periods than at short ones', () => {
+  const growth = (hertz: number) => typical(20, (site) => spectrumAt(site, 7, hertz) / spectrumAt(site, 5, hertz));
+  const [slow, fast] = [growth(0.3), growth(8)];
+  assert.ok(fast > 5 && fast < 15 && slow > 8 * fast, `0.3 Hz: ${slow}, 8 Hz: ${fast}`);
+});
+
+test('a waveform depends on the seed, not on the order in which it is read', () => {
+  const timesUs = [5, 9, 20].map((seconds) => (quake.originMs + seconds * 1000) * 1000);
+  const read = (seed: number, times: readonly number[]) => {
+    const [site, source] = [siteAt(0, 20), { ...quake, seed }];
+    return times.map((timeUs) => shakingAt(site, source, timeUs));
+  };
+  assert.deepEqual(read(1, timesUs.toReversed()).toReversed(), read(1, timesUs));
+  assert.notDeepEqual(read(2, timesUs), read(1, timesUs));
 });
 
 test('a quake of the scenario brings many devices above 0.3 m/s2 and near ones above 0.5, as sampled', () => {
   for (let seed = 1; seed <= 8; seed += 1) {
-    const sites = placeScenarioFleet(50, seed).map(({ lat, lon }, index) => ({ index, position: { lat, lon } }));
+    const sites = placeScenarioFleet(50, seed).map(({ lat, lon }, index) => ({
+      index,
+      position: { lat, lon },
+      sampleUs: 100_000,
+    }));
     const options = { seed, firstMs: 1_734_567_890_000, everyMs: 0, sites: sites.map(({ position }) => position) };
     const scenario = createQuakes(options);
     const peaks = sites.map((site) => {
