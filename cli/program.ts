@@ -27,6 +27,7 @@ import { addSendCommands } from './send/commands.ts';
 import { terminal } from './terminal.ts';
 import { addStartCommand } from './start/commands.ts';
 import { addTokenCommands } from './tokens/commands.ts';
+import { addPlaceCommands } from './places/commands.ts';
 import { addZoneCommands } from './zones/commands.ts';
 
 const AFTER_HELP = `
@@ -54,6 +55,7 @@ export function createProgram(): Command {
   addEnrolmentCommands(program);
   addFleetCommands(program);
   addZoneCommands(program);
+  addPlaceCommands(program);
   addRuleCommands(program);
   addAlertCommands(program);
   addNotificationCommands(program);

@@ -74,6 +74,8 @@ export const OPERATOR_REFUSALS = {
   'channel-used': 409,
   'channel-disabled': 409,
   'route-exists': 409,
+  'place-exists': 409,
+  'too-many-places': 409,
   /** People sleep, and nobody has said that they may be woken. */
   'drill-at-night': 409,
   'drill-over': 409,

@@ -66,6 +66,8 @@ export const redisKeys = {
   rules: 'tt:{registry}:rules',
   /** Hash: zone id to its name and GeoJSON area. */
   zones: 'tt:{registry}:zones',
+  /** Hash: id of a named place to its record. */
+  places: 'tt:{registry}:places',
   /** Hash: SHA-256 of an enrolment token that nobody has used yet, base64url, to its record. */
   enrolmentTokens: 'tt:{registry}:enrolment-tokens',
   /** Hash: network that operators refuse to its record. */

@@ -78,6 +78,16 @@ const zoneSchema = z.object({
 });
 export type ZoneRecord = z.infer<typeof zoneSchema>;
 
+const placeSchema = z.object({
+  id: z.string(),
+  name: z.string(),
+  /** Creation order. */
+  rank: z.int(),
+  position: z.object({ lat: z.number(), lon: z.number() }),
+  zones: z.array(z.string()),
+});
+export type PlaceRecord = z.infer<typeof placeSchema>;
+
 function parseWith<T>(schema: z.ZodType<T>, json: string): T {
   return schema.parse(JSON.parse(json));
 }
@@ -91,4 +101,5 @@ export const parseDeviceRecord = (json: string): DeviceRecord => parseWith(devic
 export const parseApiKeyRecord = (json: string): ApiKeyRecord => parseWith(apiKeySchema, json);
 export const parseEnrolmentTokenRecord = (json: string): EnrolmentTokenRecord => parseWith(enrolmentTokenSchema, json);
 export const parseIpBlockRecord = (json: string): IpBlockRecord => parseWith(ipBlockSchema, json);
+export const parsePlaceRecord = (json: string): PlaceRecord => parseWith(placeSchema, json);
 export const parseRuleRecord = (json: string): Rule => parseWith(ruleSchema, json);

@@ -602,6 +602,32 @@ CREATE TABLE public.newest_positions (
 );
 
 --
+-- Name: places; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.places (
+    id text NOT NULL,
+    name text NOT NULL,
+    "position" public.geography(Point,4326) NOT NULL,
+    rank integer NOT NULL,
+    registry_version bigint NOT NULL,
+    CONSTRAINT places_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text))
+);
+
+--
+-- Name: places_rank_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+ALTER TABLE public.places ALTER COLUMN rank ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.places_rank_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+
+--
 -- Name: proofs; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -1174,6 +1200,13 @@ ALTER TABLE ONLY public.metrics
 
 ALTER TABLE ONLY public.newest_positions
     ADD CONSTRAINT newest_positions_pkey PRIMARY KEY (device_id);
+
+--
+-- Name: places places_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.places
+    ADD CONSTRAINT places_pkey PRIMARY KEY (id);
 
 --
 -- Name: proofs proofs_pkey; Type: CONSTRAINT; Schema: public; Owner: -

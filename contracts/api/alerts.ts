@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
+import { shakingSchema } from '../../core/seismology/shaking.ts';
 import { lineSchema, momentSchema, namedSchema, pageOf, pageQuerySchema, pointSchema, severalOf } from './parts.ts';
 
 /** `/v1/alerts` */
@@ -46,6 +47,19 @@ export const agreementSchema = z.object({
   took_s: z.number().nullable(),
 });
 
+const warnedPlaceSchema = z.object({
+  id: z.string(),
+  name: z.string(),
+  position: pointSchema,
+  /** True if an operator has named it; otherwise it is a town of the gazetteer. */
+  named: z.boolean(),
+  /** Expected intensity (MMI) by the current estimate, which may have fallen below III since the warning. */
+  intensity: z.number(),
+  /** Of the S wave; null while there is no origin. */
+  arrives_at: momentSchema.nullable(),
+});
+export type WarnedPlace = z.infer<typeof warnedPlaceSchema>;
+
 export const alertSchema = z.object({
   id: z.string(),
   version: z.int(),
@@ -57,7 +71,7 @@ export const alertSchema = z.object({
   /** The device that it is about; null for a quorum. */
   device: namedSchema.nullable(),
   position: pointSchema.nullable(),
-  /** The place next to the position, by the gazetteer; null at sea, far from all. */
+  /** The nearby town or named place, which an earthquake keeps in all versions; null far out at sea. */
   near: z.object({ name: z.string(), distance_m: z.number() }).nullable(),
   zones: z.array(namedSchema),
   /** Event time. */
@@ -93,6 +107,10 @@ export const alertSchema = z.object({
       slow_m_s: z.number(),
     })
     .nullable(),
+  /** Magnitude and intensity rings of an earthquake. Absent if they were not estimated. */
+  shaking: shakingSchema.omit({ warned_zones: true }).optional(),
+  /** With `shaking`: a selection of warned places. Named places first, then towns, each in order of arrival. */
+  places: z.array(warnedPlaceSchema).optional(),
 });
 export type Alert = z.infer<typeof alertSchema>;
 export const alertsSchema = pageOf(alertSchema);

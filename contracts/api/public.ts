@@ -17,6 +17,8 @@ export const publicAlertSchema = alertSchema
     near: true,
     agreement: true,
     wave: true,
+    shaking: true,
+    places: true,
   })
   .extend({
     headline: z.string(),

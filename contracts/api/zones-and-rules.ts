@@ -44,8 +44,14 @@ export const importZonesSchema = z.strictObject({
 });
 export const importedZonesSchema = z.object({ imported: z.array(z.string()), changes: z.array(z.string()) });
 
-/** `GET /v1/places`: points that people care for, such as a town or a school; the most important first. */
-export const placeSchema = z.object({ id: z.string(), name: z.string(), position: pointSchema });
+/** `GET /v1/places`: named places, then towns by population. `GET /v1/named-places`: only the former. */
+export const placeSchema = z.object({
+  id: z.string(),
+  name: z.string(),
+  position: pointSchema,
+  /** True if an operator has named it; otherwise it is a town of the gazetteer. */
+  named: z.boolean().optional(),
+});
 export type Place = z.infer<typeof placeSchema>;
 export const placesSchema = pageOf(placeSchema);
 

@@ -1,8 +1,9 @@
 import type { Pool } from 'pg';
 import type { Alert } from '../../contracts/api/alerts.ts';
-import type { Point } from '../../contracts/api/parts.ts';
+import type { Place } from '../../core/places/place.ts';
 import type { Actor } from '../actor.ts';
-import { findNear } from '../places/gazetteer.ts';
+import { describeNear, describeShaking } from '../places/alert-places.ts';
+import { listNamedPlaces } from '../places/named-places.ts';
 import { describeAgreement, describeWave } from './quorum-facts.ts';
 import { loadSeenDevices, type SeenDevices } from './seen-devices.ts';
 import type { StoredAlert } from './stored-alert.ts';
@@ -16,10 +17,12 @@ export async function describeAlerts(
 ): Promise<readonly Alert[]> {
   const ids = alerts.flatMap(({ subject, evidence }) => [subject, ...evidence.readings.map(({ device }) => device)]);
   const seen = alerts.length === 0 ? new Map() : await loadSeenDevices(database, actor, ids);
-  return alerts.map((alert) => describeAlert(alert, seen));
+  const named = alerts.some(({ evidence }) => evidence.shaking) ? await listNamedPlaces(database, actor) : [];
+  return alerts.map((alert) => describeAlert(alert, seen, named));
 }
 
-export function describeAlert(stored: StoredAlert, seen: SeenDevices): Alert {
+/** @param named the named places that the reader may see */
+export function describeAlert(stored: StoredAlert, seen: SeenDevices, named: readonly Place[] = []): Alert {
   const { id, version, state, severity, status, headline, subject, evidence, zones, lat, lon } = stored;
   const { acknowledged_by: by, acknowledged_ms: acknowledgedMs, cause, cause_by: causeBy } = stored;
   const device = stored.rule_kind === 'quorum' ? undefined : seen.get(subject);
@@ -32,7 +35,7 @@ export function describeAlert(stored: StoredAlert, seen: SeenDevices): Alert {
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
     device: device === undefined ? null : { id: device.id, name: device.name },
     position,
-    near: position === null ? null : nameOf(position),
+    near: position && describeNear(evidence, { lat: position.coordinates[1], lon: position.coordinates[0] }, named),
     zones: [...zones],
     began_at: toMoment(stored.began_ms),
     raised_at: toMoment(stored.raised_ms),
@@ -47,10 +50,9 @@ export function describeAlert(stored: StoredAlert, seen: SeenDevices): Alert {
     strongest: findStrongest(evidence, seen),
     ...(peak && { peak: { value: peak.value, unit: peak.unit } }),
     wave,
+    ...describeShaking(evidence, named),
   };
 }
-
-const nameOf = ({ coordinates: [lon, lat] }: Point): Alert['near'] => findNear({ lat, lon }) ?? null;
 
 function findStrongest(evidence: StoredAlert['evidence'], seen: SeenDevices): Alert['strongest'] {
   const byStrength = evidence.readings

@@ -6,6 +6,7 @@ import type { Actor } from '../actor.ts';
 import type { Outcome } from '../outcome.ts';
 import type { Stores } from '../stores.ts';
 import { loadComments } from './comments.ts';
+import { listNamedPlaces } from '../places/named-places.ts';
 import { describeAlert } from './describe-alert.ts';
 import { loadSeenDevices, type SeenDevices } from './seen-devices.ts';
 import { findStoredAlert, msOf, noSuchAlert, type StoredAlert } from './stored-alert.ts';
@@ -24,7 +25,7 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const seen = await loadSeenDevices(database, actor, [alert.subject, ...devices]);
   return accept({
-    ...describeAlert(alert, seen),
+    ...describeAlert(alert, seen, await listNamedPlaces(database, actor)),
     transitions: transitions.map((transition) => describeTransition(transition, seen)),
     witnesses: await loadWitnesses(database, actor, alert),
     comments: await loadComments(database, id),

@@ -35,6 +35,11 @@ function openIndex(): SpatialIndex<Town> {
 
 /** The town next to a position, such as that where an earthquake began; undefined at sea, far from all. */
 export function findNear(position: Position): { readonly name: string; readonly distance_m: number } | undefined {
+  const town = findNearestTown(position);
+  return town && { name: town.name, distance_m: Math.round(distanceM(position, town.position)) };
+}
+
+export function findNearestTown(position: Position): Town | undefined {
   for (const radiusM of RADII_M) {
     let nearest: Town | undefined;
     let nearestM = Infinity;
@@ -42,7 +47,7 @@ export function findNear(position: Position): { readonly name: string; readonly 
       const townM = distanceM(position, town.position);
       if (townM < nearestM) [nearest, nearestM] = [town, townM];
     }
-    if (nearest !== undefined) return { name: nearest.name, distance_m: Math.round(nearestM) };
+    if (nearest !== undefined) return nearest;
   }
   return undefined;
 }

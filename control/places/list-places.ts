@@ -4,11 +4,13 @@ import type { Place } from '../../contracts/api/zones-and-rules.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { accept } from '../../core/result.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
+import { toPoint } from '../alerts/wire.ts';
 import { formatPlace, parsePlace, type PageChoice } from '../cursor.ts';
 import type { Outcome } from '../outcome.ts';
 import { Recent } from '../recent.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { findTownsAround, type Town } from './gazetteer.ts';
+import { describeNamedPlace, listNamedPlaces } from './named-places.ts';
 
 /** So far away an earthquake that devices notice is still felt. */
 const AROUND_M = 150_000;
@@ -17,7 +19,7 @@ const CELL_DEGREES = 0.25;
 const MOST_CELLS = 2000;
 const GOOD_FOR_MS = 60_000;
 
-/** Towns around the devices that somebody sees, the largest first. */
+/** The named places that the actor may see, then the towns around the actor's devices by population. */
 export class Places {
   readonly #recent = new Recent<readonly Town[]>(GOOD_FOR_MS);
 
@@ -33,14 +35,16 @@ export class Places {
       );
       return findTownsAround(rows, AROUND_M);
     });
-    const begin = place.value === undefined ? 0 : towns.findIndex(({ id }) => id === place.value?.[0]) + 1;
-    const items = towns.slice(begin, begin + limit);
+    const named = await listNamedPlaces(database, actor);
+    const places = [
+      ...named.map(describeNamedPlace),
+      ...towns
+        .filter((town) => !named.some(({ name }) => name === town.name))
+        .map(({ id, name, position }): Place => ({ id, name, position: toPoint(position) })),
+    ];
+    const begin = place.value === undefined ? 0 : places.findIndex(({ id }) => id === place.value?.[0]) + 1;
+    const items = places.slice(begin, begin + limit);
     const last = items.at(-1);
-    return accept({
-      items: items.map(({ id, name, position: { lat, lon } }): Place => {
-        return { id, name, position: { type: 'Point', coordinates: [lon, lat] } };
-      }),
-      next: begin + limit < towns.length && last !== undefined ? formatPlace([last.id]) : null,
-    });
+    return accept({ items, next: begin + limit < places.length && last !== undefined ? formatPlace([last.id]) : null });
   }
 }

@@ -3,9 +3,10 @@ import type { PublicAlert } from '../../contracts/api/public.ts';
 import { toPublicView } from '../../core/alerts/public-view.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { strongWithinM } from '../../core/notifications/strong-shaking.ts';
+import type { Place } from '../../core/places/place.ts';
 import { describeAgreement, describeWave } from '../alerts/quorum-facts.ts';
 import { toMoment } from '../alerts/wire.ts';
-import { findNear } from '../places/gazetteer.ts';
+import { describeNear, describeShaking } from '../places/alert-places.ts';
 
 type DevicePositions = ReadonlyMap<string, { readonly position: Position | null }>;
 
@@ -15,7 +16,12 @@ type DevicePositions = ReadonlyMap<string, { readonly position: Position | null 
  *
  * @param rule its definition, possibly written by another version
  */
-export function toPublicAlert(transition: Transition, rule: unknown, devices: DevicePositions): PublicAlert {
+export function toPublicAlert(
+  transition: Transition,
+  rule: unknown,
+  devices: DevicePositions,
+  named: readonly Place[] = [],
+): PublicAlert {
   const view = toPublicView(transition);
   const state = view.kind === 'cleared' || view.kind === 'cancelled' ? view.kind : 'active';
   return {
@@ -27,7 +33,8 @@ export function toPublicAlert(transition: Transition, rule: unknown, devices: De
     headline: view.headline,
     began_at: toMoment((view.evidence.origin?.time_us ?? view.at_us) / 1000),
     ended_at: state === 'active' ? null : toMoment(view.decided_us / 1000),
-    near: (view.position && findNear(view.position)) ?? null,
+    near: view.position && describeNear(view.evidence, view.position, named),
+    ...describeShaking(view.evidence, named),
     wave: describeWave(rule, view.evidence),
     agreement: roundedAgreement(transition, rule),
     strong_within_km: strongWithinKm(transition, devices),

@@ -1,6 +1,7 @@
 import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseDeviceRecord, parseRuleRecord, type DeviceRecord } from '../../contracts/registry.ts';
+import { parseDeviceRecord, parsePlaceRecord, parseRuleRecord, type DeviceRecord } from '../../contracts/registry.ts';
 import type { Rule } from '../../core/detection/rule.ts';
+import type { NamedPlace } from '../../core/places/place.ts';
 import type { Redis } from './open-redis.ts';
 
 /** Projected rules by id; all of them unless ids are given. */
@@ -11,6 +12,11 @@ export async function readRules(redis: Redis, ids?: readonly string[]): Promise<
 
 export async function readDevices(redis: Redis, ids: readonly string[]): Promise<ReadonlyMap<string, DeviceRecord>> {
   return indexById(await readFields(redis, redisKeys.devices, ids), parseDeviceRecord);
+}
+
+/** All named places, in creation order. Limit them to a reader's zones with `visiblePlaces`. */
+export async function readNamedPlaces(redis: Redis): Promise<readonly NamedPlace[]> {
+  return [...indexById(await redis.hvals(redisKeys.places), parsePlaceRecord).values()].sort((a, b) => a.rank - b.rank);
 }
 
 async function readFields(redis: Redis, key: string, ids: readonly string[]): Promise<readonly (string | null)[]> {

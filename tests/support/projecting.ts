@@ -16,6 +16,7 @@ export const PROJECTED_HASHES = [
   redisKeys.zones,
   redisKeys.enrolmentTokens,
   redisKeys.ipBlocks,
+  redisKeys.places,
 ];
 
 export function createProjector(stores: WorkerStores): Projector {

@@ -8,7 +8,8 @@ export function shakingOfMagnitude(
   before?: Shaking,
 ): Shaking {
   const source = { ...coarsenEpicentre(epicentre), rings: ringsOfMagnitude(magnitude) };
-  return { magnitude, source, sites: [], warned: [...(before?.warned ?? []), source], s_wave_m_s: 3700 };
+  const anchor = before?.anchor ?? coarsenEpicentre(epicentre);
+  return { magnitude, source, anchor, sites: [], warned: [...(before?.warned ?? []), source], s_wave_m_s: 3700 };
 }
 
 /** `evidence.shaking` of an earthquake that has no origin yet. */

@@ -8,6 +8,7 @@ export const PROJECTION_HASHES = [
   redisKeys.zones,
   redisKeys.enrolmentTokens,
   redisKeys.ipBlocks,
+  redisKeys.places,
 ] as const;
 
 /** A larger part would hold Redis up for more than a few milliseconds. */

@@ -5,8 +5,10 @@ import type {
   DeviceRecordJson,
   EnrolmentTokenRecord,
   IpBlockRecord,
+  PlaceRecord,
   ZoneRecord,
 } from '../../../contracts/registry.ts';
+import { SELECT_NAMED_PLACES } from '../../../control/places/named-places.ts';
 
 /** The registry as the database holds it, in the records of contracts/registry.ts. */
 export interface RegistryRows {
@@ -18,6 +20,8 @@ export interface RegistryRows {
   readonly enrolmentTokens: ReadonlyMap<string, EnrolmentTokenRecord | null>;
   /** By network; null for one whose block was ended. */
   readonly ipBlocks: ReadonlyMap<string, IpBlockRecord | null>;
+  /** Always all of them: they are few, and their zones change with any zone. */
+  readonly places: ReadonlyMap<string, PlaceRecord>;
 }
 
 export interface RegistryVersions {
@@ -43,7 +47,8 @@ export async function loadRegistrySizes(database: Pool): Promise<RegistrySizes> 
     `SELECT (SELECT count(*)::int FROM devices) + provers AS devices, (SELECT count(*)::int FROM api_keys) + provers AS "apiKeys",
             (SELECT count(DISTINCT id)::int FROM rules) AS rules, (SELECT count(*)::int FROM zones) AS zones,
             (SELECT count(*)::int FROM enrolment_tokens WHERE used_at IS NULL) AS "enrolmentTokens",
-            (SELECT count(*)::int FROM ip_blocks WHERE ended_at IS NULL) AS "ipBlocks"
+            (SELECT count(*)::int FROM ip_blocks WHERE ended_at IS NULL) AS "ipBlocks",
+            (SELECT count(*)::int FROM places) AS places
      FROM (SELECT count(*)::int AS provers FROM prover) p`,
   );
   const [sizes] = rows;
@@ -71,7 +76,9 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
     afterVersion,
   ]);
   const ipBlocks = await database.query<{ network: string; record: IpBlockRecord | null }>(IP_BLOCKS, [afterVersion]);
+  const places = await database.query<PlaceRecord>(SELECT_NAMED_PLACES);
   return {
+    places: new Map(places.rows.map((record) => [record.id, record])),
     ipBlocks: new Map(ipBlocks.rows.map(({ network, record }) => [network, record])),
     enrolmentTokens: new Map(tokens.rows.map(({ hash, record }) => [hash, record])),
     zones: new Map(zones.rows.map(({ record }) => [record.id, record])),

@@ -2,6 +2,7 @@ import { ACCOUNT_CASES } from './account-cases.ts';
 import { ALERT_CASES } from './alert-cases.ts';
 import { CREDENTIAL_CASES } from './credential-cases.ts';
 import { NOTIFICATION_CASES } from './notification-cases.ts';
+import { PLACE_CASES } from './place-cases.ts';
 import { ROUTE_CASES } from './route-cases.ts';
 import { TOKEN_CASES } from './token-cases.ts';
 import { VISITOR_CASES } from './visitor-cases.ts';
@@ -9,6 +10,7 @@ import { VISITOR_CASES } from './visitor-cases.ts';
 /** Those of accounts come last: some end the session that asks. */
 export const CASES = {
   ...ROUTE_CASES,
+  ...PLACE_CASES,
   ...ALERT_CASES,
   ...TOKEN_CASES,
   ...CREDENTIAL_CASES,

@@ -1,4 +1,5 @@
 import { mailTokenOf } from '../../../control/routes/stop-mails.ts';
+import { PLACES } from '../../support/observed-region.ts';
 import { PUSH_KEYS } from '../../support/told-people.ts';
 import type { Platform } from './platform.ts';
 import type { seedTwoZones } from './two-zones.ts';
@@ -41,6 +42,8 @@ export async function seedTargets(
       at_night: true,
     });
   }
+  await succeed(root, 'POST /v1/named-places', { name: 'north-school', ...PLACES.north });
+  await succeed(root, 'POST /v1/named-places', { name: 'canary-school', ...PLACES.south });
   await succeed(root, 'POST /v1/blocks', { whom: '192.0.2.99', for_s: 3600 });
   await succeed(south, `POST /v1/alerts/${alerts.foreign?.[0]}/comments`, { text: 'canary-comment' });
   const job = await succeed(south, 'POST /v1/devices/imports', { name: 'canary-file', content: btoa('id\n') });
@@ -56,6 +59,7 @@ export async function seedTargets(
   return {
     alerts,
     devices: { own: ['north-1'], foreign: ['canary-device', 'nowhere-1'] },
+    'named-places': { shared: ['north-school'], foreign: ['canary-school'] },
     keys: { own: ['spare', '1'] },
     metrics: { own: ['x'] },
     zones: { own: ['north'], foreign: ['south'] },

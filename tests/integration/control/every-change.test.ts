@@ -83,6 +83,7 @@ import { dropPartition } from '../../../control/retention/drop-partition.ts';
 import { applyRules } from '../../../control/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/rules/mute-rule.ts';
+import { addPlace, changePlace, deletePlace } from '../../../control/places/change-places.ts';
 import { switchRule } from '../../../control/rules/switch-rule.ts';
 import { endSessions } from '../../../control/sessions/end-session.ts';
 import { signInByCode, signInByLink, signInByPassword } from '../../../control/sessions/sign-in.ts';
@@ -211,6 +212,9 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   noteExport: async () => valueOf(await noteExport(stores, ADMIN, 'csv')),
   readAudit: async () => valueOf(await readAudit(stores, ADMIN, { limit: 1 })),
+  addPlace: async () => resultOf(await addPlace(stores, ADMIN, { name: 'Norcia', lat: 42.79, lon: 13.09 })),
+  changePlace: async () => resultOf(await changePlace(stores, ADMIN, 'norcia', { name: 'Nursia', lat: 42.8, lon: 13 })),
+  deletePlace: async () => resultOf(await deletePlace(stores, ADMIN, 'norcia')),
   deleteZone: async () => resultOf(await deleteZone(stores, ADMIN, 'harbour')),
   applyRules: async () => resultOf(await applyRules(stores, ADMIN, [thresholdRule()])),
   switchRule: async () => {

@@ -3,6 +3,9 @@ import { test } from 'node:test';
 import { parseAdmittedPack } from '../../../contracts/admitted-pack.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
 import { parseApiKeyRecord, parseRuleRecord } from '../../../contracts/registry.ts';
+import { addPlace, deletePlace } from '../../../control/places/change-places.ts';
+import { readNamedPlaces } from '../../../platform/redis/read-projection.ts';
+import { ADMIN, resultOf } from '../../support/control.ts';
 import { Registry } from '../../support/registry.ts';
 import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
@@ -166,4 +169,24 @@ test('a zone that is drawn, redrawn or removed changes the zones of its devices'
   await changeRegistry(stores, `DELETE FROM zones WHERE $1::bigint > 0`);
   assert.deepEqual(await zonesOf('out'), []);
   assert.equal(await stores.redis.exists(redisKeys.zones), 0);
+});
+
+test('named places are projected in creation order, with their zones, and leave when deleted', async () => {
+  await using stores = await openWorkerStores();
+  const projector = createProjector(stores);
+  const project = async () => {
+    await projector.check();
+    return (await readNamedPlaces(stores.redis)).map(({ id, zones }) => [id, ...zones].join(' in '));
+  };
+  resultOf(await addPlace(stores, ADMIN, { name: 'Zugló', lat: 47.5, lon: 19.1 }));
+  resultOf(await addPlace(stores, ADMIN, { name: '東京', lat: 35.7, lon: 139.7 }));
+  assert.deepEqual(await project(), ['zuglo', 'place']);
+  await changeRegistry(
+    stores,
+    `INSERT INTO zones (id, name, area, registry_version) VALUES ('pest', 'Pest', ST_GeomFromText($2, 4326), $1)`,
+    SQUARE,
+  );
+  resultOf(await addPlace(stores, ADMIN, { name: '大阪', lat: 34.7, lon: 135.5 }));
+  resultOf(await deletePlace(stores, ADMIN, 'place'));
+  assert.deepEqual(await project(), ['zuglo in pest', 'place-2']);
 });

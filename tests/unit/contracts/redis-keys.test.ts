@@ -63,6 +63,7 @@ test('what is stored is found under the same names by every release', () => {
     rules: 'tt:{registry}:rules',
     zones: 'tt:{registry}:zones',
     enrolmentTokens: 'tt:{registry}:enrolment-tokens',
+    places: 'tt:{registry}:places',
     ipBlocks: 'tt:{registry}:ip-blocks',
     refusals: 'tt:{refusals}:devices',
     refusedDevices: 'tt:{refusals}:order',

@@ -1,0 +1,20 @@
+import { z } from 'zod';
+import { parseDeviceName } from '../../core/identity/device-name.ts';
+import { positionMembers } from './members.ts';
+
+export const MAX_NAMED_PLACES = 100;
+
+const nameSchema = z.string().transform((text, context): string => {
+  const name = parseDeviceName(text);
+  if (name.ok && name.value !== '') return name.value;
+  context.addIssue(name.ok ? 'is empty: enter the name that people know the place by' : name.error);
+  return z.NEVER;
+});
+
+/** `POST /v1/named-places`, `PUT /v1/named-places/{id}` */
+export const placeInputSchema = z.strictObject({
+  name: nameSchema,
+  lat: positionMembers.lat.unwrap(),
+  lon: positionMembers.lon.unwrap(),
+});
+export type PlaceInput = z.output<typeof placeInputSchema>;

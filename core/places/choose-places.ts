@@ -1,0 +1,79 @@
+import { distanceM, type Position } from '../geo/position.ts';
+import { WARNING_INTENSITY } from '../seismology/intensity.ts';
+import {
+  radiusOfClassM,
+  shakingAt,
+  type LocalShaking,
+  type Shaking,
+  type ShakingEvidence,
+} from '../seismology/shaking.ts';
+import type { Place } from './place.ts';
+
+export interface ChosenPlace extends Place, LocalShaking {
+  readonly kind: 'own' | 'named' | 'town';
+}
+
+export interface PlaceCandidates {
+  /** The recipient's own place. */
+  readonly own?: Place | undefined;
+  readonly named: readonly Place[];
+  /** In order of preference. */
+  readonly towns: readonly Place[];
+}
+
+/** A town this close to the recipient's place or to a named one adds nothing. */
+const SAME_PLACE_M = 5000;
+/** Towns are spread over the warned area, so that one city's suburbs do not fill the list. */
+const TOWN_SPACING = { shareOfRadius: 0.2, minM: 10_000, maxM: 80_000 };
+
+/**
+ * The places to mention for an earthquake: the recipient's own, then named places, then towns, each group in order of
+ * arrival. Only the own place is included without being warned. Empty for an alert without an estimate of shaking.
+ */
+export function choosePlaces(
+  evidence: ShakingEvidence,
+  { own, named, towns }: PlaceCandidates,
+  limit: number,
+): readonly ChosenPlace[] {
+  const { shaking } = evidence;
+  if (shaking === undefined) return [];
+  const estimate = (kind: ChosenPlace['kind'], { id, name, position }: Place): ChosenPlace[] => {
+    const local = shakingAt(evidence, position);
+    if (local === undefined || (kind !== 'own' && local.warnedIntensity < WARNING_INTENSITY)) return [];
+    return [{ id, name, position, kind, ...local }];
+  };
+
+  const first = [
+    ...(own === undefined ? [] : estimate('own', own)),
+    ...named
+      .filter((place) => own === undefined || place.name !== own.name || !isWithin(SAME_PLACE_M, place, own))
+      .flatMap((place) => estimate('named', place))
+      .sort(byArrival),
+  ].slice(0, limit);
+
+  const spacingM = townSpacingM(shaking);
+  const chosenTowns: ChosenPlace[] = [];
+  for (const town of towns) {
+    if (first.length + chosenTowns.length >= limit) break;
+    if (first.some((place) => place.name === town.name || isWithin(SAME_PLACE_M, place, town))) continue;
+    if (chosenTowns.some((place) => isWithin(spacingM, place, town))) continue;
+    chosenTowns.push(...estimate('town', town));
+  }
+  return [...first, ...chosenTowns.sort(byArrival)];
+}
+
+/** The position that names an earthquake. It is the same in every version, so that titles do not change. */
+export function titlePosition({ anchor, warned }: Shaking): Position | undefined {
+  return anchor ?? warned[0];
+}
+
+const isWithin = (radiusM: number, a: Place, b: Place): boolean => distanceM(a.position, b.position) < radiusM;
+
+/** Without an origin there are no arrival times: strongest first. */
+const byArrival = (a: ChosenPlace, b: ChosenPlace): number =>
+  (a.arrivalUs ?? 0) - (b.arrivalUs ?? 0) || b.intensity - a.intensity;
+
+function townSpacingM({ warned }: Shaking): number {
+  const radiusM = Math.max(0, ...warned.map((footprint) => radiusOfClassM(footprint, WARNING_INTENSITY) ?? 0));
+  return Math.min(TOWN_SPACING.maxM, Math.max(TOWN_SPACING.minM, radiusM * TOWN_SPACING.shareOfRadius));
+}

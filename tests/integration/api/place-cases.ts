@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import type { RouteCases } from './route-cases.ts';
+
+const SCHOOL = { name: 'Escuela Juárez', lat: 16.3, lon: -98.05 };
+
+/** In this order: each uses what the one before has made. */
+export const PLACE_CASES: Readonly<Record<string, RouteCases>> = {
+  'POST /v1/named-places': {
+    needs: 'operator',
+    isGlobal: true,
+    right: {
+      path: '/v1/named-places',
+      body: SCHOOL,
+      status: 201,
+      check: ({ id }: { id: string }) => assert.equal(id, 'escuela-juarez'),
+    },
+    bad: { path: '/v1/named-places', body: { ...SCHOOL, lat: -98.05 }, pointer: '/lat' },
+  },
+  'PUT /v1/named-places/{id}': {
+    needs: 'operator',
+    isGlobal: true,
+    right: {
+      path: '/v1/named-places/escuela-juarez',
+      body: { ...SCHOOL, name: 'Primaria' },
+      check: ({ id, name }: { id: string; name: string }) =>
+        assert.deepEqual([id, name], ['escuela-juarez', 'Primaria']),
+    },
+    bad: { path: '/v1/named-places/escuela-juarez', body: { ...SCHOOL, name: 'two\nlines' }, pointer: '/name' },
+  },
+  'GET /v1/named-places': {
+    needs: 'viewer',
+    // The school is outside the caller's zone.
+    right: { path: '/v1/named-places', check: (body) => assert.deepEqual(body, { items: [], next: null }) },
+  },
+  'DELETE /v1/named-places/{id}': {
+    needs: 'operator',
+    isGlobal: true,
+    right: { path: '/v1/named-places/escuela-juarez' },
+    bad: { path: '/v1/named-places/Escuela', pointer: '/id' },
+  },
+};

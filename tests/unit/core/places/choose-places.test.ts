@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { describeNear, findWarnedPlaces } from '../../../../control/places/alert-places.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
+
+const place = (name: string, lat: number, lon: number) => ({ id: name, name, position: { lat, lon } });
+const PINOTEPA = { lat: 16.22, lon: -98.01 };
+const NORCIA = place('Norcia', 42.792, 13.093);
+
+function earthquake(epicentre: { lat: number; lon: number }, magnitude: number) {
+  return { origin: { ...epicentre, depth_m: 20_000, time_us: 0 }, shaking: shakingOfMagnitude(epicentre, magnitude) };
+}
+const names = (places: readonly { name: string }[]) => places.map(({ name }) => name);
+
+test('the own place comes first, then warned named places by arrival, then towns', () => {
+  const named = [place('Far school', 19.04, -98.2), NORCIA, place('Near school', 16.8, -98)];
+  const chosen = findWarnedPlaces(earthquake(PINOTEPA, 7.2), { own: place('Home', 17.06, -96.72), named }, 6);
+  assert.deepEqual(names(chosen).slice(0, 4), ['Home', 'Near school', 'Far school', 'Pinotepa Nacional']);
+  assert.equal(chosen.length, 6);
+  assert.equal(chosen.at(-1)?.name, 'Mexico City');
+});
+
+test('a small earthquake mentions no distant city, and the own place even if it is not warned', () => {
+  const chosen = findWarnedPlaces(earthquake(PINOTEPA, 4.6), { own: place('Home', 19.43, -99.13), named: [] }, 8);
+  assert.deepEqual(names(chosen), ['Home', 'Pinotepa Nacional']);
+  assert.ok((chosen[0]?.warnedIntensity ?? 9) < 3);
+});
+
+test('a place stays listed, with the lower intensity, when the estimate falls', () => {
+  const before = earthquake(PINOTEPA, 7.2);
+  const after = { ...before, shaking: shakingOfMagnitude(PINOTEPA, 5, before.shaking) };
+  const [puebla] = findWarnedPlaces(after, { named: [place('Puebla', 19.04, -98.2)] }, 1);
+  assert.equal(puebla?.kind, 'named');
+  assert.ok(puebla.intensity < 3);
+});
+
+test('without an origin there is no arrival time, and without an estimate no place', () => {
+  const [norcia] = findWarnedPlaces({ shaking: shakingOfSites([NORCIA.position], 5) }, { named: [NORCIA] }, 3);
+  assert.deepEqual([norcia?.name, norcia?.intensity, norcia?.arrivalUs], ['Norcia', 5, undefined]);
+  assert.deepEqual(findWarnedPlaces({ origin: earthquake(PINOTEPA, 7).origin }, { named: [NORCIA] }, 3), []);
+});
+
+test('the title prefers a named place and does not follow a revised epicentre', () => {
+  const [first, revised] = [
+    { lat: 42.76, lon: 12.95 },
+    { lat: 42.83, lon: 13.4 },
+  ];
+  const before = shakingOfMagnitude(first, 6);
+  const after = shakingOfMagnitude(revised, 6.4, before);
+  assert.equal(describeNear({ shaking: before }, first, [])?.name, 'Spoleto');
+  assert.equal(describeNear({ shaking: after }, revised, [])?.name, 'Spoleto');
+  assert.equal(describeNear({ shaking: after }, revised, [NORCIA])?.name, 'Norcia');
+  assert.equal(
+    describeNear({ shaking: shakingOfMagnitude(PINOTEPA, 6) }, PINOTEPA, [NORCIA])?.name,
+    'Pinotepa Nacional',
+  );
+});
