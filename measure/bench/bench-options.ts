@@ -1,12 +1,16 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import type { Bench } from './bench.ts';
+import { collectPlace, namedPlaceSchema, type NamedPlace } from './detection/places.ts';
 
 export interface BenchOptions {
   readonly bench: string | undefined;
   readonly json: boolean;
   readonly durable: boolean;
   readonly data?: string | undefined;
+  readonly rules?: string | undefined;
+  readonly place?: readonly NamedPlace[] | undefined;
+  readonly only?: string | undefined;
   readonly rows?: number | undefined;
 }
 
@@ -16,6 +20,9 @@ const flagsSchema = z.object({
   json: z.boolean(),
   durable: z.boolean(),
   data: z.string().optional(),
+  rules: z.string().optional(),
+  place: z.array(namedPlaceSchema).optional(),
+  only: z.string().optional(),
   rows: z.coerce.number().optional(),
 });
 
@@ -25,7 +32,15 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
     .argument('[bench]', 'what to measure')
     .addOption(new Option('--json', 'the result as one line of JSON').default(false))
     .addOption(new Option('--durable', 'PostgreSQL and Redis sync every write, as in an installation').default(false))
-    .addOption(new Option('--data <folder>', 'recordings, for the bench detection-real'))
+    .addOption(new Option('--data <folder>', 'recordings, for detection-real, detection-degraded and detection-live'))
+    .addOption(new Option('--rules <file>', 'rules for the detection benches (default: deploy/rules/earthquake.json)'))
+    .addOption(
+      new Option(
+        '--place <name=lat,lon>',
+        'report the warning time of this place; repeatable (default: Mexico City, for recordings near it)',
+      ).argParser(collectPlace),
+    )
+    .addOption(new Option('--only <text>', 'run only the cases of detection-degraded whose name contains this'))
     .addOption(
       new Option('--rows <count>', 'stored readings at most, for the bench growth (10 million unless told)').choices(
         ROWS,
@@ -33,7 +48,7 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
     )
     .addHelpText(
       'after',
-      ['', 'Benches:', ...benches.map(({ name, description }) => `  ${name.padEnd(15)} ${description}`)].join('\n'),
+      ['', 'Benches:', ...benches.map(({ name, description }) => `  ${name.padEnd(18)} ${description}`)].join('\n'),
     );
   command.parse(argv);
   return { bench: command.args[0], ...flagsSchema.parse(command.opts()) };

@@ -1,4 +1,5 @@
 import type { Guard } from '../../scripts/process/guard.ts';
+import type { NamedPlace } from './detection/places.ts';
 
 export interface BenchContext {
   readonly guard: Guard;
@@ -11,6 +12,12 @@ export interface BenchContext {
   readonly durable?: boolean | undefined;
   /** A folder of recordings, for a bench that needs one. */
   readonly data?: string | undefined;
+  /** A rules file to use instead of the shipped one, for the detection benches. */
+  readonly rules?: string | undefined;
+  /** Places whose warning time is reported, for the benches over recordings. */
+  readonly places?: readonly NamedPlace[] | undefined;
+  /** Runs only the cases whose name contains this text, for the bench detection-degraded. */
+  readonly only?: string | undefined;
   /** Stored readings, for the bench that goes up to them. */
   readonly rows?: number | undefined;
 }

@@ -4,6 +4,7 @@ import { alertLatencyBench } from './alerts/alert-latency-bench.ts';
 import { consoleBench } from './console/console-bench.ts';
 import { apiBench } from './api/api-bench.ts';
 import { detectionBench } from './detection/detection-bench.ts';
+import { detectionDegradedBench } from './detection/detection-degraded-bench.ts';
 import { detectionLiveBench } from './detection/detection-live-bench.ts';
 import { detectionRealBench } from './detection/detection-real-bench.ts';
 import { fanOutBench } from './fan-out/fan-out-bench.ts';
@@ -24,6 +25,7 @@ export const BENCHES: readonly Bench[] = [
   persistBench,
   detectionBench,
   detectionRealBench,
+  detectionDegradedBench,
   detectionLiveBench,
   alertLatencyBench,
   rulesBench,

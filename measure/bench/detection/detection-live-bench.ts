@@ -23,9 +23,10 @@ import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readNetworkFolder, type RecordedQuake } from './network-folder.ts';
-import { ABOUT_IT, BAR_S, replayRecording, thirdTriggerUs } from './replay-recording.ts';
+import { ABOUT_IT, loadRecording, replayRecording, SHIPPED_RULES, thirdTriggerUs } from './replay-recording.ts';
 
-const RULES = 'deploy/rules/earthquake-sparse.json';
+/** Longest delay of the alert after the third device has triggered. */
+const BAR_S = 2;
 /** After the origin: the wave has passed the network. */
 const AFTER_ORIGIN_S = 40;
 
@@ -41,12 +42,13 @@ const summarySchema = z.object({
 });
 type Summary = z.infer<typeof summarySchema>;
 
-async function runDetectionLive({ data, guard, folder, say, stop, durable }: BenchContext): Promise<BenchReport> {
+async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
+  const { data, guard, folder, say, stop, durable } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
   const network = readNetworkFolder(data);
-  const rules = readRules(RULES);
+  const rules = readRules(context.rules ?? SHIPPED_RULES);
   const { quake, leadS } = await soonest(network.quakes);
-  const thirdUs = thirdTriggerUs(await replayRecording(quake, network, rules), quake);
+  const thirdUs = thirdTriggerUs(replayRecording(await loadRecording(quake), network.devices, rules), quake);
   if (thirdUs === undefined) throw new CommandFailure(`${quake.recording}: fewer than three devices felt it`);
 
   const own = join(folder, 'detection-live');

@@ -1,31 +1,62 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { RunDevice } from '../../../core/detection/detection-run.ts';
+import type { Position } from '../../../core/geo/position.ts';
 import { CommandFailure } from '../../../scripts/process/failure.ts';
 
 const devicesSchema = z.array(z.object({ device_id: z.string(), latitude: z.number(), longitude: z.number() })).min(1);
 
+const catalogueEntrySchema = z.object({
+  origin: z.iso.datetime({ offset: true }),
+  latitude: z.number(),
+  longitude: z.number(),
+  depth_km: z.number().nullish(),
+  magnitude: z.number(),
+});
+
 const eventsSchema = z
   .array(
-    z.object({
-      recording: z.string().regex(/^[A-Za-z0-9_-]{1,64}$/),
-      origin: z.iso.datetime(),
-      latitude: z.number(),
-      longitude: z.number(),
-      magnitude: z.number(),
+    catalogueEntrySchema.extend({
+      recording: z.string().regex(/^[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}$/),
+      expect: z.enum(['alert', 'silence']).default('alert'),
     }),
   )
   .min(1);
 
+const observedSiteSchema = z.object({
+  device: z.string(),
+  /** The highest instrumental intensity, by acceleration or velocity. */
+  mmi_both: z.number(),
+  /** Seconds after the origin at which each intensity, such as "4.0", was first reached. */
+  first_both_s: z.record(z.string(), z.number().nullable()),
+  scored: z.boolean().default(true),
+});
+export type ObservedSite = z.infer<typeof observedSiteSchema>;
+
+const observedSchema = z.object({
+  recordings: z.array(z.object({ recording: z.string(), devices: z.array(observedSiteSchema) })),
+});
+
+/** Assumed where the catalogue gives none. */
+const DEFAULT_DEPTH_KM = 20;
+
+export interface CataloguedQuake extends Position {
+  readonly originUs: number;
+  readonly depthM: number;
+  readonly magnitude: number;
+}
+
 /** One recording and the earthquake that is in it, by a national catalogue. */
-export interface RecordedQuake {
+export interface RecordedQuake extends CataloguedQuake {
   readonly recording: string;
   readonly path: string;
-  readonly originUs: number;
-  readonly lat: number;
-  readonly lon: number;
-  readonly magnitude: number;
+  /** The recording has no earthquake; origin and magnitude are placeholders. */
+  readonly expectsSilence: boolean;
+  readonly aftershocks: readonly CataloguedQuake[];
+  /** Further real earthquakes in the recording. An alert for one of them is not false. */
+  readonly others: readonly CataloguedQuake[];
+  readonly observed: readonly ObservedSite[] | undefined;
 }
 
 export interface NetworkFolder {
@@ -33,10 +64,14 @@ export interface NetworkFolder {
   readonly quakes: readonly RecordedQuake[];
 }
 
-/** Recordings of one network: `devices.json`, `events.json` with the truth, and `<recording>.jsonl.gz` each. */
+/**
+ * Recordings of one network: `devices.json`, `events.json` with the truth, and `<recording>.jsonl.gz` each. Optional:
+ * `observed.json` with the intensity at each device, and `<recording>.aftershocks.json`.
+ */
 export function readNetworkFolder(folder: string): NetworkFolder {
   const devices = readJson(join(folder, 'devices.json'), devicesSchema);
   const events = readJson(join(folder, 'events.json'), eventsSchema);
+  const observed = readOptionalJson(join(folder, 'observed.json'), observedSchema)?.recordings;
   return {
     devices: devices.map(({ device_id: device, latitude: lat, longitude: lon }) => ({
       device,
@@ -47,15 +82,39 @@ export function readNetworkFolder(folder: string): NetworkFolder {
       tags: [],
       status: 'Actual' as const,
     })),
-    quakes: events.map(({ recording, origin, latitude: lat, longitude: lon, magnitude }) => ({
-      recording,
-      path: join(folder, `${recording}.jsonl.gz`),
-      originUs: Date.parse(origin) * 1000,
-      lat,
-      lon,
-      magnitude,
-    })),
+    quakes: events.map((event) => {
+      const { recording } = event;
+      const aftershocks = readOptionalJson(
+        join(folder, `${recording}.aftershocks.json`),
+        z.array(catalogueEntrySchema),
+      );
+      return {
+        ...toQuake(event),
+        recording,
+        path: join(folder, `${recording}.jsonl.gz`),
+        expectsSilence: event.expect === 'silence',
+        aftershocks: (aftershocks ?? []).map(toQuake),
+        others: events
+          .filter((other) => other !== event && other.recording === recording && other.expect === 'alert')
+          .map(toQuake),
+        observed: observed?.find((entry) => entry.recording === recording)?.devices.filter(({ scored }) => scored),
+      };
+    }),
   };
+}
+
+function toQuake(entry: z.infer<typeof catalogueEntrySchema>): CataloguedQuake {
+  return {
+    originUs: Date.parse(entry.origin) * 1000,
+    lat: entry.latitude,
+    lon: entry.longitude,
+    depthM: (entry.depth_km ?? DEFAULT_DEPTH_KM) * 1000,
+    magnitude: entry.magnitude,
+  };
+}
+
+function readOptionalJson<T>(path: string, schema: z.ZodType<T>): T | undefined {
+  return existsSync(path) ? readJson(path, schema) : undefined;
 }
 
 function readJson<T>(path: string, schema: z.ZodType<T>): T {

@@ -1,26 +1,34 @@
-import { DetectionRun, type RunTransition } from '../../../core/detection/detection-run.ts';
+import { DetectionRun, type RunDevice, type RunTransition } from '../../../core/detection/detection-run.ts';
 import type { Rule } from '../../../core/detection/rule.ts';
 import { createAccelerationPack } from '../../../firmware-sim/pack.ts';
-import { readRecording } from '../../../firmware-sim/replay/recording.ts';
+import { readRecording, type RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
-import type { NetworkFolder, RecordedQuake } from './network-folder.ts';
+import type { RecordedQuake } from './network-folder.ts';
 
 /** An alert later than this is not about the quake, nor one farther off. */
 export const ABOUT_IT = { withinS: 60, withinM: 200_000 };
-/** After the third device has triggered. */
-export const BAR_S = 2;
+export const SHIPPED_RULES = 'deploy/rules/earthquake.json';
 const DEVICES_NEEDED = 3;
 
-/** What rules make of a recording in virtual time, which is that of the arrivals. */
-export async function replayRecording(
-  { path }: RecordedQuake,
-  { devices }: NetworkFolder,
+/** The messages of all devices, in order of arrival. */
+export type Recording = readonly RecordedSecond[];
+
+export async function loadRecording({ path }: Pick<RecordedQuake, 'path'>): Promise<Recording> {
+  const recording: RecordedSecond[] = [];
+  for await (const second of readRecording(path)) recording.push(second);
+  return recording;
+}
+
+/** Runs the rules over a recording in virtual time, which is the time of arrival. */
+export function replayRecording(
+  recording: Recording,
+  devices: readonly RunDevice[],
   rules: readonly Rule[],
-): Promise<readonly RunTransition[]> {
+): readonly RunTransition[] {
   const run = new DetectionRun(rules, devices);
   const asRecorded = new ReplayClock({ originS: 0, startUs: 0, speed: 1 });
   const transitions: RunTransition[] = [];
-  for await (const second of readRecording(path)) {
+  for (const second of recording) {
     const { metrics, readings } = createAccelerationPack(second.device_id, asRecorded.samplesOf(second));
     transitions.push(
       ...run.receive({

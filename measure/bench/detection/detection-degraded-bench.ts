@@ -1,0 +1,128 @@
+import { setImmediate } from 'node:timers/promises';
+import { readRules } from '../../../cli/rules-file.ts';
+import { CommandFailure } from '../../../scripts/process/failure.ts';
+import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { hardConditions, sensorFaults, type DegradedCase, type LoadedQuake } from './degraded-cases.ts';
+import { figure, measured, shown, sum, type Figure } from './figures.ts';
+import { readNetworkFolder } from './network-folder.ts';
+import { placesFor } from './places.ts';
+import { loadRecording, replayRecording, SHIPPED_RULES } from './replay-recording.ts';
+import { scoreRecording, summarize, type RecordingScore } from './score-recording.ts';
+
+const BARS = { alertS: 40, magnitudeBelowCatalogue: 0.9, magnitudeChange: 0.5 };
+
+type CaseResult = ReturnType<typeof resultOf>;
+type FaultResult = CaseResult & { readonly magnitude_change: Figure; readonly lost: boolean };
+
+async function runDetectionDegraded(context: BenchContext): Promise<BenchReport> {
+  const { data, only = '', places, say, stop } = context;
+  if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
+  const { devices, quakes } = readNetworkFolder(data);
+  const rules = readRules(context.rules ?? SHIPPED_RULES);
+  const loaded: LoadedQuake[] = [];
+  for (const quake of quakes) loaded.push({ quake, recording: await loadRecording(quake) });
+
+  const isSelected = ({ name, quake }: DegradedCase): boolean => `${quake.recording} ${name}`.includes(only);
+  const run = async ({ name, quake, build }: DegradedCase): Promise<CaseResult> => {
+    // Lets the stop signal in between two replays.
+    await setImmediate();
+    stop.throwIfAborted();
+    const score = scoreRecording(quake, replayRecording(build(), devices, rules), devices, placesFor(quake, places));
+    say(`${quake.recording} ${name}: ${summarize(score)}`);
+    return resultOf(name, score);
+  };
+
+  const [largest, ...smaller] = loaded
+    .filter(({ quake }) => !quake.expectsSilence)
+    .sort((a, b) => b.quake.magnitude - a.quake.magnitude);
+  const conditions: CaseResult[] = [];
+  for (const one of largest === undefined ? [] : hardConditions(largest, smaller).filter(isSelected)) {
+    conditions.push(await run(one));
+  }
+  const faults: FaultResult[] = [];
+  for (const source of loaded) {
+    const cases = sensorFaults(source, devices).filter(isSelected);
+    if (cases.length === 0) continue;
+    const unchanged = await run({ name: 'unchanged', quake: source.quake, build: () => source.recording });
+    for (const one of cases) faults.push(comparedWith(unchanged, await run(one)));
+  }
+  if (conditions.length + faults.length === 0) throw new CommandFailure(`No case has "${only}" in its name.`);
+  return report(conditions, faults);
+}
+
+function resultOf(name: string, score: RecordingScore) {
+  return {
+    recording: score.recording,
+    case: name,
+    detected: score.detected && !score.cancelled,
+    alert_s_after_origin: score.alert_s_after_origin,
+    severity_highest: score.severity_highest,
+    magnitude_final: score.magnitude_final,
+    magnitude_error_final: score.magnitude_error_final,
+    epicentre_error_km_final: score.epicentre_error_km_final,
+    false_alerts: score.false_alerts,
+    phantoms: score.phantoms,
+    places: score.places,
+  };
+}
+
+function comparedWith(unchanged: CaseResult, result: CaseResult): FaultResult {
+  return {
+    ...result,
+    magnitude_change: figure((result.magnitude_final ?? NaN) - (unchanged.magnitude_final ?? NaN), 2),
+    lost: unchanged.detected && !result.detected,
+  };
+}
+
+function report(conditions: readonly CaseResult[], faults: readonly FaultResult[]): BenchReport {
+  const fields = {
+    conditions: conditions.length,
+    detected: conditions.filter(({ detected }) => detected).length,
+    latest_alert_s_after_origin: figure(Math.max(...measured(conditions.map((one) => one.alert_s_after_origin))), 2),
+    lowest_final_magnitude: figure(Math.min(...measured(conditions.map((one) => one.magnitude_final))), 2),
+    faults: faults.length,
+    largest_magnitude_change: figure(Math.max(...measured(faults.map((one) => one.magnitude_change)).map(Math.abs)), 2),
+    false_alerts: sum([...conditions, ...faults].map((one) => one.false_alerts)),
+    per_condition: conditions,
+    per_fault: faults,
+  };
+  const labelled = (one: CaseResult, problems: readonly string[]): string[] =>
+    [...problems, ...(one.false_alerts > 0 ? [`${one.false_alerts} false alerts`] : [])].map(
+      (problem) => `${one.recording} ${one.case}: ${problem}`,
+    );
+  return {
+    fields,
+    lines: [
+      `largest earthquake: detected under ${fields.detected} of ${fields.conditions} conditions, after ${shown(fields.latest_alert_s_after_origin)} s at the latest, final magnitude at least ${shown(fields.lowest_final_magnitude)}`,
+      `${fields.faults} sensor faults: magnitude changed by at most ${shown(fields.largest_magnitude_change)}`,
+      `${fields.false_alerts} false alerts`,
+    ],
+    problems: [
+      ...conditions.flatMap((one) => labelled(one, conditionProblems(one))),
+      ...faults.flatMap((one) => labelled(one, faultProblems(one))),
+    ],
+  };
+}
+
+function conditionProblems(result: CaseResult): string[] {
+  if (!result.detected) return ['not detected'];
+  const { alert_s_after_origin: alertS, magnitude_final: magnitude, magnitude_error_final: error } = result;
+  return [
+    ...((alertS ?? 0) > BARS.alertS ? [`alert after ${alertS} s, more than ${BARS.alertS}`] : []),
+    ...(error === null ? ['no magnitude'] : []),
+    ...((error ?? 0) < -BARS.magnitudeBelowCatalogue
+      ? [`final magnitude ${magnitude}, more than ${BARS.magnitudeBelowCatalogue} below the catalogue`]
+      : []),
+  ];
+}
+
+function faultProblems({ lost, magnitude_change: change }: FaultResult): string[] {
+  if (lost) return ['not detected'];
+  return Math.abs(change ?? 0) > BARS.magnitudeChange ? [`magnitude changed by ${change}`] : [];
+}
+
+export const detectionDegradedBench: Bench = {
+  name: 'detection-degraded',
+  description: 'the same recordings with missing, noisy and faulty sensors, and after other earthquakes (--data)',
+  run: runDetectionDegraded,
+};

@@ -1,0 +1,100 @@
+import type { BenchReport } from '../bench.ts';
+import { figure, meanAbsolute, measured, median, shown, sum, type Figure } from './figures.ts';
+import type { RecordingScore } from './score-recording.ts';
+
+const BARS = { epicentreKm: 25, delayS: 0.5, finalMagnitudeError: 0.5, withinStatedError: 5 / 6 };
+
+export interface ComparedScore extends RecordingScore {
+  /** Null unless both rule sets detect the earthquake. */
+  readonly delay_s_against_sparse_rules: Figure;
+}
+
+type Totals = ReturnType<typeof totalsOf>;
+
+export function reportRecordings(scores: readonly ComparedScore[]): BenchReport {
+  const totals = totalsOf(scores);
+  return { fields: { ...totals, per_recording: scores }, lines: linesOf(totals), problems: problemsOf(totals, scores) };
+}
+
+function totalsOf(scores: readonly ComparedScore[]) {
+  const column = <Key extends keyof ComparedScore>(key: Key): ComparedScore[Key][] => scores.map((score) => score[key]);
+  return {
+    recordings: scores.length,
+    earthquakes: scores.filter(({ expect }) => expect === 'alert').length,
+    detected: scores.filter(({ detected }) => detected).length,
+    false_alerts: sum(column('false_alerts')),
+    median_alert_s_after_origin: median(column('alert_s_after_origin'), 2),
+    largest_delay_s_against_sparse_rules: figure(Math.max(...measured(column('delay_s_against_sparse_rules'))), 2),
+    epicentre_error_km_median: median(column('epicentre_error_km_first'), 1),
+    epicentre_error_km_final_median: median(column('epicentre_error_km_final'), 1),
+    stated_error_km_final_median: median(column('stated_error_km_final'), 1),
+    located: measured(column('epicentre_error_km_final')).length,
+    within_twice_stated_error: scores.filter(
+      (score) => (score.epicentre_error_km_final ?? Infinity) <= 2 * (score.stated_error_km_final ?? 0),
+    ).length,
+    with_magnitude: measured(column('magnitude_final')).length,
+    magnitude_error_mean_first: meanAbsolute(column('magnitude_error_first')),
+    magnitude_error_mean_after_5_s: meanAbsolute(column('magnitude_error_after_5_s')),
+    magnitude_error_mean_final: meanAbsolute(column('magnitude_error_final')),
+    aftershocks: sum(column('aftershocks')),
+    aftershocks_found: sum(column('aftershocks_found')),
+    sites: siteTotalsOf(scores),
+  };
+}
+
+function siteTotalsOf(scores: readonly ComparedScore[]) {
+  const scored = scores.flatMap(({ sites }) => sites ?? []);
+  if (scored.length === 0) return null;
+  const count = (key: keyof (typeof scored)[number]): number => sum(scored.map((sites) => sites[key].length));
+  return {
+    warned: count('warned'),
+    in_time: count('in_time'),
+    late: count('late'),
+    missed: count('missed'),
+    needless: count('needless'),
+    needless_share: figure(count('needless') / count('warned'), 3),
+  };
+}
+
+function linesOf({ sites, ...totals }: Totals): string[] {
+  const detection = `detected ${totals.detected} of ${totals.earthquakes}, ${totals.false_alerts} false alerts`;
+  if (totals.detected === 0) return [detection];
+  return [
+    detection,
+    `alert ${shown(totals.median_alert_s_after_origin)} s after the origin (median), at most ${shown(totals.largest_delay_s_against_sparse_rules)} s later than with the sparse rules`,
+    `epicentre ${shown(totals.epicentre_error_km_median)} km off at first and ${shown(totals.epicentre_error_km_final_median)} km at the end, stated ${shown(totals.stated_error_km_final_median)} km (medians); within twice the stated error in ${totals.within_twice_stated_error} of ${totals.located}`,
+    `mean magnitude error ${shown(totals.magnitude_error_mean_first)} at first, ${shown(totals.magnitude_error_mean_after_5_s)} after 5 s, ${shown(totals.magnitude_error_mean_final)} at the end (${totals.with_magnitude} earthquakes)`,
+    ...(totals.aftershocks === 0 ? [] : [`${totals.aftershocks_found} of ${totals.aftershocks} aftershocks found`]),
+    ...(sites === null
+      ? []
+      : [
+          `sites that reached IV: ${sites.in_time} warned in time, ${sites.late} late, ${sites.missed} missed; ${sites.needless} of ${sites.warned} warned sites stayed below 2.5`,
+        ]),
+  ];
+}
+
+function problemsOf(totals: Totals, scores: readonly ComparedScore[]): string[] {
+  const problems = scores.flatMap(
+    ({ recording, expect, detected, cancelled, delay_s_against_sparse_rules: delayS }) => [
+      ...(expect === 'alert' && !detected ? [`${recording} was not detected`] : []),
+      ...(cancelled ? [`${recording}: the alert was cancelled`] : []),
+      ...((delayS ?? 0) > BARS.delayS
+        ? [`${recording}: the alert came ${delayS} s later than with the sparse rules`]
+        : []),
+    ],
+  );
+  if (totals.false_alerts > 0) problems.push(`${totals.false_alerts} false alerts`);
+  // A source outside the network cannot be located well; then the alert must say so.
+  const isErrorStated = totals.within_twice_stated_error >= BARS.withinStatedError * totals.located;
+  const errorKm = totals.epicentre_error_km_median ?? 0;
+  if (errorKm > BARS.epicentreKm && !isErrorStated) {
+    problems.push(
+      `the epicentre is ${errorKm} km off, more than ${BARS.epicentreKm} km and than twice the stated error`,
+    );
+  }
+  const magnitudeError = totals.magnitude_error_mean_final ?? 0;
+  if (magnitudeError > BARS.finalMagnitudeError) {
+    problems.push(`the final magnitude is ${magnitudeError} off on average, more than ${BARS.finalMagnitudeError}`);
+  }
+  return problems;
+}

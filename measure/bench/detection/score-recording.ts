@@ -1,0 +1,119 @@
+import type { RunDevice, RunTransition } from '../../../core/detection/detection-run.ts';
+import { severitySchema } from '../../../core/alerts/alert.ts';
+import { distanceM } from '../../../core/geo/position.ts';
+import { figure, meanAbsolute, secondsAfter, shown, type Figure } from './figures.ts';
+import { matchAlerts, type AlertHistory, type AlertVersion, type MatchedAlert } from './match-alerts.ts';
+import type { CataloguedQuake, RecordedQuake } from './network-folder.ts';
+import type { NamedPlace } from './places.ts';
+import { thirdTriggerUs } from './replay-recording.ts';
+import { describePlace, describeVersions, finalIntensityErrors, scoreSites } from './score-shaking.ts';
+
+const AFTERSHOCK_ORIGIN_WITHIN_S = 5;
+
+export type RecordingScore = ReturnType<typeof scoreRecording>;
+
+/** Compares the alerts of one replay with the catalogue. */
+export function scoreRecording(
+  quake: RecordedQuake,
+  transitions: readonly RunTransition[],
+  devices: readonly RunDevice[],
+  places: readonly NamedPlace[] = [],
+) {
+  const catalogue = [...(quake.expectsSilence ? [] : [quake]), ...quake.others, ...quake.aftershocks];
+  const { matched, phantoms } = matchAlerts(catalogue, transitions, devices);
+  const { history = [], versions = [] } = matched.get(quake) ?? {};
+  const standing = versions.filter(({ kind }) => kind !== 'cancelled');
+  const described = describeVersions(quake, history, devices);
+  const { observed } = quake;
+  return {
+    recording: quake.recording,
+    expect: quake.expectsSilence ? 'silence' : 'alert',
+    detected: versions.length > 0,
+    cancelled: standing.length < versions.length,
+    false_alerts: phantoms.length,
+    phantoms: phantoms.map((phantom) => describePhantom(quake, phantom)),
+    alert_s_after_origin: secondsAfter(quake.originUs, versions[0]?.publishedUs),
+    cleared_s_after_origin: secondsAfter(quake.originUs, versions.find(({ kind }) => kind === 'cleared')?.publishedUs),
+    third_trigger_s_after_origin: secondsAfter(quake.originUs, thirdTriggerUs(transitions, quake)),
+    severity_first: versions[0]?.severity ?? null,
+    severity_highest: severitySchema.options.find((one) => versions.some(({ severity }) => severity === one)) ?? null,
+    ...scoreEpicentre(quake, standing),
+    ...scoreMagnitude(quake, standing),
+    aftershocks: quake.aftershocks.length,
+    aftershocks_found: quake.aftershocks.filter((one) => hasOriginTimeOf(one, matched.get(one))).length,
+    sites: observed === undefined ? null : scoreSites(observed, described),
+    intensity_error_final: observed === undefined ? null : meanAbsolute(finalIntensityErrors(observed, described)),
+    places: places.map((place) => describePlace(quake, standing, place)),
+    versions: described,
+  };
+}
+
+function scoreEpicentre(quake: CataloguedQuake, versions: AlertHistory) {
+  const origins = versions.flatMap(({ evidence }) => evidence.origin ?? []);
+  const [first, last] = [origins[0], origins.at(-1)];
+  return {
+    epicentre_error_km_first: figure(first && distanceM(first, quake) / 1000, 1),
+    epicentre_error_km_final: figure(last && distanceM(last, quake) / 1000, 1),
+    stated_error_km_first: figure(first && first.error_m / 1000, 1),
+    stated_error_km_final: figure(last && last.error_m / 1000, 1),
+    origin_time_error_s_final: secondsAfter(quake.originUs, last?.time_us),
+  };
+}
+
+/** The first estimate, the one in force 5 s after the first alert, and the last. */
+function scoreMagnitude(quake: RecordedQuake, versions: AlertHistory) {
+  const estimates = versions.filter((version) => magnitudeOf(version) !== null);
+  const after5sUs = (versions[0]?.publishedUs ?? 0) + 5e6;
+  const first = magnitudeOf(estimates[0]);
+  const after5s = magnitudeOf(estimates.findLast(({ publishedUs }) => publishedUs <= after5sUs));
+  const final = magnitudeOf(estimates.at(-1));
+  const errorOf = (estimate: Figure): Figure => (estimate === null ? null : figure(estimate - quake.magnitude, 2));
+  return {
+    catalogue_magnitude: quake.expectsSilence ? null : quake.magnitude,
+    magnitude_first: first,
+    magnitude_after_5_s: after5s,
+    magnitude_final: final,
+    magnitude_error_first: errorOf(first),
+    magnitude_error_after_5_s: errorOf(after5s),
+    magnitude_error_final: errorOf(final),
+  };
+}
+
+function magnitudeOf(version: AlertVersion | undefined): Figure {
+  return version?.evidence.shaking?.magnitude ?? null;
+}
+
+function hasOriginTimeOf(quake: CataloguedQuake, alert: MatchedAlert | undefined): boolean {
+  const origin = alert?.versions.findLast(({ evidence }) => evidence.origin !== undefined)?.evidence.origin;
+  return origin !== undefined && Math.abs(origin.time_us - quake.originUs) <= AFTERSHOCK_ORIGIN_WITHIN_S * 1e6;
+}
+
+function describePhantom(quake: CataloguedQuake, history: AlertHistory) {
+  const last = history.at(-1);
+  return {
+    raised_s_after_origin: secondsAfter(quake.originUs, history[0]?.publishedUs),
+    origin_s_after_origin: secondsAfter(quake.originUs, last?.evidence.origin?.time_us),
+    distance_km: figure(last && distanceM(last.position, quake) / 1000, 0),
+    magnitude: magnitudeOf(last),
+  };
+}
+
+/** One line for a person. */
+export function summarize(score: RecordingScore): string {
+  const falseAlerts = `${score.false_alerts} false alerts`;
+  if (score.expect === 'silence') return `silence expected; ${falseAlerts}`;
+  if (!score.detected) return `not detected; ${falseAlerts}`;
+  const magnitudes = [score.magnitude_first, score.magnitude_after_5_s, score.magnitude_final].map(shown).join(', ');
+  return [
+    `alert at ${shown(score.alert_s_after_origin)} s, ${score.severity_highest}${score.cancelled ? ', cancelled' : ''}`,
+    `M ${magnitudes} (catalogue ${shown(score.catalogue_magnitude)})`,
+    score.epicentre_error_km_final === null
+      ? 'no origin'
+      : `epicentre ${shown(score.epicentre_error_km_first)} km off, finally ${score.epicentre_error_km_final} (stated ${shown(score.stated_error_km_final)})`,
+    ...(score.aftershocks === 0 ? [] : [`${score.aftershocks_found} of ${score.aftershocks} aftershocks`]),
+    ...score.places.map(({ name, warned_s_after_origin: warnedS, warning_s_before_s_wave: leadS }) =>
+      warnedS === null ? `${name} not warned` : `${name} warned at ${warnedS} s, ${shown(leadS)} s before the S wave`,
+    ),
+    falseAlerts,
+  ].join('; ');
+}

@@ -1,0 +1,90 @@
+/** Scores the expected shaking of an alert against what devices observed, and reports when places were warned. */
+import type { RunDevice } from '../../../core/detection/detection-run.ts';
+import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
+import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { MIN_INTENSITY, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { expectedFootprints, intensityAt, shakingAt } from '../../../core/seismology/shaking.ts';
+import { figure, secondsAfter, type Figure } from './figures.ts';
+import type { AlertHistory, AlertVersion } from './match-alerts.ts';
+import type { CataloguedQuake, ObservedSite } from './network-folder.ts';
+import type { NamedPlace } from './places.ts';
+
+const S_WAVE_M_S = 3700;
+/** A site that reaches this intensity needed a warning. */
+const NEEDS_WARNING = 4;
+/** Hardly anybody notices less. */
+const FELT = 2.5;
+
+export interface VersionFields {
+  readonly s_after_origin: number;
+  readonly magnitude: Figure;
+  /** By device id. */
+  readonly intensity: Readonly<Record<string, number>>;
+}
+
+export function describeVersions(
+  quake: CataloguedQuake,
+  history: AlertHistory,
+  devices: readonly RunDevice[],
+): readonly VersionFields[] {
+  return history.map((version) => ({
+    s_after_origin: secondsAfter(quake.originUs, version.publishedUs) ?? 0,
+    magnitude: version.evidence.shaking?.magnitude ?? null,
+    intensity: Object.fromEntries(
+      devices.flatMap(({ device, position }) =>
+        // Rounded down, so that rounding moves no site into a higher class.
+        position === undefined ? [] : [[device, Math.floor(predictedAt(version, position) * 100 + 1e-9) / 100]],
+      ),
+    ),
+  }));
+}
+
+/** Leaves out the footprint that the device's own measurement may have caused. */
+function predictedAt({ evidence: { shaking } }: AlertVersion, position: Position): number {
+  if (shaking === undefined) return MIN_INTENSITY;
+  const own = coarsenDevicePosition(position);
+  const sites = shaking.sites.filter(({ lat, lon }) => lat !== own.lat || lon !== own.lon);
+  return intensityAt(expectedFootprints({ source: shaking.source, sites }), position);
+}
+
+export function scoreSites(observed: readonly ObservedSite[], versions: readonly VersionFields[]) {
+  const sites = observed.map(({ device, mmi_both: intensity, first_both_s: reachedS }) => ({
+    device,
+    intensity,
+    shookS: reachedS[NEEDS_WARNING.toFixed(1)] ?? Infinity,
+    warnedS: versions.find((version) => (version.intensity[device] ?? 0) >= WARNING_INTENSITY)?.s_after_origin,
+  }));
+  const shaken = sites.filter(({ intensity }) => intensity >= NEEDS_WARNING);
+  const warned = sites.filter(({ warnedS }) => warnedS !== undefined);
+  const ids = (some: typeof sites): string[] => some.map(({ device }) => device);
+  return {
+    warned: ids(warned),
+    in_time: ids(shaken.filter(({ warnedS, shookS }) => warnedS !== undefined && warnedS < shookS)),
+    late: ids(shaken.filter(({ warnedS, shookS }) => warnedS !== undefined && warnedS >= shookS)),
+    missed: ids(shaken.filter(({ warnedS }) => warnedS === undefined)),
+    needless: ids(warned.filter(({ intensity }) => intensity < FELT)),
+  };
+}
+
+/** Expected minus observed intensity in the last version, only where shaking was felt: quiet sites flatter the result. */
+export function finalIntensityErrors(observed: readonly ObservedSite[], versions: readonly VersionFields[]): Figure[] {
+  const expected = versions.at(-1)?.intensity;
+  return observed
+    .filter(({ mmi_both: intensity }) => intensity >= FELT)
+    .map(({ device, mmi_both: intensity }) => figure((expected?.[device] ?? NaN) - intensity, 2));
+}
+
+export function describePlace(quake: CataloguedQuake, versions: AlertHistory, place: NamedPlace) {
+  const warning = versions.filter(
+    ({ evidence }) => (shakingAt(evidence, place)?.warnedIntensity ?? 0) >= WARNING_INTENSITY,
+  );
+  const severe = warning.find(({ severity }) => severity === 'Severe' || severity === 'Extreme');
+  const warnedS = secondsAfter(quake.originUs, warning[0]?.publishedUs);
+  const sWaveS = Math.hypot(distanceM(quake, place), quake.depthM) / S_WAVE_M_S;
+  return {
+    name: place.name,
+    warned_s_after_origin: warnedS,
+    severe_s_after_origin: secondsAfter(quake.originUs, severe?.publishedUs),
+    warning_s_before_s_wave: warnedS === null ? null : figure(sWaveS - warnedS, 1),
+  };
+}
