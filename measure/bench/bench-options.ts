@@ -40,7 +40,9 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
         'report the warning time of this place; repeatable (default: Mexico City, for recordings near it)',
       ).argParser(collectPlace),
     )
-    .addOption(new Option('--only <text>', 'run only the cases of detection-degraded whose name contains this'))
+    .addOption(
+      new Option('--only <text>', 'run only the cases of detection-degraded or false-alerts whose name contains this'),
+    )
     .addOption(
       new Option('--rows <count>', 'stored readings at most, for the bench growth (10 million unless told)').choices(
         ROWS,

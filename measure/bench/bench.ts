@@ -16,7 +16,7 @@ export interface BenchContext {
   readonly rules?: string | undefined;
   /** Places whose warning time is reported, for the benches over recordings. */
   readonly places?: readonly NamedPlace[] | undefined;
-  /** Runs only the cases whose name contains this text, for the bench detection-degraded. */
+  /** Runs only the cases whose name contains this text, for the benches detection-degraded and false-alerts. */
   readonly only?: string | undefined;
   /** Stored readings, for the bench that goes up to them. */
   readonly rows?: number | undefined;

@@ -7,6 +7,7 @@ import { detectionBench } from './detection/detection-bench.ts';
 import { detectionDegradedBench } from './detection/detection-degraded-bench.ts';
 import { detectionLiveBench } from './detection/detection-live-bench.ts';
 import { detectionRealBench } from './detection/detection-real-bench.ts';
+import { falseAlertsBench } from './false-alerts/false-alerts-bench.ts';
 import { fanOutBench } from './fan-out/fan-out-bench.ts';
 import { growthBench } from './growth/growth-bench.ts';
 import { ingestBench } from './ingest/ingest-bench.ts';
@@ -27,6 +28,7 @@ export const BENCHES: readonly Bench[] = [
   detectionRealBench,
   detectionDegradedBench,
   detectionLiveBench,
+  falseAlertsBench,
   alertLatencyBench,
   rulesBench,
   fanOutBench,

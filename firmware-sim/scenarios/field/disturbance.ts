@@ -27,13 +27,28 @@ export function swell(elapsedS: number, lengthS: number): number {
   return rises * Math.exp(1 - rises);
 }
 
-/** Swings of a frequency and a phase that the keys decide, along three axes. */
-export function rumble(elapsedS: number, lowestHz: number, highestHz: number, ...keys: readonly number[]): Vector {
-  const axis = (index: number): number => {
-    const hertz = betweenAt(lowestHz, highestHz, ...keys, index, 1);
-    return Math.sin(2 * Math.PI * (hertz * elapsedS + betweenAt(0, 1, ...keys, index, 2)));
+/** Acceleration in m/s2, by seconds since it began. */
+export type Motion = (elapsedS: number) => Vector;
+
+const COMPONENTS = 12;
+
+/** Band-limited noise on three axes, with the power of a unit sine: a sum of components that the keys decide. */
+export function createRumble(lowestHz: number, highestHz: number, ...keys: readonly number[]): Motion {
+  const [x = [], y = [], z = []] = [0, 1, 2].map((axis) =>
+    Array.from({ length: COMPONENTS }, (_, index) => {
+      const share = betweenAt(index, index + 1, ...keys, axis, index, 1) / COMPONENTS;
+      return {
+        radiansPerS: 2 * Math.PI * lowestHz * (highestHz / lowestHz) ** share,
+        phase: betweenAt(0, 2 * Math.PI, ...keys, axis, index, 2),
+      };
+    }),
+  );
+  return (elapsedS) => {
+    const sum = (components: typeof x): number =>
+      components.reduce((total, { radiansPerS, phase }) => total + Math.sin(radiansPerS * elapsedS + phase), 0) /
+      Math.sqrt(COMPONENTS);
+    return [sum(x), sum(y), sum(z)];
   };
-  return [axis(0), axis(1), axis(2)];
 }
 
 export function scaled([x, y, z]: Vector, factor: number): Vector {

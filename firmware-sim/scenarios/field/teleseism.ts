@@ -1,6 +1,6 @@
 import { distanceM } from '../../../core/geo/position.ts';
 import { betweenAt } from '../../random.ts';
-import { rumble, scaled, STILL, sumOf, swell, type Disturbance } from './disturbance.ts';
+import { createRumble, scaled, STILL, sumOf, swell, type Disturbance } from './disturbance.ts';
 
 interface Train {
   /** Along the ground, metres per second. */
@@ -23,15 +23,19 @@ const FAR_M = 2_000_000;
 export function createTeleseism(seed: number, firstUs: number): Disturbance {
   const bearing = betweenAt(0, 2 * Math.PI, seed, 51);
   const far = { lat: 47 + (FAR_M / 111_195) * Math.cos(bearing), lon: 19 + (FAR_M / 75_800) * Math.sin(bearing) };
+  const trains = TRAINS.map((train, number) => ({
+    ...train,
+    rumble: createRumble(train.lowestHz, train.highestHz, seed, 52, number),
+  }));
   return {
     accelerationAt: (site, timeUs) => {
       const behindM = distanceM(site.position, far) - FAR_M;
       const sinceS = (timeUs - firstUs) / 1e6;
       return sumOf(
-        TRAINS.map(({ speedMS, afterS, peakMs2, lengthS, lowestHz, highestHz }, number) => {
+        trains.map(({ speedMS, afterS, peakMs2, lengthS, rumble }) => {
           const elapsedS = sinceS - afterS - behindM / speedMS;
           if (elapsedS <= 0) return STILL;
-          return scaled(rumble(elapsedS, lowestHz, highestHz, seed, 52, number), peakMs2 * swell(elapsedS, lengthS));
+          return scaled(rumble(elapsedS), peakMs2 * swell(elapsedS, lengthS));
         }),
       );
     },

@@ -3,7 +3,7 @@ import { noiseAt } from '../../ground-motion/noise.ts';
 import type { Site } from '../../ground-motion/shaking.ts';
 import type { Vector } from '../../pack.ts';
 import { betweenAt } from '../../random.ts';
-import { rumble, scaled, STILL, sumOf, swell, type Disturbance } from './disturbance.ts';
+import { createRumble, scaled, STILL, sumOf, swell, type Disturbance, type Motion } from './disturbance.ts';
 
 const SOUND_M_S = 340;
 const THUNDER_REACH_M = 8000;
@@ -20,6 +20,7 @@ const RAIN = 32;
 
 interface Strike extends Position {
   readonly atUs: number;
+  readonly rumble: Motion;
 }
 
 export interface StormOptions {
@@ -41,18 +42,19 @@ export function createThunderstorm({ seed, startUs, durationS, strikes, sites, s
       lat: lat + betweenAt(-0.03, 0.03, seed, STRIKES, number, 2),
       lon: lon + betweenAt(-0.03, 0.03, seed, STRIKES, number, 3),
       atUs: startUs + betweenAt(0, durationS, seed, STRIKES, number, 4) * 1e6,
+      rumble: createRumble(5, 18, seed, STRIKES, number),
     };
   });
   return {
     accelerationAt: (site, timeUs) =>
       sumOf([
         noiseAt(seed + RAIN, site.index, timeUs, RAIN_MS2),
-        ...all.map((strike, number) => feltFrom(strike, site, timeUs, sampleUs, [seed, STRIKES, number, site.index])),
+        ...all.map((strike) => feltFrom(strike, site, timeUs, sampleUs)),
       ]),
   };
 }
 
-function feltFrom(strike: Strike, site: Site, timeUs: number, sampleUs: number, keys: readonly number[]): Vector {
+function feltFrom(strike: Strike, site: Site, timeUs: number, sampleUs: number): Vector {
   const sinceS = (timeUs - strike.atUs) / 1e6;
   if (sinceS < 0 || sinceS > THUNDER_REACH_M / SOUND_M_S + 3 * THUNDER_S) return STILL;
   const apartM = distanceM(strike, site.position);
@@ -61,5 +63,6 @@ function feltFrom(strike: Strike, site: Site, timeUs: number, sampleUs: number, 
   if (apartM > THUNDER_REACH_M) return spark;
   const elapsedS = sinceS - apartM / SOUND_M_S;
   const strengthMs2 = (THUNDER_MS2 / (0.3 + apartM / 1000)) * swell(elapsedS, THUNDER_S);
-  return strengthMs2 === 0 ? spark : sumOf([spark, scaled(rumble(elapsedS, 5, 18, ...keys), strengthMs2)]);
+  // Each site hears another stretch of the strike's noise.
+  return strengthMs2 === 0 ? spark : sumOf([spark, scaled(strike.rumble(elapsedS + 100 * site.index), strengthMs2)]);
 }

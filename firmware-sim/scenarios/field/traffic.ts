@@ -1,5 +1,5 @@
 import { betweenAt } from '../../random.ts';
-import { rumble, scaled, STILL, swell, type Disturbance } from './disturbance.ts';
+import { createRumble, scaled, STILL, swell, type Disturbance } from './disturbance.ts';
 
 const TRUCK_MS2 = 0.05;
 const PASSING_S = 8;
@@ -16,7 +16,7 @@ export function createTraffic(
   const passing = Array.from({ length: trucks }, (_, number) => ({
     site: Math.floor(betweenAt(0, sites, seed, TRUCKS, number, 1)),
     atUs: startUs + betweenAt(0, durationS, seed, TRUCKS, number, 2) * 1e6,
-    number,
+    rumble: createRumble(4, 12, seed, TRUCKS, number),
   }));
   return {
     accelerationAt: (site, timeUs) => {
@@ -25,7 +25,7 @@ export function createTraffic(
       );
       if (truck === undefined) return STILL;
       const elapsedS = (timeUs - truck.atUs) / 1e6;
-      return scaled(rumble(elapsedS, 4, 12, seed, TRUCKS, truck.number), TRUCK_MS2 * swell(elapsedS, PASSING_S));
+      return scaled(truck.rumble(elapsedS), TRUCK_MS2 * swell(elapsedS, PASSING_S));
     },
   };
 }

@@ -3,10 +3,10 @@ import { createFieldScenario, type FieldKind } from '../../../firmware-sim/scena
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { fieldSites } from './field-network.ts';
+import { SHIPPED_RULES } from './replay-recording.ts';
 import { reachOf, runFieldScenario, SAMPLE_US } from './run-field-scenario.ts';
 import { quantileOf, scoreAlerts } from './score-alerts.ts';
 
-const RULES = 'deploy/rules/earthquake-dense.json';
 /** Some day. */
 const START_US = 1_700_000_000e6;
 const DURATION_S = 48;
@@ -47,8 +47,8 @@ interface Outcome {
   readonly errorKm: readonly number[];
 }
 
-async function runDetection({ say, stop }: BenchContext): Promise<BenchReport> {
-  const rules = readRules(RULES);
+async function runDetection({ say, stop, rules: path = SHIPPED_RULES }: BenchContext): Promise<BenchReport> {
+  const rules = readRules(path);
   const outcomes: Outcome[] = [];
   for (const [kind, count] of PLAN) {
     for (let number = 0; number < count; number += 1) {

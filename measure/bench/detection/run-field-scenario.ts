@@ -13,9 +13,11 @@ import { ACCELERATION_METRICS } from '../../../firmware-sim/pack.ts';
 import type { FieldScenario } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 
 export const SAMPLE_US = 20_000;
-const SAMPLES_PER_PACK = 25;
-const PACK_US = SAMPLE_US * SAMPLES_PER_PACK;
+const PACK_US = 500_000;
 const FOURTH = 3;
+
+/** What a run needs of a scenario. */
+export type Field = Pick<FieldScenario, 'accelerationAt' | 'arrivalUs' | 'ownerAt' | 'sensorAt'>;
 
 interface Sent {
   readonly site: Site;
@@ -26,7 +28,7 @@ interface Sent {
 
 /** All that a scenario makes the rules say, in virtual time. */
 export function runFieldScenario(
-  scenario: FieldScenario,
+  scenario: Field,
   sites: readonly Site[],
   rules: readonly Rule[],
   startUs: number,
@@ -55,8 +57,8 @@ export function runFieldScenario(
 const nameOf = (index: number): string => `dev-${index}`;
 
 /** Devices take turns within the time of a pack. */
-function sendingsOf(site: Site, scenario: FieldScenario, sites: number, startUs: number, durationS: number): Sent[] {
-  const firstUs = startUs + PACK_US + Math.round((site.index * PACK_US) / sites);
+function sendingsOf(site: Site, scenario: Field, sites: number, startUs: number, durationS: number): Sent[] {
+  const firstUs = startUs + PACK_US + (Math.round((site.index * PACK_US) / sites) % PACK_US);
   return Array.from(
     { length: Math.floor((durationS * 1e6) / PACK_US) },
     (_, number) => firstUs + number * PACK_US,
@@ -66,12 +68,12 @@ function sendingsOf(site: Site, scenario: FieldScenario, sites: number, startUs:
   });
 }
 
-function readingsOf(site: Site, sentUs: number, scenario: FieldScenario): readonly NumericReading[] {
+function readingsOf(site: Site, sentUs: number, scenario: Field): readonly NumericReading[] {
   const { clockErrorUs } = scenario.sensorAt(site.index);
   const device = nameOf(site.index);
   const readings: NumericReading[] = [];
-  for (let index = 0; index < SAMPLES_PER_PACK; index += 1) {
-    const trueUs = sentUs - (SAMPLES_PER_PACK - 1 - index) * SAMPLE_US;
+  const { sampleUs = SAMPLE_US } = site;
+  for (let trueUs = sentUs - PACK_US + sampleUs; trueUs <= sentUs; trueUs += sampleUs) {
     const acceleration = scenario.accelerationAt(site, trueUs);
     for (const [axis, metric] of ACCELERATION_METRICS.entries()) {
       readings.push({ device, metric, timeUs: trueUs + clockErrorUs, value: acceleration[axis] ?? 0 });

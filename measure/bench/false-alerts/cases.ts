@@ -1,0 +1,65 @@
+import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
+import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
+import { createThunderstorm } from '../../../firmware-sim/scenarios/field/thunderstorm.ts';
+import { SAMPLE_US } from '../detection/run-field-scenario.ts';
+import { createNetwork, NETWORK_KINDS, type NetworkKind } from './networks.ts';
+import { disturbanceOf, START_US, WARM_UP_S, type DisturbedRun } from './run-disturbed.ts';
+
+export interface Case extends DisturbedRun {
+  readonly name: string;
+}
+
+/** Next door, in the same town, and far apart. */
+const APART_KM = [0.3, 5, 60];
+const SUSTAINED: readonly LocalMotionKind[] = ['train', 'pile-driver', 'carried-phone'];
+const SUSTAINED_S = 40;
+const BRIEF_S = 15;
+const STRIKES = 4;
+
+/** Disturbances without an earthquake: none may raise an alert. */
+export function listCases(): readonly Case[] {
+  return NETWORK_KINDS.flatMap((network, number) => [
+    ...APART_KM.flatMap((apartKm, step) => twoSiteCases(network, apartKm, 100 * number + 10 * step)),
+    ...faultCases(network, 1000 + 10 * number),
+  ]);
+}
+
+function twoSiteCases(network: NetworkKind, apartKm: number, seed: number): readonly Case[] {
+  const sites = createNetwork(network, apartKm);
+  const create = (what: string, lengthS: number, disturbances: readonly Disturbance[]): Case => ({
+    name: `${what} at two sites ${apartKm} km apart, ${network} network`,
+    ...{ sites, durationS: WARM_UP_S + lengthS + 5, disturbances },
+  });
+  const atBoth = (kind: LocalMotionKind, lengthS: number): Case =>
+    create(
+      kind,
+      lengthS,
+      [0, 1].map((index) => disturbanceOf({ kind, index, atS: WARM_UP_S, lengthS, seed: seed + index })),
+    );
+  const storm = createThunderstorm({
+    ...{ seed, startUs: START_US + WARM_UP_S * 1e6, durationS: BRIEF_S, strikes: STRIKES },
+    ...{ sites: sites.slice(0, 2), sampleUs: SAMPLE_US },
+  });
+  return [
+    atBoth('knock', BRIEF_S),
+    create('thunder', SUSTAINED_S, [storm]),
+    ...SUSTAINED.map((kind) => atBoth(kind, SUSTAINED_S)),
+  ];
+}
+
+function faultCases(network: NetworkKind, seed: number): readonly Case[] {
+  const base = { sites: createNetwork(network, 5), durationS: WARM_UP_S + 2 * BRIEF_S };
+  const at = (kind: LocalMotionKind, index: number): Disturbance =>
+    disturbanceOf({ kind, index, atS: WARM_UP_S, lengthS: 2 * BRIEF_S, seed: seed + index });
+  const runs: Readonly<Record<string, Pick<DisturbedRun, 'disturbances' | 'gal'>>> = {
+    'one sensor tipped over': { disturbances: [at('tipped', 0)] },
+    'two sensors tipped over': { disturbances: [at('tipped', 0), at('tipped', 1)] },
+    'one sensor starts sending gal': { disturbances: [], gal: { index: 0, fromS: WARM_UP_S } },
+    'one sensor sends gal, a train passes the next': { disturbances: [at('train', 1)], gal: { index: 0, fromS: 0 } },
+    'one sensor sends gal, trucks pass it and the next': {
+      disturbances: [at('truck', 0), at('truck', 1)],
+      gal: { index: 0, fromS: 0 },
+    },
+  };
+  return Object.entries(runs).map(([what, run]) => ({ name: `${what}, ${network} network`, ...base, ...run }));
+}

@@ -1,0 +1,109 @@
+import { readRules } from '../../../cli/rules-file.ts';
+import { CommandFailure } from '../../../scripts/process/failure.ts';
+import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { SHIPPED_RULES } from '../detection/replay-recording.ts';
+import { listCases } from './cases.ts';
+import { MAGNITUDE, measureMagnitudeShifts, type MagnitudeShift } from './magnitude-shifts.ts';
+import { grid, sitesAt } from './networks.ts';
+import { countAlerts, runDisturbed } from './run-disturbed.ts';
+import { RATES, simulateDay, type DayResult } from './simulated-day.ts';
+
+const MAX_MAGNITUDE_SHIFT = 0.5;
+/** A coast with sensors 30 km apart, and a region with sensors 10 km apart; `budget` is in simulated stretches. */
+const DAYS = [
+  { offsets: grid(15, 2, 30, 0.5), budget: 200 },
+  { offsets: grid(40, 25, 10, 0.5), budget: 400 },
+];
+
+interface CaseResult {
+  readonly name: string;
+  readonly alerts: number;
+}
+
+async function runFalseAlerts({
+  say,
+  stop,
+  rules: path = SHIPPED_RULES,
+  only = '',
+}: BenchContext): Promise<BenchReport> {
+  const rules = readRules(path);
+  // Lets a stop request through between two runs.
+  const breathe = async (): Promise<void> => {
+    await new Promise((resolve) => setImmediate(resolve));
+    stop.throwIfAborted();
+  };
+  const cases: CaseResult[] = [];
+  for (const run of listCases().filter(({ name }) => name.includes(only))) {
+    await breathe();
+    const alerts = countAlerts(runDisturbed(run, rules));
+    cases.push({ name: run.name, alerts });
+    say(`${run.name.padEnd(70)} ${alerts === 0 ? 'no alert' : `${alerts} FALSE ALERTS`}`);
+  }
+  const shifts: MagnitudeShift[] = [];
+  for (const network of ['dense', 'sparse'] as const) {
+    await breathe();
+    if (`magnitude, ${network} network`.includes(only)) shifts.push(...measureMagnitudeShifts(network, rules));
+  }
+  const days: DayResult[] = [];
+  for (const { offsets, budget } of DAYS) {
+    const name = `a day of ${offsets.length} sensors`;
+    if (!name.includes(only)) continue;
+    say(`Simulating ${name}...`);
+    days.push(await simulateDay(sitesAt(offsets), budget, rules, breathe));
+  }
+  if (cases.length + shifts.length + days.length === 0) {
+    throw new CommandFailure(`No case has "${only}" in its name. Try "train", "sparse", "magnitude" or "day".`);
+  }
+  return report(cases, shifts, days);
+}
+
+function report(
+  cases: readonly CaseResult[],
+  shifts: readonly MagnitudeShift[],
+  days: readonly DayResult[],
+): BenchReport {
+  const falseAlerts = cases.reduce((sum, { alerts }) => sum + alerts, 0);
+  return {
+    fields: {
+      cases: cases.length,
+      false_alerts: falseAlerts,
+      per_case: cases,
+      magnitude_shifts: shifts,
+      days: days.map(({ perDay, ...day }) => ({ ...day, false_alerts_per_day: Math.round(perDay) })),
+      assumed_rates: RATES.map(({ kind, share, perDay, lengthS }) => ({
+        ...{ kind, share_of_sensors: share, per_sensor_day: perDay, length_s: lengthS },
+      })),
+    },
+    lines: [
+      `${cases.length} disturbances without an earthquake: ${falseAlerts} false alerts`,
+      ...shifts.map(describeShift),
+      ...days.map(
+        ({ sensors, disturbances, coincidences, simulated, alerts, perDay }) =>
+          `${sensors} sensors: ${Math.round(perDay)} false alerts a day (${disturbances} disturbances; ${coincidences} coincide with another, of which ${simulated} were simulated and raised ${alerts})`,
+      ),
+      ...RATES.map(
+        ({ kind, share, perDay, lengthS }) =>
+          `assumed: ${kind} at ${100 * share} % of sensors, ${perDay} a day each, for ${lengthS} s`,
+      ),
+    ],
+    problems: [
+      ...cases.filter(({ alerts }) => alerts > 0).map(({ name }) => `false alert: ${name}`),
+      ...shifts.filter((shift) => !isTolerable(shift)).map(describeShift),
+    ],
+  };
+}
+
+function isTolerable({ alerts, magnitude, undisturbed }: MagnitudeShift): boolean {
+  if (alerts !== 1 || magnitude === null || undisturbed === null) return false;
+  return Number(Math.abs(magnitude - undisturbed).toFixed(2)) <= MAX_MAGNITUDE_SHIFT;
+}
+
+function describeShift({ name, alerts, magnitude, undisturbed }: MagnitudeShift): string {
+  return `M${MAGNITUDE} with ${name}: ${alerts} alerts, magnitude ${magnitude ?? 'none'} (${undisturbed ?? 'none'} without the fault)`;
+}
+
+export const falseAlertsBench: Bench = {
+  name: 'false-alerts',
+  description: 'knocks, faulty sensors, trains and other local vibration, which must raise no alert, in virtual time',
+  run: runFalseAlerts,
+};

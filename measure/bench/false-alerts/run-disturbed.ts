@@ -1,0 +1,77 @@
+import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
+import type { Rule } from '../../../core/detection/rule.ts';
+import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
+import type { Site } from '../../../firmware-sim/ground-motion/shaking.ts';
+import type { Vector } from '../../../firmware-sim/pack.ts';
+import { betweenAt, hash32 } from '../../../firmware-sim/random.ts';
+import { scaled, STILL, sumOf, type Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
+import {
+  createLocalMotion,
+  GRAVITY_MS2,
+  type LocalMotionKind,
+} from '../../../firmware-sim/scenarios/field/local-motions.ts';
+import { runFieldScenario, SAMPLE_US, type Field } from '../detection/run-field-scenario.ts';
+
+export const START_US = 1_700_000_000e6;
+/** Quiet time before a disturbance, for baselines to settle. */
+export const WARM_UP_S = 25;
+
+const GAL_PER_MS2 = 100;
+/** Every sensor reads this noise from its own offset; drawing it anew would take most of the run. */
+const NOISE_SAMPLES = 16_384;
+const NOISE_MS2 = 0.002;
+
+export interface DisturbedRun {
+  readonly sites: readonly Site[];
+  readonly durationS: number;
+  readonly disturbances: readonly Disturbance[];
+  /** A sensor that sends gal as m/s2, gravity included, from this time on. */
+  readonly gal?: { readonly index: number; readonly fromS: number };
+}
+
+export interface LocalEvent {
+  readonly kind: LocalMotionKind;
+  readonly index: number;
+  /** Seconds since the start of the run. */
+  readonly atS: number;
+  readonly lengthS: number;
+  readonly seed: number;
+}
+
+export function disturbanceOf({ kind, index, atS, lengthS, seed }: LocalEvent): Disturbance {
+  const motion = createLocalMotion(kind, seed, lengthS);
+  return { accelerationAt: (site, timeUs) => (site.index === index ? motion((timeUs - START_US) / 1e6 - atS) : STILL) };
+}
+
+let noiseTable: readonly Vector[] | undefined;
+
+/** The alert versions that the rules publish. Every sensor is fixed, has its own site and owner, and measures gravity on z. */
+export function runDisturbed(
+  { sites, durationS, disturbances, gal }: DisturbedRun,
+  rules: readonly Rule[],
+): readonly QuorumTransition[] {
+  const noise = (noiseTable ??= Array.from({ length: NOISE_SAMPLES }, (_, index) =>
+    sumOf([noiseAt(1, 0, index, NOISE_MS2), [0, 0, GRAVITY_MS2]]),
+  ));
+  const field: Field = {
+    ownerAt: (index) => `owner-${index}`,
+    sensorAt: (index) => ({ clockErrorUs: Math.round(betweenAt(-1e5, 1e5, index)), gain: 1, noiseMs2: NOISE_MS2 }),
+    arrivalUs: (index, sentUs) => sentUs + betweenAt(30_000, 120_000, index, sentUs),
+    accelerationAt: (site, timeUs) => {
+      const elapsedUs = timeUs - START_US;
+      let sum = noise[(hash32(site.index) + Math.floor(elapsedUs / SAMPLE_US)) % NOISE_SAMPLES] ?? STILL;
+      for (const disturbance of disturbances) {
+        const added = disturbance.accelerationAt(site, timeUs);
+        if (added !== STILL) sum = sumOf([sum, added]);
+      }
+      return site.index === gal?.index && elapsedUs >= gal.fromS * 1e6 ? scaled(sum, GAL_PER_MS2) : sum;
+    },
+  };
+  return runFieldScenario(field, sites, rules, START_US, durationS).flatMap((decided) =>
+    decided.of === 'quorum' ? [decided.transition] : [],
+  );
+}
+
+export function countAlerts(versions: readonly QuorumTransition[]): number {
+  return versions.filter(({ kind }) => kind === 'raised').length;
+}
