@@ -54,7 +54,7 @@ export const redisKeys = {
   shardCount: 'tt:{registry}:shards',
   /** Version of the projection; grows with every change. */
   registryVersion: 'tt:{registry}:version',
-  /** The last version projected with device names. Workers of release 38b2dba write records without them. */
+  /** The last version projected in full. Workers of release 38b2dba leave out device names, places and rule extensions. */
   registryNamedVersion: 'tt:{registry}:named-version',
   /** Who writes the projection: the last one that began. */
   registryWriter: 'tt:{registry}:writer',
@@ -64,6 +64,8 @@ export const redisKeys = {
   apiKeys: 'tt:{registry}:api-keys',
   /** Hash: rule id to its newest version. */
   rules: 'tt:{registry}:rules',
+  /** Hash: rule id to the fields that release 38b2dba would reject. See contracts/rule-extensions.ts. */
+  ruleExtensions: 'tt:{registry}:rule-extensions',
   /** Hash: zone id to its name and GeoJSON area. */
   zones: 'tt:{registry}:zones',
   /** Hash: id of a named place to its record. */

@@ -25,6 +25,21 @@ CREATE EXTENSION IF NOT EXISTS postgis WITH SCHEMA public;
 
 COMMENT ON EXTENSION postgis IS 'PostGIS geometry and geography spatial types and functions';
 
+--
+-- Name: inherit_rule_extensions(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.inherit_rule_extensions() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  NEW.extensions := coalesce((
+    SELECT extensions FROM rules
+    WHERE id = NEW.id AND version = NEW.version - 1 AND kind = NEW.kind
+      AND (definition ? 'wave') = (NEW.definition ? 'wave')), '{}');
+  RETURN NEW;
+END $$;
+
 SET default_tablespace = '';
 
 SET default_table_access_method = heap;
@@ -166,6 +181,7 @@ CREATE TABLE public.alerts (
     cause text,
     cause_by text,
     cause_at timestamp with time zone,
+    rule_extensions jsonb,
     CONSTRAINT alerts_cause_check CHECK (((cause <> ''::text) AND (length(cause) <= 100))),
     CONSTRAINT alerts_evidence_check CHECK ((evidence = ANY (ARRAY['due'::text, 'begun'::text, 'kept'::text]))),
     CONSTRAINT alerts_state_check CHECK ((state = ANY (ARRAY['active'::text, 'cleared'::text, 'cancelled'::text]))),
@@ -787,6 +803,7 @@ CREATE TABLE public.rules (
     enabled boolean NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     registry_version bigint NOT NULL,
+    extensions jsonb NOT NULL,
     CONSTRAINT rules_version_check CHECK ((version > 0))
 );
 
@@ -1647,6 +1664,12 @@ CREATE INDEX subscribers_position ON public.subscribers USING gist ("position") 
 --
 
 CREATE INDEX zones_area ON public.zones USING gist (area);
+
+--
+-- Name: rules inherit_extensions; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER inherit_extensions BEFORE INSERT ON public.rules FOR EACH ROW WHEN ((new.extensions IS NULL)) EXECUTE FUNCTION public.inherit_rule_extensions();
 
 --
 -- Name: account_countries account_countries_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { mistakesOf } from '../../core/detection/rule-mistakes.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rule.ts';
 import { lookAtRules } from '../../control/rules/look-at-rules.ts';
+import { WHOLE_RULES } from '../../control/rules/whole-rules.ts';
 import { counted } from '../output/counted.ts';
 import { withRedis } from '../stores/with-stores.ts';
 import { ok, warning, type Finding } from './finding.ts';
@@ -10,7 +11,7 @@ import { ok, warning, type Finding } from './finding.ts';
 export async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly Finding[]> {
   const { rows } = await database.query<{ id: string; definition: object }>(
     `SELECT id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
-     FROM (SELECT DISTINCT ON (id) * FROM rules ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
+     FROM (SELECT DISTINCT ON (id) * FROM ${WHOLE_RULES} ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
   );
   const rules: Rule[] = [];
   const findings: Finding[] = [];

@@ -4,6 +4,7 @@ import type { Named } from '../../contracts/api/parts.ts';
 import type { Evidence } from '../../core/alerts/alert.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
 import { refuse, type Refusal } from '../outcome.ts';
+import { RULE_OF_ALERT } from '../rules/whole-rules.ts';
 
 /** Times are Unix milliseconds. */
 export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 'severity' | 'status' | 'headline'> {
@@ -64,7 +65,7 @@ const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
 /** $1 are the zones of the actor, who hears of no others. */
 export const SELECT_ALERT = `
   SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject,
-    coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, coalesce(a.rule, r.definition) AS rule,
+    coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, ${RULE_OF_ALERT} AS rule,
     ${coordinate('ST_Y')} AS lat, ${coordinate('ST_X')} AS lon, ${IS_COARSE} AS is_coarse,
     (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name) ORDER BY z.id), '[]') FROM zones z
      WHERE z.id = ANY(${ZONES}) AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones,

@@ -1,5 +1,6 @@
 import type { Pool, PoolClient } from 'pg';
 import type { DemoState } from '../../contracts/api/demo.ts';
+import { WHOLE_RULES } from '../rules/whole-rules.ts';
 
 type Queryable = Pick<Pool, 'query'>;
 
@@ -39,7 +40,7 @@ export async function listDemoRules(database: Queryable): Promise<readonly DemoR
     `WITH newest AS (
        SELECT DISTINCT ON (id) r.*, m.rule_id IS NOT NULL AS is_listed,
               coalesce(r.definition - 'mutes' = m.definition - 'mutes', false) AS is_original
-       FROM rules r LEFT JOIN demo_rules m ON m.rule_id = r.id ORDER BY id, version DESC)
+       FROM (SELECT * FROM ${WHOLE_RULES}) r LEFT JOIN demo_rules m ON m.rule_id = r.id ORDER BY id, version DESC)
      SELECT id AS rule, version, enabled, CASE
        WHEN NOT is_original THEN 'edited'
        WHEN EXISTS (SELECT FROM newest other WHERE NOT other.is_original AND other.definition->'triggers' ? r.id) THEN 'in-use'

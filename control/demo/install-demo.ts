@@ -6,6 +6,7 @@ import type { AuditFact } from '../audit/audit-entry.ts';
 import { changeRegistry, type Written } from '../change-registry.ts';
 import { writeRegistrations, type DeviceRegistration } from '../devices/register-devices.ts';
 import { refuse, type Outcome } from '../outcome.ts';
+import { WHOLE_RULES, withExtensions } from '../rules/whole-rules.ts';
 import { writeRules } from '../rules/write-rules.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { listDemoRules, loadDemoRecord, setDemoState } from './demo-manifest.ts';
@@ -72,12 +73,17 @@ export async function adoptDemo(
       [manifest.devices.flatMap(({ keys }) => keys.map(({ thumbprint }) => thumbprint))],
     );
     const record = await loadDemoRecord(client);
-    // Recorded rules are matched again after a rollback, which rewrites them without their scope.
+    // Recorded rules are matched again after a rollback, which rewrites them without their scope. Such a rewrite keeps
+    // the recorded extensions.
     const { rows: unscoped } = await client.query<{ rule_id: string }>(
       `INSERT INTO demo_rules
-       SELECT id, shipped.definition FROM json_to_recordset($1) AS shipped (id text, definition jsonb)
+       SELECT id, shipped.definition FROM json_to_recordset($1) AS given (id text, definition jsonb)
+       LEFT JOIN demo_rules recorded ON recorded.rule_id = given.id
+       CROSS JOIN LATERAL (
+         SELECT ${withExtensions('given.definition', 'recorded.definition')} || given.definition AS definition) shipped
        WHERE EXISTS (
-         SELECT FROM rules r WHERE r.id = shipped.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
+         SELECT FROM (SELECT * FROM ${WHOLE_RULES}) r
+         WHERE r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
            AND ($2 OR r.version = (SELECT max(version) FROM rules WHERE id = r.id)))
          AND ($2 OR id IN (SELECT rule_id FROM demo_rules))
        ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition WHERE demo_rules.definition <> excluded.definition

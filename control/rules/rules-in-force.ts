@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { ruleSchema, type QuorumRule, type Rule } from '../../core/detection/rule.ts';
 import { RuleIndex, type RuleTarget } from '../../core/detection/rule-index.ts';
 import { Recent } from '../recent.ts';
+import { WHOLE_RULES } from './whole-rules.ts';
 
 const GOOD_FOR_MS = 5000;
 
@@ -55,7 +56,7 @@ export async function loadRulesInForce(database: Pool): Promise<readonly Rule[]>
   const { rows } = await database.query<{ definition: unknown }>(
     `SELECT definition FROM (
        SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition, enabled
-       FROM rules ORDER BY id, version DESC) newest WHERE enabled`,
+       FROM ${WHOLE_RULES} ORDER BY id, version DESC) newest WHERE enabled`,
   );
   return rows.flatMap(({ definition }) => {
     const parsed = ruleSchema.safeParse(definition);

@@ -7,6 +7,7 @@ import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../curso
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { isRuleWithin } from './stored-rule.ts';
+import { WHOLE_RULES } from './whole-rules.ts';
 
 interface RuleRow {
   readonly id: string;
@@ -45,7 +46,7 @@ const seenAmong = (rules: string): string => `
       AND (r.definition->'scope'->'devices' IS NULL OR named.devices IS NOT NULL)
       AND (r.definition->>'zone' IS NULL OR r.definition->>'zone' = ANY($1)))`;
 
-const SEEN = seenAmong('SELECT DISTINCT ON (id) * FROM rules ORDER BY id, version DESC');
+const SEEN = seenAmong(`SELECT DISTINCT ON (id) * FROM ${WHOLE_RULES} ORDER BY id, version DESC`);
 
 /** In the order of their ids. */
 export async function listSeenRules(
@@ -82,7 +83,7 @@ export async function listSeenVersions(
   const place = parsePlace(versionPlaceSchema, after);
   if (!place.ok) return place;
   const { rows } = await database.query<RuleRow>(
-    `SELECT * FROM (${seenAmong('SELECT * FROM rules WHERE id = $2')}) seen WHERE $3::int IS NULL OR version < $3
+    `SELECT * FROM (${seenAmong(`SELECT * FROM ${WHOLE_RULES} WHERE id = $2`)}) seen WHERE $3::int IS NULL OR version < $3
      ORDER BY version DESC LIMIT $4`,
     [actor.zones, id, place.value?.[0] ?? null, limit + 1],
   );

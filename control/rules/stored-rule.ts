@@ -2,6 +2,7 @@ import type { PoolClient } from 'pg';
 import { isSeenBy, type Actor } from '../actor.ts';
 import { refuse, type Outcome, type Refusal } from '../outcome.ts';
 import { accept } from '../../core/result.ts';
+import { WHOLE_RULES } from './whole-rules.ts';
 
 /** As it is stored, perhaps by another version of the platform. */
 export type RuleDefinition = Readonly<Record<string, unknown>>;
@@ -38,7 +39,7 @@ export async function findRule(
 ): Promise<Outcome<StoredRule>> {
   const { rows } = await client.query<StoredRule>(
     `SELECT id, version, kind, enabled, definition
-     FROM (SELECT * FROM rules WHERE id = $1 ORDER BY version DESC LIMIT 1) r WHERE ${isRuleSeenBy('$2')}`,
+     FROM (SELECT * FROM ${WHOLE_RULES} WHERE id = $1 ORDER BY version DESC LIMIT 1) r WHERE ${isRuleSeenBy('$2')}`,
     [id, actor.zones],
   );
   const [rule] = rows;

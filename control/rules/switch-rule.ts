@@ -38,8 +38,8 @@ async function writeNext(
   registryVersion: string,
 ): Promise<void> {
   await client.query(
-    `INSERT INTO rules (id, version, kind, definition, enabled, registry_version)
-     SELECT id, $2, kind, definition, $4, $3 FROM rules WHERE id = $1 AND version = $2 - 1`,
+    `INSERT INTO rules (id, version, kind, definition, extensions, enabled, registry_version)
+     SELECT id, $2, kind, definition, extensions, $4, $3 FROM rules WHERE id = $1 AND version = $2 - 1`,
     [id, version, registryVersion, enabled],
   );
 }

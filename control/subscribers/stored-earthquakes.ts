@@ -3,6 +3,7 @@ import type { Transition } from '../../contracts/alert-transition.ts';
 import type { PublicAlert } from '../../contracts/api/public.ts';
 import { NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../core/alerts/earthquake.ts';
 import type { Position } from '../../core/geo/position.ts';
+import { RULE_OF_ALERT } from '../rules/whole-rules.ts';
 import { toPublicAlert } from './public-alert.ts';
 
 interface Row extends Omit<Transition, 'note'> {
@@ -26,7 +27,7 @@ const SELECT_EARTHQUAKES = `
     SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.evidence ? 'origin'
     ORDER BY t.version DESC LIMIT 1) located ON true
   LEFT JOIN rules r ON r.id = a.rule_id AND r.version = (located.evidence->>'rule_version')::integer
-  CROSS JOIN LATERAL (SELECT coalesce(a.rule, r.definition) AS definition) used
+  CROSS JOIN LATERAL (SELECT ${RULE_OF_ALERT} AS definition) used
   WHERE coalesce(a.rule_kind, 'quorum') = 'quorum' AND (used.definition IS NULL OR (
     (used.definition#>>'{wave,fast_m_s}')::float8 BETWEEN ${SEISMIC_SPEED.min} AND ${SEISMIC_SPEED.max}
     AND coalesce(used.definition#>>'{cap,category}', '') <> ALL($1)))`;

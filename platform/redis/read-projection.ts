@@ -1,13 +1,29 @@
 import { redisKeys } from '../../contracts/redis-keys.ts';
 import { parseDeviceRecord, parsePlaceRecord, parseRuleRecord, type DeviceRecord } from '../../contracts/registry.ts';
+import { joinRuleRecords } from '../../contracts/rule-extensions.ts';
 import type { Rule } from '../../core/detection/rule.ts';
 import type { NamedPlace } from '../../core/places/place.ts';
 import type { Redis } from './open-redis.ts';
 
 /** Projected rules by id; all of them unless ids are given. */
 export async function readRules(redis: Redis, ids?: readonly string[]): Promise<ReadonlyMap<string, Rule>> {
-  const values = await (ids === undefined ? redis.hvals(redisKeys.rules) : readFields(redis, redisKeys.rules, ids));
-  return indexById(values, parseRuleRecord);
+  if (ids === undefined) return indexById([...(await readRuleRecords(redis)).values()], parseRuleRecord);
+  const [rules, extensions] = await Promise.all([
+    readFields(redis, redisKeys.rules, ids),
+    readFields(redis, redisKeys.ruleExtensions, ids),
+  ]);
+  const records = rules.map((json, index) => json && joinRuleRecords(json, extensions[index]));
+  return indexById(records, parseRuleRecord);
+}
+
+/** The JSON of every projected rule, with its extensions, by id. */
+export async function readRuleRecords(redis: Redis): Promise<ReadonlyMap<string, string>> {
+  const [rules, extensions] = await Promise.all([
+    redis.hgetall(redisKeys.rules),
+    redis.hgetall(redisKeys.ruleExtensions),
+  ]);
+  const extensionsById = new Map(Object.entries(extensions));
+  return new Map(Object.entries(rules).map(([id, json]) => [id, joinRuleRecords(json, extensionsById.get(id))]));
 }
 
 export async function readDevices(redis: Redis, ids: readonly string[]): Promise<ReadonlyMap<string, DeviceRecord>> {

@@ -12,6 +12,8 @@ export interface RegistryWatchOptions {
   /** A connection of its own: one that subscribes can do nothing else. */
   readonly subscriber: RedisConnection;
   readonly onChange: () => void;
+  /** A version is now projected in full. It may have been announced before, by a worker of release 38b2dba. */
+  readonly onCompleted?: () => void;
   readonly log: Logger;
 }
 
@@ -19,6 +21,7 @@ export interface RegistryWatchOptions {
 export class RegistryWatch {
   readonly #options: RegistryWatchOptions;
   #version: number | undefined;
+  #completed: string | null = null;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: RegistryWatchOptions) {
@@ -55,9 +58,19 @@ export class RegistryWatch {
     try {
       const version = await this.#options.redis.get(redisKeys.registryVersion);
       this.#see(version === null ? undefined : Number(version));
+      await this.#checkCompleted();
     } catch (error) {
       this.#options.log.debug({ err: error }, 'the version of the registry could not be read');
     }
+  }
+
+  async #checkCompleted(): Promise<void> {
+    const { redis, onCompleted } = this.#options;
+    if (onCompleted === undefined) return;
+    const completed = await redis.get(redisKeys.registryNamedVersion);
+    if (completed === this.#completed) return;
+    this.#completed = completed;
+    onCompleted();
   }
 
   #see(version: number | undefined): void {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { startBacktestSchema, type JobKind, type JobResult } from '../../contracts/api/jobs.ts';
+import { joinRule, ruleFieldsSchema } from '../../contracts/rule-extensions.ts';
 import type { Actor } from '../../control/actor.ts';
 import { backtestRule } from '../../control/backtest/backtest-rule.ts';
 import { importDevices } from '../../control/device-files/import-devices.ts';
@@ -25,7 +26,16 @@ type RunJob = (given: JobStores, actor: Actor, job: GivenJob, work: JobWork) => 
 const importSchema = z.object({ content: z.string() });
 const planSchema = z.object({ tokens: z.record(z.string(), z.string()), expires_at: z.string() });
 
-const backtestSchema = z.object({ rule: ruleSchema, period: startBacktestSchema.shape.period });
+const backtestSchema = z
+  .object({
+    rule: ruleFieldsSchema,
+    rule_extensions: ruleFieldsSchema.optional(),
+    period: startBacktestSchema.shape.period,
+  })
+  .transform(({ rule, rule_extensions: extensions, period }) => ({
+    rule: ruleSchema.parse(joinRule(rule, extensions)),
+    period,
+  }));
 
 export const JOBS: Readonly<Record<JobKind, RunJob>> = {
   'rule-backtest': async ({ stores }, actor, { input }, work) =>

@@ -172,7 +172,13 @@ async function openRegistryView(
   const subscriber = connections.watch(name, openSubscriber({ url: config.REDIS_URL, name }, log));
   resources.defer('Redis subscriber', () => subscriber.disconnect());
   await waitForRedis(subscriber, REDIS_START_TIMEOUT_MS);
-  const watch = new RegistryWatch({ redis, subscriber, onChange: () => view.clear(), log });
+  const watch = new RegistryWatch({
+    redis,
+    subscriber,
+    onChange: () => view.clear(),
+    onCompleted: () => view.clearRules(),
+    log,
+  });
   resources.defer('registry watch', () => watch.close());
   await watch.start();
   return view;

@@ -17,6 +17,7 @@ export const PROJECTED_HASHES = [
   redisKeys.enrolmentTokens,
   redisKeys.ipBlocks,
   redisKeys.places,
+  redisKeys.ruleExtensions,
 ];
 
 export function createProjector(stores: WorkerStores): Projector {

@@ -1,4 +1,5 @@
 import { jobSchema, startBacktestSchema } from '../../../contracts/api/jobs.ts';
+import { splitRule } from '../../../contracts/rule-extensions.ts';
 import type { JobDesk } from '../../../control/jobs/job-desk.ts';
 import { parseRuleInput } from '../../../control/rules/parse-rule-input.ts';
 import type { Operations } from '../http/operation.ts';
@@ -17,10 +18,11 @@ export function addBacktestRoutes(operations: Operations, desk: JobDesk): void {
     handle: async ({ actor }, { body: { rule: given, period } }) => {
       const rule = parseRuleInput(given, '/rule');
       if (!rule.ok) return rule;
+      const { definition, extensions } = splitRule(rule.value);
       return await desk.start(actor, {
         kind: 'rule-backtest',
         about: rule.value.id,
-        input: { rule: rule.value, period },
+        input: { rule: definition, rule_extensions: extensions, period },
       });
     },
   });

@@ -5,7 +5,7 @@ import { muteSchema, type Mute } from '../../../core/detection/in-force.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { readDevices } from '../../../platform/redis/read-projection.ts';
+import { readDevices, readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
 const mutesSchema = z.looseObject({ mutes: z.array(muteSchema).min(1) });
 
@@ -41,9 +41,10 @@ export class RegistryView {
   }
 
   async #readRules(): Promise<void> {
-    const version = await this.#redis.get(redisKeys.registryVersion);
-    if (version === null || version === this.#version) return;
-    const projected = Object.entries(await this.#redis.hgetall(redisKeys.rules));
+    const [announced, completed] = await this.#redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion);
+    const version = `${announced}/${completed}`;
+    if (announced === null || version === this.#version) return;
+    const projected = [...(await readRuleRecords(this.#redis))];
     this.rules = new Map(projected.map(([id, json]) => [id, this.#parse(id, json)]));
     const mutes = [...this.rules].flatMap(([id, { definition }]) => {
       const muted = mutesSchema.safeParse(definition);

@@ -31,7 +31,8 @@ export class AlertStore {
     await inTransaction(this.#database, async (client) => {
       await client.query(
         `INSERT INTO alerts (id, rule_id, subject, version, state, severity, status, headline, position, raised_at,
-                             ended_at, updated_at, acknowledged_by, acknowledged_at, acknowledged_until, zones, rule_kind, rule)
+                             ended_at, updated_at, acknowledged_by, acknowledged_at, acknowledged_until, zones, rule_kind, rule,
+                             rule_extensions)
          SELECT id, rule_id, subject, version, state, severity, status, headline,
                 ST_SetSRID(ST_MakePoint(lon, lat), 4326)::geography,
                 timestamptz 'epoch' + raised_us * interval '1 microsecond',
@@ -39,7 +40,8 @@ export class AlertStore {
                 timestamptz 'epoch' + updated_us * interval '1 microsecond', acknowledged_by,
                 timestamptz 'epoch' + acknowledged_us * interval '1 microsecond',
                 timestamptz 'epoch' + acknowledged_until_us * interval '1 microsecond', zones, rule_kind,
-                (SELECT definition FROM rules r WHERE r.id = rule_id AND r.version = rule_version)
+                (SELECT definition FROM rules r WHERE r.id = rule_id AND r.version = rule_version),
+                (SELECT extensions FROM rules r WHERE r.id = rule_id AND r.version = rule_version)
          FROM json_to_recordset($1) AS a (id uuid, rule_id text, subject text, version integer, state text, severity text,
                 status text, headline text, lon float8, lat float8, raised_us bigint, ended_us bigint, updated_us bigint,
                 acknowledged_by text, acknowledged_us bigint, acknowledged_until_us bigint, zones text[], rule_kind text, rule_version integer)

@@ -7,6 +7,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { CallBatcher } from '../../../platform/redis/call-batcher.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ProjectionCache } from '../../../platform/redis/projection-cache.ts';
+import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
 const MAX_DEVICES = 100_000;
 /** Records in one question. Larger ones hold Redis up. */
@@ -62,8 +63,8 @@ export class RegistryView {
 
   async #readRules(): Promise<RuleIndex> {
     const changes = this.#changes;
-    const records = await this.#redis.hgetall(redisKeys.rules);
-    const read = Object.entries(records).flatMap(([id, json]) => this.#readRule(id, json) ?? []);
+    const records = [...(await readRuleRecords(this.#redis))];
+    const read = records.flatMap(([id, json]) => this.#readRule(id, json) ?? []);
     const fenced = [...new Set(read.flatMap((rule) => (rule.kind === 'geofence' ? [rule.zone] : [])))];
     const areas = fenced.length === 0 ? [] : await this.#redis.hmget(redisKeys.zones, ...fenced);
     const text = JSON.stringify([records, fenced, areas]);
@@ -75,8 +76,12 @@ export class RegistryView {
   }
 
   clear(): void {
-    this.#changes += 1;
     this.#devices.clear();
+    this.clearRules();
+  }
+
+  clearRules(): void {
+    this.#changes += 1;
     this.#rules = undefined;
   }
 

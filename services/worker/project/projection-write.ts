@@ -9,6 +9,7 @@ export const PROJECTION_HASHES = [
   redisKeys.enrolmentTokens,
   redisKeys.ipBlocks,
   redisKeys.places,
+  redisKeys.ruleExtensions,
 ] as const;
 
 /** A larger part would hold Redis up for more than a few milliseconds. */

@@ -85,11 +85,10 @@ export class Projector {
 
   /** A row that was deleted leaves no trace in the database but its absence. */
   async #holdsTooMuch(): Promise<boolean> {
-    const { devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places } = await loadRegistrySizes(
-      this.#database,
-    );
+    const { devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions } =
+      await loadRegistrySizes(this.#database);
     const held = await Promise.all(PROJECTION_HASHES.map((hash) => this.#redis.hlen(hash)));
-    return [devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places].some(
+    return [devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions].some(
       (size, index) => (held[index] ?? 0) > size,
     );
   }
@@ -121,5 +120,14 @@ function triplesOf(rows: RegistryRows): Triple[] {
 
 /** In the order of the hashes. */
 function mapsOf(rows: RegistryRows): readonly ReadonlyMap<string, unknown>[] {
-  return [rows.devices, rows.apiKeys, rows.rules, rows.zones, rows.enrolmentTokens, rows.ipBlocks, rows.places];
+  return [
+    rows.devices,
+    rows.apiKeys,
+    rows.rules,
+    rows.zones,
+    rows.enrolmentTokens,
+    rows.ipBlocks,
+    rows.places,
+    rows.ruleExtensions,
+  ];
 }

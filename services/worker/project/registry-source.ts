@@ -8,6 +8,7 @@ import type {
   PlaceRecord,
   ZoneRecord,
 } from '../../../contracts/registry.ts';
+import type { RuleExtensionsRecord } from '../../../contracts/rule-extensions.ts';
 import { SELECT_NAMED_PLACES } from '../../../control/places/named-places.ts';
 
 /** The registry as the database holds it, in the records of contracts/registry.ts. */
@@ -15,6 +16,8 @@ export interface RegistryRows {
   readonly devices: ReadonlyMap<string, DeviceRecordJson>;
   readonly apiKeys: ReadonlyMap<string, ApiKeyRecord>;
   readonly rules: ReadonlyMap<string, unknown>;
+  /** Null for a rule without any. */
+  readonly ruleExtensions: ReadonlyMap<string, RuleExtensionsRecord | null>;
   readonly zones: ReadonlyMap<string, ZoneRecord>;
   /** Null for one that has been used, which nobody needs to know any more. */
   readonly enrolmentTokens: ReadonlyMap<string, EnrolmentTokenRecord | null>;
@@ -46,6 +49,8 @@ export async function loadRegistrySizes(database: Pool): Promise<RegistrySizes> 
   const { rows } = await database.query<RegistrySizes>(
     `SELECT (SELECT count(*)::int FROM devices) + provers AS devices, (SELECT count(*)::int FROM api_keys) + provers AS "apiKeys",
             (SELECT count(DISTINCT id)::int FROM rules) AS rules, (SELECT count(*)::int FROM zones) AS zones,
+            (SELECT count(*)::int FROM (SELECT DISTINCT ON (id) extensions FROM rules ORDER BY id, version DESC) newest
+             WHERE extensions <> '{}') AS "ruleExtensions",
             (SELECT count(*)::int FROM enrolment_tokens WHERE used_at IS NULL) AS "enrolmentTokens",
             (SELECT count(*)::int FROM ip_blocks WHERE ended_at IS NULL) AS "ipBlocks",
             (SELECT count(*)::int FROM places) AS places
@@ -67,8 +72,9 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
   const devices = await database.query<{ record: DeviceRecordJson }>(DEVICES, [devicesAfter]);
   const apiKeys = await database.query<{ id: string; record: ApiKeyRecord }>(API_KEYS, [afterVersion]);
   const provers = await database.query<ProverRow>(PROVERS, [afterVersion]);
-  const rules = await database.query<{ id: string; definition: unknown }>(
-    `SELECT DISTINCT ON (id) id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
+  const rules = await database.query<{ id: string; definition: unknown; extended: RuleExtensionsRecord | null }>(
+    `SELECT DISTINCT ON (id) id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition,
+       CASE WHEN extensions <> '{}' THEN jsonb_build_object('kind', kind, 'extensions', extensions) END AS extended
      FROM rules WHERE registry_version > $1 ORDER BY id, version DESC`,
     [afterVersion],
   );
@@ -88,6 +94,7 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
       ...provers.rows.map((prover) => [prover.api_key_id, prover.api_key] as const),
     ]),
     rules: new Map(rules.rows.map(({ id, definition }) => [id, definition])),
+    ruleExtensions: new Map(rules.rows.map(({ id, extended }) => [id, extended])),
   };
 }
 

@@ -163,6 +163,21 @@ test('the demo of an earlier release is recognised by its keys, and its rules st
   }
 });
 
+test("a demo quorum with new fields is still the demo's after an earlier release has rewritten it", async () => {
+  await using stores = await openStores();
+  const extended = RELEASED_RULES.map((rule) => (rule.kind === 'quorum' ? { ...rule, adaptive: true } : rule));
+  valueOf(await installDemo(stores, ADMIN, { ...DEMO, rules: extended }));
+  for (const { version: _version, enabled: _enabled, ...definition } of RELEASED_RULES) {
+    await stores.database.query(
+      `INSERT INTO rules (id, version, kind, definition, enabled, registry_version) VALUES ($1, 2, $2, $3, true, 1)`,
+      [definition.id, definition.kind, definition],
+    );
+  }
+  valueOf(await adoptDemo(stores, ADMIN, { ...DEMO, rules: RELEASED_RULES }));
+  assert.deepEqual(await shakingScope(stores), DEMO_IDS);
+  assert.deepEqual(valueOf(await previewDemoRemoval(stores, ADMIN)).rules, ['demo-earthquake', 'demo-shaking']);
+});
+
 test("an upgrade disables demo rules that have no fleet, except one that the user's quorum depends on", async () => {
   await using stores = await openStores();
   valueOf(await applyRules(stores, ADMIN, [...RELEASED_RULES, { ...RELEASED_RULES[1]!, id: 'town' }]));

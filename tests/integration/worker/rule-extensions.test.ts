@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { splitRule } from '../../../contracts/rule-extensions.ts';
+import { listRules } from '../../../control/rules/list-rules.ts';
+import { muteRule } from '../../../control/rules/mute-rule.ts';
+import { loadRulesInForce } from '../../../control/rules/rules-in-force.ts';
+import { listSeenVersions } from '../../../control/rules/seen-rules.ts';
+import { switchRule } from '../../../control/rules/switch-rule.ts';
+import type { QuorumRule } from '../../../core/detection/rule.ts';
+import { createLogger } from '../../../platform/log/logger.ts';
+import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
+import { readRules } from '../../../platform/redis/read-projection.ts';
+import { RegistryWatch } from '../../../platform/redis/registry-watch.ts';
+import { RegistryView as NotifierView } from '../../../services/notifier/directory/registry-view.ts';
+import { RegistryView as WorkerView } from '../../../services/worker/detect/registry-view.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { changeRegistry, createProjector } from '../../support/projecting.ts';
+import { Registry } from '../../support/registry.ts';
+import { shippedRules } from '../../support/shipped-rules.ts';
+import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+
+const EXTENSIONS = {
+  intensity_levels: [{ severity: 'Severe', intensity: 6 }],
+  strong_motion: { intensity: 3.5 },
+  adaptive: true,
+} satisfies Partial<QuorumRule>;
+const { trigger, quorum } = shippedRules();
+const EXTENDED: QuorumRule = { ...quorum, ...EXTENSIONS };
+const PLAIN: QuorumRule = { ...quorum, intensity_levels: undefined, strong_motion: undefined, adaptive: undefined };
+const log = createLogger('test', 'silent');
+
+const extensionsOf = (rule: object | undefined): object => splitRule({ ...rule }).extensions;
+
+async function storedExtensions(stores: WorkerStores): Promise<object> {
+  return extensionsOf((await listRules(stores, ADMIN)).find(({ rule }) => rule === quorum.id)?.definition);
+}
+
+/** Writes the next version as release 38b2dba does, which does not know the column `extensions`. */
+async function editAsEarlierRelease(stores: WorkerStores, definitionSql: string): Promise<void> {
+  await changeRegistry(
+    stores,
+    `INSERT INTO rules (id, version, kind, definition, enabled, registry_version)
+     SELECT id, version + 1, kind, ${definitionSql}, enabled, $1 FROM rules WHERE id = $2 ORDER BY version DESC LIMIT 1`,
+    quorum.id,
+  );
+}
+
+test('new fields are stored beside the definition, and survive muting, switching and edits by an earlier release', async () => {
+  await using stores = await openWorkerStores();
+  const registry = new Registry(stores.database);
+  await registry.applyRules([trigger, PLAIN]);
+  // Only the extensions differ, and the second time nothing does.
+  await registry.applyRules([EXTENDED]);
+  await registry.applyRules([EXTENDED]);
+  valueOf(await muteRule(stores, ADMIN, quorum.id, { for_s: 60 }));
+  for (const enabled of [false, true]) valueOf(await switchRule(stores, ADMIN, quorum.id, { enabled }));
+  await editAsEarlierRelease(stores, `definition || '{"k": 5}'`);
+
+  const { items } = valueOf(await listSeenVersions(stores, ADMIN, quorum.id, { limit: 10 }));
+  assert.deepEqual(
+    items.map(({ definition }) => extensionsOf(definition)),
+    [EXTENSIONS, EXTENSIONS, EXTENSIONS, EXTENSIONS, EXTENSIONS, {}],
+  );
+  const inForce = (await loadRulesInForce(stores.database)).find(({ kind }) => kind === 'quorum');
+  assert.deepEqual(extensionsOf(inForce), EXTENSIONS);
+  const { rows } = await stores.database.query<{ definition: object }>('SELECT definition FROM rules');
+  for (const { definition } of rows) assert.deepEqual(extensionsOf(definition), {});
+
+  await registry.applyRules([PLAIN]);
+  assert.deepEqual(await storedExtensions(stores), {}, 'this release removes them');
+  await registry.applyRules([EXTENDED]);
+  await editAsEarlierRelease(stores, `definition - 'wave'`);
+  assert.deepEqual(await storedExtensions(stores), {}, 'they cannot work without a wave');
+});
+
+test('an extension of a later release is ignored, and kept through an edit', async () => {
+  await using stores = await openWorkerStores();
+  const registry = new Registry(stores.database);
+  await registry.applyRules([EXTENDED]);
+  await changeRegistry(stores, `UPDATE rules SET extensions = extensions || '{"later": 1}', registry_version = $1`);
+  await registry.applyRules([{ ...EXTENDED, k: 6 }]);
+  await createProjector(stores).check();
+  const expected = { ...EXTENDED, k: 6, version: 2 };
+  assert.deepEqual(await loadRulesInForce(stores.database), [expected]);
+  assert.deepEqual((await readRules(stores.redis, [quorum.id])).get(quorum.id), expected);
+  const { rows } = await stores.database.query(`SELECT extensions->'later' AS later FROM rules WHERE version = 2`);
+  assert.deepEqual(rows, [{ later: 1 }]);
+});
+
+test('workers and notifiers get the extensions of a version that an earlier release projected first', async () => {
+  await using stores = await openWorkerStores();
+  const { redis } = stores;
+  const [registry, projector] = [new Registry(stores.database), createProjector(stores)];
+  const [worker, notifier] = [new WorkerView(redis, log), new NotifierView(redis, log)];
+  const callbacks = { onChange: () => worker.clear(), onCompleted: () => worker.clearRules() };
+  // Never started, so it does not subscribe: only its periodic check is under test.
+  const watch = new RegistryWatch({ redis, subscriber: redis as RedisConnection, log, ...callbacks });
+  const seen = async (): Promise<readonly object[]> => {
+    await Promise.all([watch.check(), notifier.refresh()]);
+    return [(await worker.rules()).quorums[0], notifier.rules.get(quorum.id)?.rule].map(extensionsOf);
+  };
+  await registry.applyRules([trigger, PLAIN]);
+  await projector.check();
+
+  const version = await registry.applyRules([EXTENDED]);
+  await redis.hset(redisKeys.rules, quorum.id, JSON.stringify({ ...PLAIN, version: 2 }));
+  await redis.set(redisKeys.registryVersion, version);
+  assert.deepEqual(await seen(), [{}, {}]);
+  await projector.check();
+  assert.deepEqual(await seen(), [EXTENSIONS, EXTENSIONS]);
+  assert.deepEqual(extensionsOf(JSON.parse((await redis.hget(redisKeys.rules, quorum.id)) ?? '') as object), {});
+
+  // The earlier release gives the id to a rule of another kind, and leaves the extensions behind.
+  await redis.hset(redisKeys.rules, quorum.id, JSON.stringify({ ...trigger, id: quorum.id }));
+  assert.equal((await readRules(redis)).get(quorum.id)?.kind, trigger.kind);
+  await changeRegistry(stores, 'DELETE FROM rules WHERE registry_version <= $1');
+  await projector.check();
+  assert.deepEqual(await redis.hkeys(redisKeys.ruleExtensions), []);
+});
