@@ -1,7 +1,8 @@
 /** Whom an earthquake concerns by its expected shaking. Shared by stream filters, tokens and notification routes. */
 import { z } from 'zod';
 import { MAX_INTENSITY, MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { intensityBy, type Shaking } from '../seismology/shaking.ts';
+import { intensityBy, type Footprint, type Shaking } from '../seismology/shaking.ts';
+import type { Evidence } from './alert.ts';
 
 const INTENSITY_RANGE = `must be a Modified Mercalli intensity from ${WARNING_INTENSITY} (weak) to ${MAX_INTENSITY}, as a number`;
 
@@ -20,7 +21,7 @@ export interface ZonedAlert {
 /** `zone`: the alert lies in one of the zones. `warned`: only its shaking reaches them, which grants just the public view. */
 export type ZoneMatch = 'zone' | 'warned';
 
-type WarnedZones = NonNullable<Shaking['warned_zones']>;
+export type WarnedZones = NonNullable<Shaking['warned_zones']>;
 
 /** One alert is matched against many filters, and may warn thousands of zones. */
 const indexes = new WeakMap<WarnedZones, ReadonlyMap<string, number>>();
@@ -66,10 +67,7 @@ export function matchZones(
 }
 
 /** The evidence as a zone-limited recipient sees it: no other zone is listed as warned. */
-export function limitWarnedZones<Evidence extends { readonly shaking?: Shaking | undefined }>(
-  evidence: Evidence,
-  ownZones: Iterable<string>,
-): Evidence {
+export function limitWarnedZones<T extends Pick<Evidence, 'shaking'>>(evidence: T, ownZones: Iterable<string>): T {
   const { shaking } = evidence;
   if (shaking?.warned_zones === undefined) return evidence;
   const index = indexOf(shaking.warned_zones);
@@ -78,4 +76,33 @@ export function limitWarnedZones<Evidence extends { readonly shaking?: Shaking |
     return intensity === undefined ? [] : [{ zone, intensity }];
   });
   return { ...evidence, shaking: { ...shaking, warned_zones: own } };
+}
+
+/** Every zone of the lists with its highest intensity; the strongest first. */
+export function mergeWarnedZones(lists: readonly WarnedZones[]): WarnedZones {
+  const highest = new Map<string, WarnedZones[number]>();
+  for (const list of lists) {
+    for (const entry of list) {
+      if (entry.intensity > (highest.get(entry.zone)?.intensity ?? 0)) highest.set(entry.zone, entry);
+    }
+  }
+  return [...highest.values()].sort((a, b) => b.intensity - a.intensity || (a.zone < b.zone ? -1 : 1));
+}
+
+/** A zone stays warned to the alert's end, even if it is redrawn or a new worker has not loaded its shape yet. */
+export function retainWarnedZones(evidence: Evidence, before: Evidence | undefined): Evidence {
+  const [shaking, earlier] = [evidence.shaking, before?.shaking?.warned_zones];
+  if (shaking === undefined || earlier === undefined) return evidence;
+  return {
+    ...evidence,
+    shaking: { ...shaking, warned_zones: mergeWarnedZones([earlier, shaking.warned_zones ?? []]) },
+  };
+}
+
+/** How far from its centre a footprint expects intensity III; undefined if it does nowhere. */
+export function warnedRadiusM({ rings }: Footprint): number | undefined {
+  const index = rings.findLastIndex(({ intensity }) => intensity >= WARNING_INTENSITY);
+  const [inner, outer] = [rings[index], rings[index + 1]];
+  // Without a ring of exactly III, interpolation crosses it before the next ring.
+  return inner === undefined || inner.intensity === WARNING_INTENSITY ? inner?.radius_m : (outer ?? inner).radius_m;
 }

@@ -5,7 +5,7 @@ export interface Position {
   readonly altM?: number | undefined;
 }
 
-const EARTH_RADIUS_M = 6_371_008.8;
+export const EARTH_RADIUS_M = 6_371_008.8;
 const RADIANS = Math.PI / 180;
 
 /** Great-circle distance in metres on the mean sphere (error below 0.6 % against the ellipsoid). */
@@ -19,4 +19,12 @@ export function distanceM(a: Position, b: Position): number {
 /** From -180, inclusive, to 180. */
 export function wrapLongitude(lon: number): number {
   return ((((lon + 180) % 360) + 360) % 360) - 180;
+}
+
+/** The point at a great-circle distance from another. @param bearing degrees clockwise from north */
+export function destination(from: Position, bearing: number, awayM: number): Position {
+  const [lat, angle, arc] = [from.lat * RADIANS, bearing * RADIANS, awayM / EARTH_RADIUS_M];
+  const sine = Math.sin(lat) * Math.cos(arc) + Math.cos(lat) * Math.sin(arc) * Math.cos(angle);
+  const east = Math.atan2(Math.sin(angle) * Math.sin(arc) * Math.cos(lat), Math.cos(arc) - Math.sin(lat) * sine);
+  return { lat: Math.asin(sine) / RADIANS, lon: wrapLongitude(from.lon + east / RADIANS) };
 }

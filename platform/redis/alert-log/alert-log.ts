@@ -9,6 +9,7 @@ import {
   type Cause,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
+import { retainWarnedZones } from '../../../core/alerts/warned-area.ts';
 import { isAtLeast } from '../../../core/notifications/route-match.ts';
 import { channelIn } from '../channel-in.ts';
 import { defineScript, type Script } from '../script.ts';
@@ -167,9 +168,9 @@ export class AlertLog {
       // A higher severity needs a new acknowledgement.
       const isWorse = transition.kind === 'updated' && !isAtLeast(before?.severity ?? 'Extreme', transition.severity);
       const last = isWorse ? undefined : before;
-      return (
-        next && { next, transition: { ...transition, ...takenOn(last?.acknowledged_by, last?.acknowledged_until_us) } }
-      );
+      const evidence = retainWarnedZones(transition.evidence, before?.evidence);
+      const acknowledgement = takenOn(last?.acknowledged_by, last?.acknowledged_until_us);
+      return next && { next, transition: { ...transition, evidence, ...acknowledgement } };
     };
     return await this.#write(field, fence, decide, { guess: this.#remembered.get(field) ?? NEVER_RAISED });
   }

@@ -18,6 +18,7 @@ import { causeAt } from '../alerts/cause-at.ts';
 import type { RegistryView } from '../detect/registry-view.ts';
 import { observeTransition, type WorkerMetrics } from '../metrics.ts';
 import { HeardDevices } from './heard-devices.ts';
+import { ZoneWarner } from './zone-warner.ts';
 
 const READ_COUNT = 256;
 const LEASE = 'triggers';
@@ -58,6 +59,7 @@ export class AssociateLoop {
   readonly #options: AssociateOptions;
   readonly #keep: Script;
   readonly #heard: HeardDevices;
+  readonly #zoneWarner: ZoneWarner;
   #association: Association | undefined;
   #heardDueMs = 0;
   #advanceDueMs = 0;
@@ -69,6 +71,7 @@ export class AssociateLoop {
     this.#options = options;
     this.#keep = defineScript(options.redis, 'ttKeepCheckpoint', '../detect/checkpoint.lua', import.meta.url);
     this.#heard = new HeardDevices(options.redis, options.shardCount);
+    this.#zoneWarner = new ZoneWarner(options.redis, options.registry, options.log);
   }
 
   /** Since all triggers had been seen; undefined for a worker that does not lead. */
@@ -91,6 +94,7 @@ export class AssociateLoop {
       );
       const entries = streams.get(redisKeys.triggers) ?? [];
       const { quorums: rules } = await registry.rules();
+      if (rules.some(({ wave }) => wave !== undefined)) void this.#zoneWarner.refresh();
       if (entries.length > 0 || association.quorums.isBusy) await this.#listen(association);
       for (const entry of entries) {
         if (stop?.aborted === true) return;
@@ -194,7 +198,8 @@ export class AssociateLoop {
     receivedUs: number | undefined,
   ): Promise<void> {
     for (const [index, decision] of decisions.entries()) {
-      const request = { cause: causeOf(index), transition: describe(decision) };
+      const evidence = await this.#zoneWarner.addWarnedZones(decision.transition.evidence);
+      const request = { cause: causeOf(index), transition: { ...describe(decision), evidence } };
       const transition = await this.#options.alerts.append(request, { lease: LEASE, token });
       if (transition !== undefined) observeTransition(this.#options.metrics, transition, receivedUs);
     }
