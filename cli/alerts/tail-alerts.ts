@@ -3,6 +3,7 @@ import { WebSocket } from 'ws';
 import { AlertClient, type AlertFilter, type AlertMessage } from '../../clients/js/src/index.ts';
 import { listZones } from '../../control/zones/list-zones.ts';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
 import { explainZoneName } from '../../core/detection/rule-mistakes.ts';
 import { closestWord } from '../../core/text/closest-word.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
@@ -23,6 +24,7 @@ interface TailOptions extends OutputOptions {
   readonly tokenFile?: string;
   readonly zone?: readonly string[];
   readonly minSeverity?: string;
+  readonly minIntensity?: string;
   readonly status?: readonly string[];
   readonly count?: string;
 }
@@ -109,12 +111,17 @@ function openClient(url: string, filter: AlertFilter, token: Token | undefined):
   }
 }
 
-function parseFilter({ zone, minSeverity, status }: TailOptions): AlertFilter {
+function parseFilter({ zone, minSeverity, minIntensity, status }: TailOptions): AlertFilter {
   const severity = severitySchema.optional().safeParse(minSeverity);
   if (!severity.success) throw new UsageFailure(`--min-severity is one of ${severitySchema.options.join(', ')}`);
   const statuses = capStatusSchema.array().safeParse(status ?? capStatusSchema.options);
   if (!statuses.success) throw new UsageFailure(`--status is one of ${capStatusSchema.options.join(', ')}`);
+  const intensity = minIntensitySchema
+    .optional()
+    .safeParse(minIntensity === undefined ? undefined : Number(minIntensity));
+  if (!intensity.success) throw new UsageFailure(`--min-intensity ${intensity.error.issues[0]?.message ?? ''}`);
   return {
+    ...(intensity.data !== undefined && { min_intensity: intensity.data }),
     status: statuses.data,
     ...(zone !== undefined && { zones: zone }),
     ...(severity.data !== undefined && { min_severity: severity.data }),

@@ -2,6 +2,7 @@ import type { Evidence } from '../../core/alerts/alert.ts';
 import { withUnitOfMeasure, withUnitOfReading } from '../../core/alerts/evidence-text.ts';
 
 type PrintedEvidence = Pick<Evidence, 'limit' | 'measure' | 'unit'> & {
+  readonly shaking?: { readonly magnitude?: number | undefined } | undefined;
   readonly readings: Readonly<Evidence['readings']>;
 };
 
@@ -15,7 +16,9 @@ export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): r
     ];
   }
   if (ruleKind === 'quorum') {
+    const magnitude = evidence.shaking?.magnitude;
     return [
+      ...(magnitude === undefined ? [] : [`M${magnitude.toFixed(1)} (estimated)`]),
       ...(measure === undefined ? [] : [`${measure} ${measure === 1 ? 'device' : 'devices'} triggered`]),
       ...(limit === undefined ? [] : [`${limit} required`]),
     ];

@@ -42,13 +42,15 @@ const filter = fc
       {
         zones: some(ZONES),
         min_severity: fc.constantFrom(...severitySchema.options),
+        min_intensity: fc.integer({ min: 3, max: 7 }),
         kinds: some(KINDS),
         status: some(capStatusSchema.options),
       },
       { requiredKeys: [] },
     ),
   )
-  .map(([place, others]) => ({ ...place, ...others }));
+  .map(([place, others]) => ({ ...place, ...others }))
+  .filter(({ min_intensity: intensity, kinds }) => intensity === undefined || kinds?.includes('quorum') !== false);
 
 export const filterSets: fc.Arbitrary<AlertFilters> = fc
   .array(filter, { minLength: 1, maxLength: 3 })
@@ -72,3 +74,16 @@ export const alerts: fc.Arbitrary<FilteredAlert> = fc.record({
   position: fc.option(fc.record({ lat, lon }), { freq: 8 }),
   zones: fc.subarray(ZONES),
 });
+
+/** With a warned area of up to a continent, so that it often reaches a filter. */
+export const earthquakes: fc.Arbitrary<FilteredAlert> = fc
+  .tuple(alerts, fc.record({ lat, lon }), fc.integer({ min: 1, max: 5_000_000 }), fc.subarray(ZONES))
+  .map(([alert, centre, radiusM, zones]) => {
+    const rings = [
+      { intensity: 7, radius_m: 0 },
+      { intensity: 2, radius_m: radiusM },
+    ];
+    const warnedZones = zones.map((zone, index) => ({ zone, intensity: 3 + index }));
+    const shaking = { sites: [], warned: [{ ...centre, rings }], s_wave_m_s: 3700, warned_zones: warnedZones };
+    return { ...alert, rule_kind: 'quorum', shaking };
+  });

@@ -34,7 +34,7 @@ export class EntryStream {
     return new AlertWindow(`epoch-${this.#epochs}`, { count: this.#count, ageMs: Infinity }, START, START);
   }
 
-  append({ life = 1, zones, ...changes }: EntryChanges = {}): AlertEntry {
+  append({ life = 1, zones, shaking, ...changes }: EntryChanges = {}): AlertEntry {
     const { transition } = transitionRequest('raised', 0, { status: 'Actual' });
     const complete: Transition = {
       ...transition,
@@ -43,6 +43,7 @@ export class EntryStream {
       alert_id: `${changes.subject ?? 'dev-1'} ${life}`,
       decided_us: this.all.length,
       ...changes,
+      evidence: { ...transition.evidence, ...(shaking && { shaking }) },
       ...(zones !== undefined && { zones: [...zones] }),
     };
     const views = new AlertViews(complete, JSON.stringify(complete), EMPTY_EXCERPT);

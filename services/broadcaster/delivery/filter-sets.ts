@@ -7,7 +7,10 @@ import {
   type AlertFilters,
   type MatchChange,
 } from '../../../core/alerts/alert-filter.ts';
+import { warnedRadiusM } from '../../../core/alerts/warned-area.ts';
+import { boxesAround, type Box } from '../../../core/geo/box.ts';
 import type { Position } from '../../../core/geo/position.ts';
+import type { Shaking } from '../../../core/seismology/shaking.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
 import { audienceKey, limitToAudience, type Audience } from '../views/audience.ts';
 
@@ -95,9 +98,13 @@ export class FilterSets {
     const candidates = new Set(this.#everywhere);
     const { views, previous } = entry;
     for (const { positions, full } of previous === undefined ? [views] : [views, previous]) {
-      for (const position of positions)
-        for (const { set } of this.#boxes.search(pointBox(position))) candidates.add(set);
-      for (const zone of full.facts.zones) for (const set of this.#byZone.get(zone) ?? []) candidates.add(set);
+      const { zones, shaking } = full.facts;
+      for (const box of [...positions.map(pointBox), ...warnedBoxes(shaking)]) {
+        for (const { set } of this.#boxes.search(toRectangle(box))) candidates.add(set);
+      }
+      const warnedZones = shaking?.warned_zones?.map(({ zone }) => zone) ?? [];
+      for (const zone of [...zones, ...warnedZones])
+        for (const set of this.#byZone.get(zone) ?? []) candidates.add(set);
     }
     for (const set of candidates) {
       const matchChange = entry.match(set.filters, set.audience);
@@ -106,15 +113,7 @@ export class FilterSets {
   }
 
   #index(set: FilterSet): void {
-    const boxes = set.filters.flatMap((filter) =>
-      (boxesOf(filter) ?? []).map(({ west, south, east, north }) => ({
-        minX: west,
-        minY: south,
-        maxX: east,
-        maxY: north,
-        set,
-      })),
-    );
+    const boxes = set.filters.flatMap((filter) => (boxesOf(filter) ?? []).map((box) => ({ ...toRectangle(box), set })));
     for (const box of boxes) this.#boxes.insert(box);
     if (boxes.length > 0) this.#boxesOf.set(set, boxes);
     for (const zone of zonesOf(set)) {
@@ -140,6 +139,17 @@ function indexedZones({ zones, ownZones }: AlertFilter): Iterable<string> | unde
   return zones ?? ownZones;
 }
 
-function pointBox({ lat, lon }: Position): { minX: number; minY: number; maxX: number; maxY: number } {
-  return { minX: lon, minY: lat, maxX: lon, maxY: lat };
+function pointBox({ lat, lon }: Position): Box {
+  return { west: lon, south: lat, east: lon, north: lat };
+}
+
+function warnedBoxes(shaking: Shaking | undefined): readonly Box[] {
+  return (shaking?.warned ?? []).flatMap((footprint) => {
+    const radiusM = warnedRadiusM(footprint);
+    return radiusM === undefined ? [] : boxesAround(footprint, radiusM);
+  });
+}
+
+function toRectangle({ west, south, east, north }: Box): Omit<IndexedBox, 'set'> {
+  return { minX: west, minY: south, maxX: east, maxY: north };
 }

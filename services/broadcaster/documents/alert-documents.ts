@@ -1,7 +1,7 @@
 import { isOver, parseAlertRecord, type AlertRecord } from '../../../contracts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { Recent } from '../../../control/recent.ts';
-import { mayHear } from '../../../core/alerts/alert-filter.ts';
+import { concerns } from '../../../core/alerts/alert-filter.ts';
 import { writeAtom } from '../../../core/alerts/atom.ts';
 import { summarise, writeAlertCap } from '../../../control/alerts/alert-cap.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -101,6 +101,6 @@ function viewOf(record: AlertRecord, audience: Audience, registry: RegistryExcer
   const { transition, earlier } = record;
   const quorum = isQuorum(transition) ? new QuorumViews(transition, registry) : undefined;
   if (audience === 'public') return quorum?.publicView && { transition: quorum.publicView, earlier };
-  if (!mayHear(audience, transition.zones)) return undefined;
+  if (!concerns(audience, { zones: transition.zones, shaking: transition.evidence.shaking })) return undefined;
   return { transition: quorum?.forZones(audience) ?? transition, earlier };
 }

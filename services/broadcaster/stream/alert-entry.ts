@@ -49,14 +49,16 @@ export class AlertEntry {
   message(matchChange: MatchChange, audience: Audience): string {
     const view = this.views.for(audience);
     if (view === undefined) throw new Error('a private alert must not match a public subscription');
-    const messages = this.#messages.get(view);
+    // The message for an alert that left the audience's zones repeats only what this audience saw before.
+    const shown = (matchChange === 'vanish' ? this.previous?.for(audience) : undefined) ?? view;
+    const messages = this.#messages.get(shown);
     const known = messages?.[matchChange];
     if (known !== undefined) return known;
     const filter = matchChange === 'within' ? '' : `"filter":"${matchChange === 'vanish' ? 'leave' : matchChange}",`;
     const head = `{"type":"alert","epoch":"${this.#epoch}","cursor":"${this.cursor}",${filter}`;
-    const body = matchChange === 'vanish' ? withoutNews(view.body, this.before ?? this.facts) : view.body;
+    const body = matchChange === 'vanish' ? withoutNews(view.body, shown.facts) : view.body;
     const message = `${head}${body.slice(1)}`;
-    if (this.#isRecent) this.#messages.set(view, { ...messages, [matchChange]: message });
+    if (this.#isRecent) this.#messages.set(shown, { ...messages, [matchChange]: message });
     return message;
   }
 
@@ -68,10 +70,10 @@ export class AlertEntry {
 }
 
 /** A transition for those who may not hear how the alert is now: that it is gone, and nothing that they did not know. */
-function withoutNews(body: string, { severity, status }: AlertFacts): string {
+function withoutNews(body: string, { severity, status, subject }: AlertFacts): string {
   const transition = parseTransition(body);
   if (transition === undefined) throw new Error('an entry of the stream has a transition');
-  const { alert_id, rule, rule_kind, subject, version, headline, at_us, decided_us, evidence } = transition;
+  const { alert_id, rule, rule_kind, version, headline, at_us, decided_us, evidence } = transition;
   return JSON.stringify({
     ...{ alert_id, rule, rule_kind, subject, version, kind: 'updated', severity, status, headline, at_us, decided_us },
     ...{ actor: 'detection', position: null, zones: [] },

@@ -4,6 +4,7 @@ import type { FilteredAlert } from '../../../core/alerts/alert-filter.ts';
 /** The fields of a transition needed for filtering and ordering. */
 export interface AlertFacts extends FilteredAlert {
   readonly alertId: string;
+  readonly subject: string;
   readonly version: number;
   readonly isEnd: boolean;
   /** `<rule>|<subject>`. */
@@ -18,7 +19,9 @@ export function factsOf(transition: Transition): AlertFacts {
     rule_kind: transition.rule_kind,
     position: transition.position,
     zones: transition.zones,
+    shaking: transition.evidence.shaking,
     alertId: transition.alert_id,
+    subject: transition.subject,
     version: transition.version,
     isEnd: transition.kind === 'cleared' || transition.kind === 'cancelled',
     field: `${transition.rule}|${transition.subject}`,

@@ -12,14 +12,19 @@ export interface AlertView {
   readonly body: string;
 }
 
+/** Thousands of warned zones would make each update larger than a subscriber's send buffer. Filters see them all. */
+const MAX_LISTED_ZONES = 100;
+
 /** One transition as each audience sees it, serialised once per view. */
 export class AlertViews {
   readonly full: AlertView;
   readonly #quorum: QuorumViews | undefined;
   #restricted: Map<Transition, AlertView> | undefined;
 
-  constructor(transition: Transition, body: string, registry: RegistryExcerpt, previous?: AlertViews) {
-    this.full = { facts: factsOf(transition), body };
+  constructor(received: Transition, body: string, registry: RegistryExcerpt, previous?: AlertViews) {
+    const transition = inheritShaking(received, previous?.full.facts);
+    const listed = capWarnedZones(transition);
+    this.full = { facts: factsOf(transition), body: listed === received ? body : JSON.stringify(listed) };
     this.#quorum = isQuorum(transition) ? new QuorumViews(transition, registry, previous?.isPublic) : undefined;
   }
 
@@ -42,8 +47,24 @@ export class AlertViews {
 
   #serialise(transition: Transition): AlertView {
     this.#restricted ??= new Map();
-    const view = this.#restricted.get(transition) ?? { facts: factsOf(transition), body: JSON.stringify(transition) };
+    const view = this.#restricted.get(transition) ?? {
+      facts: factsOf(transition),
+      body: JSON.stringify(capWarnedZones(transition)),
+    };
     this.#restricted.set(transition, view);
     return view;
   }
+}
+
+/** An older release drops `shaking` when it acknowledges or cancels an alert. That must not withdraw the warning. */
+function inheritShaking(transition: Transition, previous: AlertFacts | undefined): Transition {
+  if (transition.evidence.shaking !== undefined || previous?.shaking === undefined) return transition;
+  return { ...transition, evidence: { ...transition.evidence, shaking: previous.shaking } };
+}
+
+function capWarnedZones(transition: Transition): Transition {
+  const { shaking } = transition.evidence;
+  if (shaking?.warned_zones === undefined || shaking.warned_zones.length <= MAX_LISTED_ZONES) return transition;
+  const strongest = shaking.warned_zones.toSorted((a, b) => b.intensity - a.intensity).slice(0, MAX_LISTED_ZONES);
+  return { ...transition, evidence: { ...transition.evidence, shaking: { ...shaking, warned_zones: strongest } } };
 }

@@ -2,6 +2,7 @@ import type { Transition } from '../../../contracts/alert-transition.ts';
 import { mayHear } from '../../../core/alerts/alert-filter.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
+import { limitWarnedZones, matchZones } from '../../../core/alerts/warned-area.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { RegistryExcerpt } from './registry-lookup.ts';
@@ -13,7 +14,7 @@ export class QuorumViews {
   readonly #transition: Transition;
   /** Zones of the device of each reading. */
   readonly #readingZones: readonly (readonly string[])[];
-  readonly #byVisibleReadings = new Map<string, Transition>();
+  readonly #byVisibleParts = new Map<string, Transition>();
 
   /** @param wasPublic a public alert stays public to its end, even if its rule changes */
   constructor(transition: Transition, { rules, devices }: RegistryExcerpt, wasPublic = false) {
@@ -29,16 +30,24 @@ export class QuorumViews {
     return position === null || evidence.origin !== undefined ? position : coarsenDevicePosition(position);
   }
 
+  /** Zones that the earthquake only warns get its public view. */
   forZones(zones: ReadonlySet<string>): Transition {
+    const transition = this.#transition;
+    const evidence = limitWarnedZones(transition.evidence, zones);
+    const { shaking } = evidence;
+    const isWarnedOnly = matchZones(zones, { zones: transition.zones, shaking }) === 'warned';
     const isVisible = this.#readingZones.map((deviceZones) => mayHear(zones, deviceZones));
-    const key = isVisible.map(Number).join('');
-    const { position, evidence } = this.#transition;
-    const view = this.#byVisibleReadings.get(key) ?? {
-      ...this.#transition,
-      position: isVisible[0] === true ? position : this.maskedPosition,
-      evidence: { ...evidence, readings: evidence.readings.filter((_, index) => isVisible[index]) },
-    };
-    this.#byVisibleReadings.set(key, view);
+    const key = JSON.stringify([isWarnedOnly || isVisible.map(Number).join(''), shaking?.warned_zones]);
+    const view =
+      this.#byVisibleParts.get(key) ??
+      (isWarnedOnly
+        ? toPublicView({ ...transition, evidence })
+        : {
+            ...transition,
+            position: isVisible[0] === true ? transition.position : this.maskedPosition,
+            evidence: { ...evidence, readings: evidence.readings.filter((_, index) => isVisible[index]) },
+          });
+    this.#byVisibleParts.set(key, view);
     return view;
   }
 }

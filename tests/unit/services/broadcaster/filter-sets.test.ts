@@ -8,13 +8,14 @@ import {
   type AlertFilters,
 } from '../../../../core/alerts/alert-filter.ts';
 import { FilterSets, type FilterSet } from '../../../../services/broadcaster/delivery/filter-sets.ts';
-import { alerts, limitedSets } from '../../../support/alert-filters.ts';
+import { alerts, earthquakes, limitedSets } from '../../../support/alert-filters.ts';
 import { EntryStream } from '../../../support/stream-entries.ts';
 
 test('the index finds exactly the sets that a look at each of them finds, while sets come and go', () => {
   const step = fc.record({ filters: limitedSets, isGoing: fc.boolean() });
+  const anyAlert = fc.oneof(alerts, earthquakes);
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 30 }), alerts, fc.option(alerts), (steps, alert, later) => {
+    fc.property(fc.array(step, { maxLength: 30 }), anyAlert, fc.option(anyAlert), (steps, alert, later) => {
       const sets = new FilterSets();
       const held: FilterSet[] = [];
       for (const { filters, isGoing } of steps) {
