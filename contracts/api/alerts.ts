@@ -111,6 +111,8 @@ export const alertSchema = z.object({
   shaking: shakingSchema.omit({ warned_zones: true }).optional(),
   /** With `shaking`: a selection of warned places. Named places first, then towns, each in order of arrival. */
   places: z.array(warnedPlaceSchema).optional(),
+  /** An earthquake outside the reader's zones whose shaking reaches them: this is its public view, and it is read-only. */
+  warned_only: z.literal(true).optional(),
 });
 export type Alert = z.infer<typeof alertSchema>;
 export const alertsSchema = pageOf(alertSchema);

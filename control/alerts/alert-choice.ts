@@ -4,6 +4,7 @@ import type { alertsQuerySchema } from '../../contracts/api/alerts.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
 import { findNear } from '../places/gazetteer.ts';
 import { IS_ACKNOWLEDGED, isAlertSeenBy, isInZone } from './stored-alert.ts';
+import { IS_WARNED_ONLY } from './warned-alert.ts';
 
 /** Which alerts somebody looks for; what is left out is for all. */
 export type AlertChoice = Omit<z.output<typeof alertsQuerySchema>, 'limit' | 'after'>;
@@ -14,8 +15,9 @@ const IS_ABOUT = `a.id IN (
   SELECT alert_id FROM alert_transitions
   WHERE evidence->'readings' @> jsonb_build_array(jsonb_build_object('device', $8::text)))`;
 
-/** All but the text. */
-const FITS_MEMBERS = `${isAlertSeenBy('$1')}
+/** All but the text. A filter by acknowledgement, zone or device could probe what the public view hides. */
+const FITS_MEMBERS = `(${isAlertSeenBy('$1')}
+    OR ($3::boolean IS NULL AND $6::text IS NULL AND $8::text IS NULL AND ${IS_WARNED_ONLY}))
   AND ($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED} = $3)
   AND ($4::text[] IS NULL OR a.status = ANY($4)) AND ($5::text[] IS NULL OR a.severity = ANY($5))
   AND ($6::text IS NULL OR ${isInZone('$6')}) AND ($7::text IS NULL OR a.rule_id = $7)
@@ -26,7 +28,7 @@ const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
 
 /** SQL that holds for alerts `a` that the actor may see and that fit the choice. Its parameters are `valuesOf`, $1 to $13. */
 export const FITS = `${FITS_MEMBERS}
-  AND ($11::text IS NULL OR ${has('a.headline')} OR ${has('a.rule_id')} OR ${has('a.cause')}
+  AND ($11::text IS NULL OR ${has('a.headline')} OR ${has('a.rule_id')} OR (${has('a.cause')} AND ${isAlertSeenBy('$1')})
     OR EXISTS (SELECT FROM devices d WHERE d.id = a.subject AND ${isSeenBy('$1')} AND (${has('d.id')} OR ${has('d.name')}))
     OR (ST_Y(a.position::geometry), ST_X(a.position::geometry)) IN (SELECT * FROM unnest($12::float8[], $13::float8[])))`;
 

@@ -1,6 +1,8 @@
 import type { Pool } from 'pg';
 import type { AlertDetails, AlertTransition } from '../../contracts/api/alerts.ts';
 import type { Evidence } from '../../core/alerts/alert.ts';
+import { toPublicEvidence } from '../../core/alerts/public-view.ts';
+import { limitWarnedZones } from '../../core/alerts/warned-area.ts';
 import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import type { Outcome } from '../outcome.ts';
@@ -9,8 +11,9 @@ import { loadComments } from './comments.ts';
 import { listNamedPlaces } from '../places/named-places.ts';
 import { describeAlert } from './describe-alert.ts';
 import { loadSeenDevices, type SeenDevices } from './seen-devices.ts';
-import { findStoredAlert, msOf, noSuchAlert, type StoredAlert } from './stored-alert.ts';
+import { msOf, noSuchAlert, type StoredAlert } from './stored-alert.ts';
 import { untilAlertsStored } from './until-stored.ts';
+import { findReadableAlert } from './warned-alert.ts';
 import { toMoment } from './wire.ts';
 import { describeDelay, loadWitnesses } from './witnesses.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
@@ -19,9 +22,16 @@ import { spansOtherZones } from './spans-other-zones.ts';
 export async function findAlert(stores: Stores, actor: Actor, id: string): Promise<Outcome<AlertDetails>> {
   await untilAlertsStored(stores);
   const { database } = stores;
-  const alert = await findStoredAlert(database, actor, id);
+  const alert = await findReadableAlert(database, actor, id);
   if (alert === undefined) return noSuchAlert(id);
-  const transitions = await loadTransitions(database, alert);
+  const transitions = (await loadTransitions(database, alert)).map((each) => limitTransition(each, actor));
+  if (alert.is_outside === true) {
+    return accept({
+      ...describeAlert(alert, new Map(), await listNamedPlaces(database, actor)),
+      transitions: transitions.flatMap(describePublicTransition),
+      ...{ witnesses: [], comments: [], delay: null, spans_other_zones: true as const },
+    });
+  }
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const seen = await loadSeenDevices(database, actor, [alert.subject, ...devices]);
   return accept({
@@ -67,4 +77,16 @@ function describeTransition(stored: StoredTransition, seen: SeenDevices): AlertT
       : { kind: 'detection' },
     evidence: { ...evidence, readings: evidence.readings.filter(({ device }) => seen.has(device)) },
   };
+}
+
+function limitTransition(stored: StoredTransition, { zones }: Actor): StoredTransition {
+  return zones === null ? stored : { ...stored, evidence: limitWarnedZones(stored.evidence, zones) };
+}
+
+/** Acknowledgements are left out, and a cancellation names nobody. */
+function describePublicTransition(stored: StoredTransition): readonly AlertTransition[] {
+  const isByOperator = stored.actor.startsWith('operator:');
+  if (isByOperator && stored.kind === 'updated') return [];
+  const actor = isByOperator ? 'operator:anonymous' : stored.actor;
+  return [describeTransition({ ...stored, actor, note: null, evidence: toPublicEvidence(stored.evidence) }, new Map())];
 }

@@ -9,6 +9,7 @@ import { FITS, valuesOf, type AlertChoice } from './alert-choice.ts';
 import { describeAlerts } from './describe-alert.ts';
 import { SELECT_ALERT, type StoredAlert } from './stored-alert.ts';
 import { untilAlertsStored } from './until-stored.ts';
+import { toReadable } from './warned-alert.ts';
 
 /** When it began, Unix microseconds, and its id. */
 const placeSchema = z.tuple([z.string().regex(/^-?\d{1,18}$/), z.uuid()]);
@@ -31,7 +32,7 @@ export async function listAlerts(
     [...(await valuesOf(database, actor, choice)), ...(place.value ?? [null, null]), limit + 1],
   );
   const page = pageOfRows(rows, limit, {
-    map: (alert) => alert,
+    map: toReadable,
     place: ({ began_us: beganUs, id }) => [beganUs, id],
   });
   return accept({ items: [...(await describeAlerts(database, actor, page.items))], next: page.next });

@@ -1,13 +1,15 @@
 import type { Pool } from 'pg';
 import type { Evidence, Severity, TransitionKind } from '../../core/alerts/alert.ts';
+import { toPublicEvidence } from '../../core/alerts/public-view.ts';
 import { ruleSchema } from '../../core/detection/rule.ts';
 import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import type { Outcome } from '../outcome.ts';
 import type { Stores } from '../stores.ts';
 import { writeAlertCap, type CapSender } from './alert-cap.ts';
-import { findStoredAlert, noSuchAlert, type StoredAlert } from './stored-alert.ts';
+import { noSuchAlert, type StoredAlert } from './stored-alert.ts';
 import { untilAlertsStored } from './until-stored.ts';
+import { findReadableAlert } from './warned-alert.ts';
 
 interface StoredTransition {
   readonly version: number;
@@ -26,7 +28,7 @@ const MOST_EARLIER = 20;
 export async function loadCap(stores: Stores, actor: Actor, id: string, sender: CapSender): Promise<Outcome<string>> {
   await untilAlertsStored(stores);
   const { database } = stores;
-  const alert = await findStoredAlert(database, actor, id);
+  const alert = await findReadableAlert(database, actor, id);
   if (alert === undefined) return noSuchAlert(id);
   const transitions = await loadTransitions(database, alert);
   const last = transitions.at(-1);
@@ -36,6 +38,7 @@ export async function loadCap(stores: Stores, actor: Actor, id: string, sender: 
     ...last,
     ...{ alert_id: id, rule, rule_kind: kind, subject, status, headline },
     note: last.note ?? undefined,
+    ...(alert.is_outside === true && { note: undefined, evidence: toPublicEvidence(last.evidence) }),
     position: lat === null || lon === null ? null : { lat, lon },
     zones: zones.map((zone) => zone.id),
   };

@@ -17,6 +17,8 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly lon: number | null;
   /** The position is that of a device in another zone, rounded to 0.1°. */
   readonly is_coarse: boolean;
+  /** The alert is in none of the actor's zones. */
+  readonly is_outside?: boolean;
   readonly zones: readonly Named[];
   readonly began_ms: number;
   /** The same in microseconds, for the order of lists. */
@@ -67,6 +69,7 @@ export const SELECT_ALERT = `
   SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject,
     coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, ${RULE_OF_ALERT} AS rule,
     ${coordinate('ST_Y')} AS lat, ${coordinate('ST_X')} AS lon, ${IS_COARSE} AS is_coarse,
+    NOT ${isAlertSeenBy('$1')} AS is_outside,
     (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name) ORDER BY z.id), '[]') FROM zones z
      WHERE z.id = ANY(${ZONES}) AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones,
     ${msOf('a.raised_at')} AS began_ms, (extract(epoch FROM a.raised_at) * 1000000)::bigint::text AS began_us,
@@ -88,17 +91,15 @@ export const SELECT_ALERT = `
 
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
-/** Undefined for what is none, or none that the actor may see. */
+/** Undefined for what is none, or none that the actor may see. @param isVisible SQL; `$1` are the actor's zones */
 export async function findStoredAlert(
   database: Pool,
   { zones }: Pick<Actor, 'zones'>,
   id: string,
+  isVisible = isAlertSeenBy('$1'),
 ): Promise<StoredAlert | undefined> {
   if (!UUID.test(id)) return undefined;
-  const { rows } = await database.query<StoredAlert>(`${SELECT_ALERT} WHERE a.id = $2 AND ${isAlertSeenBy('$1')}`, [
-    zones,
-    id,
-  ]);
+  const { rows } = await database.query<StoredAlert>(`${SELECT_ALERT} WHERE a.id = $2 AND ${isVisible}`, [zones, id]);
   return rows[0];
 }
 

@@ -5,9 +5,11 @@
  *
  * Each message but the first refers to those before it that are known. Elements stand in the order of the schema.
  */
+import { boxesAround } from '../geo/box.ts';
 import { LocalPlane } from '../geo/local-plane.ts';
-import type { Position } from '../geo/position.ts';
+import { destination, type Position } from '../geo/position.ts';
 import type { CapStatus, Evidence, Severity, TransitionKind } from './alert.ts';
+import { shakingParameters, type Circle } from './cap-shaking.ts';
 import { withUnitOfMeasure, withUnitOfReading } from './evidence-text.ts';
 
 /** One transition of an alert, as far as a message tells it. */
@@ -43,11 +45,13 @@ export interface CapSource {
   readonly expiresAfterS: number;
 }
 
-export interface CapArea {
-  readonly description: string;
-  /** Three corners or more; they are closed here. */
-  readonly polygon: readonly Position[];
-}
+export type CapArea = { readonly description: string } & (
+  | {
+      /** Three corners or more; they are closed here. */
+      readonly polygon: readonly Position[];
+    }
+  | { readonly circle: Circle }
+);
 
 const NAMESPACE = 'urn:oasis:names:tc:emergency:cap:1.2';
 const MESSAGE_TYPES = { raised: 'Alert', updated: 'Update', cleared: 'Update', cancelled: 'Cancel' } as const;
@@ -129,6 +133,16 @@ export function circleAround(centre: Position, radiusM: number): readonly Positi
   });
 }
 
+/** A polygon that contains the circle, because more consumers read polygons. Across the antimeridian or a pole it would be ambiguous. */
+export function areaCovering(circle: Circle, description: string): CapArea {
+  const radiusM = circle.radiusM / Math.cos(Math.PI / CORNERS);
+  if (boxesAround(circle, radiusM).some(({ east }) => east === 180)) return { description, circle };
+  const polygon = Array.from({ length: CORNERS }, (_, corner) =>
+    destination(circle, (-360 * corner) / CORNERS, radiusM),
+  );
+  return { description, polygon };
+}
+
 /** Whole seconds of UTC, which CAP writes with the offset -00:00, and never as Z. */
 export function capTime(unixUs: number): string {
   return `${new Date(Math.floor(unixUs / 1e6) * 1000).toISOString().slice(0, 19)}-00:00`;
@@ -157,15 +171,25 @@ function parametersOf({ rule, rule_kind: kind, evidence }: CapTransition): reado
       : [['reading', `${reading.metric} ${withUnitOfReading(String(reading.value), evidence)}`] as const]),
     ...(origin === undefined ? [] : [['originTime', capTime(origin.time_us)] as const]),
     ...(origin === undefined ? [] : [['epicentreErrorMetres', String(Math.round(origin.error_m))] as const]),
+    ...(evidence.shaking === undefined ? [] : shakingParameters(evidence.shaking)),
   ];
 }
 
 /** Latitude before longitude, and the first corner once more at the end. */
-function areaOf({ description, polygon }: CapArea): string {
+function areaOf(area: CapArea): string {
+  if ('circle' in area) {
+    const circle = `${pointOf(area.circle)} ${Math.ceil(area.circle.radiusM / 1000)}`;
+    return `<area>${element('areaDesc', area.description)}${element('circle', circle)}</area>`;
+  }
+  const { description, polygon } = area;
   const [first] = polygon;
   if (first === undefined || polygon.length < 3) throw new Error(`the area ${description} has no three corners`);
-  const corners = [...polygon, first].map(({ lat, lon }) => `${lat.toFixed(DECIMALS)},${lon.toFixed(DECIMALS)}`);
+  const corners = [...polygon, first].map(pointOf);
   return `<area>${element('areaDesc', description)}${element('polygon', corners.join(' '))}</area>`;
+}
+
+function pointOf({ lat, lon }: Position): string {
+  return `${lat.toFixed(DECIMALS)},${lon.toFixed(DECIMALS)}`;
 }
 
 /** One XML element with text in it. */

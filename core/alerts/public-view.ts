@@ -32,7 +32,6 @@ type Source = Omit<PublicView, 'actor' | 'evidence'> & { readonly actor: string;
 /** The allow-list. Never spread the source: a new field must stay private until it is added here. */
 export function toPublicView(earthquake: Source): PublicView {
   const { position, evidence } = earthquake;
-  const { origin } = evidence;
   return {
     alert_id: earthquake.alert_id,
     rule: earthquake.rule,
@@ -46,21 +45,30 @@ export function toPublicView(earthquake: Source): PublicView {
     at_us: earthquake.at_us,
     decided_us: earthquake.decided_us,
     actor: earthquake.actor === 'detection' ? 'detection' : 'operator:anonymous',
-    position: origin === undefined ? position && coarsenDevicePosition(position) : coarsenEpicentre(origin),
+    position: toPublicPosition(position, evidence),
     zones: [...earthquake.zones],
-    evidence: {
-      rule_version: evidence.rule_version,
-      limit: evidence.limit,
-      measure: evidence.measure,
-      fraction: evidence.fraction,
-      origin: origin && {
-        ...coarsenEpicentre(origin),
-        depth_m: origin.depth_m,
-        time_us: origin.time_us,
-        error_m: origin.error_m,
-      },
-      shaking: evidence.shaking,
-      readings: [],
+    evidence: toPublicEvidence(evidence),
+  };
+}
+
+export function toPublicPosition(position: Position | null, { origin }: Evidence): Position | null {
+  return origin === undefined ? position && coarsenDevicePosition(position) : coarsenEpicentre(origin);
+}
+
+export function toPublicEvidence(evidence: Evidence): PublicView['evidence'] {
+  const { origin } = evidence;
+  return {
+    rule_version: evidence.rule_version,
+    limit: evidence.limit,
+    measure: evidence.measure,
+    fraction: evidence.fraction,
+    origin: origin && {
+      ...coarsenEpicentre(origin),
+      depth_m: origin.depth_m,
+      time_us: origin.time_us,
+      error_m: origin.error_m,
     },
+    shaking: evidence.shaking,
+    readings: [],
   };
 }

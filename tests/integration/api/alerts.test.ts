@@ -11,6 +11,7 @@ import { FENCE } from '../../support/held.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { Registry } from '../../support/registry.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 
 let api: RunningApi;
@@ -264,4 +265,44 @@ test('a cancelled alert says why, and nobody does anything to it any more but co
     { action: 'alert.cancel', actor: 'operator:ana' },
     { action: 'alert.comment', actor: 'operator:ana' },
   ]);
+});
+
+test('an earthquake that only warns a zone is readable there in the public view, and grants no rights', async () => {
+  const warnedZones = ['budapest', 'elsewhere'].map((zone) => ({ zone, intensity: 4 }));
+  const epicentre = { lat: 47.512345, lon: 19.054321 };
+  const shaking = shakingOfMagnitude(epicentre, 7);
+  const earthquake = { ...quorum, subject: 'warning', rule: 'warns', zones: ['budapest'], position: epicentre };
+  const evidence = { ...quorum.evidence!, origin: { ...epicentre, depth_m: 1, time_us: BEGAN_US, error_m: 1 } };
+  const { alert_id: id } = await tell('raised', { ...earthquake, evidence: { ...evidence, shaking } });
+  const path = `/v1/alerts/${id}`;
+  assert.equal((await api.ask('GET', path, { token: elsewhere })).status, 404);
+  await tell('updated', {
+    ...earthquake,
+    evidence: { ...evidence, shaking: { ...shaking, warned_zones: warnedZones } },
+  });
+  await api.ask('PUT', `${path}/acknowledgement`, { token: operator, body: { note: 'Secret' } });
+  await api.ask('PUT', `${path}/cause`, { token: operator, body: { text: 'Secret' } });
+  await api.ask('POST', `${path}/comments`, { token: operator, body: { text: 'Secret' } });
+
+  const own = alertDetailsSchema.parse((await api.ask('GET', path, { token: viewer })).body);
+  assert.deepEqual([own.acknowledged?.by, own.warned_only], ['ana', undefined]);
+  assert.deepEqual(own.transitions.at(-1)?.evidence.shaking, { ...shaking, warned_zones: [warnedZones[0]] });
+
+  const details = alertDetailsSchema.parse((await api.ask('GET', path, { token: elsewhere })).body);
+  const listed = await list('rule=warns', elsewhere);
+  assert.deepEqual([details.warned_only, details.shaking?.magnitude, listed[0]?.warned_only], [true, 7, true]);
+  const cap = await api.ask('GET', `${path}/cap`, { token: elsewhere });
+  assert.equal(cap.status, 200);
+  assert.doesNotMatch(JSON.stringify([details, listed, cap]), /dev-\d|far-1|"ana"|Secret|"budapest"|47\.5123/);
+  for (const probe of ['text=Secret', 'acknowledged=true', 'zone=budapest', 'device=dev-1']) {
+    assert.deepEqual(await list(`rule=warns&${probe}`, elsewhere), [], probe);
+  }
+  for (const [method, suffix, body] of [
+    ['PUT', 'acknowledgement', {}],
+    ['POST', 'cancellation', { reason: 'No' }],
+    ['POST', 'comments', { text: 'Hello' }],
+    ['GET', 'waveforms', undefined],
+  ] as const) {
+    assert.equal((await api.ask(method, `${path}/${suffix}`, { token: elsewhere, body })).status, 404, suffix);
+  }
 });

@@ -1,0 +1,55 @@
+/** The area, parameters and text of a CAP message for an earthquake with an estimate of shaking. */
+import { distanceM } from '../geo/position.ts';
+import { intensityClass, WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { expectedFootprints, intensityBy, type Shaking } from '../seismology/shaking.ts';
+import type { TransitionKind } from './alert.ts';
+import { warnedRadiusM } from './warned-area.ts';
+
+export interface Circle {
+  readonly lat: number;
+  readonly lon: number;
+  readonly radiusM: number;
+}
+
+/** Their union is the warned area; the largest first, and none inside another. */
+export function warnedCircles({ warned }: Shaking): readonly Circle[] {
+  const circles = warned
+    .map((footprint) => ({ lat: footprint.lat, lon: footprint.lon, radiusM: warnedRadiusM(footprint) ?? 0 }))
+    .filter(({ radiusM }) => radiusM > 0)
+    .sort((a, b) => b.radiusM - a.radiusM);
+  return circles.filter((circle, index) =>
+    circles.slice(0, index).every((larger) => distanceM(larger, circle) + circle.radiusM > larger.radiusM),
+  );
+}
+
+/** By the current estimate; undefined while there is none. */
+function peakIntensity(shaking: Shaking): number | undefined {
+  const footprints = expectedFootprints(shaking);
+  return footprints.length === 0 ? undefined : intensityBy(footprints, () => 0);
+}
+
+export function shakingParameters(shaking: Shaking): readonly (readonly [string, string])[] {
+  const [magnitude, peak] = [shaking.magnitude, peakIntensity(shaking)];
+  return [
+    ...(magnitude === undefined ? [] : [['magnitude', magnitude.toFixed(1)] as const]),
+    // Rounded down, so that it agrees with the class.
+    ...(peak === undefined ? [] : [['maxIntensityMMI', (Math.floor(peak * 10) / 10).toFixed(1)] as const]),
+  ];
+}
+
+const NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
+
+export function summariseShaking(shaking: Shaking, kind: TransitionKind): string {
+  if (kind === 'cancelled') return 'This earthquake warning was cancelled.';
+  const { magnitude } = shaking;
+  const what =
+    magnitude === undefined
+      ? 'Earthquake detected; its magnitude is not known.'
+      : `Earthquake of magnitude ${magnitude.toFixed(1)} (estimated).`;
+  if (kind === 'cleared') return `${what} The warning has ended.`;
+  const peak = peakIntensity(shaking);
+  if (peak === undefined) return what;
+  if (peak < WARNING_INTENSITY) return `${what} Little or no shaking is expected.`;
+  const where = magnitude === undefined ? 'around the sensors that measured it' : 'near the epicentre';
+  return `${what} Shaking of up to intensity ${NUMERALS[intensityClass(peak) - 1] ?? 'X'} (MMI) is expected ${where}.`;
+}
