@@ -7,9 +7,12 @@ export type {
   CapStatus,
   ErrorCode,
   Evidence,
+  Footprint,
   GapMessage,
   Place,
   RuleKind,
   Severity,
+  Shaking,
   Transition,
 } from './messages.ts';
+export { shakingAt, type LocalShaking } from './shaking.ts';

@@ -13,6 +13,8 @@ export interface AlertFilter {
   readonly bbox?: readonly [number, number, number, number];
   readonly near?: { readonly lat: number; readonly lon: number; readonly radius_m: number };
   readonly min_severity?: Severity;
+  /** Modified Mercalli intensity, 3 to 10, that an earthquake must be expected to reach in this area. */
+  readonly min_intensity?: number;
   readonly kinds?: readonly RuleKind[];
   readonly status?: readonly CapStatus[];
 }
@@ -21,6 +23,28 @@ export interface AlertFilter {
 export interface Place {
   readonly epoch: string;
   readonly cursor: string;
+}
+
+/** Rings around one centre, innermost first: at least `intensity` is expected within `radius_m`. */
+export interface Footprint {
+  readonly lat: number;
+  readonly lon: number;
+  readonly rings: readonly { readonly intensity: number; readonly radius_m: number }[];
+}
+
+/** The expected shaking of an earthquake. Read it with `shakingAt`. */
+export interface Shaking {
+  /** Absent until it can be estimated. */
+  readonly magnitude?: number | undefined;
+  /** The current estimate around the epicentre. Absent without a magnitude. */
+  readonly source?: Footprint | undefined;
+  /** Around the sites that measured strong shaking. */
+  readonly sites: readonly Footprint[];
+  /** Covers this and every earlier version: it never shrinks. */
+  readonly warned: readonly Footprint[];
+  readonly s_wave_m_s: number;
+  /** Zones in which intensity III or more is expected. */
+  readonly warned_zones?: readonly { readonly zone: string; readonly intensity: number }[] | undefined;
 }
 
 export interface Evidence {
@@ -40,6 +64,7 @@ export interface Evidence {
         readonly error_m: number;
       }
     | undefined;
+  readonly shaking?: Shaking | undefined;
   readonly readings: readonly {
     readonly device: string;
     readonly metric: string;

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { shakingAt } from '../../../clients/js/src/index.ts';
+import { intensityClass } from '../../../core/seismology/intensity.ts';
+import { shakingAt as serverShakingAt } from '../../../core/seismology/shaking.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
+
+const hundredths = (min: number, max: number) =>
+  fc.integer({ min: min * 100, max: max * 100 }).map((value) => value / 100);
+
+test('the client expects the same shaking as the server', () => {
+  const centres = fc.record({ lat: hundredths(-80, 80), lon: hundredths(-180, 180) });
+  const offsets = fc.tuple(hundredths(-4, 4), hundredths(-4, 4), fc.constantFrom(0.05, 1));
+  const magnitudes = fc.tuple(hundredths(3, 8), hundredths(3, 8));
+  fc.assert(
+    fc.property(
+      centres,
+      offsets,
+      magnitudes,
+      fc.boolean(),
+      (centre, [north, east, scale], [first, last], isLocated) => {
+        const bySites = shakingOfSites([centre], 5.5);
+        const located = shakingOfMagnitude(centre, last, shakingOfMagnitude(centre, first, bySites));
+        const evidence = isLocated
+          ? {
+              origin: { ...centre, depth_m: 20_000, time_us: 1_795_250_000_000_000, error_m: 5000 },
+              shaking: { ...located, sites: bySites.sites },
+            }
+          : { shaking: bySites };
+        const place = { lat: centre.lat + north * scale, lon: centre.lon + east * scale };
+        const expected = serverShakingAt(evidence, place)!;
+        assert.deepEqual(shakingAt({ evidence }, place), {
+          ...expected,
+          intensityClass: intensityClass(expected.intensity),
+        });
+      },
+    ),
+    { numRuns: 300 },
+  );
+});
+
+test('an alert without an estimate has no shaking, and a wrong position is refused instead of called safe', () => {
+  assert.equal(shakingAt({ evidence: {} }, { lat: 0, lon: 0 }), undefined);
+  const alert = { evidence: { shaking: shakingOfMagnitude({ lat: 0, lon: 0 }, 7) } };
+  for (const position of [
+    { lat: -99.1, lon: 19.4 },
+    { lat: NaN, lon: 0 },
+    { latitude: 0, longitude: 0 },
+  ]) {
+    assert.throws(() => shakingAt(alert, position as never), /position must be \{ lat, lon \}/);
+  }
+});
