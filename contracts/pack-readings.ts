@@ -23,6 +23,13 @@ export function numericReadingsOf(pack: PackColumns): readonly NumericReading[] 
   return readings;
 }
 
+/** The metric of each reading that `numericReadingsOf` leaves out. */
+export function nonNumericMetricsOf({ metrics, metric, value }: PackColumns): readonly string[] {
+  return metric.flatMap((number, index) =>
+    typeof value[index] === 'number' || typeof value[index] === 'boolean' ? [] : (metrics[number] ?? []),
+  );
+}
+
 /** The positions of a pack, for rules that look at those. */
 export function positionReadingsOf(pack: PackColumns): readonly NumericReading[] {
   return positionsOf(pack).map(({ timeUs, lat, lon }) => ({

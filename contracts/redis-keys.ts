@@ -37,6 +37,10 @@ export const redisKeys = {
   heard: (shard: number) => `tt:{${shard}}:heard`,
   /** Hash: device to when it was heard, all that have ever been: see contracts/intake.ts. */
   contacts: (shard: number) => `tt:{${shard}}:contacts`,
+  /** Hash: device to its sensor health: see contracts/sensor-health.ts. */
+  sensors: (shard: number) => `tt:{${shard}}:sensors`,
+  /** Hash: device to its sensor problems, only of devices that have any. */
+  sensorProblems: (shard: number) => `tt:{${shard}}:sensor-problems`,
   /** Hash: what came in each quarter of an hour, by the zones of the devices: see contracts/intake.ts. */
   intake: (shard: number) => `tt:{${shard}}:intake`,
   /** Grows with every change of `heard` by workers after version 0.1. */

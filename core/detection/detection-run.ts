@@ -117,6 +117,7 @@ export class DetectionRun {
   }
 
   #hear(device: RunDevice, pack: ArrivedPack): void {
+    if (this.#detector.sensors.of(device.device).isStuck) return;
     const hearing = hearingOf(device, this.#rules, pack);
     const before = (rule: string): Heard | undefined => this.#heard.get(rule)?.get(device.device);
     for (const [rule, heard] of noteHeard(placedDeviceOf(device), hearing, pack.seenUs, before)) {

@@ -1,4 +1,7 @@
+import type { SensorMonitor } from '../sensor-health/sensor-monitor.ts';
+import { SensorMonitors } from '../sensor-health/sensor-monitors.ts';
 import { isOld } from '../telemetry/reading.ts';
+import { clockToleranceS } from './clock-tolerance.ts';
 import { hear, type Heard, type PlacedDevice } from './quorum/heard.ts';
 import { ageOf } from './reading-age.ts';
 import type { NumericReading } from './reading-evaluation.ts';
@@ -21,6 +24,11 @@ export interface ArrivedPack {
   readonly clock?: SenderClock | undefined;
   /** Of one metric in the order of their times. */
   readonly readings: readonly NumericReading[];
+  /** The metric of each reading that rules cannot compare: a text, or only a sum. */
+  readonly nonNumeric?: readonly string[] | undefined;
+  /** It has a boolean value. */
+  readonly hasSwitch?: boolean | undefined;
+  readonly isMobile?: boolean | undefined;
 }
 
 interface Found {
@@ -43,12 +51,18 @@ const AHEAD_US = 1_000_000;
 /** What packs change, for detection as for back-tests: which of their readings count, and in which order. */
 export class Detector {
   readonly states: RuleStates;
+  readonly sensors: SensorMonitors;
   readonly #clocks: Map<string, SenderClock>;
   readonly #changedClocks = new Set<string>();
 
   /** @param clocks by device */
-  constructor(states: RuleStates, clocks: Iterable<readonly [string, SenderClock]> = []) {
+  constructor(
+    states: RuleStates,
+    clocks: Iterable<readonly [string, SenderClock]> = [],
+    sensors = new SensorMonitors(),
+  ) {
     this.states = states;
+    this.sensors = sensors;
     this.#clocks = new Map(clocks);
   }
 
@@ -58,7 +72,10 @@ export class Detector {
     const { newestUs, wasSetBack } = this.#followClock(target.device, pack);
     const begun = wasSetBack ? this.states.beginAnew(target.device, rules, createdUs, arrivedUs) : [];
     const readings = withAges(pack, seenUs);
-    const caused = this.states.evaluate(target, rules, readings, arrivedUs, Math.min(createdUs, newestUs) + AHEAD_US);
+    const sensor = this.sensors.of(target.device);
+    const reachedUs = Math.min(createdUs, newestUs) + AHEAD_US;
+    const caused = this.states.evaluate(target, rules, readings, arrivedUs, reachedUs, sensor.skips);
+    this.#monitor(sensor, target, rules, pack);
     return { timed: begun.length === 0 ? left : [...left, ...begun], caused };
   }
 
@@ -86,6 +103,17 @@ export class Detector {
     }
     this.#changedClocks.clear();
     return changed;
+  }
+
+  #monitor(sensor: SensorMonitor, target: RuleTarget, rules: RuleIndex, pack: ArrivedPack): void {
+    for (const metric of pack.nonNumeric ?? []) {
+      for (const { id } of rules.rulesFor(metric, target)) sensor.skips.skip(id, 'not_a_number', metric);
+    }
+    if (this.states.downtime.between(sensor.atUs, pack.receivedUs) > 0) sensor.interrupt();
+    if (!sensor.observe(pack)) return;
+    const triggerRules = rules.triggerRulesFor(sensor.metricsWith(pack), target);
+    const role = { isMobile: pack.isMobile === true, clockToleranceS: clockToleranceS(rules.quorums, triggerRules) };
+    this.sensors.assess(target.device, role);
   }
 
   /** `newestUs`: what the clock said last, which is less than this envelope says when it is from before the clock was set back. */

@@ -42,7 +42,7 @@ export function passQuietValues(
     if (reading.age !== undefined || timeUs > reachedUs) break;
     if (unit !== undefined && reading.unit !== undefined && reading.unit !== unit) break;
     const known = judged[metric];
-    if (known !== undefined && timeUs <= known.newestUs) continue;
+    if (known !== undefined && timeUs <= known.newestUs) break;
     const side = sideOf(rule, value);
     if (side === 'beyond') break;
     const sinceUs = side === 'within' ? Math.min(known?.withinSinceUs ?? timeUs, timeUs) : undefined;

@@ -1,3 +1,5 @@
+import type { SkipRecorder } from '../sensor-health/skipped-readings.ts';
+import { Downtime } from '../telemetry/downtime.ts';
 import { TimerWheel } from '../time/timer-wheel.ts';
 import {
   beginRuleAnew,
@@ -18,6 +20,7 @@ import { passQuietValues } from './quiet-values.ts';
 import { POSITION, type RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule } from './rule.ts';
 import { isInScope, type RuleIndex, type RuleTarget } from './rule-index.ts';
+import { skipReasonOf } from './skip-reason.ts';
 
 export interface CausedTransition {
   readonly rule: DeviceRule;
@@ -55,6 +58,8 @@ export function inTimeOrder<T extends { readonly timeUs: number }>(readings: rea
 
 /** What rules know of the devices that somebody looks after. */
 export class RuleStates {
+  /** Absence rules do not count it. */
+  downtime = Downtime.NONE;
   readonly #kept: KeptStates;
   /** What is raised, by device. */
   readonly #raised = new Map<string, Set<Kept>>();
@@ -97,11 +102,12 @@ export class RuleStates {
     readings: readonly ArrivedReading[],
     arrivedUs: number,
     reachedUs = Infinity,
+    skips?: SkipRecorder,
   ): readonly CausedTransition[] {
     const surroundings = { arrivedUs, reachedUs, areaOf: (zone: string) => rules.areaOf(zone) };
     let caused: readonly CausedTransition[] = NOTHING;
     for (const applying of this.#kept.applyingTo(target, rules, metricsOf(readings))) {
-      const own = this.#evaluateRule(applying, readings, surroundings);
+      const own = this.#evaluateRule(applying, readings, surroundings, skips);
       if (own.length > 0) caused = caused.length === 0 ? own : [...caused, ...own];
     }
     if (caused.length < 2) return caused;
@@ -153,7 +159,7 @@ export class RuleStates {
     for (;;) {
       const kept = this.#kept.find(rule.id, device);
       const before = kept?.state;
-      const due = before === undefined ? undefined : dueUs(rule, device, before);
+      const due = before === undefined ? undefined : this.#dueUs(rule, device, before, nowUs);
       if (kept === undefined || before === undefined || due === undefined) return told;
       if (target === undefined || !isInScope(rule, target)) return [...told, ...this.#withdraw(rule, device, nowUs)];
       if (due >= nowUs) {
@@ -222,6 +228,7 @@ export class RuleStates {
     { rule, kept }: Applying,
     readings: readonly ArrivedReading[],
     surroundings: Surroundings & { readonly reachedUs: number },
+    skips: SkipRecorder | undefined,
   ): readonly CausedTransition[] {
     const { reachedUs } = surroundings;
     const known = kept.state ?? initialState(rule, kept.isBare);
@@ -238,8 +245,15 @@ export class RuleStates {
         continue;
       }
       const reading = readings[index];
-      if (reading !== undefined && looksAt(rule, reading) && (reading.age === undefined || counts(rule, reading.age))) {
+      if (reading === undefined || !looksAt(rule, reading)) {
+        index += 1;
+        continue;
+      }
+      if (reading.age !== undefined && !counts(rule, reading.age)) skips?.skip(rule.id, 'late', reading.metric);
+      else {
         const evaluation = evaluateRule(rule, state, reading, surroundings);
+        const reason = evaluation.state === state ? skipReasonOf(rule, state, reading) : undefined;
+        if (reason !== undefined) skips?.skip(rule.id, reason, reading.metric);
         for (const { transition, place } of evaluation.transitions) {
           (caused ??= []).push({ rule, transition, index, place });
         }
@@ -253,6 +267,12 @@ export class RuleStates {
     }
     if (state !== known) this.#keep(kept, rule, state);
     return caused ?? NOTHING;
+  }
+
+  #dueUs(rule: DeviceRule, device: string, state: RuleState, nowUs: number): number | undefined {
+    const due = dueUs(rule, device, state);
+    if (due === undefined || state.kind !== 'absence' || state.raised || state.heardUs === undefined) return due;
+    return this.downtime.extend(state.heardUs, due, nowUs);
   }
 
   #keep(kept: Kept, rule: DeviceRule, state: RuleState): void {

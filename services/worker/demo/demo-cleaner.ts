@@ -69,7 +69,15 @@ export class DemoCleaner {
     if ((await this.#storedUpTo.readMs()) < requestedAt.getTime() + PROJECTION_DELAY_MS) return;
     await deleteDemoSeries(database, signal);
     if (signal.aborted) return;
-    const hashes = devices.length === 0 ? [] : [redisKeys.refusals, ...this.#shards.map(redisKeys.contacts)];
+    const hashes =
+      devices.length === 0
+        ? []
+        : [
+            redisKeys.refusals,
+            ...[redisKeys.contacts, redisKeys.sensors, redisKeys.sensorProblems].flatMap((key) =>
+              this.#shards.map(key),
+            ),
+          ];
     await Promise.all(hashes.map((hash) => redis.hdel(hash, ...devices)));
     // Devices go last, so that their ids cannot be reused while their data is being deleted.
     await changeRegistry(this.#stores, PLATFORM, { needs: 'admin', takesAway: true }, async (client) => {

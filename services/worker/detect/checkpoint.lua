@@ -6,7 +6,7 @@
 --          the position
 -- ARGV[1]  fencing token of the caller
 -- ARGV[2]  field of the position, ARGV[3] position, then fields and values of changed states in turn; behind an
---          empty field and value those of the next hash
+--          empty field and value those of the next hash. An empty value removes its field
 --
 -- Returns 1, or 0 when another worker has the shard or has got further: then nothing is kept.
 
@@ -28,6 +28,8 @@ local hash = 1
 for i = 4, #ARGV, 2 do
   if ARGV[i] == '' then
     hash = math.max(3, hash + 1)
+  elseif ARGV[i + 1] == '' then
+    redis.call('HDEL', KEYS[hash], ARGV[i])
   else
     redis.call('HSET', KEYS[hash], ARGV[i], ARGV[i + 1])
   end

@@ -2,6 +2,7 @@ import { parseDetectCheckpoint } from '../../../contracts/detect-checkpoint.ts';
 import { HeardReader } from '../../../contracts/heard.ts';
 import { parseContacts, parseIntake } from '../../../contracts/intake.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { parseSensorStates } from '../../../contracts/sensor-health.ts';
 import { shardOf } from '../../../contracts/shard.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
@@ -141,8 +142,15 @@ export class HeldDetections {
     const kept = await Promise.all(
       detections.map(([shard, { unkept, token }]) =>
         this.#keep(
-          [redisKeys.detect(shard), redisKeys.lease(shard), redisKeys.contacts(shard), redisKeys.intake(shard)],
-          [token, ...unkept.write()],
+          [
+            redisKeys.detect(shard),
+            redisKeys.lease(shard),
+            redisKeys.contacts(shard),
+            redisKeys.intake(shard),
+            redisKeys.sensors(shard),
+            redisKeys.sensorProblems(shard),
+          ],
+          [token, unkept.write()],
         ),
       ),
     );
@@ -185,6 +193,7 @@ export class HeldDetections {
           cancelled: cancelled.get(shard) ?? new Set(),
           emitsTriggers: (rule) => rules.emitsTriggers(rule),
           heard,
+          sensors: parseSensorStates(await this.#redis.hgetall(redisKeys.sensors(shard))),
         });
         const intake = new ShardIntake(
           parseContacts(await this.#redis.hgetall(redisKeys.contacts(shard))),

@@ -2,7 +2,7 @@ import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
 import type { Transition } from '../../../contracts/alert-transition.ts';
 import { formatDetectCheckpoint, type DetectCheckpoint } from '../../../contracts/detect-checkpoint.ts';
 import { formatHeard, heardField } from '../../../contracts/heard.ts';
-import { numericReadingsOf, positionReadingsOf } from '../../../contracts/pack-readings.ts';
+import { nonNumericMetricsOf, numericReadingsOf, positionReadingsOf } from '../../../contracts/pack-readings.ts';
 import type { DeviceRecord } from '../../../contracts/registry.ts';
 import { leastSerious } from '../../../core/alerts/alert.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
@@ -21,6 +21,8 @@ import {
   type TimedTransition,
 } from '../../../core/detection/rule-states.ts';
 import type { SenderClock } from '../../../core/detection/sender-clock.ts';
+import type { SensorState } from '../../../core/sensor-health/sensor-monitor.ts';
+import { SensorMonitors } from '../../../core/sensor-health/sensor-monitors.ts';
 import type { TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { causeAt } from '../alerts/cause-at.ts';
 import type { TriggerRequest } from '../triggers/trigger-log.ts';
@@ -48,6 +50,8 @@ export interface KnownBefore {
   readonly emitsTriggers: (rule: string) => boolean;
   /** By contracts/heard.ts. */
   readonly heard: ReadonlyMap<string, Heard>;
+  /** By device. */
+  readonly sensors?: ReadonlyMap<string, SensorState> | undefined;
 }
 
 export const NOTHING_CAUSED: Caused = { transitions: [], triggers: [] };
@@ -70,7 +74,7 @@ export class ShardDetector {
   /** Up to here nothing has come that is not evaluated, Unix microseconds by the clock of the log. */
   #passedUs = -Infinity;
 
-  constructor(checkpoint: DetectCheckpoint, { active, cancelled, emitsTriggers, heard }: KnownBefore) {
+  constructor(checkpoint: DetectCheckpoint, { active, cancelled, emitsTriggers, heard, sensors }: KnownBefore) {
     this.#heard = new Map(heard);
     this.#position = checkpoint.position;
     const states = new RuleStates(
@@ -80,7 +84,11 @@ export class ShardDetector {
       ]),
     );
     this.#unexplained = new Set(active);
-    this.#detector = new Detector(states, checkpoint.clocks);
+    this.#detector = new Detector(states, checkpoint.clocks, new SensorMonitors(sensors));
+  }
+
+  get sensors(): SensorMonitors {
+    return this.#detector.sensors;
   }
 
   /** The last entry evaluated. */
@@ -104,9 +112,12 @@ export class ShardDetector {
       createdUs: pack.created_us,
       clock: clockOf(pack),
       readings: positions.length === 0 ? readings : [...readings, ...positions],
+      nonNumeric: readings.length === pack.value.length ? undefined : nonNumericMetricsOf(pack),
+      hasSwitch: pack.value.some((value) => typeof value === 'boolean'),
+      isMobile: device.class === 'mobile',
     };
-    this.#hear(device, arrived, rules);
     const { timed, caused } = this.#detector.receive(target, rules, arrived);
+    this.#hear(device, arrived, rules);
     if (timed.length + caused.length === 0) return NOTHING_CAUSED;
     const told = caused.map(({ rule, transition, index, place }) => {
       // Positions are behind all readings, because the places of those in the pack are causes already.
@@ -209,6 +220,8 @@ export class ShardDetector {
   }
 
   #hear(device: DeviceRecord, pack: ArrivedPack, rules: RuleIndex): void {
+    // A stuck sensor would count as a witness that felt nothing.
+    if (this.sensors.of(device.id).isStuck) return;
     const hearing = hearingOf(targetOf(device), rules, pack);
     const before = (rule: string): Heard | undefined => this.#heard.get(heardField(rule, device.id));
     for (const [rule, heard] of noteHeard(placedDeviceOf(device), hearing, pack.seenUs, before)) {

@@ -1,4 +1,5 @@
 import { POSITION_FIELD } from '../../../contracts/detect-checkpoint.ts';
+import { formatSensorProblems, formatSensorState } from '../../../contracts/sensor-health.ts';
 import type { ShardDetector } from './shard-detector.ts';
 import type { ShardIntake } from './shard-intake.ts';
 
@@ -8,6 +9,8 @@ export class UnkeptChanges {
   readonly #states = new Map<string, string>();
   readonly #contacts = new Map<string, string>();
   readonly #figures = new Map<string, string>();
+  readonly #sensors = new Map<string, string>();
+  readonly #sensorProblems = new Map<string, string>();
 
   /** All of one moment, in which no pass is under way. */
   take(detector: ShardDetector, intake: ShardIntake): void {
@@ -17,12 +20,19 @@ export class UnkeptChanges {
     add(this.#states, Object.entries(states));
     add(this.#contacts, contacts);
     add(this.#figures, figures);
+    for (const [device, state] of detector.sensors.takeChanged()) {
+      this.#sensors.set(device, formatSensorState(state));
+      this.#sensorProblems.set(device, formatSensorProblems(state));
+    }
   }
 
   /** For checkpoint.lua, once. */
   write(): readonly string[] {
-    const [states, contacts, figures] = [this.#states, this.#contacts, this.#figures].map(empty);
-    return [POSITION_FIELD, this.#position, ...(states ?? []), '', '', ...(contacts ?? []), '', '', ...(figures ?? [])];
+    const others = [this.#contacts, this.#figures, this.#sensors, this.#sensorProblems];
+    return [POSITION_FIELD, this.#position].concat(
+      empty(this.#states),
+      ...others.flatMap((hash) => [['', ''], empty(hash)]),
+    );
   }
 }
 

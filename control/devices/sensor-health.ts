@@ -1,0 +1,29 @@
+import { redisKeys } from '../../contracts/redis-keys.ts';
+import { parseSensorProblems, parseSensorStates } from '../../contracts/sensor-health.ts';
+import { shardOf } from '../../contracts/shard.ts';
+import type { SensorState } from '../../core/sensor-health/sensor-monitor.ts';
+import type { SensorProblem } from '../../core/sensor-health/sensor-problems.ts';
+import type { Redis } from '../../platform/redis/open-redis.ts';
+
+/**
+ * The problems of all devices that have any, as of each device's last message. The cost grows with the number of such devices,
+ * not with the fleet. Callers filter by zone and leave out disabled devices. `explainProblem` gives cause and fix.
+ */
+export async function readSensorProblems(redis: Redis): Promise<ReadonlyMap<string, readonly SensorProblem[]>> {
+  const shards = await readShardCount(redis);
+  const hashes = await Promise.all(
+    Array.from({ length: shards }, (_, shard) => redis.hgetall(redisKeys.sensorProblems(shard))),
+  );
+  return new Map(hashes.flatMap((hash) => [...parseSensorProblems(hash)]));
+}
+
+/** Undefined for a device that has not sent anything. */
+export async function readSensorState(redis: Redis, device: string): Promise<SensorState | undefined> {
+  const shards = await readShardCount(redis);
+  const json = shards === 0 ? null : await redis.hget(redisKeys.sensors(shardOf(device, shards)), device);
+  return json === null ? undefined : parseSensorStates({ [device]: json }).get(device);
+}
+
+async function readShardCount(redis: Redis): Promise<number> {
+  return Number((await redis.get(redisKeys.shardCount)) ?? 0);
+}

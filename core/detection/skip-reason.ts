@@ -1,0 +1,18 @@
+import type { SkipReason } from '../sensor-health/skipped-readings.ts';
+import { MEASURE } from './deviation.ts';
+import type { RuleState } from './evaluate.ts';
+import { ownOf } from './hysteresis.ts';
+import type { NumericReading } from './reading-evaluation.ts';
+import type { DeviceRule } from './rule.ts';
+import { inUnitOf } from './rule-unit.ts';
+
+/** Why a reading left the state of a rule unchanged. Undefined when the rule did not need it. */
+export function skipReasonOf(rule: DeviceRule, state: RuleState, reading: NumericReading): SkipReason | undefined {
+  if (state.kind === 'absence') return undefined;
+  if (inUnitOf(rule, reading) === undefined) return 'wrong_unit';
+  const { metric, timeUs } = reading;
+  const newestUs = ownOf(state.metrics, state.kind === 'deviation' ? MEASURE : metric)?.newestUs ?? -Infinity;
+  const isWaiting = state.waiting?.some((each) => each.metric === metric && each.timeUs === timeUs) === true;
+  if (timeUs === newestUs || isWaiting) return 'same_time';
+  return timeUs < Math.max(newestUs, (state.watermarkUs ?? -Infinity) + 1) ? 'out_of_order' : undefined;
+}

@@ -1,0 +1,188 @@
+import { estimateClockOffset, sampleClock } from '../telemetry/clock-offset.ts';
+import { isLate, LATE_AFTER_US, type EnvelopeTimes } from '../telemetry/reading.ts';
+import { AxisWindow, type AxisState } from './axis-window.ts';
+import { addWindow, type MotionHealth } from './motion-health.ts';
+import { addReport, learnedIntervalUs, type Cadence } from './report-interval.ts';
+import { findProblems, type SensorProblem, type SensorRole } from './sensor-problems.ts';
+import { SkipCounter, type SkippedReadings } from './skipped-readings.ts';
+
+/** One message of a device. */
+export interface ObservedPack extends EnvelopeTimes {
+  /** In time order per metric. */
+  readonly readings: readonly { readonly metric: string; readonly timeUs: number; readonly value: number }[];
+  /** It has a boolean value. */
+  readonly hasSwitch?: boolean | undefined;
+}
+
+/** Everything known about the health of one device; stored with the detection checkpoint. */
+export interface SensorState {
+  /** Platform time of the last message. */
+  readonly atUs: number;
+  readonly axes?: readonly (AxisState | null)[] | undefined;
+  readonly motion?: MotionHealth | undefined;
+  readonly cadence?: Cadence | undefined;
+  readonly hasSwitch?: boolean | undefined;
+  /** The smallest clock sample of each recent window. */
+  readonly clockMs: readonly number[];
+  readonly skipped: readonly SkippedReadings[];
+  readonly problems: readonly SensorProblem[];
+}
+
+const AXES = ['acc_x', 'acc_y', 'acc_z'];
+const WINDOW_US = 10e6;
+const CLOCK_WINDOWS = 3;
+/**
+ * Flat time after which an accelerometer is stuck. One that showed noise cannot be flat for long. Others may be quieter than
+ * their resolution, above all where the firmware removes the offset and rounds to zero.
+ */
+const STUCK_AFTER_US = { lively: 20e6, zero: 120e6, other: 40e6 };
+
+/** Hot path: faster than `AXES.indexOf`. */
+function axisOf(metric: string): number {
+  return metric === 'acc_x' ? 0 : metric === 'acc_y' ? 1 : metric === 'acc_z' ? 2 : -1;
+}
+
+export function clockBehindMs({ clockMs }: Pick<SensorState, 'clockMs'>): number | undefined {
+  return clockMs.length < CLOCK_WINDOWS ? undefined : estimateClockOffset(clockMs)?.offsetMs;
+}
+
+/** Follows the health of one device. Each message costs a few additions per sample; the rest is done once per window. */
+export class SensorMonitor {
+  readonly skips: SkipCounter;
+  #atUs: number;
+  #axes: (AxisWindow | undefined)[] | undefined;
+  #motion: MotionHealth | undefined;
+  #cadence: Cadence | undefined;
+  #hasSwitch: boolean;
+  #clockMs: readonly number[];
+  #problems: readonly SensorProblem[];
+  #windowFromUs: number;
+  #windowClockMs = Infinity;
+  #stuckUs: number | undefined;
+  #isDue = false;
+
+  constructor(state?: SensorState) {
+    this.skips = new SkipCounter(state?.skipped);
+    this.#atUs = this.#windowFromUs = state?.atUs ?? 0;
+    this.#axes = state?.axes?.map((axis) => (axis === null ? undefined : new AxisWindow(axis)));
+    this.#motion = state?.motion;
+    this.#cadence = state?.cadence;
+    this.#hasSwitch = state?.hasSwitch ?? false;
+    this.#clockMs = state?.clockMs ?? [];
+    this.#problems = state?.problems ?? [];
+    this.#stuckUs = this.#findStuckUs();
+  }
+
+  get state(): SensorState {
+    return {
+      atUs: this.#atUs,
+      axes: this.#axes?.map((axis) => axis?.state ?? null),
+      motion: this.#motion,
+      cadence: this.#cadence,
+      hasSwitch: this.#hasSwitch || undefined,
+      clockMs: this.#clockMs,
+      skipped: this.skips.entries,
+      problems: this.#problems,
+    };
+  }
+
+  /** Platform time of the last message; 0 before the first. */
+  get atUs(): number {
+    return this.#atUs;
+  }
+
+  get isStuck(): boolean {
+    return this.#stuckUs !== undefined;
+  }
+
+  /** The learned reporting interval; undefined for an accelerometer until its second message. */
+  get intervalUs(): number | undefined {
+    if (this.#cadence === undefined) return undefined;
+    if (this.#axes === undefined) return learnedIntervalUs(this.#cadence, this.#hasSwitch);
+    return this.#cadence.gapsUs.length === 0 ? undefined : learnedIntervalUs(this.#cadence, false);
+  }
+
+  /** The metrics of a message and the axes of the device, which may arrive in other messages. */
+  metricsWith({ readings }: ObservedPack): ReadonlySet<string> {
+    const metrics = new Set(AXES.filter((_, index) => this.#axes?.[index] !== undefined));
+    for (const { metric } of readings) metrics.add(metric);
+    return metrics;
+  }
+
+  /** The time since the last message is not the fault of the device. */
+  interrupt(): void {
+    for (const axis of this.#axes ?? []) axis?.interrupt();
+    if (this.#cadence !== undefined) this.#cadence = { ...this.#cadence, lastUs: Infinity };
+  }
+
+  /** Call after the rules have evaluated the message. Returns whether `assess` is due. */
+  observe(pack: ObservedPack): boolean {
+    const { createdUs, receivedUs, readings } = pack;
+    const newestUs = this.#addSamples(pack);
+    this.#addReport(newestUs ?? createdUs, pack);
+    const clockMs = sampleClock({ createdUs, receivedUs, newestReadingUs: newestUs }) ?? Infinity;
+    this.#windowClockMs = Math.min(this.#windowClockMs, clockMs);
+    this.#atUs = receivedUs;
+    if (pack.hasSwitch === true) this.#hasSwitch = true;
+    if (Math.abs(receivedUs - this.#windowFromUs) >= WINDOW_US) this.#closeWindow(receivedUs);
+    const wasStuck = this.isStuck;
+    this.#stuckUs = this.#findStuckUs();
+    if (this.skips.commit(readings, receivedUs) || wasStuck !== this.isStuck) this.#isDue = true;
+    return this.#isDue;
+  }
+
+  assess(role: SensorRole): void {
+    this.#isDue = false;
+    const facts = {
+      motion: this.#motion,
+      stuckUs: this.#stuckUs,
+      clockBehindMs: clockBehindMs({ clockMs: this.#clockMs }),
+      skipped: this.skips.entries,
+    };
+    this.#problems = findProblems(facts, role);
+  }
+
+  /** Returns the time of the newest reading. */
+  #addSamples(pack: ObservedPack): number | undefined {
+    let newestUs = -Infinity;
+    for (const { metric, timeUs, value } of pack.readings) {
+      if (timeUs > newestUs) newestUs = timeUs;
+      const index = axisOf(metric);
+      if (index < 0 || isLate(timeUs, pack)) continue;
+      const axis = ((this.#axes ??= [undefined, undefined, undefined])[index] ??= new AxisWindow());
+      // The clock was set back.
+      if (axis.lastUs - timeUs > LATE_AFTER_US) axis.interrupt();
+      axis.add(timeUs, value);
+    }
+    return newestUs === -Infinity ? undefined : newestUs;
+  }
+
+  #addReport(newestUs: number, { createdUs }: ObservedPack): void {
+    const before = this.#cadence;
+    // After an interruption, or when the clock was set back, measure from this message.
+    const isRestart = before !== undefined && before.lastUs - createdUs > LATE_AFTER_US;
+    this.#cadence = isRestart ? { ...before, lastUs: newestUs } : addReport(before, newestUs);
+  }
+
+  #closeWindow(nowUs: number): void {
+    this.#windowFromUs = nowUs;
+    this.#isDue = true;
+    if (this.#windowClockMs < Infinity) this.#clockMs = [...this.#clockMs, this.#windowClockMs].slice(-CLOCK_WINDOWS);
+    this.#windowClockMs = Infinity;
+    const full = this.#axes?.flatMap((axis) => (axis?.isFull === true ? [axis.close()] : [])) ?? [];
+    if (full.length > 0) this.#motion = addWindow(this.#motion, full, nowUs);
+  }
+
+  #findStuckUs(): number | undefined {
+    if (this.#axes === undefined) return undefined;
+    let flatUs = Infinity;
+    let isZero = true;
+    for (const axis of this.#axes) {
+      if (axis === undefined) continue;
+      flatUs = Math.min(flatUs, axis.flatUs);
+      isZero &&= axis.lastValue === 0;
+    }
+    const kind = (this.#motion?.liveliness ?? 0) > 0 ? 'lively' : isZero ? 'zero' : 'other';
+    return flatUs >= STUCK_AFTER_US[kind] ? flatUs : undefined;
+  }
+}

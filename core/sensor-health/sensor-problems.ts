@@ -1,0 +1,101 @@
+import { CLOCK_OFF_MS } from '../telemetry/clock-offset.ts';
+import { gapsOf, GRAVITY, MAX_TILT_DEGREES, noiseOf, type MotionHealth } from './motion-health.ts';
+import type { SkippedReadings, SkipReason } from './skipped-readings.ts';
+
+/** Most serious first. */
+export const MEASURED_PROBLEMS = ['stuck', 'scale', 'clock', 'low_rate', 'noisy', 'gaps', 'clipping', 'tilt'] as const;
+
+export interface MeasuredProblem {
+  readonly kind: (typeof MEASURED_PROBLEMS)[number];
+  /**
+   * `stuck`: seconds without change. `scale`, `noisy`, `clipping`: m/s². `clock`: seconds behind, negative when ahead.
+   * `low_rate`: Hz. `gaps`: percent of the time. `tilt`: degrees.
+   */
+  readonly value: number;
+  /** What is acceptable or expected, in the same unit. */
+  readonly limit?: number | undefined;
+}
+
+/** A rule keeps skipping readings of the device. */
+export interface SkipProblem {
+  readonly kind: 'skipped';
+  readonly rule: string;
+  readonly reason: SkipReason;
+  readonly metric: string;
+}
+
+export type SensorProblem = MeasuredProblem | SkipProblem;
+
+export interface SensorFacts {
+  readonly motion: MotionHealth | undefined;
+  /** Undefined unless it is stuck. */
+  readonly stuckUs: number | undefined;
+  readonly clockBehindMs: number | undefined;
+  readonly skipped: readonly SkippedReadings[];
+}
+
+/** What the device is used for. */
+export interface SensorRole {
+  readonly isMobile: boolean;
+  /** The clock error that its quorums tolerate; undefined if it votes in none. */
+  readonly clockToleranceS: number | undefined;
+}
+
+/** The shipped rules trigger at three times the noise, so a noisier sensor misses shaking that people feel. */
+const MAX_NOISE = 0.05;
+const MIN_RATE_HZ = 10;
+const MAX_GAPS = { count: 2, share: 0.1 };
+/** Network delay and the whole seconds of `created` make a correct clock look behind, never ahead. */
+const DELAY_ALLOWANCE_S = 2;
+/** Windows before the noise level is trusted. */
+const MIN_WINDOWS = 3;
+/** Messages in a row. A wrong unit, type or axis does not fix itself, so it is reported at once. */
+const MIN_STREAK: Readonly<Record<SkipReason, number>> = {
+  late: 3,
+  out_of_order: 3,
+  same_time: 3,
+  wrong_unit: 1,
+  not_a_number: 1,
+  missing_axis: 3,
+};
+
+export function findProblems(facts: SensorFacts, role: SensorRole): readonly SensorProblem[] {
+  const { motion, stuckUs, clockBehindMs, skipped } = facts;
+  const measured = [
+    ...(stuckUs === undefined ? [] : [{ kind: 'stuck', value: Math.round(stuckUs / 1e6) } as const]),
+    ...(clockBehindMs === undefined ? [] : clockProblems(clockBehindMs / 1000, role)),
+    ...(motion === undefined ? [] : motionProblems(motion, role)),
+  ].sort((a, b) => MEASURED_PROBLEMS.indexOf(a.kind) - MEASURED_PROBLEMS.indexOf(b.kind));
+  const skips = skipped
+    .filter(({ reason, streak }) => streak >= MIN_STREAK[reason])
+    .map(({ rule, reason, metric }): SkipProblem => ({ kind: 'skipped', rule, reason, metric }));
+  return [...skips, ...measured];
+}
+
+function clockProblems(behindS: number, { clockToleranceS = Infinity }: SensorRole): readonly MeasuredProblem[] {
+  const limit = Math.min(clockToleranceS, CLOCK_OFF_MS / 1000);
+  const isOff = behindS < -limit || behindS > Math.min(limit + DELAY_ALLOWANCE_S, CLOCK_OFF_MS / 1000);
+  return isOff ? [{ kind: 'clock', value: behindS, limit }] : [];
+}
+
+function motionProblems(motion: MotionHealth, { isMobile, clockToleranceS }: SensorRole): readonly MeasuredProblem[] {
+  const { gravity = 0, rateHz, windows, clipping, tilt } = motion;
+  const problems: MeasuredProblem[] = [];
+  // About 1 is gravity in g; far above gravity are gal, mg or raw counts. Anything else may be a sensor offset.
+  if (Math.abs(gravity - 1) < 0.1 || gravity > 2 * GRAVITY) {
+    problems.push({ kind: 'scale', value: gravity, limit: GRAVITY });
+  }
+  if (clipping !== undefined) problems.push({ kind: 'clipping', value: clipping.level });
+  if (!isMobile && tilt?.sinceUs !== undefined) {
+    problems.push({ kind: 'tilt', value: tilt.degrees, limit: MAX_TILT_DEGREES });
+  }
+  if (clockToleranceS === undefined || windows < MIN_WINDOWS) return problems;
+  const [noise, gaps] = [noiseOf(motion), gapsOf(motion)];
+  // Five percent of slack: a sensor set to the minimum rate is not slow.
+  if (rateHz < 0.95 * MIN_RATE_HZ) problems.push({ kind: 'low_rate', value: rateHz, limit: MIN_RATE_HZ });
+  if (noise > MAX_NOISE) problems.push({ kind: 'noisy', value: noise, limit: MAX_NOISE });
+  if (gaps.count > MAX_GAPS.count && gaps.missingShare > MAX_GAPS.share) {
+    problems.push({ kind: 'gaps', value: 100 * gaps.missingShare, limit: 100 * MAX_GAPS.share });
+  }
+  return problems;
+}

@@ -1,0 +1,76 @@
+/** Readings that were accepted and stored, but that a rule did not evaluate. */
+
+export const SKIP_REASONS = [
+  'late',
+  'out_of_order',
+  'same_time',
+  'wrong_unit',
+  'not_a_number',
+  'missing_axis',
+] as const;
+export type SkipReason = (typeof SKIP_REASONS)[number];
+
+export interface SkippedReadings {
+  readonly rule: string;
+  readonly reason: SkipReason;
+  /** Of the last skipped reading. */
+  readonly metric: string;
+  readonly count: number;
+  /** Platform time of the last one. */
+  readonly lastUs: number;
+  /** Consecutive messages with that metric in which the rule skipped something; 0 once it no longer does. */
+  readonly streak: number;
+}
+
+/** Receives the readings that rules skip in one message. */
+export interface SkipRecorder {
+  skip(rule: string, reason: SkipReason, metric: string, count?: number): void;
+}
+
+/** Per device; the least recent are dropped. */
+const MAX_ENTRIES = 32;
+const FORGET_AFTER_US = 30 * 86_400e6;
+
+/** The skipped readings of one device, by rule and reason. */
+export class SkipCounter implements SkipRecorder {
+  #entries: readonly SkippedReadings[];
+  #pending: { rule: string; reason: SkipReason; metric: string; count: number }[] | undefined;
+
+  constructor(entries: readonly SkippedReadings[] = []) {
+    this.#entries = entries;
+  }
+
+  /** Most recent first. */
+  get entries(): readonly SkippedReadings[] {
+    return this.#entries;
+  }
+
+  skip(rule: string, reason: SkipReason, metric: string, count = 1): void {
+    const known = this.#pending?.find((each) => each.rule === rule && each.reason === reason);
+    if (known === undefined) (this.#pending ??= []).push({ rule, reason, metric, count });
+    else known.count += count;
+  }
+
+  /** Ends a message. Returns whether the entries changed. */
+  commit(readings: readonly { readonly metric: string }[], nowUs: number): boolean {
+    const pending = this.#pending;
+    if (pending === undefined && this.#entries.length === 0) return false;
+    const hasEnded = ({ streak, metric }: SkippedReadings): boolean =>
+      streak > 0 && readings.some((reading) => reading.metric === metric);
+    const isExpired = ({ lastUs }: SkippedReadings): boolean => nowUs - lastUs > FORGET_AFTER_US;
+    if (pending === undefined && !this.#entries.some((entry) => hasEnded(entry) || isExpired(entry))) return false;
+    this.#pending = undefined;
+    const others = new Set(this.#entries);
+    const renewed = (pending ?? []).map((skipped) => {
+      const before = this.#entries.find(({ rule, reason }) => rule === skipped.rule && reason === skipped.reason);
+      if (before !== undefined) others.delete(before);
+      const { count = 0, streak = 0 } = before ?? {};
+      return { ...skipped, count: count + skipped.count, lastUs: nowUs, streak: streak + 1 };
+    });
+    const rest = [...others]
+      .filter((entry) => !isExpired(entry))
+      .map((entry) => (hasEnded(entry) ? { ...entry, streak: 0 } : entry));
+    this.#entries = [...renewed, ...rest].slice(0, MAX_ENTRIES);
+    return true;
+  }
+}

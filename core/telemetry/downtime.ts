@@ -1,0 +1,39 @@
+/** A period in which no ingest process accepted readings. Unix microseconds, by the clock of the log. */
+export type Outage = readonly [fromUs: number, toUs: number];
+
+/** Ingest is down when its heartbeat, written once a second, is older than this. */
+export const OUTAGE_AFTER_US = 5_000_000;
+
+/** Platform downtime, which does not count as device silence. */
+export class Downtime {
+  static readonly NONE = new Downtime([]);
+  readonly #outages: readonly Outage[];
+
+  /** @param outages oldest first; an ongoing one ends in the future */
+  constructor(outages: readonly Outage[]) {
+    this.#outages = outages;
+  }
+
+  /** Downtime between a device's last message and a later time. */
+  between(seenUs: number, untilUs: number): number {
+    let downUs = 0;
+    for (let index = this.#outages.length - 1; index >= 0; index -= 1) {
+      const [fromUs, toUs] = this.#outages[index] ?? [0, 0];
+      // A message from well inside an outage disproves it: ingest of release 38b2dba writes no heartbeat.
+      if (seenUs > fromUs + OUTAGE_AFTER_US) break;
+      downUs += Math.max(0, Math.min(toUs, untilUs) - Math.max(fromUs, seenUs));
+    }
+    return downUs;
+  }
+
+  /** Moves a deadline for the next message by the downtime since the last one. An ongoing outage counts until `nowUs`. */
+  extend(seenUs: number, deadlineUs: number, nowUs: number): number {
+    let extendedUs = deadlineUs;
+    for (const [fromUs, toUs] of this.#outages) {
+      if (fromUs >= extendedUs) break;
+      if (seenUs > fromUs + OUTAGE_AFTER_US) continue;
+      extendedUs += Math.max(0, Math.min(toUs, nowUs) - Math.max(fromUs, seenUs));
+    }
+    return extendedUs;
+  }
+}

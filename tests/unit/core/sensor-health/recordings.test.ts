@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { SensorMonitors } from '../../../../core/sensor-health/sensor-monitors.ts';
+import { readNetworkFolder } from '../../../../measure/bench/detection/network-folder.ts';
+import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
+
+/** That of the shipped rules for sparse networks. */
+const ROLE = { isMobile: false, clockToleranceS: 1.25 };
+/** This device does lose messages. */
+const LOSES_MESSAGES = '2020_1_29 024 gaps';
+
+for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet']) {
+  const folder = join(RECORDINGS, network);
+  test(
+    `no healthy sensor of ${network} is flagged before, during or after shaking`,
+    { skip: !existsSync(folder) },
+    async () => {
+      const flagged = new Set<string>();
+      for (const { path, recording } of readNetworkFolder(folder).quakes) {
+        const monitors = new SensorMonitors();
+        for await (const { device, arrivedUs, readings } of recordedPacks(path)) {
+          const monitor = monitors.of(device);
+          const sentUs = readings.at(-1)?.timeUs ?? 0;
+          if (!monitor.observe({ createdUs: Math.floor(sentUs / 1e6) * 1e6, receivedUs: arrivedUs, readings }))
+            continue;
+          monitor.assess(ROLE);
+          for (const { kind } of monitor.state.problems) {
+            // Some of these devices do have wrong clocks.
+            const isTrue = kind === 'clock' && Math.abs(arrivedUs - sentUs) > ROLE.clockToleranceS * 1e6;
+            if (!isTrue) flagged.add(`${recording} ${device} ${kind}`);
+          }
+        }
+      }
+      assert.deepEqual([...flagged], network === 'openeew' ? [LOSES_MESSAGES] : []);
+    },
+  );
+}

@@ -1,0 +1,147 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formatSensorState, parseSensorStates } from '../../../../contracts/sensor-health.ts';
+import { explainProblem } from '../../../../core/sensor-health/explain-problem.ts';
+import { noiseOf } from '../../../../core/sensor-health/motion-health.ts';
+import { SensorMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
+
+const START_S = 1_790_000_000;
+const VOTER = { isMobile: false, clockToleranceS: 0.3 };
+type Signal = (timeS: number) => readonly number[];
+
+/** Deterministic, uniform in ±0.5. */
+const hash = (seed: number): number => ((Math.abs(Math.sin(seed * 12.9898)) * 43_758.5453) % 1) - 0.5;
+const noisy = (timeS: number, rest: readonly number[], size = 0.01): number[] =>
+  rest.map((value, axis) => value + size * hash(timeS * 7 + axis));
+const healthy: Signal = (timeS) => noisy(timeS, [0, 0, 9.81]);
+const quake: Signal = (timeS) => healthy(timeS).map((value, axis) => value + 6 * Math.sin(timeS * (9 + axis)));
+const from =
+  (atS: number, signal: Signal, before = healthy): Signal =>
+  (timeS) =>
+    timeS < atS ? before(timeS) : signal(timeS);
+
+interface Sending {
+  readonly rateHz?: number;
+  readonly aheadS?: number;
+  readonly delayS?: number;
+  readonly isLost?: (second: number) => boolean;
+  readonly isMobile?: boolean;
+  /** The monitor is restored from its stored state at this second. */
+  readonly restartAt?: number;
+}
+
+/** Sends one message a second. Returns the second at which each kind of problem first appeared. */
+function send(signal: Signal, seconds: number, sending: Sending = {}) {
+  const { rateHz = 50, aheadS = 0, delayS = 0.1, isLost, isMobile = false, restartAt } = sending;
+  let monitor = new SensorMonitor();
+  const firstSeen: Record<string, number> = {};
+  for (let second = 1; second <= seconds; second += 1) {
+    if (second === restartAt) {
+      monitor = new SensorMonitor(parseSensorStates({ a: formatSensorState(monitor.state) }).get('a'));
+    }
+    if (isLost?.(second) === true) continue;
+    const readings = Array.from({ length: rateHz }, (_, index) => second - 1 + (index + 1) / rateHz).flatMap((timeS) =>
+      signal(timeS).map((value, axis) => ({
+        metric: `acc_${'xyz'[axis]}`,
+        timeUs: Math.round((START_S + timeS + aheadS) * 1e6),
+        value,
+      })),
+    );
+    const createdUs = Math.floor(START_S + second + aheadS) * 1e6;
+    if (!monitor.observe({ createdUs, receivedUs: (START_S + second + delayS) * 1e6, readings })) continue;
+    monitor.assess({ ...VOTER, isMobile });
+    for (const { kind } of monitor.state.problems) firstSeen[kind] ??= second;
+  }
+  return { monitor, firstSeen };
+}
+
+const FAULTS: readonly (readonly [name: string, kind: string, faultAtS: number, Signal, Sending?])[] = [
+  ['a sensor that freezes', 'stuck', 35, from(35, () => [0.01, 0.02, 9.8])],
+  ['a sensor that falls to zeros', 'stuck', 35, from(35, () => [0, 0, 0])],
+  ['a sensor that freezes before a worker restart', 'stuck', 35, from(35, () => [0, 0, 0]), { restartAt: 50 }],
+  ['a sensor that never moved', 'stuck', 0, () => [0, 0, 9.81]],
+  ['values in g', 'scale', 0, (timeS) => healthy(timeS).map((value) => value / 9.81)],
+  ['values in gal', 'scale', 0, (timeS) => noisy(timeS, [0, 0, 981])],
+  ['a sensor on a machine', 'noisy', 0, (timeS) => noisy(timeS, [0, 0, 9.81], 0.3)],
+  ['a sensor that fell over', 'tilt', 35, from(35, (timeS) => noisy(timeS, [0, 9.81, 0]))],
+  ['a range that is too small', 'clipping', 35, from(35, (timeS) => quake(timeS).map((value) => Math.max(value, -3)))],
+  ['two samples a second', 'low_rate', 0, healthy, { rateHz: 2 }],
+  ['every third message lost', 'gaps', 0, healthy, { isLost: (second) => second % 3 === 0 }],
+  ['a clock 1.5 s ahead', 'clock', 0, healthy, { aheadS: 1.5 }],
+  ['a clock 4 s behind', 'clock', 0, healthy, { aheadS: -4 }],
+];
+
+for (const [name, kind, faultAtS, signal, sending] of FAULTS) {
+  test(`${name} is reported as ${kind} within a minute, and as nothing else`, () => {
+    const { monitor, firstSeen } = send(signal, faultAtS + 60, sending);
+    assert.deepEqual(Object.keys(firstSeen), [kind]);
+    assert.ok((firstSeen[kind] ?? 0) > faultAtS);
+    const [problem] = monitor.state.problems;
+    assert.ok(problem);
+    assert.doesNotMatch(explainProblem(problem).cause, /NaN|undefined|Infinity/);
+  });
+}
+
+const HEALTHY: readonly (readonly [name: string, Signal, Sending?])[] = [
+  ['at rest', healthy],
+  ['without gravity', (timeS) => noisy(timeS, [0, 0, 0])],
+  ['mounted at an angle', (timeS) => noisy(timeS, [6.94, 0, 6.94])],
+  ['in a minute of violent shaking', from(95, healthy, from(35, quake))],
+  ['behind a slow link', healthy, { delayS: 1.5 }],
+  ['after one dropout', healthy, { isLost: (second) => second > 40 && second < 70 }],
+  ['in a phone that is turned', from(35, (timeS) => noisy(timeS, [0, 9.81, 0])), { isMobile: true }],
+];
+
+for (const [name, signal, sending] of HEALTHY) {
+  test(`a sensor ${name} has no problem`, () => assert.deepEqual(send(signal, 130, sending).firstSeen, {}));
+}
+
+test('noise and sample rate are measured, and an earthquake does not change the noise level', () => {
+  const { motion } = send(from(35, quake), 90).monitor.state;
+  assert.ok(motion);
+  assert.equal(motion.rateHz, 50);
+  // Three axes, each uniform in ±0.005.
+  assert.ok(Math.abs(noiseOf(motion) - 0.005) < 0.0005);
+});
+
+test('a stuck sensor recovers with its first changed sample', () => {
+  const frozen = from(35, () => [0, 0, 0]);
+  assert.equal(send(frozen, 70).monitor.isStuck, true);
+  const { monitor } = send(from(70.5, healthy, frozen), 71);
+  assert.deepEqual([monitor.isStuck, monitor.state.problems], [false, []]);
+});
+
+test('absurd values leave a state that can be stored and read', () => {
+  const { monitor } = send((timeS) => noisy(timeS, [0, 0, 0], 1e308), 40);
+  assert.equal(parseSensorStates({ a: formatSensorState(monitor.state) }).size, 1);
+});
+
+/** The interval learned from messages with these gaps, in seconds. */
+function learnedS(gapsS: readonly number[], hasSwitch = false): number {
+  const monitor = new SensorMonitor();
+  let timeUs = START_S * 1e6;
+  for (const gapS of [0, ...gapsS]) {
+    timeUs += gapS * 1e6;
+    monitor.observe({
+      createdUs: timeUs,
+      receivedUs: timeUs,
+      hasSwitch,
+      readings: [{ metric: 'a', timeUs, value: 1 }],
+    });
+  }
+  return Math.round((monitor.intervalUs ?? NaN) / 1e6);
+}
+
+test('the reporting interval is learned from regular and irregular senders, and survives an outage', () => {
+  assert.equal(learnedS([]), 1200);
+  assert.equal(learnedS([60, 60, 60]), 60);
+  assert.equal(learnedS([1, 1, 1, 86_400, 1]), 1);
+  assert.equal(learnedS([5, 300, 20, 280, 7]), 280);
+  assert.equal(learnedS([0.001, 0.001, 60, 0.001, 0.001, 60, 0.001, 0.001]), 60);
+});
+
+test('a device with an on/off metric is expected once a day unless it has a heartbeat', () => {
+  assert.equal(learnedS([], true), 8 * 3600);
+  assert.equal(learnedS([4, 30, 5, 12, 6, 90], true), 8 * 3600);
+  assert.equal(learnedS([10, 10, 3, 7, 10, 10, 10], true), 10);
+});
