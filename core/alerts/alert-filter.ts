@@ -2,9 +2,8 @@ import { z } from 'zod';
 import { boxContains, boxesAround, distanceToBoxM, splitAtAntimeridian, type Box } from '../geo/box.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import { WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { intensityAtDistance } from '../seismology/shaking.ts';
 import { capStatusSchema, severitySchema, type CapStatus, type Severity } from './alert.ts';
-import { matchZones, minIntensitySchema, peakWarnedIntensity, type ZonedAlert } from './warned-area.ts';
+import { matchZones, minIntensitySchema, peakWarnedIntensity, warnsOf, type ZonedAlert } from './warned-area.ts';
 
 const MOST_ZONES = 50;
 const MOST_FILTERS = 20;
@@ -42,7 +41,7 @@ const alertFilterSchema = z
   .refine(({ bbox, near }) => bbox === undefined || near === undefined, 'a box or a circle, not both')
   .refine(({ min_intensity: intensity, kinds }) => intensity === undefined || kinds?.includes('quorum') !== false, {
     path: ['min_intensity'],
-    message: 'applies only to earthquakes: add quorum to kinds, or remove it',
+    error: 'applies only to earthquakes: add quorum to kinds, or remove it',
   });
 export type AlertFilter = z.infer<typeof alertFilterSchema> & {
   /** Of whoever asks, who hears of these alone. No client can say it: `limitToZones` does. */
@@ -134,8 +133,7 @@ function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, a
     (near === undefined ? boxes.some((box) => boxContains(box, position)) : distanceToM(position) === 0);
   if (shaking === undefined) return isInside;
   if (isInside && minIntensity === undefined) return true;
-  const required = minIntensity ?? WARNING_INTENSITY;
-  return shaking.warned.some((footprint) => intensityAtDistance(footprint.rings, distanceToM(footprint)) >= required);
+  return warnsOf(shaking, minIntensity ?? WARNING_INTENSITY, distanceToM);
 }
 
 /** Bounding boxes of the filter's area; undefined if it has neither `bbox` nor `near`. */

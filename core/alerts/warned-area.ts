@@ -1,7 +1,8 @@
 /** Whom an earthquake concerns by its expected shaking. Shared by stream filters, tokens and notification routes. */
 import { z } from 'zod';
+import type { Position } from '../geo/position.ts';
 import { MAX_INTENSITY, MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { intensityBy, type Footprint, type Shaking } from '../seismology/shaking.ts';
+import { intensityAtDistance, intensityBy, type Footprint, type Shaking } from '../seismology/shaking.ts';
 import type { Evidence } from './alert.ts';
 
 const INTENSITY_RANGE = `must be a Modified Mercalli intensity from ${WARNING_INTENSITY} (weak) to ${MAX_INTENSITY}, as a number`;
@@ -105,4 +106,17 @@ export function warnedRadiusM({ rings }: Footprint): number | undefined {
   const [inner, outer] = [rings[index], rings[index + 1]];
   // Without a ring of exactly III, interpolation crosses it before the next ring.
   return inner === undefined || inner.intensity === WARNING_INTENSITY ? inner?.radius_m : (outer ?? inner).radius_m;
+}
+
+/** Largest first: for most filters the first footprint then decides. */
+const bySize = new WeakMap<readonly Footprint[], readonly Footprint[]>();
+
+/** Whether any version expected this intensity in an area. @param distanceToM as for `intensityBy` */
+export function warnsOf({ warned }: Shaking, intensity: number, distanceToM: (centre: Position) => number): boolean {
+  let footprints = bySize.get(warned);
+  if (footprints === undefined) {
+    footprints = warned.toSorted((a, b) => (warnedRadiusM(b) ?? 0) - (warnedRadiusM(a) ?? 0));
+    bySize.set(warned, footprints);
+  }
+  return footprints.some((footprint) => intensityAtDistance(footprint.rings, distanceToM(footprint)) >= intensity);
 }

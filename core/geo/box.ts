@@ -50,3 +50,20 @@ export function distanceToBoxM({ west, south, east, north }: Box, from: Position
   const nearestLat = Math.atan2(Math.sin(from.lat * RADIANS), Math.cos(from.lat * RADIANS) * cosine) / RADIANS;
   return distanceM(from, { lat: clampLat(nearestLat), lon });
 }
+
+/** Covers the same and more with fewer boxes: a box that overlaps an earlier one extends it. */
+export function mergeOverlapping(boxes: readonly Box[]): readonly Box[] {
+  const merged: Box[] = [];
+  for (const box of boxes) {
+    const index = merged.findIndex(
+      ({ west, south, east, north }) =>
+        west <= box.east && east >= box.west && south <= box.north && north >= box.south,
+    );
+    const { west, south, east, north } = merged[index] ?? box;
+    merged[index === -1 ? merged.length : index] = {
+      ...{ west: Math.min(west, box.west), south: Math.min(south, box.south) },
+      ...{ east: Math.max(east, box.east), north: Math.max(north, box.north) },
+    };
+  }
+  return merged;
+}

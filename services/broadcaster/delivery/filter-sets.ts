@@ -8,7 +8,7 @@ import {
   type MatchChange,
 } from '../../../core/alerts/alert-filter.ts';
 import { warnedRadiusM } from '../../../core/alerts/warned-area.ts';
-import { boxesAround, type Box } from '../../../core/geo/box.ts';
+import { boxesAround, mergeOverlapping, type Box } from '../../../core/geo/box.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { Shaking } from '../../../core/seismology/shaking.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
@@ -97,11 +97,14 @@ export class FilterSets {
   *concerned(entry: AlertEntry): Generator<readonly [FilterSet, MatchChange]> {
     const candidates = new Set(this.#everywhere);
     const { views, previous } = entry;
-    for (const { positions, full } of previous === undefined ? [views] : [views, previous]) {
+    const versions = previous === undefined ? [views] : [views, previous];
+    // The footprints of an earthquake mostly coincide: searching each would visit every subscriber many times.
+    const warned = mergeOverlapping(versions.flatMap(({ full }) => warnedBoxes(full.facts.shaking)));
+    for (const box of [...warned, ...versions.flatMap(({ positions }) => positions.map(pointBox))]) {
+      for (const { set } of this.#boxes.search(toRectangle(box))) candidates.add(set);
+    }
+    for (const { full } of versions) {
       const { zones, shaking } = full.facts;
-      for (const box of [...positions.map(pointBox), ...warnedBoxes(shaking)]) {
-        for (const { set } of this.#boxes.search(toRectangle(box))) candidates.add(set);
-      }
       const warnedZones = shaking?.warned_zones?.map(({ zone }) => zone) ?? [];
       for (const zone of [...zones, ...warnedZones])
         for (const set of this.#byZone.get(zone) ?? []) candidates.add(set);
