@@ -490,7 +490,7 @@ services:
       - sh
       - -ec
       - |
-        node dist/firmware-sim/main.js manifest --devices 50 --fleet /fleet --out /fleet/manifest.json
+        node dist/firmware-sim/main.js manifest --devices 50 --scenario demo --fleet /fleet --out /fleet/manifest.json
         node dist/cli/main.js demo install /fleet/manifest.json deploy/demo/rules.json
     environment:
       DATABASE_URL_FILE: /secrets/worker/database-url
@@ -514,7 +514,7 @@ services:
       - -c
       - >-
         exec node dist/firmware-sim/main.js run --json --url http://ingest:8080 --fleet /fleet --devices 50 --rate 1
-        --duration 0 --scenario quake --quake-after 15 --quake-every 60
+        --duration 0 --scenario demo --quake-after 15 --quake-every 180
     volumes: ['fleet:/fleet']
     deploy:
       resources:

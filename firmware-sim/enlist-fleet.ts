@@ -8,12 +8,15 @@ import { liarSites } from './scenarios/field/liars.ts';
 import type { Placement } from './fleet/create-device.ts';
 import { openFleet, type Fleet } from './fleet/fleet.ts';
 import type { FleetDevice } from './fleet/fleet-device.ts';
+import { placeDemoFleet } from './fleet/place-demo-fleet.ts';
 import { placeReplayFleet } from './fleet/place-replay-fleet.ts';
 import { placeScenarioFleet } from './fleet/place-scenario-fleet.ts';
 
 export interface EnlistedFleet<Survey> {
   readonly fleet: Fleet;
   readonly devices: readonly FleetDevice[];
+  /** Display names, by device id. */
+  readonly names: ReadonlyMap<string, string | undefined>;
   /** One for each attacker. */
   readonly attackers: readonly PlannedAttacker[];
   readonly reserved: readonly FleetDevice[];
@@ -44,9 +47,14 @@ export function enlistScenarioFleet({
   scenario,
   attack,
 }: ScenarioEnlistment): EnlistedFleet<undefined> {
-  const fleet = openFleet(join(folder, 'sim.json'));
+  const stations = scenario === 'demo' ? placeDemoFleet(deviceCount) : undefined;
   const liars = hasLiars(scenario) ? liarSites(seed, deviceCount) : undefined;
-  return { fleet, ...enlist(fleet, placeScenarioFleet(deviceCount, seed, liars), attack), survey: undefined };
+  const square = placeScenarioFleet(deviceCount, seed, liars);
+  const fleet = openFleet(join(folder, 'sim.json'));
+  const isKnown = (placements: readonly Placement[]): boolean => placements.some(({ id }) => fleet.has(id));
+  // A demo installed by an earlier release has registered the square fleet, which would go offline if it were replaced.
+  const placements = stations !== undefined && (isKnown(stations) || !isKnown(square)) ? stations : square;
+  return { fleet, ...enlist(fleet, placements, attack), survey: undefined };
 }
 
 /** Opens the fleet of the recordings, with at least the devices of this one. The caller closes the fleet. */
@@ -66,6 +74,7 @@ function enlist(fleet: Fleet, placements: readonly Placement[], attack: AttackCh
   const enlisted = fleet.enlist([...placements, ...placeAttackedFleet(attackers)]);
   return {
     devices: enlisted.slice(0, placements.length),
+    names: new Map(placements.map(({ id, name }) => [id, name])),
     attackers,
     reserved: enlisted.slice(placements.length),
   };

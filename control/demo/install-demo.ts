@@ -10,6 +10,7 @@ import { WHOLE_RULES, withExtensions } from '../rules/whole-rules.ts';
 import { writeRules } from '../rules/write-rules.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { listDemoRules, loadDemoRecord, setDemoState } from './demo-manifest.ts';
+import { RELEASED_DEMO_RULES } from './released-rules.ts';
 
 export interface DemoManifest {
   readonly devices: readonly DeviceRegistration[];
@@ -73,10 +74,29 @@ export async function adoptDemo(
       [manifest.devices.flatMap(({ keys }) => keys.map(({ thumbprint }) => thumbprint))],
     );
     const record = await loadDemoRecord(client);
-    // Recorded rules are matched again after a rollback, which rewrites them without their scope. Such a rewrite keeps
-    // the recorded extensions.
-    const { rows: unscoped } = await client.query<{ rule_id: string }>(
-      `INSERT INTO demo_rules
+    const isFirst = record === undefined || adopted.rowCount !== 0;
+    const unscoped =
+      (await recordUnscopedRules(client, RELEASED_DEMO_RULES, isFirst)) +
+      (await recordUnscopedRules(client, manifest.rules, isFirst));
+    if (adopted.rowCount === 0 && unscoped === 0) return accept({ result: {}, facts: [] });
+    if (record?.state !== 'removing') await setDemoState(client, 'installed');
+    const stored = await listDemoRules(client);
+    const rules = manifest.rules.flatMap((rule) => {
+      const found = stored.find((each) => each.rule === rule.id);
+      return found?.kept === null ? [{ ...rule, enabled: found.enabled }] : [];
+    });
+    const written = await writeScopedRules(client, actor, rules, version);
+    return written.ok ? accept({ result: {}, facts: written.value }) : written;
+  });
+}
+
+/**
+ * Records the stored rules that equal these as the demo's, and returns how many. Recorded rules are matched again after a
+ * rollback, which rewrites them without their scope. Such a rewrite keeps the recorded extensions.
+ */
+async function recordUnscopedRules(client: PoolClient, rules: readonly Rule[], isFirst: boolean): Promise<number> {
+  const { rows } = await client.query(
+    `INSERT INTO demo_rules
        SELECT id, shipped.definition FROM json_to_recordset($1) AS given (id text, definition jsonb)
        LEFT JOIN demo_rules recorded ON recorded.rule_id = given.id
        CROSS JOIN LATERAL (
@@ -88,18 +108,9 @@ export async function adoptDemo(
          AND ($2 OR id IN (SELECT rule_id FROM demo_rules))
        ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition WHERE demo_rules.definition <> excluded.definition
        RETURNING rule_id`,
-      [formatDefinitions(manifest.rules), record === undefined || adopted.rowCount !== 0],
-    );
-    if (adopted.rowCount === 0 && unscoped.length === 0) return accept({ result: {}, facts: [] });
-    if (record?.state !== 'removing') await setDemoState(client, 'installed');
-    const stored = await listDemoRules(client);
-    const rules = manifest.rules.flatMap((rule) => {
-      const found = stored.find((each) => each.rule === rule.id);
-      return found?.kept === null ? [{ ...rule, enabled: found.enabled }] : [];
-    });
-    const written = await writeScopedRules(client, actor, rules, version);
-    return written.ok ? accept({ result: {}, facts: written.value }) : written;
-  });
+    [formatDefinitions(rules), isFirst],
+  );
+  return rows.length;
 }
 
 /** Writes the rules for the demo's devices only, or disabled if it has none. */

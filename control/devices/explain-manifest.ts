@@ -27,7 +27,7 @@ function describe(issue: z.core.$ZodIssue, member: PropertyKey | undefined, devi
   if (issue.code === 'unrecognized_keys') {
     const names = issue.keys.map((key) => JSON.stringify(key)).join(', ');
     return member === undefined
-      ? `${names} is no member of a device: they are id, class, site, owner, status, tags, lat, lon, api_key and keys`
+      ? `${names} is no member of a device: they are id, class, name, site, owner, status, tags, lat, lon, api_key and keys`
       : `${names} is no member of a key: they are id and public_key`;
   }
   if (member === undefined) return 'it is no object';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tagSchema } from '../../contracts/operations/members.ts';
+import { deviceNameSchema, tagSchema } from '../../contracts/operations/members.ts';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { parseDeviceId } from '../../core/identity/ids.ts';
 import { accept } from '../../core/result.ts';
@@ -15,6 +15,7 @@ const manifestSchema = z.strictObject({
       id: z.string(),
       /** What is absent of a known device stays as it is; at first a device is fixed, with neither site nor owner. */
       class: z.enum(['fixed', 'mobile']).optional(),
+      name: deviceNameSchema.nullable().optional(),
       site: z.string().nullable().optional(),
       owner: z.string().nullable().optional(),
       status: capStatusSchema.optional(),
@@ -59,7 +60,7 @@ export function createRegistration(device: ManifestDevice): Outcome<DeviceRegist
   }
   const apiKey = parseApiKeyText(device.api_key);
   if (!apiKey.ok) return apiKey;
-  const { class: deviceClass, site, owner, status, tags, lat, lon } = device;
-  const described = { class: deviceClass, site, owner, status, tags, position: { lat, lon } };
+  const { class: deviceClass, name, site, owner, status, tags, lat, lon } = device;
+  const described = { class: deviceClass, name, site, owner, status, tags, position: { lat, lon } };
   return accept({ id, ...described, keys, apiKeys: [apiKey.value] });
 }

@@ -4,6 +4,7 @@ import type { PackSource } from '../pack-source.ts';
 import { ReplaySource } from '../replay/replay-source.ts';
 import type { RecordingSurvey } from '../replay/survey-recording.ts';
 import { createCalm } from '../scenarios/calm.ts';
+import { DEMO_SOURCES } from '../scenarios/demo-sources.ts';
 import { createFieldScenario } from '../scenarios/field/field-scenario.ts';
 import { createQuakes } from '../scenarios/quake.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
@@ -24,7 +25,9 @@ export function createScenarioSource(
   const sites = devices.map(({ lat, lon }, index) => ({ index, position: { lat, lon }, sampleUs }));
   const plan = { sites, startUs, rate, samplesPerPack: samplesPerPack(options), durationS };
   if (name === 'calm') return new ScenarioSource({ ...plan, scenario: createCalm(seed) });
-  if (name === 'quake') return new ScenarioSource({ ...plan, scenario: createSchedule(options, devices, startUs) });
+  if (name === 'quake' || name === 'demo') {
+    return new ScenarioSource({ ...plan, scenario: { ...createSchedule(options, devices, startUs), name } });
+  }
   const scenario = createFieldScenario(name, {
     ...{ seed, sites, startUs, sampleUs },
     durationS: durationS === 0 ? FIELD_DURATION_S : durationS,
@@ -52,6 +55,7 @@ function samplesPerPack({ pack, samples }: RunOptions): number {
 function createSchedule(options: RunOptions, sites: readonly FleetDevice[], startUs: number): Scenario {
   const quakes = createQuakes({
     ...{ seed: options.seed, sites },
+    sources: options.scenario === 'demo' ? DEMO_SOURCES : undefined,
     firstMs: Math.round(startUs / 1000 + options.quakeAfter * 1000),
     everyMs: options.quakeEvery * 1000,
   });

@@ -14,12 +14,12 @@ export async function writeManifest({
   attack,
   out,
 }: ManifestOptions) {
-  const { fleet, devices, reserved } =
+  const { fleet, devices, names, reserved } =
     replay === undefined
       ? enlistScenarioFleet({ folder, deviceCount, seed, scenario, attack })
       : await enlistReplayFleet({ folder, path: replay, attack });
   try {
-    const manifest = formatManifest([...devices, ...reserved]);
+    const manifest = formatManifest([...devices, ...reserved], names);
     if (out === undefined) {
       process.stdout.write(manifest);
       return;

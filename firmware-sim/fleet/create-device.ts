@@ -5,6 +5,8 @@ import type { FleetDevice, PrivateKeyJwk } from './fleet-device.ts';
 
 export interface Placement {
   readonly id: string;
+  /** For the manifest only: earlier releases refuse a fleet file with unknown fields. */
+  readonly name?: string;
   readonly site: string;
   readonly owner: string;
   readonly lat: number;

@@ -18,6 +18,10 @@ export class Fleet {
     this.#lock = lock;
   }
 
+  has(deviceId: string): boolean {
+    return this.#devices.has(deviceId);
+  }
+
   /** The devices of these names, in this order; those that do not exist yet are made. */
   enlist(placements: readonly Placement[]): readonly FleetDevice[] {
     const before = this.#devices.size;

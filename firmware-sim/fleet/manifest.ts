@@ -1,10 +1,14 @@
 import type { FleetDevice } from './fleet-device.ts';
 
 /** What an operator registers: no private key; the registry keeps only a hash of the API key. */
-export function formatManifest(devices: readonly FleetDevice[]): string {
+export function formatManifest(
+  devices: readonly FleetDevice[],
+  names?: ReadonlyMap<string, string | undefined>,
+): string {
   const manifest = {
     devices: devices.map(({ id, site, owner, lat, lon, api_key, key }) => ({
       id,
+      name: names?.get(id),
       class: 'fixed',
       // Nobody has to act on what is simulated.
       status: 'Exercise',

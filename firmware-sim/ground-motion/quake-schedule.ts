@@ -1,6 +1,6 @@
 import type { Position } from '../../core/geo/position.ts';
 import { betweenAt, hash32 } from '../random.ts';
-import type { Quake } from './quake.ts';
+import type { Quake, QuakeSource } from './quake.ts';
 import { SHAKING_ENDS_AFTER_S } from './shaking.ts';
 
 export interface QuakeScheduleOptions {
@@ -11,6 +11,8 @@ export interface QuakeScheduleOptions {
   readonly everyMs: number;
   /** The network that the quakes shall hit. */
   readonly sites: readonly Position[];
+  /** Used in turn, instead of random quakes inside the network. */
+  readonly sources?: readonly QuakeSource[] | undefined;
 }
 
 /** Tells this use of the seed from others. */
@@ -69,7 +71,7 @@ export class QuakeSchedule {
   }
 
   #create(number: number, originMs: number): Quake {
-    const { seed } = this.#options;
+    const { seed, sources } = this.#options;
     const between = (low: number, high: number, which: number) => betweenAt(low, high, seed, QUAKES, number, which);
     return {
       originMs,
@@ -77,6 +79,7 @@ export class QuakeSchedule {
       lon: this.#lon.middle + between(-1, 1, 2) * this.#lon.reach,
       depthKm: between(8, 12, 3),
       magnitude: between(5.5, 6, 4),
+      ...sources?.at(number % sources.length),
       seed: hash32(seed, QUAKES, number),
     };
   }

@@ -9,3 +9,5 @@ export interface Quake {
   /** Decides the details of the shaking at each site. */
   readonly seed: number;
 }
+
+export type QuakeSource = Omit<Quake, 'originMs' | 'seed'>;

@@ -5,4 +5,4 @@ export type FieldName = Exclude<FieldKind, 'quiet' | 'quake'>;
 
 const FIELD_NAMES = FIELD_KINDS.filter((kind): kind is FieldName => kind !== 'quiet' && kind !== 'quake');
 
-export const SCENARIOS = ['calm', 'quake', ...FIELD_NAMES] as const;
+export const SCENARIOS = ['calm', 'quake', ...FIELD_NAMES, 'demo'] as const;

@@ -6,9 +6,12 @@ import { compiledProgram } from './compiled.ts';
 import { plainEnvironment, type Stores } from './environment.ts';
 import type { Stack } from './stack.ts';
 
-export const DEMO_DEVICES = 50;
+const DEMO_DEVICES = 50;
+/** Simulator options that select the demo's stations. */
+export const DEMO_FLEET_ARGS = ['--devices', String(DEMO_DEVICES), '--scenario', 'demo'];
 const FIRST_QUAKE_S = 15;
-const QUAKE_EVERY_S = 60;
+/** The alert of the largest earthquake stays active for about 140 s, and has to end before the next. */
+const QUAKE_EVERY_S = 180;
 const DRAIN_DEADLINE_MS = 30_000;
 
 export interface DemoFleetOptions {
@@ -63,8 +66,8 @@ export async function startDemoFleet(stack: Stack, options: DemoFleetOptions): P
         args: [
           compiledProgram('firmware-sim/main.js'),
           ...['run', '--json', '--url', options.ingestUrl, '--fleet', options.fleetFolder],
-          ...['--devices', String(DEMO_DEVICES), '--rate', '1', '--duration', '0'],
-          ...['--scenario', 'quake', '--quake-after', String(FIRST_QUAKE_S), '--quake-every', String(QUAKE_EVERY_S)],
+          ...[...DEMO_FLEET_ARGS, '--rate', '1', '--duration', '0'],
+          ...['--quake-after', String(FIRST_QUAKE_S), '--quake-every', String(QUAKE_EVERY_S)],
           ...(audit === undefined ? [] : ['--ledger', '/dev/fd/3']),
         ],
         env: plainEnvironment(process.env),

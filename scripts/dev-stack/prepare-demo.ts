@@ -13,7 +13,7 @@ import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { projectFile } from './compiled.ts';
-import { DEMO_DEVICES } from './demo-fleet.ts';
+import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
 import { endEarlierDemo } from './earlier-demo.ts';
 import type { Stores } from './environment.ts';
 import type { Stack } from './stack.ts';
@@ -39,7 +39,7 @@ export async function prepareDemo(stack: Stack, stores: Stores, choice: DemoChoi
     if (skippedBecause !== undefined) return { skippedBecause };
 
     await mkdir(fleetFolder, { recursive: true, mode: 0o700 });
-    const args = ['manifest', '--devices', String(DEMO_DEVICES), '--fleet', fleetFolder, '--out', manifestPath];
+    const args = ['manifest', ...DEMO_FLEET_ARGS, '--fleet', fleetFolder, '--out', manifestPath];
     await stack.run('manifest', ['firmware-sim/main.js', ...args], stores);
     const installed = await installDemo({ database }, ACTOR, readManifest(manifestPath));
     // A problem with the demo must not keep real devices from being served.

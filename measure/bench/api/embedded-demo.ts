@@ -17,7 +17,7 @@ const READY_WITHIN_MS = 120_000;
 const SETTLE_MS = 15_000;
 const STRETCH_MS = 40_000;
 const LOOK_EVERY_MS = 500;
-const ALERT_LASTS_MS = 90_000;
+const ALERT_LASTS_MS = 400_000;
 const STOP_DEADLINE_MS = 60_000;
 /** Pages that load everything that they have, in tabs beside each other. */
 const TABS = 4;

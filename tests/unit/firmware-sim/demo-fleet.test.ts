@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { feature } from 'topojson-client';
+import type { GeometryCollection, Topology } from 'topojson-specification';
+import { parseManifest } from '../../../cli/fleet/parse-manifest.ts';
+import { readNewRules } from '../../../cli/rules-file.ts';
+import type { Position } from '../../../core/geo/position.ts';
+import { enlistScenarioFleet } from '../../../firmware-sim/enlist-fleet.ts';
+import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
+import { placeDemoFleet } from '../../../firmware-sim/fleet/place-demo-fleet.ts';
+import { DEMO_SOURCES } from '../../../firmware-sim/scenarios/demo-sources.ts';
+
+/** Outlines of Mexico in the data that the console's map is built from. */
+function loadOutlines(): readonly (readonly number[][])[] {
+  const file = createRequire(import.meta.url).resolve('world-atlas/countries-10m.json');
+  const world = JSON.parse(readFileSync(file, 'utf8')) as Topology<{ countries: GeometryCollection }>;
+  const { geometry } = feature(
+    world,
+    world.objects.countries.geometries.find(({ id }) => id === '484')!,
+  ) as GeoJSON.Feature;
+  assert.ok(geometry.type === 'MultiPolygon');
+  return geometry.coordinates.flat();
+}
+
+function isInside(rings: ReturnType<typeof loadOutlines>, { lat, lon }: Position): boolean {
+  const crossings = rings.flatMap((ring) =>
+    ring.filter(([x = 0, y = 0], index) => {
+      const [toX = 0, toY = 0] = ring.at(index - 1)!;
+      return y > lat !== toY > lat && lon < x + ((lat - y) / (toY - y)) * (toX - x);
+    }),
+  );
+  return crossings.length % 2 === 1;
+}
+
+/** Returns a function that enlists a scenario's fleet, always in the same folder, and gives its manifest. */
+async function openFolder(t: TestContext) {
+  const folder = await mkdtemp(join(tmpdir(), 'telltale-demo-fleet-'));
+  t.after(() => rm(folder, { recursive: true }));
+  return (scenario: string, deviceCount = 2) => {
+    const { fleet, devices, names } = enlistScenarioFleet({ folder, deviceCount, seed: 1, scenario, attack: 'none' });
+    fleet[Symbol.dispose]();
+    return formatManifest(devices, names);
+  };
+}
+
+test('every station is at least a kilometre inland on the map, and the epicentres are offshore', () => {
+  const outlines = loadOutlines();
+  const wet = placeDemoFleet(50).filter(({ lat, lon }) =>
+    [-0.01, 0.01].some(
+      (step) => !isInside(outlines, { lat: lat + step, lon }) || !isInside(outlines, { lat, lon: lon + step }),
+    ),
+  );
+  assert.deepEqual(wet, []);
+  assert.deepEqual(
+    DEMO_SOURCES.filter((source) => isInside(outlines, source)),
+    [],
+  );
+});
+
+test('a new demo registers named stations, and the same ones at the next start', async (t) => {
+  const manifestOf = await openFolder(t);
+  const first = manifestOf('demo');
+  assert.deepEqual(
+    parseManifest(first).map(({ id, name }) => `${id} ${name}`),
+    ['demo-01 Zihuatanejo', 'demo-02 San Jeronimito'],
+  );
+  manifestOf('quake');
+  assert.equal(manifestOf('demo'), first);
+  assert.throws(() => manifestOf('demo', 51), /has 50 stations/);
+});
+
+test("an earlier release's demo keeps its devices, keys and positions", async (t) => {
+  const manifestOf = await openFolder(t);
+  const earlier = manifestOf('calm');
+  assert.equal(manifestOf('demo'), earlier);
+});
+
+test("the demo's rules are the shipped ones, with a baseline that is ready for the first earthquake", () => {
+  const values = (path: string) =>
+    readNewRules(path).map((rule) => ({ ...rule, id: '', status: '', triggers: [], cap: {}, long_s: 0 }));
+  assert.deepEqual(values('deploy/demo/rules.json'), values('deploy/rules/earthquake.json'));
+});
