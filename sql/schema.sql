@@ -788,7 +788,9 @@ CREATE TABLE public.routes (
     version integer DEFAULT 1 NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     all_clear boolean DEFAULT false NOT NULL,
-    CONSTRAINT routes_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text))
+    min_intensity double precision,
+    CONSTRAINT routes_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text)),
+    CONSTRAINT routes_min_intensity_check CHECK (((min_intensity >= (3)::double precision) AND (min_intensity <= (10)::double precision)))
 );
 
 --
@@ -921,6 +923,8 @@ CREATE TABLE public.subscribers (
     time_zone text NOT NULL,
     confirmed_at timestamp with time zone,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
+    min_intensity double precision,
+    CONSTRAINT subscribers_min_intensity_check CHECK (((min_intensity >= (3)::double precision) AND (min_intensity <= (10)::double precision))),
     CONSTRAINT subscribers_place_check CHECK (((place <> ''::text) AND (length(place) <= 100))),
     CONSTRAINT subscribers_radius_m_check CHECK ((radius_m > 0))
 );

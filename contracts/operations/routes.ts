@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
 import { scheduleSchema } from '../../core/detection/in-force.ts';
 import { handleSchema } from './account.ts';
 import { slugSchema } from './channels.ts';
@@ -29,6 +30,8 @@ export const routeSchema = z.strictObject({
     .default(''),
   /** This and above; left out for all. */
   min_severity: severitySchema.optional(),
+  /** Of earthquakes: the lowest intensity expected in the route's and the recipient's zones. Other alerts ignore it. */
+  min_intensity: minIntensitySchema.optional(),
   /** In one of them; left out for everywhere. */
   zones: z.array(z.string().max(64)).min(1).max(100).optional(),
   /** By their ids; left out for all. */

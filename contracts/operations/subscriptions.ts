@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
 import { scheduleSchema } from '../../core/detection/in-force.ts';
 import { lineSchema, pointSchema } from '../api/parts.ts';
 import { emailSchema } from './account.ts';
@@ -9,6 +10,9 @@ export const newSubscriptionSchema = z.strictObject({
   place: lineSchema(100).optional().describe('Ignored: the server names the place from its position'),
   position: pointSchema,
   radius_km: z.number().min(1).max(500),
+  min_intensity: minIntensitySchema
+    .optional()
+    .describe('The lowest intensity (MMI) expected within the radius; 3 by default'),
   language: z.enum(['en', 'es']).default('en'),
   time_zone: scheduleSchema.shape.time_zone,
 });

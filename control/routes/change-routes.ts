@@ -24,8 +24,8 @@ export async function addRoute(
     const refused = await refuseUnknown(client, actor, route);
     if (!refused.ok) return refused;
     const { rowCount } = await client.query(
-      'INSERT INTO routes (id, definition, reach, all_clear) VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING',
-      [id, formatDefinition(route), actor.zones, route.all_clear],
+      'INSERT INTO routes (id, definition, reach, all_clear, min_intensity) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING',
+      [id, formatDefinition(route), actor.zones, route.all_clear, route.min_intensity ?? null],
     );
     if (rowCount === 0) return refuse('route-exists', `the route ${id} already exists: choose another id`);
     return accept({
@@ -67,8 +67,8 @@ export async function changeRoute(
     const compared = compareMembers<AuditedMembers>(was, { ...withoutMissing(was, route), disabled });
     if (compared === undefined) return accept({ result: before, facts: [] });
     await client.query(
-      'UPDATE routes SET definition = $2, reach = $3, disabled = $4, all_clear = $5, version = version + 1 WHERE id = $1',
-      [id, formatDefinition(route), reach, disabled, route.all_clear],
+      'UPDATE routes SET definition = $2, reach = $3, disabled = $4, all_clear = $5, min_intensity = $6, version = version + 1 WHERE id = $1',
+      [id, formatDefinition(route), reach, disabled, route.all_clear, route.min_intensity ?? null],
     );
     return accept({
       result: { id, route, reach, disabled, version: before.version + 1 },
@@ -107,6 +107,10 @@ function withoutMissing(before: AuditedMembers, after: Route): AuditedMembers {
 
 /** A name that was mistyped tells nobody, and nobody finds out until it matters. */
 async function refuseUnknown(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
+  if (route.min_intensity !== undefined && route.kinds?.includes('quorum') === false) {
+    const detail = 'applies only to earthquakes: add quorum to kinds, or remove it';
+    return refuse('schema-invalid', `min_intensity ${detail}`, [{ pointer: '/min_intensity', detail }]);
+  }
   const people = [...route.to.people, ...route.escalation.flatMap(({ to }) => to.people)];
   const { rows } = await client.query<{ kind: string; id: string }>(
     `SELECT 'channel' AS kind, id FROM unnest($1::text[]) AS given (id)

@@ -1,10 +1,12 @@
 import type { ListedRoute } from '../../contracts/api/notifications.ts';
 import type { Route } from '../../contracts/operations/routes.ts';
-import type { CapStatus, Severity } from '../../core/alerts/alert.ts';
+import { limitWarnedZones } from '../../core/alerts/warned-area.ts';
 import { isRouted, type RoutedAlert } from '../../core/notifications/route-match.ts';
 import { accept } from '../../core/result.ts';
+import type { Shaking } from '../../core/seismology/shaking.ts';
 import { refuseBelow, type Actor } from '../actor.ts';
 import { msOf } from '../alerts/stored-alert.ts';
+import { IS_WARNED_ONLY } from '../alerts/warned-alert.ts';
 import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../cursor.ts';
 import type { Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
@@ -72,12 +74,19 @@ const countRouted = (route: Route, reach: readonly string[] | null, past: readon
   past.filter((alert) => isRouted(route, reach, alert, alert.at_ms)).length;
 
 async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Actor): Promise<readonly PastAlert[]> {
-  const { rows } = await database.query<PastAlert & { severity: Severity; status: CapStatus }>(
+  const { rows } = await database.query<Omit<PastAlert, 'shaking'> & { shaking: Shaking | null }>(
     `SELECT rule_id AS rule, coalesce(rule_kind, '') AS rule_kind, severity, status, coalesce(zones, '{}') AS zones,
-       ${msOf('raised_at')} AS at_ms
-     FROM alerts WHERE raised_at > now() - interval '${PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1)
+       ${msOf('raised_at')} AS at_ms, shaking
+     FROM alerts a LEFT JOIN LATERAL (
+       SELECT evidence -> 'shaking' AS shaking FROM alert_transitions
+       WHERE a.rule_kind = 'quorum' AND alert_id = a.id AND evidence ? 'shaking' ORDER BY version DESC LIMIT 1) t ON true
+     WHERE raised_at > now() - interval '${PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1 OR ${IS_WARNED_ONLY})
      ORDER BY raised_at DESC LIMIT ${MOST_ALERTS}`,
     [zones],
   );
-  return rows;
+  // A zone-limited actor must not learn from a count which other zones were warned.
+  return rows.map(({ shaking, ...alert }) => {
+    const evidence = { shaking: shaking ?? undefined };
+    return { ...alert, ...(zones === null ? evidence : limitWarnedZones(evidence, zones)) };
+  });
 }

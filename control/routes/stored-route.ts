@@ -12,17 +12,25 @@ export interface StoredRoute {
   readonly version: number;
 }
 
-export type RouteRow = Omit<StoredRoute, 'route'> & { readonly definition: unknown; readonly all_clear: boolean };
+export type RouteRow = Omit<StoredRoute, 'route'> & {
+  readonly definition: unknown;
+  readonly all_clear: boolean;
+  readonly min_intensity: number | null;
+};
 
-export const ROUTE_COLUMNS = 'id, definition, all_clear, reach, disabled, version';
+export const ROUTE_COLUMNS = 'id, definition, all_clear, min_intensity, reach, disabled, version';
 
-export const openRoute = ({ definition, all_clear, ...row }: RouteRow): StoredRoute => ({
+export const openRoute = ({ definition, all_clear, min_intensity, ...row }: RouteRow): StoredRoute => ({
   ...row,
-  route: { ...routeSchema.parse(definition), all_clear },
+  route: { ...routeSchema.parse(definition), all_clear, ...(typeof min_intensity === 'number' && { min_intensity }) },
 });
 
 /** Release 38b2dba rejects a definition with an unknown field, so later fields have columns of their own. */
-export const formatDefinition = ({ all_clear: _allClear, ...definition }: Route): string => JSON.stringify(definition);
+export const formatDefinition = ({
+  all_clear: _allClear,
+  min_intensity: _minIntensity,
+  ...definition
+}: Route): string => JSON.stringify(definition);
 
 /**
  * In the order of their ids.

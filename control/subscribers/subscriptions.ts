@@ -35,7 +35,7 @@ function readToken(keyRing: KeyRing, token: string): string | undefined {
 /** Sends a mail with a link; only who follows it is told anything from then on. What was subscribed to before holds until then. */
 export async function subscribe(
   { database, keyRing }: ChannelStores,
-  { email, position, radius_km: radiusKm, language, time_zone: timeZone }: NewSubscription,
+  { email, position, radius_km: radiusKm, min_intensity: minIntensity, language, time_zone: timeZone }: NewSubscription,
   from: string | null,
 ): Promise<Outcome<null>> {
   const id = randomUUID();
@@ -63,11 +63,11 @@ export async function subscribe(
     const [lon, lat] = position.coordinates;
     const place = namePlace({ lat, lon }, language);
     await client.query(
-      `INSERT INTO subscribers (id, email_sealed, email_hash, place, position, radius_m, language, time_zone)
-       VALUES ($1, $2, $3, $4, ST_SetSRID(ST_MakePoint($5, $6), 4326)::geography, $7, $8, $9)`,
+      `INSERT INTO subscribers (id, email_sealed, email_hash, place, position, radius_m, language, time_zone, min_intensity)
+       VALUES ($1, $2, $3, $4, ST_SetSRID(ST_MakePoint($5, $6), 4326)::geography, $7, $8, $9, $10)`,
       [
         ...[id, keyRing.seal(email, placeOfEmail(id)), hash, place, lon, lat],
-        ...[Math.round(radiusKm * 1000), language, timeZone],
+        ...[Math.round(radiusKm * 1000), language, timeZone, minIntensity ?? null],
       ],
     );
     await client.query(

@@ -1,6 +1,6 @@
 /** The area, parameters and text of a CAP message for an earthquake with an estimate of shaking. */
 import { distanceM } from '../geo/position.ts';
-import { intensityClass, WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { romanNumeral, WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { expectedFootprints, intensityBy, type Shaking } from '../seismology/shaking.ts';
 import type { TransitionKind } from './alert.ts';
 import { warnedRadiusM } from './warned-area.ts';
@@ -37,8 +37,6 @@ export function shakingParameters(shaking: Shaking): readonly (readonly [string,
   ];
 }
 
-const NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
-
 export function summariseShaking(shaking: Shaking, kind: TransitionKind): string {
   if (kind === 'cancelled') return 'This earthquake warning was cancelled.';
   const { magnitude } = shaking;
@@ -51,5 +49,5 @@ export function summariseShaking(shaking: Shaking, kind: TransitionKind): string
   if (peak === undefined) return what;
   if (peak < WARNING_INTENSITY) return `${what} Little or no shaking is expected.`;
   const where = magnitude === undefined ? 'around the sensors that measured it' : 'near the epicentre';
-  return `${what} Shaking of up to intensity ${NUMERALS[intensityClass(peak) - 1] ?? 'X'} (MMI) is expected ${where}.`;
+  return `${what} Shaking of up to intensity ${romanNumeral(peak)} (MMI) is expected ${where}.`;
 }

@@ -1,3 +1,6 @@
+import type { Position } from '../geo/position.ts';
+import { WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { shakingAt } from '../seismology/shaking.ts';
 import { destinationOf, isNews, isRepeat, type Delivery } from './delivery.ts';
 import { quietUntilMs } from './quiet-hours.ts';
 import type { Routing } from './routing.ts';
@@ -16,6 +19,8 @@ export interface Send {
   readonly kind: Delivery['kind'];
   readonly reason: Delivery['reason'];
   readonly priority: Priority;
+  /** Of a warning to a subscriber: when the shaking reaches them, Unix milliseconds. */
+  readonly deadlineMs?: number | undefined;
 }
 
 interface Choice {
@@ -36,6 +41,7 @@ export function chooseSends(
     const key = destinationOf(delivery);
     destinations.set(key, [...(destinations.get(key) ?? []), delivery]);
   }
+  const homes = new Map(routing.subscribers.map(({ id, position }) => [`subscriber:${id}`, position]));
   const sends: Send[] = [];
   let wakeMs = Infinity;
   for (const all of destinations.values()) {
@@ -51,7 +57,9 @@ export function chooseSends(
         if (alert === undefined || wouldEndLaterAlert(delivery, all, alerts, routing)) return [];
         const isDue =
           delivery.dueMs <= nowMs || (index < newestDue && isHeldOnlyByStorm(delivery, alert, routing, nowMs));
-        return isDue ? [{ index, ...toSend(delivery, alert, all, routing) }] : [];
+        if (!isDue) return [];
+        const deadlineMs = deadlineOf(delivery, alert, homes.get(delivery.recipient));
+        return [{ index, ...toSend(delivery, alert, all, routing), deadlineMs }];
       })
       .sort(
         (a, b) => a.index - b.index || a.version - b.version || Number(isNews(b.delivery)) - Number(isNews(a.delivery)),
@@ -108,6 +116,7 @@ function toSend(delivery: Delivery, alert: TrackedAlert, all: readonly Delivery[
   const { latest, recent } = alert;
   const isReplay =
     channel?.isMachine === true &&
+    latest.evidence.shaking === undefined &&
     isNews(delivery) &&
     !isRepeat(delivery) &&
     recent.some(({ version }) => version === delivery.version);
@@ -119,6 +128,12 @@ function toSend(delivery: Delivery, alert: TrackedAlert, all: readonly Delivery[
     ? ({ kind: latest.kind, reason: latest.kind === 'cancelled' ? 'cancelled' : 'resolved' } as const)
     : delivery;
   return { delivery, version: isReplay ? delivery.version : latest.version, kind, reason, priority };
+}
+
+function deadlineOf({ intensity = 0 }: Delivery, alert: TrackedAlert, home: Position | undefined): number | undefined {
+  if (home === undefined || alert.end !== null || intensity < WARNING_INTENSITY) return undefined;
+  const arrivalUs = shakingAt(alert.latest.evidence, home)?.arrivalUs;
+  return arrivalUs === undefined ? undefined : arrivalUs / 1000;
 }
 
 function priorityOf({ route, reason, purpose }: Delivery, alert: TrackedAlert, mayBeOn: boolean): Priority {

@@ -4,7 +4,7 @@ import { OWN_RECIPIENT, type FallbackChain, type Hop } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
 /** A message that one destination should get. */
-export type Need = Pick<Delivery, 'purpose' | 'version' | 'kind' | 'severity' | 'status' | 'reason'> & {
+export type Need = Pick<Delivery, 'purpose' | 'version' | 'kind' | 'severity' | 'status' | 'reason' | 'intensity'> & {
   readonly step?: number;
   /** The index of an escalation step in its route, which is part of the id. */
   readonly stepIndex?: number;
@@ -105,7 +105,7 @@ export class DeliveryPlan {
   }
 
   #plan(scope: Scope, hop: Hop, need: Need, tried: readonly Delivery[], later: FallbackChain): Delivery {
-    const { purpose, version, kind, severity, status, reason, step = 0, dueMs = 0 } = need;
+    const { purpose, version, kind, severity, status, reason, intensity, step = 0, dueMs = 0 } = need;
     const existing = this.#ofRecipient(scope.alert.id, scope.route, hop.recipient).find(
       (each) =>
         each.channel === hop.channel.id &&
@@ -122,7 +122,10 @@ export class DeliveryPlan {
       existing.dueMs === due &&
       existing.purpose === purpose &&
       existing.kind === kind &&
-      existing.reason === reason;
+      existing.reason === reason &&
+      existing.severity === severity &&
+      existing.status === status &&
+      existing.intensity === intensity;
     if (isUnchanged) return existing;
     const delivery: Delivery = {
       ...(existing ?? {
@@ -137,7 +140,7 @@ export class DeliveryPlan {
         insteadOf: tried[0]?.id ?? null,
         attempts: 0,
       }),
-      ...{ purpose, kind, severity, status, reason },
+      ...{ purpose, kind, severity, status, reason, intensity },
       state: 'waiting',
       note: isWaiting ? existing.note : null,
       dueMs: due,
@@ -181,6 +184,7 @@ function nameOf(
 ): Parameters<IdOf>[0] {
   const cause = purpose === 'summary' ? 'alert' : purpose;
   if (previous === undefined) {
+    if (route === null && kind === 'updated') return ['subscriber', alert.id, recipient, kind, version];
     if (route === null) return ['subscriber', alert.id, recipient, kind === 'cancelled' ? 'cancelled' : 'told'];
     return ['delivery', alert.id, version, route, cause, stepIndex, recipient, everyChannel ? channel.id : ''];
   }

@@ -29,6 +29,8 @@ export interface Delivery {
   readonly severity: Severity;
   readonly status: CapStatus;
   readonly reason: SendReason;
+  /** Of an earthquake: the intensity class that it announces for the recipient's place. */
+  readonly intensity?: number | undefined;
   /** Channels to try after this one. */
   readonly fallbacks: readonly string[];
   /** The delivery on the preferred channel, if this one is its fallback. */

@@ -95,7 +95,11 @@ function endNeed({ latest, peak }: TrackedAlert, isStarted: boolean): Need {
     : newsNeed({ ...latest, severity: peak.severity }, 'cleared', 'missed');
 }
 
-const newsNeed = ({ version, severity, status }: Snapshot, kind: Need['kind'], reason: Need['reason']): Need => ({
+export const newsNeed = (
+  { version, severity, status }: Snapshot,
+  kind: Need['kind'],
+  reason: Need['reason'],
+): Need => ({
   purpose: 'alert',
   version,
   kind,
@@ -105,7 +109,7 @@ const newsNeed = ({ version, severity, status }: Snapshot, kind: Need['kind'], r
 });
 
 /** A lost alert that is raised again starts anew for those who were sent its end. */
-function sinceRevival({ latest }: TrackedAlert, history: readonly Delivery[]): readonly Delivery[] {
+export function sinceRevival({ latest }: TrackedAlert, history: readonly Delivery[]): readonly Delivery[] {
   const ends = history.filter((each) => isEnd(each) && isSettled(each) && each.version < latest.version);
   const endedAt = Math.max(0, ...ends.map(({ version }) => version));
   return history.filter(({ version, sentVersion = version }) => sentVersion > endedAt);

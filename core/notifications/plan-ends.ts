@@ -2,7 +2,7 @@ import { destinationOf, isNews, type Delivery } from './delivery.ts';
 import { machineNeed, mayKnow, personNeed } from './needs.ts';
 import { MAX_HOLD_MS, type PlanContext } from './plan-route.ts';
 import { maySee, type RoutingChannel } from './routing.ts';
-import type { TrackedAlert } from './tracked-alert.ts';
+import { toZoned, type TrackedAlert } from './tracked-alert.ts';
 
 /**
  * Plans the ends that no mute, schedule or route change may suppress: every end for a receiver that keeps state and may
@@ -19,7 +19,7 @@ export function planOwedEnds(context: PlanContext, alert: TrackedAlert): void {
     if (delivery.alert !== alert.id || route === null || channel === undefined || seen.has(key)) continue;
     const mayBeOn = channel.needsEnd && delivery.sentVersion !== undefined;
     const hop = { channel, recipient };
-    if (!(mayBeOn || (latest.kind === 'cancelled' && mayKnow([delivery]))) || !maySee(routing, hop, latest.zones))
+    if (!(mayBeOn || (latest.kind === 'cancelled' && mayKnow([delivery]))) || !maySee(routing, hop, toZoned(latest)))
       continue;
     seen.add(key);
     const everyChannel = routing.routes.find(({ id }) => id === route)?.route.every_channel ?? false;

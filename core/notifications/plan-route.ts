@@ -1,12 +1,21 @@
 import type { DeliveryPlan, Need, Scope } from './delivery-plan.ts';
 import { destinationOf, isSettled, type Delivery } from './delivery.ts';
+import { earthquakeMachineNeed, earthquakePersonNeed, exposureOfZones, type Exposure } from './earthquake-needs.ts';
 import { askNeed, machineNeed, personNeed } from './needs.ts';
 import type { RouteProgress } from './notification-log.ts';
 import { quietUntilMs } from './quiet-hours.ts';
-import { passesFilters } from './route-match.ts';
-import { findChains, type FallbackChain, type Hop, type Routing, type RoutingRoute } from './routing.ts';
+import { overlapsZones, passesFilters } from './route-match.ts';
+import {
+  findChains,
+  placeZones,
+  rightsOf,
+  type FallbackChain,
+  type Hop,
+  type Routing,
+  type RoutingRoute,
+} from './routing.ts';
 import { countMessage } from './storm.ts';
-import { isLocated, MAX_LAG_MS, snapshotAt, type Snapshot, type TrackedAlert } from './tracked-alert.ts';
+import { isWaveWarning, MAX_LAG_MS, snapshotAt, toZoned, type Snapshot, type TrackedAlert } from './tracked-alert.ts';
 
 export interface PlanContext {
   readonly plan: DeliveryPlan;
@@ -43,8 +52,14 @@ export function planRoute(
   return new RoutePlanner(context, alert, route, progress).run();
 }
 
-const passes = ({ route, reach }: RoutingRoute, alert: TrackedAlert, { severity, status, zones }: Snapshot): boolean =>
-  passesFilters(route, reach, { rule: alert.rule, rule_kind: alert.ruleKind, severity, status, zones });
+const passes = ({ route, reach }: RoutingRoute, alert: TrackedAlert, snapshot: Snapshot): boolean =>
+  passesFilters(route, reach, {
+    rule: alert.rule,
+    rule_kind: alert.ruleKind,
+    severity: snapshot.severity,
+    status: snapshot.status,
+    ...toZoned(snapshot),
+  });
 
 /** A route matches the current state, or a peak that came and went between two reconciliations. */
 function match(
@@ -55,7 +70,8 @@ function match(
 ): RouteProgress | undefined {
   const { latest, recent, peak } = alert;
   const isCurrent = alert.end === null && passes(route, alert, latest);
-  const isUnseen = peak.version > evaluated && passes(route, alert, { ...peak, zones: latest.zones });
+  const isUnseen =
+    peak.version > evaluated && passes(route, alert, { ...peak, zones: latest.zones, evidence: latest.evidence });
   const isOpenAt = (atMs: number): boolean => quietUntilMs(routing, route.route, alert, atMs) === atMs;
   if (!(isCurrent && isOpenAt(nowMs)) && !(isUnseen && isOpenAt(peak.decidedMs))) {
     if (isCurrent) plan.wakeAt(quietUntilMs(routing, route.route, alert, nowMs));
@@ -85,10 +101,10 @@ class RoutePlanner {
   run(): RouteProgress {
     const { routing, plan } = this.#context;
     const { route } = this.#route;
-    const { zones } = this.#alert.latest;
-    const first = findChains(routing, this.#route, route, zones);
+    const zoned = toZoned(this.#alert.latest);
+    const first = findChains(routing, this.#route, route, zoned);
     const steps = route.escalation.map(({ to, channels = route.channels }) =>
-      findChains(routing, this.#route, { to, channels }, zones),
+      findChains(routing, this.#route, { to, channels }, zoned),
     );
     const isEscalated = (chain: FallbackChain): boolean =>
       chain.some((hop) => this.#historyOf(hop).some((each) => each.purpose === 'escalation' && isSettled(each)));
@@ -113,6 +129,22 @@ class RoutePlanner {
     return this.#context.plan.historyOf(this.#scope, hop);
   }
 
+  /** Undefined unless it is an active earthquake with an estimate. */
+  #exposureOf(hop: Hop): Exposure | undefined {
+    const { shaking } = this.#alert.latest.evidence;
+    if (shaking === undefined || this.#alert.end !== null) return undefined;
+    const { route, reach } = this.#route;
+    return exposureOfZones(shaking, placeZones(rightsOf(this.#context.routing, hop, reach), route.zones ?? reach));
+  }
+
+  /** Somebody who is only in the warned area cannot acknowledge the alert, and is not asked to. */
+  #askFor(hop: Hop, ask: Parameters<typeof askNeed>[2]): Need | undefined {
+    if (!overlapsZones(rightsOf(this.#context.routing, hop, this.#route.reach), this.#alert.latest.zones))
+      return undefined;
+    const need = askNeed(this.#alert, this.#historyOf(hop), ask);
+    return this.#hold(need && { ...need, intensity: this.#exposureOf(hop)?.intensity });
+  }
+
   #newsFor(hop: Hop, position: number): Need | undefined {
     const { sentVersions, nowMs } = this.#context;
     const alert = this.#alert;
@@ -120,12 +152,17 @@ class RoutePlanner {
     const history = this.#historyOf(hop);
     const isEndOwed =
       alert.end !== null && channel.needsEnd && history.some(({ sentVersion }) => sentVersion !== undefined);
+    const exposure = this.#exposureOf(hop);
     if (!channel.isMachine) {
-      const need = personNeed(alert, history, this.#progress.version, isEndOwed || this.#route.route.all_clear);
+      const need =
+        exposure === undefined
+          ? personNeed(alert, history, this.#progress.version, isEndOwed || this.#route.route.all_clear)
+          : earthquakePersonNeed(alert, history, Math.max(this.#progress.version, alert.levelVersion), exposure);
       return need === undefined || isEndOwed || need.reason === 'cancelled' ? need : this.#hold(this.#group(need));
     }
+    if (exposure !== undefined) return this.#hold(earthquakeMachineNeed(alert, history, exposure));
     const sent = sentVersions.get(`${alert.id}|${destinationOf({ channel: channel.id, recipient })}`) ?? 0;
-    const isLatestOnly = position > 0 || this.#quietUntilMs > nowMs;
+    const isLatestOnly = position > 0 || this.#quietUntilMs > nowMs || alert.latest.evidence.shaking !== undefined;
     const firstVersion = isLatestOnly ? alert.latest.version : Math.max(this.#progress.version, sent);
     const need = machineNeed(alert, history, firstVersion, nowMs);
     // If it waits that long for its channel, the latest version takes its place.
@@ -154,10 +191,10 @@ class RoutePlanner {
     if (need.purpose === 'summary' && this.#route.route.summary_at !== undefined) return need;
     const alert = this.#alert;
     const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + LIVE_EARTHQUAKE_MS;
-    if (alert.end === null && isLocated(alert)) this.#context.plan.wakeAt(liveUntilMs + 1);
+    if (alert.end === null && isWaveWarning(alert)) this.#context.plan.wakeAt(liveUntilMs + 1);
     const isStale =
       alert.end === null
-        ? isLocated(alert) && this.#quietUntilMs > liveUntilMs
+        ? isWaveWarning(alert) && this.#quietUntilMs > liveUntilMs
         : this.#quietUntilMs > this.#context.nowMs && this.#quietUntilMs - alert.latest.decidedMs > MAX_HOLD_MS;
     return isStale ? undefined : { ...need, dueMs: Math.max(need.dueMs ?? 0, this.#quietUntilMs) };
   }
@@ -174,9 +211,7 @@ class RoutePlanner {
         const step = counts.get(key) ?? 0;
         counts.set(key, step + 1);
         const ask = { purpose: 'escalation', version, step, stepIndex, dueMs } as const;
-        this.#context.plan.want(this.#scope, chain, (hop) =>
-          this.#hold(askNeed(this.#alert, this.#historyOf(hop), ask)),
-        );
+        this.#context.plan.want(this.#scope, chain, (hop) => this.#askFor(hop, ask));
       }
     }
   }
@@ -197,7 +232,7 @@ class RoutePlanner {
     const dueMs = isAskedAgain ? sinceMs : everyS === undefined ? undefined : lastMs + everyS * 1000;
     if (dueMs === undefined || done.length === 0) return;
     const ask = { purpose: 'reminder', version, step, dueMs } as const;
-    this.#context.plan.want(this.#scope, people, (hop) => this.#hold(askNeed(this.#alert, this.#historyOf(hop), ask)));
+    this.#context.plan.want(this.#scope, people, (hop) => this.#askFor(hop, ask));
   }
 }
 

@@ -1,12 +1,19 @@
-import { distanceM } from '../geo/position.ts';
+import type { Evidence } from '../alerts/alert.ts';
+import { distanceM, type Position } from '../geo/position.ts';
+import { MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { expectedFootprints, intensityAt, intensityBy } from '../seismology/shaking.ts';
 import type { Need } from './delivery-plan.ts';
 import { isSettled, type Delivery } from './delivery.ts';
+import { earthquakePersonNeed, toExposure } from './earthquake-needs.ts';
 import { mayKnow } from './needs.ts';
 import { LIVE_EARTHQUAKE_MS, type PlanContext } from './plan-route.ts';
 import type { Subscriber } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
-/** A subscriber gets one email about an earthquake that shakes their area, and another if it is cancelled. */
+/** How far an earthquake without an estimate of shaking is assumed to be felt: about the intensity III radius of an M5.3. */
+const UNKNOWN_SIZE_RADIUS_M = 100_000;
+
+/** A subscriber gets an email when an earthquake warns their area, when their intensity rises a class, and if it is cancelled. */
 export function planSubscribers({ plan, routing, nowMs }: PlanContext, alert: TrackedAlert): void {
   const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
   const scope = { alert, route: null, everyChannel: false };
@@ -23,21 +30,33 @@ function subscriberNeed(
   history: readonly Delivery[],
   nowMs: number,
 ): Need | undefined {
-  const { version, kind, severity, status } = alert.latest;
+  const { version, kind, severity, status, evidence } = alert.latest;
   const level = { purpose: 'alert', severity, status } as const;
   if (kind === 'cancelled') {
     const isOwed = mayKnow(history) && !history.some((each) => each.kind === 'cancelled' && isSettled(each));
     return isOwed ? { ...level, version, kind, reason: 'cancelled' } : undefined;
   }
   const [first] = history;
-  if (history.some(isSettled) || (first === undefined && !isWarned(alert, subscriber))) return undefined;
-  const message = { ...level, version: first?.version ?? version };
-  if (alert.end !== null) return { ...message, kind: 'cleared', reason: 'missed' };
-  return nowMs - alert.detectedMs > LIVE_EARTHQUAKE_MS ? undefined : { ...message, kind: 'raised', reason: 'raised' };
+  if (first === undefined && !isWarned(alert, subscriber)) return undefined;
+  if (alert.end !== null) {
+    return history.some(isSettled)
+      ? undefined
+      : { ...level, version: first?.version ?? version, kind: 'cleared', reason: 'missed' };
+  }
+  if (nowMs - alert.detectedMs > LIVE_EARTHQUAKE_MS) return undefined;
+  // The current estimate, because that is what the email says.
+  const { shaking } = evidence;
+  const intensity = shaking ? intensityAt(expectedFootprints(shaking), subscriber.position) : MIN_INTENSITY;
+  return earthquakePersonNeed(alert, history, version, toExposure(intensity, true));
 }
 
-const isWarned = (
-  { warnedArea: area, detectedMs }: TrackedAlert,
-  { position, radiusM, confirmedMs }: Subscriber,
-): boolean =>
-  area !== undefined && confirmedMs <= detectedMs && distanceM(area.centre, position) <= area.radiusM + radiusM;
+const isWarned = ({ isPublic, latest, detectedMs }: TrackedAlert, subscriber: Subscriber): boolean =>
+  isPublic === true && subscriber.confirmedMs <= detectedMs && reachesArea(latest.evidence, subscriber);
+
+function reachesArea({ origin, shaking }: Evidence, { position, radiusM, minIntensity }: Subscriber): boolean {
+  const distanceToAreaM = (from: Position): number => Math.max(0, distanceM(from, position) - radiusM);
+  if (shaking === undefined) return origin !== undefined && distanceToAreaM(origin) <= UNKNOWN_SIZE_RADIUS_M;
+  // The first estimate is still to come.
+  if (shaking.warned.length === 0) return origin !== undefined && !minIntensity && distanceToAreaM(origin) === 0;
+  return intensityBy(shaking.warned, distanceToAreaM) >= (minIntensity ?? WARNING_INTENSITY);
+}

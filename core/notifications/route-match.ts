@@ -1,9 +1,11 @@
 import { severitySchema, type CapStatus, type Severity } from '../alerts/alert.ts';
+import { matchZones, peakWarnedIntensity, type ZonedAlert } from '../alerts/warned-area.ts';
 import { isOpen, type Schedule } from '../detection/in-force.ts';
 
 /** The filters of a route. */
 export interface AlertChoice {
   readonly min_severity?: Severity | undefined;
+  readonly min_intensity?: number | undefined;
   readonly zones?: readonly string[] | undefined;
   readonly rules?: readonly string[] | undefined;
   readonly kinds?: readonly string[] | undefined;
@@ -11,12 +13,11 @@ export interface AlertChoice {
   readonly schedule?: Schedule | undefined;
 }
 
-export interface RoutedAlert {
+export interface RoutedAlert extends ZonedAlert {
   readonly rule: string;
   readonly rule_kind: string;
   readonly severity: Severity;
   readonly status: CapStatus;
-  readonly zones: readonly string[];
 }
 
 const SEVERITIES = severitySchema.options;
@@ -29,19 +30,32 @@ export const overlapsZones = (zones: readonly string[] | null, others: readonly 
   zones === null || others.some((zone) => zones.includes(zone));
 
 /**
+ * Whether an alert lies in these zones or is expected to shake them.
+ *
+ * @param zones null for all zones
+ * @param minIntensity ignored by an alert without an estimate of shaking
+ */
+export function concernsZones(zones: readonly string[] | null, alert: ZonedAlert, minIntensity?: number): boolean {
+  if (zones !== null) return matchZones(zones, alert, minIntensity) !== undefined;
+  return (
+    minIntensity === undefined || alert.shaking === undefined || peakWarnedIntensity(alert.shaking) >= minIntensity
+  );
+}
+
+/**
  * Whether an alert passes a route's filters, whatever the time.
  *
  * @param reach zones of the route's author; null for all
  */
 export function passesFilters(route: AlertChoice, reach: readonly string[] | null, alert: RoutedAlert): boolean {
-  const { min_severity: least, zones, rules, kinds, status } = route;
+  const { min_severity: least, min_intensity: minIntensity, zones, rules, kinds, status } = route;
   return (
     status.includes(alert.status) &&
     (least === undefined || isAtLeast(alert.severity, least)) &&
     (rules === undefined || rules.includes(alert.rule)) &&
     (kinds === undefined || kinds.includes(alert.rule_kind)) &&
-    overlapsZones(zones ?? null, alert.zones) &&
-    overlapsZones(reach, alert.zones)
+    concernsZones(zones ?? null, alert, minIntensity) &&
+    concernsZones(reach, alert, minIntensity)
   );
 }
 

@@ -1,7 +1,8 @@
+import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Mute } from '../detection/in-force.ts';
 import type { Position } from '../geo/position.ts';
 import { ROLES, type Role } from '../roles.ts';
-import { overlapsZones, type AlertChoice } from './route-match.ts';
+import { concernsZones, overlapsZones, type AlertChoice } from './route-match.ts';
 
 type Zones = readonly string[] | null;
 
@@ -61,6 +62,8 @@ export interface Subscriber {
   readonly id: string;
   readonly position: Position;
   readonly radiusM: number;
+  /** Null or absent: from intensity III. */
+  readonly minIntensity?: number | null | undefined;
   readonly confirmedMs: number;
 }
 
@@ -95,18 +98,18 @@ export type FallbackChain = readonly Hop[];
 export const accountIdOf = (recipient: string): string | undefined =>
   recipient.startsWith('account:') ? recipient.slice('account:'.length) : undefined;
 
-/** One chain for each recipient in the audience who may see an alert in these zones. */
+/** One chain for each recipient in the audience whose zones the alert concerns. */
 export function findChains(
   routing: Routing,
   route: RoutingRoute,
   { to, channels: channelIds }: { readonly to: Audience; readonly channels: readonly string[] },
-  zones: readonly string[],
+  alert: ZonedAlert,
 ): readonly FallbackChain[] {
   const channels = channelIds
     .flatMap((id) => routing.channels.get(id) ?? [])
-    .filter((channel) => overlapsZones(channel.zones, zones));
+    .filter((channel) => concernsZones(channel.zones, alert, route.route.min_intensity));
   const own = channels.filter(({ hasRecipients }) => hasRecipients).map(toOwnHop);
-  const people = own.length === channels.length ? [] : findPeople(routing, route, to, zones);
+  const people = own.length === channels.length ? [] : findPeople(routing, route, to, alert);
   const personal = people
     .map((person) => channels.flatMap((channel) => hopTo(routing, route.id, person, channel)))
     .filter((chain) => chain.some(({ recipient }) => recipient !== OWN_RECIPIENT));
@@ -116,13 +119,27 @@ export function findChains(
   return personal.length > 0 ? personal : own.length > 0 ? [own] : [];
 }
 
-/** Whether the recipient still exists and may see an alert in these zones through this channel. */
-export function maySee(routing: Routing, { channel, recipient }: Hop, zones: readonly string[]): boolean {
-  if (!overlapsZones(channel.zones, zones)) return false;
+/** Whether the recipient still exists and may be sent the alert through this channel, if only its public view. */
+export function maySee(routing: Routing, hop: Hop, alert: ZonedAlert): boolean {
+  return concernsZones(rightsOf(routing, hop, null), alert);
+}
+
+/**
+ * The zones whose alerts a destination may see in full.
+ *
+ * @param reach of the route's author, whose rights a fixed destination has
+ */
+export function rightsOf({ people }: Routing, { channel, recipient }: Hop, reach: Zones): Zones {
   const accountId = accountIdOf(recipient);
-  if (accountId === undefined) return true;
-  const person = routing.people.get(accountId);
-  return person !== undefined && overlapsZones(sharedZones(person.zones, channel.zones), zones);
+  if (accountId === undefined) return sharedZones(reach, channel.zones);
+  const person = people.get(accountId);
+  return person === undefined ? [] : sharedZones(person.zones, channel.zones);
+}
+
+/** A recipient's own place: those of their zones that the route names, or else all of them. Null if they have none. */
+export function placeZones(rights: Zones, routeZones: Zones): Zones {
+  const shared = sharedZones(routeZones, rights);
+  return shared?.length === 0 ? rights : shared;
 }
 
 const toOwnHop = (channel: RoutingChannel): Hop => ({ channel, recipient: OWN_RECIPIENT });
@@ -137,16 +154,16 @@ function hopTo({ stoppedMails }: Routing, routeId: string, person: Person, chann
 /** A zone admin's route reaches only accounts of that admin's zones, and global ones. */
 function findPeople(
   routing: Routing,
-  { reach }: RoutingRoute,
+  { reach, route }: RoutingRoute,
   { people, roles }: Audience,
-  zones: readonly string[],
+  alert: ZonedAlert,
 ): readonly Person[] {
   const lowestRole = Math.min(...roles.map((role) => ROLES.indexOf(role)));
   const handles = new Set(people);
   return [...routing.people.values()].filter(
     (person) =>
       (handles.has(person.handle) || ROLES.indexOf(person.role) >= lowestRole) &&
-      overlapsZones(person.zones, zones) &&
+      concernsZones(person.zones, alert, route.min_intensity) &&
       (person.zones === null || overlapsZones(reach, person.zones)),
   );
 }

@@ -1,7 +1,7 @@
 import type { DeliveryPlan } from './delivery-plan.ts';
 import { destinationOf, isEnd, isNews, isRepeat, isSettled, type Delivery } from './delivery.ts';
 import { maySee, OWN_RECIPIENT, type Routing } from './routing.ts';
-import { isWorse, type TrackedAlert } from './tracked-alert.ts';
+import { isWorse, toZoned, type TrackedAlert } from './tracked-alert.ts';
 
 const COVERED = 'another channel delivered it';
 
@@ -68,7 +68,7 @@ function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: Ro
     const isGone = isRepeat(delivery) && !routing.subscribers.some(({ id }) => recipient === `subscriber:${id}`);
     return isGone ? 'the recipient has unsubscribed' : undefined;
   }
-  return maySee(routing, { channel, recipient }, alert.latest.zones)
+  return maySee(routing, { channel, recipient }, toZoned(alert.latest))
     ? undefined
     : 'the account is disabled or may not see the alert';
 }
@@ -107,6 +107,8 @@ function isObsolete(delivery: Delivery, siblings: readonly Delivery[]): boolean 
       other.version > delivery.version ||
       (delivery.purpose === 'reminder' && other.version === delivery.version && other.step > delivery.step);
     if (!isLater || (other.sentVersion ?? 0) < (delivery.sentVersion ?? 0)) return false;
-    return !isProof || (other.state === 'delivered' && !isWorse(delivery, other));
+    // An end has no intensity, and supersedes every class.
+    const isWeaker = isWorse(delivery, other) || (other.intensity ?? Infinity) < (delivery.intensity ?? 0);
+    return !isProof || (other.state === 'delivered' && !isWeaker);
   });
 }

@@ -1,4 +1,5 @@
 import type { CapStatus, Evidence, Severity, TransitionKind } from '../alerts/alert.ts';
+import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Position } from '../geo/position.ts';
 import { isAtLeast } from './route-match.ts';
 
@@ -36,7 +37,7 @@ export interface Snapshot {
   readonly decidedMs: number;
   /** Every zone that the alert has touched so far. */
   readonly zones: readonly string[];
-  /** The newest evidence that has readings. */
+  /** The newest evidence that has readings, with the newest estimate of shaking. */
   readonly evidence: Evidence;
   readonly acknowledged: { readonly by: string; readonly atMs: number; readonly untilMs: number | null } | null;
   readonly note: string | null;
@@ -69,8 +70,8 @@ export interface TrackedAlert {
   /** Since when it needs an acknowledgement (a future time while one runs out); null if acknowledged until its end. */
   readonly unacknowledged: { readonly version: number; readonly sinceMs: number; readonly isExpiry: boolean } | null;
   readonly end: EndCause | null;
-  /** Of a public earthquake: where strong shaking is expected. */
-  readonly warnedArea?: { readonly centre: Position; readonly radiusM: number } | undefined;
+  /** A real earthquake that was seen while it was active: subscribers are notified of it. */
+  readonly isPublic?: boolean | undefined;
 }
 
 /** A receiver that lags further behind than this gets only the latest version. */
@@ -148,9 +149,11 @@ type Level = Pick<Snapshot, 'severity' | 'status'>;
 export const isWorse = (level: Level, than: Level): boolean =>
   !isAtLeast(than.severity, level.severity) || (level.status === 'Actual' && than.status !== 'Actual');
 
-/** A located quorum: its warning is only true while the waves travel. */
-export const isLocated = ({ ruleKind, latest }: TrackedAlert): boolean =>
-  ruleKind === 'quorum' && latest.evidence.origin !== undefined;
+/** An earthquake or another located quorum: its warning is only true while the waves travel. */
+export const isWaveWarning = ({ ruleKind, latest: { evidence } }: TrackedAlert): boolean =>
+  ruleKind === 'quorum' && (evidence.origin !== undefined || evidence.shaking !== undefined);
+
+export const toZoned = ({ zones, evidence }: Snapshot): ZonedAlert => ({ zones, shaking: evidence.shaking });
 
 export const snapshotAt = ({ recent, latest }: TrackedAlert, version: number): Snapshot =>
   recent.find((snapshot) => snapshot.version === version) ?? latest;
@@ -190,7 +193,7 @@ function toSnapshot(change: AlertChange, previous: Snapshot | undefined): Snapsh
     atMs: change.at_us / 1000,
     decidedMs,
     zones: [...new Set([...(previous?.zones ?? []), ...change.zones])].sort(),
-    evidence: evidence.readings.length === 0 && previous !== undefined ? previous.evidence : evidence,
+    evidence: previous === undefined ? evidence : mergeEvidence(previous.evidence, evidence),
     acknowledged:
       by === undefined
         ? null
@@ -201,6 +204,13 @@ function toSnapshot(change: AlertChange, previous: Snapshot | undefined): Snapsh
           },
     note: change.note ?? null,
   };
+}
+
+/** A process of release 38b2dba drops `shaking` from the transitions that it writes, which must not unwarn anybody. */
+function mergeEvidence(before: Evidence, next: Evidence): Evidence {
+  if (next.shaking !== undefined && next.readings.length === 0) return { ...next, readings: before.readings };
+  if (next.readings.length === 0) return before;
+  return next.shaking === undefined && before.shaking !== undefined ? { ...next, shaking: before.shaking } : next;
 }
 
 function unacknowledgedOf({ version, decidedMs, acknowledged }: Snapshot): TrackedAlert['unacknowledged'] {

@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import type { StoredChannel } from '../../control/channels/stored-channel.ts';
 import { ruleSchema } from '../../core/detection/rule.ts';
+import { ZoneOutline } from '../../core/geo/zone-outline.ts';
 import type { Position } from '../../core/geo/position.ts';
 import type { SendReason } from '../../core/notifications/delivery.ts';
 import { trackChange, type AlertChange, type TrackedAlert } from '../../core/notifications/tracked-alert.ts';
+import type { NamedPlace } from '../../core/places/place.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { placeOfEmail } from '../../control/subscribers/subscriptions.ts';
 import { writeAlertMail } from '../../services/notifier/messages/alert-mail.ts';
 import type { Language } from '../../services/notifier/messages/texts.ts';
 import { JobComposer, type ComposerContext } from '../../services/notifier/send/job-composer.ts';
 import type { AlertMessage } from '../../services/notifier/send-job.ts';
-import { SOUTH } from './earthquakes.ts';
+import { PUEBLA_ZONE, SOUTH } from './earthquakes.ts';
 
 const keyRing = KeyRing.parse(KeyRing.createKey('test'));
 const SUBSCRIBER = '00000000-0000-4000-8000-000000000001';
@@ -43,6 +45,9 @@ export interface Setting {
   readonly isDeviceDisabled?: boolean;
   /** Makes the recipient a public subscriber. */
   readonly home?: Position;
+  readonly named?: readonly NamedPlace[];
+  /** How long the email waits before it is written. */
+  readonly mailDelayS?: number;
 }
 
 /** What the notifier writes for one recipient, with the directory and the registry in memory. */
@@ -57,15 +62,19 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     ...{ id: SUBSCRIBER, language, time_zone: 'UTC', position: home },
     email_sealed: keyRing.seal('eva@example.org', placeOfEmail(SUBSCRIBER)),
   };
+  const channel = { zones: null, configuration: { kind: 'email' } } as StoredChannel;
   const context = {
     keyRing,
     publicUrl: 'https://alerts.example.org',
     directory: {
       ...{ accounts: new Map([['ana', { language, zones }]]), routes: new Map(), causes: new Map() },
+      channels: new Map([['mail', channel]]),
       findSubscriber: () => subscriber,
     },
     registry: {
       rules: new Map(rule ? [[alert.rule, { definition: rule, rule: ruleSchema.parse(rule) }]] : []),
+      places: setting.named ?? [],
+      readZoneShapes: () => new Map([['puebla', { name: 'Puebla', outline: new ZoneOutline(PUEBLA_ZONE) }]]),
       refresh: () => undefined,
       readDevices: () => new Map([device('meter', 'Mains meter', [['v', 'V']]), device('south-family', 'Pier', [])]),
       readZoneNames: () => new Map([['south', 'South']]),
@@ -79,10 +88,15 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     items: [{ alert: alert.id, version, kind, reason, reach: null }],
   };
   const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };
-  const channel = { zones: null, configuration: { kind: 'email' } } as StoredChannel;
   const message = (await JobComposer.open(context, job)).compose(planned, channel);
   const [news] = message.news;
   assert.ok(news);
-  const frame = { language, timeZone: 'UTC', sentMs: Date.now(), reason: '', leaveUrl: message.leaveUrl };
-  return { news, mail: writeAlertMail(news, frame), hasMap: message.drawMap !== undefined };
+  const frame = {
+    language,
+    timeZone: 'UTC',
+    sentMs: Date.now() + (setting.mailDelayS ?? 0) * 1000,
+    reason: '',
+    leaveUrl: message.leaveUrl,
+  };
+  return { message, news, mail: writeAlertMail(news, frame), hasMap: message.drawMap !== undefined };
 }

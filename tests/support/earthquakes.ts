@@ -3,11 +3,27 @@ import type { Pool } from 'pg';
 import { redisKeys } from '../../contracts/redis-keys.ts';
 import type { DeviceRecordJson } from '../../contracts/registry.ts';
 import { quorumRuleSchema } from '../../core/detection/rule.ts';
+import type { ZoneArea } from '../../core/geo/zone-area.ts';
 import type { TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 
 export const SOUTH = { lat: 16.712345, lon: -98.454321 };
 export const EPICENTRE = { lat: 16.684567, lon: -98.404567 };
+/** A zone without sensors, whose nearest point is 257 km from the epicentre. */
+export const PUEBLA_ZONE: ZoneArea = {
+  type: 'MultiPolygon',
+  coordinates: [
+    [
+      [
+        [-98.3, 19],
+        [-98.1, 19],
+        [-98.1, 19.1],
+        [-98.3, 19.1],
+        [-98.3, 19],
+      ],
+    ],
+  ],
+};
 
 const quorum = {
   kind: 'quorum',

@@ -111,13 +111,13 @@ export class NotificationWorld {
     this.#directory.revision += 1;
   }
 
-  addSubscribers(count: number): void {
+  addSubscribers(count: number, more: Partial<Subscriber> = {}, name = ''): void {
     for (let index = 0; index < count; index += 1) {
-      const id = `${(index % 256).toString(16).padStart(2, '0')}-${index}`;
+      const id = `${(index % 256).toString(16).padStart(2, '0')}-${name}${index}`;
       const part = partOfSubscriber(id);
       this.#subscribers.set(part, [
         ...(this.#subscribers.get(part) ?? []),
-        { id, position: ORIGIN, radiusM: 1000, confirmedMs: 0 },
+        { id, position: ORIGIN, radiusM: 1000, confirmedMs: 0, ...more },
       ]);
     }
     this.#directory.revision += 1;
@@ -267,8 +267,7 @@ export class NotificationWorld {
     const change = { ...next, version: next.version + 1, at_us: this.nowMs * 1000, decided_us: this.nowMs * 1000 };
     this.alerts.set(change.alert_id, change);
     this.#transitions.push(change);
-    const warnedArea = change.evidence.origin && { centre: ORIGIN, radiusM: 50_000 };
-    this.#dispatcher.receive({ change, warnedArea }, this.nowMs);
+    this.#dispatcher.receive({ change, isPublic: change.rule === 'earthquake' }, this.nowMs);
     return change.alert_id;
   }
 

@@ -11,6 +11,7 @@ import { Empty } from '../../pieces/loaded.tsx';
 import { reader, texts } from '../../texts/texts.ts';
 import { AllClear } from './all-clear.tsx';
 import type { Choices } from './choices.ts';
+import { RouteIntensity } from './route-intensity.tsx';
 import { changePart, readSentence } from './sentence.ts';
 import { Slots } from './slots.tsx';
 
@@ -96,6 +97,7 @@ function DraftRow({ choices, reload, close }: DraftProps) {
           change={(part, value) => setRoute(changePart(route, part, value, reader.value.timeZone))}
         />
       </p>
+      <RouteIntensity route={route} disabled={false} change={setRoute} />
       <AllClear route={route} disabled={false} change={setRoute} />
       <div class="save" role="status">
         <Preview route={route} />
@@ -180,6 +182,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
           </button>
         )}
       </p>
+      <RouteIntensity route={route} disabled={!mayChange} change={setRoute} />
       <AllClear route={route} disabled={!mayChange} change={setRoute} />
       {isShared && <p class="soft">{texts.value.channels.shared}</p>}
       {withoutMails.length > 0 && <p class="soft">{t.withoutMails(withoutMails.join(', '))}</p>}

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { request } from '../../api/request.ts';
 import { explain } from '../../app/toast.tsx';
+import { MinIntensitySelect } from '../../pieces/min-intensity.tsx';
 import { language, reader, texts } from '../../texts/texts.ts';
 import type { Area, Choice } from './area.ts';
 
@@ -21,13 +22,15 @@ export function Subscribe({ places, area, mails, choose }: SubscribeProps) {
   const t = texts.value.open;
   const { position, name, townId, radiusKm } = area;
   const [email, setEmail] = useState('');
+  const [minIntensity, setMinIntensity] = useState<number>();
   const [said, setSaid] = useState<string>();
   // It was about another area.
-  useEffect(() => setSaid(undefined), [name, radiusKm]);
+  useEffect(() => setSaid(undefined), [name, radiusKm, minIntensity]);
   const send = async (): Promise<void> => {
     const body = {
       ...{ email, position: { type: 'Point', coordinates: [position.lon, position.lat] } },
       radius_km: radiusKm,
+      min_intensity: minIntensity,
       ...{ language: language.value, time_zone: reader.value.timeZone },
     };
     try {
@@ -83,6 +86,10 @@ export function Subscribe({ places, area, mails, choose }: SubscribeProps) {
           </select>
         </label>
       </div>
+      <label class="field">
+        {texts.value.routes.minIntensity.ofSubscription}{' '}
+        <MinIntensitySelect value={minIntensity} change={setMinIntensity} />
+      </label>
       <div class="mail">
         <label class="field">
           {t.email}{' '}

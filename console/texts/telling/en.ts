@@ -149,6 +149,18 @@ export const telling = () => ({
     add: 'Add a route',
     draft: 'New route',
     draftHint: 'Not saved yet. Once saved, it also applies to active alerts.',
+    minIntensity: {
+      ofRoute: 'Expected shaking, for earthquakes:',
+      ofSubscription: 'Expected shaking in the area',
+      levels: [
+        'Weak (III) or more',
+        'Light (IV) or more',
+        'Moderate (V) or more',
+        'Strong (VI) or more',
+        'Very strong (VII) or more',
+      ],
+      other: (intensity: number) => `Intensity ${intensity} or more`,
+    },
     allClear: 'Also notify people when an alert is resolved',
     none: 'Nobody is told of anything',
     noneHint: 'A route says who is told about which alerts.',

@@ -147,6 +147,18 @@ export const telling = (): ReturnType<typeof english> => ({
     add: 'Añadir una ruta',
     draft: 'Ruta nueva',
     draftHint: 'Sin guardar. Al guardarla, también se aplica a las alertas activas.',
+    minIntensity: {
+      ofRoute: 'Sacudida prevista, en terremotos:',
+      ofSubscription: 'Sacudida prevista en la zona',
+      levels: [
+        'Débil (III) o más',
+        'Ligera (IV) o más',
+        'Moderada (V) o más',
+        'Fuerte (VI) o más',
+        'Muy fuerte (VII) o más',
+      ],
+      other: (intensity) => `Intensidad ${intensity} o más`,
+    },
     allClear: 'Notificar también a las personas cuando se resuelva una alerta',
     none: 'No se avisa a nadie de nada',
     noneHint: 'Una ruta dice a quién se avisa de qué alertas.',

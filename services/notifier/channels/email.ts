@@ -48,8 +48,8 @@ class EmailSender implements TypeSender<'email'> {
         isFinal: true,
       });
     const { name = 'Telltale', address } = parseMailbox(channel.configuration.from);
-    const png = await message.drawMap?.();
-    const images = png && [{ id: MAP_ID, name: 'map.png', png }];
+    const map = await message.drawMap?.();
+    const images = map && [{ id: MAP_ID, name: 'map.png', png: map.png }];
     const alert = message.news.length === 1 ? message.news[0]?.alert : undefined;
     return await this.#open(channel).send({
       id: message.id,
@@ -57,7 +57,7 @@ class EmailSender implements TypeSender<'email'> {
       from: { name, address },
       to,
       addresses: message.addresses,
-      ...this.#write(message, images?.[0]?.id),
+      ...this.#write(message, map && { id: MAP_ID, classes: map.classes }),
       ...(images !== undefined && { images }),
       headers: alert && { 'X-Telltale-State': alert.state, 'X-Telltale-Version': String(alert.version) },
       leaveUrl: message.leaveUrl,
@@ -73,12 +73,12 @@ class EmailSender implements TypeSender<'email'> {
     this.#senders.clear();
   }
 
-  #write(message: Message, mapId: string | undefined): WrittenMail {
+  #write(message: Message, map: MailFrame['map']): WrittenMail {
     const { purpose, timeZone, routeName, news, language, notice } = message;
     const frame: MailFrame = {
       ...{ language, timeZone, sentMs: Date.now(), leaveUrl: message.leaveUrl },
       reason: routeName ? TEXTS[language].youGet(routeName) : '',
-      mapId,
+      map,
     };
     if (notice !== undefined) return writeNoticeMail(notice, frame);
     const [only] = news;

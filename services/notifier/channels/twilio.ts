@@ -3,6 +3,7 @@ import { basicAuth } from '../../../platform/sending/basic-auth.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { fit, lines, textOf } from './message-text.ts';
+import type { Message } from '../messages/message.ts';
 import { endpoint, FORM_HEADERS, sendToEach } from './requests.ts';
 import { FOR_PEOPLE, perMinute, type TypeDefinition } from './type-definition.ts';
 
@@ -33,15 +34,37 @@ const GSM_SUBSTITUTES: Readonly<Record<string, string>> = {
 };
 const escape = (character: string): string => GSM_SUBSTITUTES[character] ?? character;
 
+const MAX_TEXT_LENGTH = 320;
+
+export function writeSms(message: Message): string {
+  const { title, text, stamp, url } = textOf(message);
+  return lines(fit(title, 140, { escape }), fitText(text, message), stamp, url);
+}
+
+/** An earthquake loses whole lines, because half a countdown would be wrong, and keeps its disclaimer. */
+function fitText(text: string, { news }: Message): string {
+  const disclaimer = news.length === 1 ? news[0]?.disclaimer : undefined;
+  if (disclaimer === undefined) return fit(text, MAX_TEXT_LENGTH, { escape });
+  const kept: string[] = [];
+  // A rule's long instruction must leave room for the warning itself.
+  for (const line of text
+    .split('\n')
+    .slice(0, -1)
+    .map((each) => fit(each, MAX_TEXT_LENGTH / 2 - 20, { escape }))) {
+    if (lines(...kept, line, disclaimer).length > MAX_TEXT_LENGTH) break;
+    kept.push(line);
+  }
+  return lines(...kept, fit(disclaimer, MAX_TEXT_LENGTH, { escape }));
+}
+
 export const twilio: TypeDefinition<'twilio'> = {
   // A long number sends one segment a second, and each recipient costs one SMS.
   traits: ({ to }) => ({ ...FOR_PEOPLE, concurrency: 2, rate: perMinute(Math.max(10, 60 / to.length)) }),
   open: ({ poster }) => ({
     async send({ configuration: { account_sid: sid, token, from, to, api_url: apiUrl } }, message) {
-      const { title, text, stamp, url } = textOf(message);
       const fields = {
         [/^MG[0-9a-f]{32}$/i.test(from) ? 'MessagingServiceSid' : 'From']: from,
-        Body: lines(fit(title, 140, { escape }), fit(text, 320, { escape }), stamp, url),
+        Body: writeSms(message),
         ValidityPeriod: String(VALIDITY_S),
       };
       const request = {

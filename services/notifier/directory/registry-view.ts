@@ -3,9 +3,12 @@ import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { parseZoneRecord, type DeviceRecord } from '../../../contracts/registry.ts';
 import { muteSchema, type Mute } from '../../../core/detection/in-force.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
+import type { ZoneArea } from '../../../core/geo/zone-area.ts';
+import { ZoneOutline } from '../../../core/geo/zone-outline.ts';
+import type { NamedPlace } from '../../../core/places/place.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { readDevices, readRuleRecords } from '../../../platform/redis/read-projection.ts';
+import { readDevices, readNamedPlaces, readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
 const mutesSchema = z.looseObject({ mutes: z.array(muteSchema).min(1) });
 
@@ -17,18 +20,25 @@ export interface ProjectedRule {
   readonly rule: Rule | undefined;
 }
 
+export interface ZoneShape {
+  readonly name: string;
+  readonly outline: ZoneOutline;
+}
+
 /**
- * Rules, zone names and devices, from the worker's projection of the registry. On Redis Cluster that lies on another node, so
+ * Rules, named places, zones and devices, from the worker's projection of the registry. On Redis Cluster that lies on another node, so
  * no read rejects: a message with less detail is better than none.
  */
 export class RegistryView {
   rules: ReadonlyMap<string, ProjectedRule> = new Map();
   /** By rule id. Replaced only when a mute changes. */
   mutes: ReadonlyMap<string, readonly Mute[]> = new Map();
+  places: readonly NamedPlace[] = [];
   readonly #redis: Redis;
   readonly #log: Logger;
   #isFailing = false;
   readonly #zoneNames = new Map<string, string | undefined>();
+  readonly #zoneShapes = new Map<string, ZoneShape>();
   #version: string | null = null;
 
   constructor(redis: Redis, log: Logger) {
@@ -44,7 +54,11 @@ export class RegistryView {
     const [announced, completed] = await this.#redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion);
     const version = `${announced}/${completed}`;
     if (announced === null || version === this.#version) return;
-    const projected = [...(await readRuleRecords(this.#redis))];
+    const [[...projected], places] = await Promise.all([
+      readRuleRecords(this.#redis),
+      this.#orElse(readNamedPlaces(this.#redis), this.places),
+    ]);
+    this.places = places;
     this.rules = new Map(projected.map(([id, json]) => [id, this.#parse(id, json)]));
     const mutes = [...this.rules].flatMap(([id, { definition }]) => {
       const muted = mutesSchema.safeParse(definition);
@@ -52,6 +66,7 @@ export class RegistryView {
     });
     if (JSON.stringify(mutes) !== JSON.stringify([...this.mutes])) this.mutes = new Map(mutes);
     this.#zoneNames.clear();
+    this.#zoneShapes.clear();
     this.#version = version;
   }
 
@@ -66,6 +81,21 @@ export class RegistryView {
     for (const [index, json] of records.entries())
       this.#zoneNames.set(unknown[index] ?? '', parseZoneRecord(json)?.name);
     return new Map(ids.map((id) => [id, this.#zoneNames.get(id)]));
+  }
+
+  /** Without the zones that do not exist or cannot be read. */
+  async readZoneShapes(ids: readonly string[]): Promise<ReadonlyMap<string, ZoneShape>> {
+    const shapes = new Map([...new Set(ids)].map((id) => [id, this.#zoneShapes.get(id)]));
+    const load = async (id: string): Promise<void> => {
+      const zone = parseZoneRecord(await this.#redis.hget(redisKeys.zones, id));
+      if (zone === undefined) return;
+      // Not validated again: PostGIS wrote it, and a large shape would delay the warning.
+      const shape = { name: zone.name, outline: new ZoneOutline(zone.area as ZoneArea) };
+      shapes.set(id, shape);
+      this.#zoneShapes.set(id, shape);
+    };
+    await Promise.all([...shapes].flatMap(([id, shape]) => (shape ? [] : [this.#orElse(load(id), undefined)])));
+    return new Map([...shapes].flatMap(([id, shape]) => (shape ? [[id, shape] as const] : [])));
   }
 
   async #orElse<T>(reading: Promise<T>, fallback: T): Promise<T> {

@@ -5,7 +5,6 @@ import { compareCursors, FIRST_CURSOR, parseCursor } from '../../../contracts/cu
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { fieldOf } from '../../../contracts/stream-fields.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
-import { strongWithinM } from '../../../core/notifications/strong-shaking.ts';
 import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -13,7 +12,7 @@ import { readStreams } from '../../../platform/redis/read-streams.ts';
 import type { Directory } from '../directory/directory.ts';
 import type { RegistryView } from '../directory/registry-view.ts';
 import type { SendResult } from '../send-job.ts';
-import type { Dispatcher, LocatedChange } from './dispatcher.ts';
+import type { Dispatcher, ClassifiedChange } from './dispatcher.ts';
 
 const READ_COUNT = 500;
 
@@ -92,7 +91,7 @@ export class AlertFeed {
       .filter(
         ({ kind, alert_id: id }) => kind === 'raised' || kind === 'updated' || this.#dispatcher.logs.findAlert(id),
       );
-    for (const located of await this.locate(transitions)) this.#dispatcher.import([located], Date.now());
+    for (const transition of transitions) this.#dispatcher.import([this.classify(transition)], Date.now());
   }
 
   /** Catches up, then ends the tracked alerts that are active although the alert log has lost them. */
@@ -118,30 +117,10 @@ export class AlertFeed {
     }
   }
 
-  /** Adds the area of expected strong shaking to each transition of a real earthquake. */
-  async locate(changes: readonly AlertChange[]): Promise<readonly LocatedChange[]> {
-    const { registry } = this.#context;
-    const candidates = changes.filter(
-      ({ status, actor, evidence }) => status === 'Actual' && actor === 'detection' && evidence.origin !== undefined,
-    );
-    if (candidates.length === 0) return changes.map((change) => ({ change }));
-    const ids = candidates.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
-    const devices = await registry.readDevices(ids);
-    return changes.map((change) => {
-      const { origin, readings } = change.evidence;
-      const isLive = change.kind === 'raised' || change.kind === 'updated';
-      if (origin === undefined || !isLive || !candidates.includes(change)) return { change };
-      if (!isEarthquake(change, registry.rules.get(change.rule)?.rule)) return { change };
-      const felt = readings.flatMap(({ device, value: peak }) => {
-        const position = devices.get(device)?.position;
-        return position ? [{ position, peak }] : [];
-      });
-      const radiusM = strongWithinM(origin, origin.depth_m, felt);
-      return {
-        change,
-        warnedArea: radiusM === 0 ? undefined : { centre: { lat: origin.lat, lon: origin.lon }, radiusM },
-      };
-    });
+  classify(change: AlertChange): ClassifiedChange {
+    const { kind, status, actor, rule } = change;
+    const isLive = (kind === 'raised' || kind === 'updated') && status === 'Actual' && actor === 'detection';
+    return { change, isPublic: isLive && isEarthquake(change, this.#context.registry.rules.get(rule)?.rule) };
   }
 
   async #applyTransitions(
@@ -154,14 +133,14 @@ export class AlertFeed {
       return transition === undefined ? [] : [{ id, transition }];
     });
     if (readable.length > 0) await Promise.all([this.#context.directory.refresh(), this.#context.registry.refresh()]);
-    const located = await this.locate(readable.map(({ transition }) => transition));
     const nowMs = Date.now();
-    for (const [index, each] of located.entries()) {
+    for (const { id: entryId, transition } of readable) {
       // Another read may have applied it meanwhile.
-      if (!isAfter(readable[index]?.id ?? '', this.cursor)) continue;
-      const { alert_id: id, decided_us: decidedUs } = each.change;
+      if (!isAfter(entryId, this.cursor)) continue;
+      const { alert_id: id, decided_us: decidedUs } = transition;
       const isOld = decidedUs / 1000 < nowMs - TOLD_WITHIN_MS;
-      if (!isOld || this.#dispatcher.logs.findAlert(id) !== undefined) this.#dispatcher.receive(each, nowMs);
+      if (!isOld || this.#dispatcher.logs.findAlert(id) !== undefined)
+        this.#dispatcher.receive(this.classify(transition), nowMs);
     }
     const last = entries.at(-1)?.id;
     if (last !== undefined && isAfter(last, this.cursor)) this.cursor = last;

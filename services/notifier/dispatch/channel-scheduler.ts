@@ -1,9 +1,9 @@
 import { PRIORITY, type Priority } from '../../../core/notifications/choose-sends.ts';
 import type { ChannelLimits } from '../channels/channel-type.ts';
+import { DeadlineQueue, type Queued } from './deadline-queue.ts';
 
 /** A message that waits for its channel. */
-export interface Ready {
-  readonly id: string;
+export interface Ready extends Queued {
   readonly channel: string;
   readonly priority: Priority;
   readonly isRetry: boolean;
@@ -20,9 +20,9 @@ export interface ChannelState extends ChannelLimits {
   readonly pausedUntilMs: number;
 }
 
-interface Lane<T> {
-  /** By priority, each in order of arrival. */
-  readonly queues: readonly Map<string, T>[];
+interface Lane<T extends Ready> {
+  /** By priority. */
+  readonly queues: readonly DeadlineQueue<T>[];
   inFlight: number;
   /** Start times within the rate limit's window, oldest first. */
   starts: number[];
@@ -38,7 +38,7 @@ export class ChannelScheduler<T extends Ready> {
   /** A message that is already waiting keeps its place. */
   put(ready: T): void {
     for (const [priority, queue] of this.#laneOf(ready.channel).queues.entries()) {
-      if (priority === ready.priority) queue.set(ready.id, ready);
+      if (priority === ready.priority) queue.put(ready);
       else queue.delete(ready.id);
     }
   }
@@ -71,13 +71,13 @@ export class ChannelScheduler<T extends Ready> {
       const state = stateOf(channel);
       lane.starts = lane.starts.filter((startMs) => startMs > nowMs - (state.rate?.seconds ?? 0) * 1000);
       for (const queue of lane.queues) {
-        for (const ready of queue.values()) {
+        for (const ready of queue.inOrder(nowMs)) {
           const openMs = openAtMs(lane, state, ready.priority);
           const startMs = Math.max(openMs, heldUntilMs(state, ready));
           if (startMs > nowMs) wakeMs = Math.min(wakeMs, startMs);
           if (openMs > nowMs) break;
           if (startMs > nowMs || !isCurrent(ready)) continue;
-          const message: [T, ...T[]] = [ready, ...othersOfGroup(lane, ready).filter(isCurrent)];
+          const message: [T, ...T[]] = [ready, ...othersOfGroup(lane, ready, nowMs).filter(isCurrent)];
           for (const each of message) this.remove(each);
           lane.inFlight += 1;
           if (state.rate !== undefined) lane.starts.push(nowMs);
@@ -90,7 +90,7 @@ export class ChannelScheduler<T extends Ready> {
 
   #laneOf(channel: string): Lane<T> {
     const lane = this.#lanes.get(channel) ?? {
-      queues: Object.values(PRIORITY).map(() => new Map<string, T>()),
+      queues: Object.values(PRIORITY).map(() => new DeadlineQueue<T>()),
       inFlight: 0,
       starts: [],
     };
@@ -117,7 +117,7 @@ function openAtMs(
 const heldUntilMs = ({ retryNotBeforeMs, pausedUntilMs }: ChannelState, { priority, isRetry }: Ready): number =>
   isRetry ? Math.max(retryNotBeforeMs, pausedUntilMs) : priority === PRIORITY.urgent ? 0 : pausedUntilMs;
 
-const othersOfGroup = <T extends Ready>({ queues }: Lane<T>, { id, group }: T): readonly T[] =>
+const othersOfGroup = <T extends Ready>({ queues }: Lane<T>, { id, group }: T, nowMs: number): readonly T[] =>
   group === undefined
     ? []
-    : queues.flatMap((queue) => [...queue.values()]).filter((each) => each.group === group && each.id !== id);
+    : queues.flatMap((queue) => [...queue.inOrder(nowMs)]).filter((each) => each.group === group && each.id !== id);

@@ -74,16 +74,14 @@ export class DatabaseSync {
     const { database, directory } = this.#context;
     for (let start = 0; start < ids.length; start += IMPORT_AT_ONCE) {
       const histories = await readHistories(database, ids.slice(start, start + IMPORT_AT_ONCE), directory.routes);
-      const located = await Promise.all(
-        // An ended earthquake warns no new subscriber.
-        histories.map(async ({ changes, isActive }) =>
-          isActive ? await this.#feed.locate(changes) : changes.map((change) => ({ change })),
-        ),
+      // An ended earthquake warns no new subscriber.
+      const classified = histories.map(({ changes, isActive }) =>
+        changes.map((change) => (isActive ? this.#feed.classify(change) : { change })),
       );
       await this.#feed.whileHeld(async () => {
         // PostgreSQL can be ahead of the reader, and the stream decides the order of alerts.
         await this.#feed.catchUp();
-        for (const changes of located) this.#dispatcher.import(changes, Date.now());
+        for (const changes of classified) this.#dispatcher.import(changes, Date.now());
         for (const history of histories) this.#dispatcher.merge(history, Date.now());
         await this.#feed.endOrphans();
       });

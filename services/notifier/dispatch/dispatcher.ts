@@ -26,10 +26,10 @@ export interface DispatcherContext extends RoutingSources {
   readonly log: Logger;
 }
 
-/** A transition, with the area that it warns if it is a public earthquake. */
-export interface LocatedChange {
+export interface ClassifiedChange {
   readonly change: AlertChange;
-  readonly warnedArea?: TrackedAlert['warnedArea'];
+  /** It reports a real, active earthquake. */
+  readonly isPublic?: boolean | undefined;
 }
 
 const MAX_MESSAGES_IN_JOB = 100;
@@ -83,7 +83,7 @@ export class Dispatcher {
   }
 
   /** Applies stored transitions of one alert, oldest first. They may begin before, or end after, what is known of it. */
-  import(history: readonly LocatedChange[], nowMs: number): void {
+  import(history: readonly ClassifiedChange[], nowMs: number): void {
     const known = this.logs.findAlert(history[0]?.change.alert_id ?? '');
     const whole =
       known &&
@@ -96,13 +96,13 @@ export class Dispatcher {
   }
 
   /** Applies a transition from the stream. A real alert also ends drills. */
-  receive(located: LocatedChange, nowMs: number): void {
-    const { alert_id: id, rule, subject, kind, status, severity, decided_us: decidedUs } = located.change;
+  receive(classified: ClassifiedChange, nowMs: number): void {
+    const { alert_id: id, rule, subject, kind, status, severity, decided_us: decidedUs } = classified.change;
     if (kind === 'raised' && status === 'Actual' && isAtLeast(severity, 'Moderate')) {
       this.changes.realAlerts.push({ id, atMs: decidedUs / 1000 });
     }
     const known = this.logs.findAlert(id);
-    const alert = fold(known, located);
+    const alert = fold(known, classified);
     if (alert === known) return;
     // The stream decides which alert is the newest, whatever the clock said.
     const order = known?.order ?? Math.max(alert.order, (this.logs.lastOf(rule, subject)?.order ?? 0) + 1);
@@ -191,9 +191,9 @@ export class Dispatcher {
   }
 }
 
-function fold(before: TrackedAlert | undefined, { change, warnedArea }: LocatedChange): TrackedAlert {
+function fold(before: TrackedAlert | undefined, { change, isPublic }: ClassifiedChange): TrackedAlert {
   const after = trackChange(before, change);
-  return after === before || warnedArea === undefined ? after : { ...after, warnedArea };
+  return after === before || isPublic !== true ? after : { ...after, isPublic };
 }
 
 function mergeDelivery(own: Delivery, stored: Delivery, nowMs: number): Delivery {

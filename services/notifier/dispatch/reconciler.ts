@@ -115,7 +115,7 @@ export class Reconciler {
 
   #partitionsOf(series: Series): readonly Partition[] {
     const { logs, directory } = this.#context;
-    const isPublic = series.alerts.some(({ warnedArea }) => warnedArea !== undefined);
+    const isPublic = series.alerts.some((alert) => alert.isPublic === true);
     const names = new Set([ROUTES, ...series.partitions.keys(), ...(isPublic ? directory.subscribers.keys() : [])]);
     return [...names].map((name) => logs.partition(series, name));
   }
@@ -167,5 +167,7 @@ export class Reconciler {
 function toReady(partition: Partition, send: Send): ReadyAlert {
   const { id, channel, attempts, purpose, route, recipient, addresses } = send.delivery;
   const group = purpose === 'summary' ? JSON.stringify([route, recipient, addresses]) : undefined;
-  return { id, channel, priority: send.priority, isRetry: attempts > 0, group, partition, send };
+  const { priority, deadlineMs, reason } = send;
+  const isUpdate = route === null && reason === 'worsened';
+  return { id, channel, priority, deadlineMs, isUpdate, isRetry: attempts > 0, group, partition, send };
 }

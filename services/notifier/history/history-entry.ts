@@ -25,5 +25,5 @@ export interface HistoryEntry {
 /** The fields of a delivery that have no column. They are stored in `deliveries.about`, to rebuild the log from. */
 export type DeliveryDetails = Pick<
   Delivery,
-  'step' | 'status' | 'reason' | 'sentVersion' | 'arrived' | 'isCovered' | 'addresses'
+  'step' | 'status' | 'reason' | 'intensity' | 'sentVersion' | 'arrived' | 'isCovered' | 'addresses'
 >;

@@ -98,8 +98,8 @@ async function writeChannel(database: Pool, { id, version, failure }: HistoryEnt
 function toRow(delivery: Delivery, createdMs: number): object {
   const { id, purpose, alert, version, kind, severity, route, channel, recipient, state, note, attempts, fallbacks } =
     delivery;
-  const { step, status, reason, sentVersion, arrived, isCovered, addresses, dueMs, retryMs = 0 } = delivery;
-  const about: DeliveryDetails = { step, status, reason, sentVersion, arrived, isCovered, addresses };
+  const { step, status, reason, intensity, sentVersion, arrived, isCovered, addresses, dueMs, retryMs = 0 } = delivery;
+  const about: DeliveryDetails = { step, status, reason, intensity, sentVersion, arrived, isCovered, addresses };
   return {
     ...{
       id,

@@ -1,12 +1,5 @@
-import type { Alert } from '../../../contracts/api/alerts.ts';
 import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
-import type { Vote } from './draw-map.ts';
-
-export interface MapRequest {
-  readonly wave: NonNullable<Alert['wave']>;
-  /** The stations to draw; none on a public map. */
-  readonly votes: readonly Vote[];
-}
+import type { MapRequest } from './map-request.ts';
 
 interface CachedMap {
   png: Buffer | undefined;

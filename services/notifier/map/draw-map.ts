@@ -1,17 +1,11 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import type { Alert } from '../../../contracts/api/alerts.ts';
 import { findTownsAround } from '../../../control/places/gazetteer.ts';
 import { placeLabels, type Box, type Label } from '../../../core/geo/place-labels.ts';
-import { wrapLongitude, type Position } from '../../../core/geo/position.ts';
+import { distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
+import type { Place } from '../../../core/places/place.ts';
+import { romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { landWithin } from './land.ts';
-
-/** A triggered station. */
-export interface Vote {
-  readonly name: string;
-  readonly position: Position;
-  /** 1 for the first to trigger. */
-  readonly order: number;
-}
+import { ringClasses, ringRadiusM, type MapRequest, type Vote } from './map-request.ts';
 
 /** Twice as large as it is shown. */
 const MAP_SIZE = { width: 1040, height: 520 };
@@ -19,48 +13,52 @@ const INK = '#b02a05';
 const LAND = '#f7f8f4';
 const WATER = '#e2e9f0';
 const COAST = '#9aabba';
-/** Strong shaking as the mail is sent, and half a minute and a minute later, seconds from the beginning. */
-const RINGS_S = [30, 60, 90];
-const AROUND_M = 400_000;
+/** By intensity class, from III. */
+const FILLS = ['#fdf0b4', '#fcdc7e', '#fbbc55', '#f68f3c', '#e85d2a', '#c9301c', '#9c1420', '#640c24'];
+const FILL_OPACITY = 0.6;
+/** Shown around the centre at least. */
+const MIN_AROUND_M = 60_000;
+const RING_POINTS = 72;
 const MOST_TOWNS = 5;
 const EARTH_M = 40_075_017;
-const EDGE_PX = 70;
+const EDGE_PX = 24;
+const TOWN_SPACING_PX = 70;
+const LEGEND = { left: 16, width: 108, row: 34 };
 const VOTE_PX = 19;
 /** At a size of 24. */
 const LETTER_PX = 13;
 /** The fonts have these alone. */
 const READABLE = /^[\u0020-\u024f\u2010-\u2026]+$/;
 
-type Wave = NonNullable<Alert['wave']>;
 interface Point {
   readonly x: number;
   readonly y: number;
 }
 
-/** Where it began, who felt it first and how far strong shaking has come, as SVG. */
-export function drawMap(wave: Wave, votes: readonly Vote[]): string {
-  const [lon, lat] = wave.origin.coordinates;
-  const origin = { lat, lon };
-  const view = new View(origin, [origin, ...votes.map(({ position }) => position)], wave.slow_m_s * (RINGS_S[1] ?? 0));
-  const towns = findTownsAround([origin], AROUND_M)
-    .filter(({ position, name }) => READABLE.test(name) && view.shows(position))
-    .slice(0, MOST_TOWNS);
-  const at = view.place(origin);
-  const rings = RINGS_S.map((seconds, index) => {
-    const radius = view.lengthOf(Math.sqrt(Math.max(0, (wave.slow_m_s * seconds) ** 2 - wave.depth_m ** 2)), lat);
-    const look =
-      index === 0 ? html`fill="url(#wave)" stroke-width="4"` : html`fill="none" stroke-width="2" stroke-opacity="0.5"`;
-    return html`<circle cx="${at.x}" cy="${at.y}" r="${radius.toFixed(1)}" stroke="${INK}" ${look} />`;
+/** The rings of expected intensity, the epicentre and the triggered stations, as SVG. */
+export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRequest): string {
+  const areas = ringClasses(footprints).map((intensity) => ({
+    intensity,
+    rings: footprints.flatMap((footprint) => {
+      const radiusM = ringRadiusM(footprint, intensity);
+      return radiusM > 0 ? [{ centre: footprint, radiusM }] : [];
+    }),
+  }));
+  const reachM = areas.flatMap(({ rings }) => rings.map((ring) => distanceM(centre, ring.centre) + ring.radiusM));
+  const aroundM = Math.max(MIN_AROUND_M, ...reachM);
+  const view = new View(centre, [centre, ...votes.map(({ position }) => position)], aroundM);
+  const towns = spreadOut(view, [...named, ...findTownsAround([centre], aroundM)]);
+  const toPath = (corners: readonly Position[]): string =>
+    `M${corners
+      .map((corner) => view.place(corner))
+      .map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`)
+      .join('L')}Z`;
+  const fills = areas.map(({ intensity, rings }) => {
+    const path = rings.map((ring) => toPath(circleAround(ring.centre, ring.radiusM))).join('');
+    return html`<path d="${path}" fill="${fillOf(intensity)}" />`;
   });
-  const land = landWithin(view.bounds).map(
-    (ring) =>
-      `M${ring
-        .map(([east, north]) => {
-          const { x, y } = view.place({ lat: north, lon: east });
-          return `${x.toFixed(1)} ${y.toFixed(1)}`;
-        })
-        .join('L')}Z`,
-  );
+  const land = landWithin(view.bounds).map((ring) => toPath(ring.map(([lon, lat]) => ({ lat, lon }))));
+  const at = isEpicentre ? view.place(centre) : undefined;
   const { width, height } = MAP_SIZE;
   return html`<svg
     xmlns="http://www.w3.org/2000/svg"
@@ -69,27 +67,73 @@ export function drawMap(wave: Wave, votes: readonly Vote[]): string {
     font-family="Inter"
     font-size="24"
   >
-    <defs>
-      <radialGradient id="wave">
-        <stop offset="0.3" stop-color="${INK}" stop-opacity="0.03" />
-        <stop offset="1" stop-color="${INK}" stop-opacity="0.22" />
-      </radialGradient>
-    </defs>
     <rect width="${width}" height="${height}" fill="${WATER}" />
     <path d="${land.join('')}" fill="${LAND}" stroke="${COAST}" stroke-width="2" />
-    ${rings} ${drawPoints(view, { at, towns, votes })}
+    <g opacity="${FILL_OPACITY}">${fills}</g>
+    ${drawPoints(view, { at, towns, votes })} ${drawLegend(areas.map(({ intensity }) => intensity))}
   </svg>`.text;
 }
 
+const fillOf = (intensity: number): string => FILLS[intensity - WARNING_INTENSITY] ?? INK;
+
+/** A circle on the globe, which is no circle on the map. */
+function circleAround({ lat, lon }: Position, radiusM: number): readonly Position[] {
+  const [arc, from] = [(radiusM / EARTH_M) * 2 * Math.PI, (lat * Math.PI) / 180];
+  return Array.from({ length: RING_POINTS }, (_, index) => {
+    const bearing = (index / RING_POINTS) * 2 * Math.PI;
+    const sine = Math.sin(from) * Math.cos(arc) + Math.cos(from) * Math.sin(arc) * Math.cos(bearing);
+    const east = Math.atan2(Math.sin(bearing) * Math.sin(arc) * Math.cos(from), Math.cos(arc) - Math.sin(from) * sine);
+    return { lat: (Math.asin(sine) * 180) / Math.PI, lon: lon + (east * 180) / Math.PI };
+  });
+}
+
+/** The first places that are in view and far enough apart to be labelled. */
+function spreadOut(view: View, places: readonly Place[]): readonly Place[] {
+  const chosen: Place[] = [];
+  for (const place of places) {
+    if (chosen.length === MOST_TOWNS) break;
+    const { x, y } = view.place(place.position);
+    const isApart = ({ position }: Place): boolean => {
+      const other = view.place(position);
+      return Math.hypot(other.x - x, other.y - y) >= TOWN_SPACING_PX;
+    };
+    if (READABLE.test(place.name) && view.shows(place.position) && chosen.every(isApart)) chosen.push(place);
+  }
+  return chosen;
+}
+
+/** Numerals only, so that all languages share a map. The email's caption names them. */
+function drawLegend(classes: readonly number[]): readonly Html[] {
+  if (classes.length === 0) return [];
+  const { left, width, row } = LEGEND;
+  const height = classes.length * row + 14;
+  const top = MAP_SIZE.height - left - height;
+  return [
+    html`<rect x="${left}" y="${top}" width="${width}" height="${height}" rx="8" fill="#ffffff" />`,
+    ...classes.toReversed().map((intensity, index) => {
+      const y = top + 10 + index * row;
+      return html`<rect
+          x="${left + 10}"
+          y="${y}"
+          width="28"
+          height="28"
+          fill="${fillOf(intensity)}"
+          opacity="${FILL_OPACITY}"
+        />
+        <text x="${left + 48}" y="${y + 23}" font-weight="600" fill="#12161a">${romanNumeral(intensity)}</text>`;
+    }),
+  ];
+}
+
 interface Points {
-  /** The origin. */
-  readonly at: Point;
+  /** The epicentre. */
+  readonly at: Point | undefined;
   readonly towns: readonly { readonly name: string; readonly position: Position }[];
   readonly votes: readonly Vote[];
 }
 
 function drawPoints(view: View, { at, towns, votes }: Points): readonly Html[] {
-  const taken: Box[] = [boxAround(at, 20)];
+  const taken: Box[] = at ? [boxAround(at, 20)] : [];
   const labels: Label[] = [];
   const marks: Html[] = [];
   // Where two are next to each other the earlier one lies above.
@@ -115,13 +159,17 @@ function drawPoints(view: View, { at, towns, votes }: Points): readonly Html[] {
   const size = { width: MAP_SIZE.width / 2, height: MAP_SIZE.height / 2 };
   const placed = placeLabels(labels, taken, size, (text) => (text.length * LETTER_PX) / 2);
   return [
-    html`<path
-      d="M${at.x - 15} ${at.y - 15}l30 30m0 -30l-30 30"
-      stroke="${INK}"
-      stroke-width="7"
-      stroke-linecap="round"
-    />`,
     ...marks,
+    ...(at
+      ? [
+          html`<path
+            d="M${at.x - 13} ${at.y - 13}l26 26m0 -26l-26 26"
+            stroke="#12161a"
+            stroke-width="6"
+            stroke-linecap="round"
+          />`,
+        ]
+      : []),
     ...placed.map(({ label: { id }, lines: [text = ''], anchor, x, y }) => {
       const look = id.startsWith('vote ')
         ? html`font-weight="600" fill="#12161a"`
@@ -184,9 +232,5 @@ class View {
   shows(position: Position): boolean {
     const { x, y } = this.place(position);
     return x > 20 && y > 20 && x < MAP_SIZE.width - 20 && y < MAP_SIZE.height - 20;
-  }
-
-  lengthOf(metres: number, lat: number): number {
-    return (metres / EARTH_M / Math.cos((lat * Math.PI) / 180)) * this.#scale;
   }
 }

@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
-import type { MapRequest } from './alert-maps.ts';
+import type { MapRequest } from './map-request.ts';
 
 /** Renders maps in one worker thread, which starts with the first request. */
 export class MapRenderer {

@@ -1,7 +1,7 @@
-import type { MapRequest } from './alert-maps.ts';
+import type { MapRequest } from './map-request.ts';
 import { drawMap } from './draw-map.ts';
 import { paint } from './paint.ts';
 
-export default async function render({ wave, votes }: MapRequest): Promise<Uint8Array> {
-  return await paint(drawMap(wave, votes));
+export default async function render(request: MapRequest): Promise<Uint8Array> {
+  return await paint(drawMap(request));
 }

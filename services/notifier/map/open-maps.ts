@@ -3,7 +3,8 @@ import type { ServiceContext } from '../../../platform/lifecycle/run-service.ts'
 import type { NotifierConfig } from '../config.ts';
 import type { Directory } from '../directory/directory.ts';
 import type { RegistryView } from '../directory/registry-view.ts';
-import { AlertMaps, type MapRequest } from './alert-maps.ts';
+import { AlertMaps } from './alert-maps.ts';
+import type { MapRequest } from './map-request.ts';
 import { MapRenderer } from './map-renderer.ts';
 
 interface MapsContext extends Pick<ServiceContext<NotifierConfig>, 'config' | 'log' | 'resources'> {
@@ -14,14 +15,10 @@ interface MapsContext extends Pick<ServiceContext<NotifierConfig>, 'config' | 'l
 const CHECK_NEED_EVERY_MS = 5000;
 /** Has a coast, towns and a label, so that it loads everything that a real map needs. */
 const WARM_UP: MapRequest = {
-  wave: {
-    origin: { type: 'Point', coordinates: [-98.4, 16.4] },
-    at: new Date(0).toISOString(),
-    depth_m: 10_000,
-    error_m: 0,
-    fast_m_s: 6000,
-    slow_m_s: 3500,
-  },
+  centre: { lat: 16.4, lon: -98.4 },
+  isEpicentre: true,
+  footprints: [{ lat: 16.4, lon: -98.4, rings: [{ intensity: 3, radius_m: 200_000 }] }],
+  named: [],
   votes: [{ name: 'Warm-up', position: { lat: 16.7, lon: -98.4 }, order: 1 }],
 };
 

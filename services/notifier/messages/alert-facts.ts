@@ -1,6 +1,5 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Evidence, Severity } from '../../../core/alerts/alert.ts';
-import type { Position } from '../../../core/geo/position.ts';
 import type { EndCause } from '../../../core/notifications/tracked-alert.ts';
 
 /** The evidence of a single-device alert. */
@@ -14,6 +13,30 @@ export interface Measurement {
   /** The rule's comparison; undefined once the rule is deleted. */
   readonly when: 'above' | 'below' | 'beyond' | 'inside' | 'outside' | undefined;
   readonly zoneName: string | undefined;
+}
+
+/** A place that a message about an earthquake mentions. */
+export interface ReachedPlace {
+  /** Undefined for a subscriber's location outside any town. */
+  readonly name: string | undefined;
+  readonly isOwn: boolean;
+  /** MMI by the current estimate; undefined without one. */
+  readonly intensity: number | undefined;
+  /** Of the S wave, Unix milliseconds; undefined without an origin. */
+  readonly arrivalMs: number | undefined;
+}
+
+export interface EarthquakeFacts {
+  /** By the platform's clock, which devices cannot skew. */
+  readonly raisedMs: number;
+  readonly magnitude: number | undefined;
+  /** It has, or is about to get, an estimate of shaking. */
+  readonly isEstimated: boolean;
+  readonly isLocated: boolean;
+  /** When the S wave reaches the edge of the warned area, Unix milliseconds; undefined if that is unknown. */
+  readonly lastArrivalMs: number | undefined;
+  /** The recipient's own first. */
+  readonly places: readonly ReachedPlace[];
 }
 
 export interface AlertEnd {
@@ -32,8 +55,6 @@ export interface AlertFacts {
   /** The current one; for an ended alert, the one at its peak severity. */
   readonly measurement: Measurement | undefined;
   readonly instruction: string | undefined;
-  /** Undefined for other alerts. `raisedMs` is by the platform's clock, which devices cannot skew. */
-  readonly earthquake: { readonly raisedMs: number; readonly strongWithinM: number } | undefined;
-  /** A subscriber's own location. */
-  readonly home?: Position | undefined;
+  /** Undefined for other alerts. */
+  readonly earthquake: EarthquakeFacts | undefined;
 }

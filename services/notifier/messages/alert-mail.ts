@@ -1,7 +1,9 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import { arrivalHead, type AlertNews } from './alert-news.ts';
+import { writeBody, type AlertNews } from './alert-news.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
+import { describeLevels, describeShaking } from './describe-shaking.ts';
 import { titleOf } from './describe-state.ts';
+import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatTime, joinPresent } from './format.ts';
 import {
   button,
@@ -29,6 +31,13 @@ export interface WrittenMail {
   readonly html: string;
 }
 
+export interface AttachedMap {
+  /** Its Content-ID. */
+  readonly id: string;
+  /** The intensity classes that it has rings for. */
+  readonly classes: readonly number[];
+}
+
 export interface MailFrame {
   readonly language: Language;
   readonly timeZone: string;
@@ -37,13 +46,13 @@ export interface MailFrame {
   readonly reason: string;
   /** Unsubscribe link, if there is one. */
   readonly leaveUrl: string | undefined;
-  /** Content-ID of the attached map. */
-  readonly mapId?: string | undefined;
+  readonly map?: AttachedMap | undefined;
 }
 
-/** Arrival times are clock times, not a countdown: an email may be read late. */
+/** Countdowns count from `sentMs`, and have the clock time beside them: an email may be read late. */
 export function writeAlertMail(news: AlertNews, frame: MailFrame): WrittenMail {
-  return { subject: writeSubject(news, frame.language), text: writeText(news, frame), html: writeHtml(news, frame) };
+  const timed = news.isWarning ? { ...news, text: writeBody(news, { ...frame, withClock: true }) } : news;
+  return { subject: writeSubject(news, frame.language), text: writeText(timed, frame), html: writeHtml(timed, frame) };
 }
 
 function writeSubject({ alert, title, severity, reason }: AlertNews, language: Language): string {
@@ -74,11 +83,15 @@ function writeText(news: AlertNews, { language, timeZone, sentMs, reason, leaveU
 }
 
 function writeHtml(news: AlertNews, frame: MailFrame): string {
-  const { language, timeZone, sentMs, reason, leaveUrl, mapId } = frame;
+  const { language, timeZone, sentMs, reason, leaveUrl, map } = frame;
   const texts = TEXTS[language];
-  const { title, proof, remark, course, instruction, url, canTake } = news;
-  const facts = [remark, course, proof].flatMap((text) => (text === undefined ? [] : paragraph(text)));
+  const { title, proof, remark, course, instruction, url, canTake, earthquake, isWarning, disclaimer } = news;
+  const [headline, ...places] = earthquake ? describeShaking(earthquake, isWarning, { ...frame, withClock: true }) : [];
+  const paragraphs = (...all: readonly (string | undefined)[]) => all.flatMap((text) => (text ? paragraph(text) : []));
   const action = instruction ? [emphasis(instruction)] : [];
+  const body = isWarning
+    ? [...action, emphasis(headline ?? ''), ...paragraphs(remark, ...places, proof)]
+    : [...paragraphs(remark, headline, ...places, course, proof), ...action];
   return mailPage({
     language,
     title,
@@ -86,31 +99,29 @@ function writeHtml(news: AlertNews, frame: MailFrame): string {
     rows: [
       band(news, language),
       html`<tr>
-        <td style="padding:20px 20px 0">
-          ${heading(title)}${news.isWarning ? [...action, ...facts] : [...facts, ...action]}
-        </td>
+        <td style="padding:20px 20px 0">${heading(title)}${body}</td>
       </tr>`,
-      ...arrivals(news, frame),
       buttons([
         ...(canTake ? [button(texts.acknowledge, `${url}#take`, true)] : []),
         button(texts.details, url, !canTake),
       ]),
-      ...(mapId === undefined
+      ...(map === undefined
         ? []
         : [
             html`<tr>
               <td style="padding:20px 20px 0">
                 <img
-                  src="cid:${mapId}"
+                  src="cid:${map.id}"
                   width="520"
-                  alt="${texts.mapAlt}"
+                  alt="${EARTHQUAKE_TEXTS[language].mapAlt}"
                   style="display:block;width:100%;max-width:520px;height:auto;border:0"
                 />
-                ${paragraph(texts.mapCaption)}
+                ${paragraph(captionOf(map, news, language))}
               </td>
             </tr>`,
           ]),
       footer([
+        ...(disclaimer === undefined ? [] : [html`${disclaimer}`]),
         html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${texts.later}`,
         html`${reason} ${leaveUrl === undefined ? undefined : link(texts.stop, leaveUrl)}`,
         ...placeCredit(namesPlaces(news), language).html,
@@ -139,37 +150,8 @@ function band(news: AlertNews, language: Language): Html {
   </tr>`;
 }
 
-function arrivals(news: AlertNews, { timeZone, language }: MailFrame): readonly Html[] {
-  const { places, alert } = news;
-  if (places.length === 0) return [];
-  const { ink } = inkOf(alert.status, alert.severity);
-  const cell = html`padding:8px 0;border-top:1px solid #dde1e5;${FONT}font-size:15px;line-height:20px`;
-  const rows = places.map(
-    ({ name, atMs }) =>
-      html`<tr>
-        <td class="t1 rule" style="${cell};color:#12161a">${name}</td>
-        <td align="right" class="ink rule" style="${cell};color:${ink};font-weight:600">
-          ${formatTime(atMs, timeZone, language, false)}
-        </td>
-      </tr>`,
-  );
-  return [
-    html`<tr>
-      <td style="padding:16px 20px 0">
-        <table width="100%" cellpadding="0" cellspacing="0" border="0" style="border-collapse:collapse">
-          <tr>
-            <th
-              colspan="2"
-              align="left"
-              class="t2"
-              style="padding:0 0 6px;color:#5a6570;${FONT}font-size:13px;line-height:18px;font-weight:500"
-            >
-              ${arrivalHead(news, { timeZone, language })}
-            </th>
-          </tr>
-          ${rows}
-        </table>
-      </td>
-    </tr>`,
-  ];
+function captionOf({ classes }: AttachedMap, { earthquake }: AlertNews, language: Language): string {
+  const texts = EARTHQUAKE_TEXTS[language];
+  const rings = classes.length > 0 ? texts.mapRings(describeLevels(classes, language)) : undefined;
+  return joinPresent([rings, earthquake?.isLocated === true ? texts.mapEpicentre : undefined], ' ');
 }

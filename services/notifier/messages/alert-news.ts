@@ -1,13 +1,15 @@
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import type { SendReason } from '../../../core/notifications/delivery.ts';
-import type { AlertFacts } from './alert-facts.ts';
+import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import type { AlertFacts, EarthquakeFacts } from './alert-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeMeasurement, describeQuorum, describeRecovery } from './describe-evidence.ts';
+import { describeShaking, SHAKING_LASTS_MS, type Timing } from './describe-shaking.ts';
 import { describeCourse, describeEnd, describeReason, outcomeOf, titleOf } from './describe-state.ts';
-import { formatDuration, formatMoment, formatTime, joinPresent, withoutControls, zoneName } from './format.ts';
+import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
+import { formatDuration, formatMoment, joinPresent, withoutControls } from './format.ts';
 import type { Locale } from './format.ts';
 import { warningOf } from './notice.ts';
-import { findReachedPlaces, type ReachedPlace } from './reached-places.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { TEXTS } from './texts.ts';
 import { urgencyOf, type Urgency } from './urgency.ts';
@@ -38,7 +40,10 @@ export interface AlertNews {
   readonly began: string;
   /** An active earthquake whose waves may still be travelling: only then are there arrival times and a map. */
   readonly isWarning: boolean;
-  readonly places: readonly ReachedPlace[];
+  /** Undefined for other alerts, and for a false alarm. */
+  readonly earthquake: EarthquakeFacts | undefined;
+  /** Of an earthquake: the last line of `text`, which no channel may cut off. */
+  readonly disclaimer: string | undefined;
   /** The alert's page in the console, or the public page. */
   readonly url: string;
   /** Whether to offer the acknowledge link, `${url}#take`. */
@@ -55,7 +60,7 @@ export interface NewsContext extends Locale {
   readonly lateByMs: number;
 }
 
-/** S waves cross the largest listed area, 400 km, in about two minutes. */
+/** An earthquake is a warning for at least this long, in which S waves travel more than 600 km. */
 const WAVES_TRAVEL_MS = 180_000;
 /** Rule kinds whose evidence is a value, which could be mistaken for the current one after the alert has ended. */
 const VALUE_RULE_KINDS: ReadonlySet<string> = new Set(['threshold', 'rate', 'deviation']);
@@ -64,24 +69,25 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
   const { language, publicUrl, kind, reason, nowMs, lateByMs } = context;
   const { end, earthquake } = facts;
   const texts = ALERT_TEXTS[language];
-  const isPublic = !isFullAlert(alert);
-  const hasPassed = end === undefined && earthquake !== undefined && nowMs - earthquake.raisedMs > WAVES_TRAVEL_MS;
-  const isWarning = end === undefined && earthquake !== undefined && !hasPassed;
+  const earthquakeTexts = EARTHQUAKE_TEXTS[language];
+  const isStale = end === undefined && earthquake !== undefined && nowMs > warningEndsMs(earthquake);
+  const isWarning = end === undefined && earthquake !== undefined && !isStale;
   const outcome = end && outcomeOf(end, reason);
   const began = formatMoment(Date.parse(alert.began_at), context, nowMs);
   const remarks = [
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
-    hasPassed ? texts.shakingPassed : undefined,
+    isStale ? earthquakeTexts.stale(formatDuration(nowMs - earthquake.raisedMs)) : undefined,
     end ? describeEnd(end, reason, language) : describeReason(alert, reason, language),
+    earthquake && end?.cause === 'resolved' ? earthquakeTexts.aftershocks : undefined,
   ];
-  const advice = isWarning ? texts.advice : undefined;
-  const instruction = isPublic ? advice : facts.instruction && withoutControls(facts.instruction);
+  const advice = isWarning && !isSpared(earthquake) ? earthquakeTexts.advice : undefined;
+  const instruction = facts.instruction === undefined ? advice : withoutControls(facts.instruction);
   const content = {
     alert,
     kind,
     reason,
     title: titleOf(alert, outcome && texts.outcomes[outcome], language),
-    urgency: urgencyOf(alert, { isEarthquake: earthquake !== undefined, isStale: hasPassed && lateByMs > 0 }),
+    urgency: urgencyOf(alert, { isEarthquake: earthquake !== undefined, isStale: isStale && lateByMs > 0 }),
     severity: TEXTS[language].severities[alert.severity],
     outcome: outcome && texts.outcomes[outcome],
     remark: joinPresent(remarks, ' ') || undefined,
@@ -90,20 +96,31 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
     instruction: end ? undefined : instruction,
     began,
     isWarning,
-    places:
-      isWarning && alert.wave !== null
-        ? findReachedPlaces(alert.wave, earthquake.strongWithinM, facts.home, language)
-        : [],
-    url: isPublic ? `${publicUrl}/public` : `${publicUrl}/alerts/${alert.id}`,
-    canTake: !isPublic && end === undefined && alert.acknowledged === null,
+    earthquake: end?.cause === 'false-alarm' ? undefined : earthquake,
+    disclaimer: earthquake && earthquakeTexts.disclaimer,
+    url: isFullAlert(alert) ? `${publicUrl}/alerts/${alert.id}` : `${publicUrl}/public`,
+    canTake: isFullAlert(alert) && alert.warned_only !== true && end === undefined && alert.acknowledged === null,
   };
-  return { ...content, text: writeBody(content, context) };
+  return { ...content, text: writeBody(content, { ...context, sentMs: nowMs }) };
 }
 
-function proofOf(alert: RecipientAlert, { end, measurement }: AlertFacts, context: NewsContext): string | undefined {
+const warningEndsMs = ({ raisedMs, lastArrivalMs = 0 }: EarthquakeFacts): number =>
+  Math.max(raisedMs + WAVES_TRAVEL_MS, lastArrivalMs + SHAKING_LASTS_MS);
+
+/** The recipient has a place, and hardly any shaking is expected there. */
+const isSpared = ({ places: [first] }: EarthquakeFacts): boolean =>
+  first?.isOwn === true && (first.intensity ?? Infinity) < WARNING_INTENSITY;
+
+function proofOf(
+  alert: RecipientAlert,
+  { end, measurement, earthquake }: AlertFacts,
+  context: NewsContext,
+): string | undefined {
   if (end?.cause === 'false-alarm') return undefined;
   const { language, nowMs } = context;
-  const evidence = measurement ? describeMeasurement(measurement, context, nowMs) : describeQuorum(alert, language);
+  const evidence = measurement
+    ? describeMeasurement(measurement, context, nowMs)
+    : describeQuorum(alert, earthquake !== undefined, language);
   const isPeakValue = end !== undefined && VALUE_RULE_KINDS.has(measurement?.ruleKind ?? '');
   const sentences = [
     end?.cause === 'resolved' ? describeRecovery(alert, language) : undefined,
@@ -113,21 +130,12 @@ function proofOf(alert: RecipientAlert, { end, measurement }: AlertFacts, contex
 }
 
 /** Channels truncate long texts and lock screens show few lines, so a warning starts with what to do. */
-function writeBody(news: Omit<AlertNews, 'text'>, locale: Locale): string {
-  const { alert, severity, began, remark, course, proof, instruction, places } = news;
-  const lead = course ?? `${severity}, ${ALERT_TEXTS[locale.language].beganAt(began)}.`;
-  const arrivals = places.length === 0 ? [] : [`${arrivalHead(news, locale)}:`, ...describePlaces(places, locale)];
-  const lines = news.isWarning ? [instruction, remark, lead, ...arrivals, proof] : [remark, lead, proof, instruction];
-  return joinPresent([warningOf(alert.status, locale.language), ...lines], '\n');
-}
-
-/** `17:40:24  Oaxaca` */
-export const describePlaces = (places: readonly ReachedPlace[], { timeZone, language }: Locale): readonly string[] =>
-  places.map(({ name, atMs }) => `${formatTime(atMs, timeZone, language, false)}  ${name}`);
-
-export function arrivalHead({ alert, places }: Pick<AlertNews, 'alert' | 'places'>, locale: Locale): string {
-  const { language, timeZone } = locale;
-  const head = ALERT_TEXTS[language].arrives(zoneName(places[0]?.atMs ?? 0, timeZone));
-  const { test, exercise } = TEXTS[language];
-  return alert.status === 'Actual' ? head : `${alert.status === 'Test' ? test : exercise}: ${head}`;
+export function writeBody(news: Omit<AlertNews, 'text'>, timing: Timing): string {
+  const { alert, severity, began, remark, course, proof, instruction, earthquake, isWarning, disclaimer } = news;
+  const lead = course ?? `${severity}, ${ALERT_TEXTS[timing.language].beganAt(began)}.`;
+  const [headline, ...places] = earthquake === undefined ? [] : describeShaking(earthquake, isWarning, timing);
+  const lines = isWarning
+    ? [instruction, headline, remark, ...places, lead, proof]
+    : [remark, headline, ...places, lead, proof, instruction];
+  return joinPresent([warningOf(alert.status, timing.language), ...lines, disclaimer], '\n');
 }

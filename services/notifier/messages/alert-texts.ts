@@ -30,7 +30,6 @@ const en = {
   escalation: 'Nobody has acknowledged it yet.',
   reminder: 'It is still active and unacknowledged.',
   late: (delay: string) => `This message is late by ${delay}.`,
-  shakingPassed: 'The first strong shaking has already passed.',
   began: (time: string) => `It began at ${time}.`,
   lasted: (duration: string, time: string) => `It began at ${time} and lasted ${duration}.`,
   peak: (severity: string) => `Peak severity: ${severity}.`,
@@ -53,10 +52,6 @@ const en = {
     `${votes} stations within ${km} km triggered${expected === undefined ? '' : `, of ${expected} expected`}.`,
   detectedIn: (seconds: number) => `Detected in ${seconds} s.`,
   highest: (device: string, value: string) => `Highest reading: ${value} at ${device}.`,
-  advice: 'Drop, cover and hold on.',
-  arrives: (zone: string) => `Estimated arrival of strong shaking, ${zone}`,
-  yourLocation: (place: string) => `Your location, ${place}`,
-  weaker: (place: string) => `${place} (weaker shaking expected)`,
 };
 
 const es: typeof en = {
@@ -87,7 +82,6 @@ const es: typeof en = {
   escalation: 'Nadie la ha reconocido todavía.',
   reminder: 'Sigue activa y sin reconocer.',
   late: (delay) => `Este mensaje llega con ${delay} de retraso.`,
-  shakingPassed: 'La primera sacudida fuerte ya ha pasado.',
   began: (time) => `Empezó a las ${time}.`,
   lasted: (duration, time) => `Empezó a las ${time} y duró ${duration}.`,
   peak: (severity) => `Gravedad máxima: ${severity}.`,
@@ -109,10 +103,6 @@ const es: typeof en = {
     `Se activaron ${votes} estaciones en un radio de ${km} km${expected === undefined ? '' : `, de ${expected} previstas`}.`,
   detectedIn: (seconds) => `Detectado en ${seconds} s.`,
   highest: (device, value) => `Lectura más alta: ${value} en ${device}.`,
-  advice: 'Agáchate, cúbrete y sujétate.',
-  arrives: (zone) => `Llegada estimada de la sacudida fuerte, ${zone}`,
-  yourLocation: (place) => `Tu ubicación, ${place}`,
-  weaker: (place) => `${place} (se espera una sacudida más débil)`,
 };
 
 export const ALERT_TEXTS: Readonly<Record<Language, typeof en>> = { en, es };

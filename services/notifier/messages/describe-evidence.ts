@@ -1,5 +1,6 @@
 import type { Measurement } from './alert-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
+import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatDuration, formatMoment, formatValue, unitSymbol, type Locale } from './format.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import type { Language } from './texts.ts';
@@ -53,12 +54,15 @@ export function describeRecovery(alert: RecipientAlert, language: Language): str
 }
 
 /** The stations that confirmed a quorum. `listening` counts only those that the wave had reached, not all that are online. */
-export function describeQuorum(alert: RecipientAlert, language: Language): string {
+export function describeQuorum(alert: RecipientAlert, isEarthquake: boolean, language: Language): string {
   const texts = ALERT_TEXTS[language];
   const { agreement } = alert;
   const highest = isFullAlert(alert) && alert.rule.kind === 'quorum' ? alert.strongest : null;
   const sentences: string[] = [];
-  if (agreement !== null) {
+  if (agreement !== null && isEarthquake) {
+    // Stations join from beyond the rule's radius as the waves spread.
+    sentences.push(EARTHQUAKE_TEXTS[language].triggered(agreement.votes));
+  } else if (agreement !== null) {
     const { votes, listening, within_m: withinM, took_s: tookS } = agreement;
     const km = formatValue(withinM / 1000, null, language, COMPUTED_DIGITS);
     sentences.push(texts.triggered(votes, listening !== null && listening > votes ? listening : undefined, km));

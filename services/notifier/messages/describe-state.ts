@@ -2,6 +2,7 @@ import type { SendReason } from '../../../core/notifications/delivery.ts';
 import type { EndCause } from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEnd } from './alert-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
+import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatDuration, joinPresent, withoutControls } from './format.ts';
 import { wordOf } from './notice.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
@@ -15,20 +16,23 @@ export const outcomeOf = ({ cause }: AlertEnd, reason: SendReason): Outcome =>
 /** `Exercise: Resolved: Too warm: Freezer 2`. Whether it is real always comes first. */
 export function titleOf(alert: RecipientAlert, prefix: string | undefined, language: Language): string {
   const texts = ALERT_TEXTS[language];
-  const { status, headline, near, wave } = alert;
+  const { status, headline, near, wave, shaking } = alert;
   const device = isFullAlert(alert) ? alert.device : null;
   const parts = [
     status === 'Actual' ? undefined : wordOf(status, language),
     prefix,
-    device === null && wave !== null && near !== null ? texts.near(headline, near.name) : headline,
+    device === null && (wave !== null || shaking !== undefined) && near !== null
+      ? texts.near(headline, near.name)
+      : headline,
     device?.name,
   ];
   return withoutControls(joinPresent(parts, ': '));
 }
 
 /** Why an active alert is sent again; undefined for its first message. */
-export function describeReason({ severity }: RecipientAlert, reason: SendReason, language: Language) {
+export function describeReason({ severity, shaking }: RecipientAlert, reason: SendReason, language: Language) {
   const texts = ALERT_TEXTS[language];
+  if (reason === 'worsened' && shaking !== undefined) return EARTHQUAKE_TEXTS[language].worsened;
   if (reason === 'worsened') return texts.worsened(TEXTS[language].severities[severity]);
   return reason === 'escalation' || reason === 'reminder' ? texts[reason] : undefined;
 }

@@ -5,6 +5,12 @@ import type { AlertNews } from './alert-news.ts';
 import type { Notice } from './notice.ts';
 import type { Language } from './texts.ts';
 
+export interface DrawnMap {
+  readonly png: Buffer;
+  /** The intensity classes that it has rings for. */
+  readonly classes: readonly number[];
+}
+
 /** Everything that a channel needs to send one message. Sending it needs no database. */
 export interface Message {
   /** The same at each attempt. */
@@ -26,6 +32,6 @@ export interface Message {
   readonly leaveUrl?: string | undefined;
   /** Addresses that earlier attempts have finished with. */
   readonly addresses?: AddressResults | undefined;
-  /** Resolves to a PNG, or to undefined if there is no map or it is not ready in time. Never rejects. */
-  readonly drawMap?: (() => Promise<Buffer | undefined>) | undefined;
+  /** Resolves to undefined if the map is not ready in time. Never rejects. */
+  readonly drawMap?: (() => Promise<DrawnMap | undefined>) | undefined;
 }

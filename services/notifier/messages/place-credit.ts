@@ -9,9 +9,9 @@ interface FooterLines {
   readonly html: readonly Html[];
 }
 
-/** Whether the title or the arrival times name a place from the gazetteer. */
-export const namesPlaces = ({ alert, title, places }: AlertNews): boolean =>
-  places.length > 0 || (alert.near !== null && title.includes(alert.near.name));
+/** Whether the title or the expected shaking names a place from the gazetteer. */
+export const namesPlaces = ({ alert, title, earthquake }: AlertNews): boolean =>
+  (earthquake?.places.length ?? 0) > 0 || (alert.near !== null && title.includes(alert.near.name));
 
 /** The attribution for an email's footer; empty if the email has no place names. */
 export function placeCredit(hasPlaceNames: boolean, language: Language): FooterLines {

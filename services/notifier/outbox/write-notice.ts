@@ -1,6 +1,7 @@
 import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
 import { receiptOf } from '../../../control/drills/receipts.ts';
 import { tokenOf } from '../../../control/subscribers/subscriptions.ts';
+import { EARTHQUAKE_TEXTS } from '../messages/earthquake-texts.ts';
 import type { Notice } from '../messages/notice.ts';
 import { TEXTS } from '../messages/texts.ts';
 import { writeAccountNotice } from './account-notice.ts';
@@ -21,7 +22,12 @@ export async function writeNotice(stores: ChannelStores, message: OutboxMessage,
     case 'subscription': {
       const url = `${publicUrl}/public#confirm=${tokenOf(stores.keyRing, subscriber?.id ?? '')}`;
       const { title, text, action } = texts.subscription(String(about?.['place']));
-      return { title, text, hasPlaceNames: true, action: { text: action, url } };
+      return {
+        title,
+        text: `${text} ${EARTHQUAKE_TEXTS[language].disclaimer}`,
+        hasPlaceNames: true,
+        action: { text: action, url },
+      };
     }
     default:
       return { status: 'Test', title: 'Telltale', text: texts.works };

@@ -4,19 +4,32 @@ import type { StoredChannel } from '../../../control/channels/stored-channel.ts'
 import { mailTokenOf } from '../../../control/routes/stop-mails.ts';
 import { placeOfEmail as placeOfSubscriberEmail, tokenOf } from '../../../control/subscribers/subscriptions.ts';
 import { intersectZones, type Zones } from '../../../control/zone-scope.ts';
+import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { accountIdOf } from '../../../core/notifications/routing.ts';
+import { overlapsZones } from '../../../core/notifications/route-match.ts';
+import { accountIdOf, placeZones } from '../../../core/notifications/routing.ts';
 import { snapshotAt } from '../../../core/notifications/tracked-alert.ts';
+import { visiblePlaces } from '../../../core/places/place.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Directory } from '../directory/directory.ts';
-import type { RegistryView } from '../directory/registry-view.ts';
+import type { RegistryView, ZoneShape } from '../directory/registry-view.ts';
 import type { AlertMaps } from '../map/alert-maps.ts';
+import { ringClasses, toMapRequest } from '../map/map-request.ts';
 import { describeNews, type AlertNews } from '../messages/alert-news.ts';
 import type { Locale } from '../messages/format.ts';
 import type { Message } from '../messages/message.ts';
 import type { AlertMessage, JobItem, SendJob } from '../send-job.ts';
+import { chooseOwnZones, findEarthquakeFacts } from './earthquake-facts.ts';
 import { findFacts } from './recipient-facts.ts';
-import { devicesOf, findVotes, toSubscriberView, toZoneView, type AlertSurroundings } from './recipient-view.ts';
+import {
+  devicesOf,
+  findVotes,
+  publicViewOf,
+  toSubscriberView,
+  toWarnedView,
+  toZoneView,
+  type AlertSurroundings,
+} from './recipient-view.ts';
 
 export interface ComposerContext {
   readonly directory: Directory;
@@ -27,8 +40,15 @@ export interface ComposerContext {
   readonly publicUrl: string;
 }
 
-interface Reader extends Locale {
-  readonly zones: Zones | 'public';
+interface ReaderZones {
+  /** Whose alerts the reader may see in full; null for all. */
+  readonly rights: Zones;
+  /** Those that a message about an earthquake names as the reader's own. */
+  readonly ownZones: readonly string[];
+}
+
+interface Reader extends Locale, ReaderZones {
+  readonly isSubscriber: boolean;
   /** A subscriber's own location. */
   readonly home: Position | undefined;
 }
@@ -41,7 +61,7 @@ interface Written {
 /** A message that is delayed by more than this says so. */
 const LATE_AFTER_MS = 60_000;
 
-type Registry = Pick<AlertSurroundings, 'devices' | 'zoneNames'>;
+type Registry = Pick<AlertSurroundings, 'devices' | 'zoneNames'> & { readonly shapes: ReadonlyMap<string, ZoneShape> };
 
 /** Turns the messages of one job into what their recipients may see. Recipients who see the same share one rendering. */
 export class JobComposer {
@@ -57,30 +77,34 @@ export class JobComposer {
     this.#registry = registry;
   }
 
-  static async open(context: ComposerContext, { alerts }: SendJob): Promise<JobComposer> {
+  static async open(context: ComposerContext, { alerts, messages }: SendJob): Promise<JobComposer> {
     const all = Object.values(alerts);
-    const [devices, zoneNames] = await Promise.all([
+    const ownZones = messages.flatMap((message) =>
+      'items' in message
+        ? message.items.flatMap((item) => zonesOf(context.directory, alerts, message, item).ownZones)
+        : [],
+    );
+    const [devices, zoneNames, shapes] = await Promise.all([
       context.registry.readDevices(all.flatMap(devicesOf)),
       context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones.concat(latest.evidence.zone ?? []))),
+      context.registry.readZoneShapes(ownZones),
       context.registry.refresh(),
     ]);
-    return new JobComposer(context, alerts, { devices, zoneNames });
+    return new JobComposer(context, alerts, { devices, zoneNames, shapes });
   }
 
   compose(message: AlertMessage, channel: StoredChannel): Message {
     const { directory, keyRing, publicUrl } = this.#context;
     const { id, purpose, dueMs, recipient, addresses } = message;
     const account = directory.accounts.get(accountIdOf(recipient) ?? '');
-    const isPublic = recipient.startsWith('subscriber:');
-    const subscriber = isPublic ? directory.findSubscriber(recipient.slice('subscriber:'.length)) : undefined;
+    const isSubscriber = recipient.startsWith('subscriber:');
+    const subscriber = isSubscriber ? directory.findSubscriber(recipient.slice('subscriber:'.length)) : undefined;
     const route = directory.routes.get(message.route ?? '');
     const language = (account ?? subscriber)?.language ?? 'en';
     const timeZone = route?.route.time_zone ?? subscriber?.time_zone ?? 'UTC';
     const written = message.items.map((item) => {
-      const zones = isPublic
-        ? 'public'
-        : intersectZones(account === undefined ? item.reach : account.zones, channel.zones);
-      return this.#write(item, message, { zones, language, timeZone, home: subscriber?.position });
+      const zones = zonesOf(directory, this.#alerts, message, item, channel);
+      return this.#write(item, message, { ...zones, isSubscriber, language, timeZone, home: subscriber?.position });
     });
     const leaveToken = subscriber
       ? tokenOf(keyRing, subscriber.id)
@@ -118,24 +142,50 @@ export class JobComposer {
     const known = this.#written.get(key);
     if (known !== undefined) return known;
     const { directory, registry, maps, publicUrl } = this.#context;
-    const { zones, language, timeZone, home } = reader;
+    const { rights, ownZones, isSubscriber, language, timeZone, home } = reader;
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
-    const around = { ...this.#registry, rule, parsedRule, cause: directory.causes.get(alert.id) ?? null };
-    const view =
-      zones === 'public' ? toSubscriberView(alert, snapshot, around) : toZoneView(alert, snapshot, around, zones);
-    const facts = { ...findFacts(alert, snapshot, around, zones), home };
+    const named = visiblePlaces(registry.places, isSubscriber ? null : rights);
+    const around = { ...this.#registry, rule, parsedRule, named, cause: directory.causes.get(alert.id) ?? null };
+    const isOnlyWarned = snapshot.evidence.shaking !== undefined && !overlapsZones(rights, snapshot.zones);
+    const zones = isSubscriber || isOnlyWarned ? 'public' : rights;
+    const view = isSubscriber
+      ? toSubscriberView(alert, snapshot, around)
+      : isOnlyWarned
+        ? toWarnedView(alert, snapshot, around)
+        : toZoneView(alert, snapshot, around, rights);
+    const { evidence } = zones === 'public' ? publicViewOf(alert, snapshot) : snapshot;
+    const whereabouts = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };
+    const earthquake = isEarthquake({ rule_kind: alert.ruleKind, kind: snapshot.kind, evidence }, parsedRule)
+      ? findEarthquakeFacts(alert.raisedMs, evidence, view.wave, whereabouts)
+      : undefined;
+    const facts = { ...findFacts(alert, snapshot, around, zones), earthquake };
     const news = describeNews(view, facts, { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs });
-    const { wave } = view;
-    const drawMap =
-      wave === null || !news.isWarning
-        ? undefined
-        : async () => {
-            const votes = zones === 'public' ? [] : findVotes(snapshot, around, zones);
-            return await maps.find(JSON.stringify([alert.id, zones]), { wave, votes });
-          };
+    const drawMap = news.isWarning
+      ? async () => {
+          const request = toMapRequest(evidence, zones === 'public' ? [] : findVotes(snapshot, around, zones), named);
+          const png = request && (await maps.find(JSON.stringify([alert.id, isSubscriber, rights]), request));
+          return png && { png, classes: ringClasses(request.footprints) };
+        }
+      : undefined;
     this.#written.set(key, { news, drawMap });
     return { news, drawMap };
   }
+}
+
+function zonesOf(
+  { accounts, routes, channels }: Directory,
+  alerts: SendJob['alerts'],
+  message: AlertMessage,
+  { alert: id, version, reach }: JobItem,
+  channel = channels.get(message.channel),
+): ReaderZones {
+  const alert = alerts[id];
+  if (alert === undefined || channel === undefined || message.recipient.startsWith('subscriber:'))
+    return { rights: [], ownZones: [] };
+  const account = accounts.get(accountIdOf(message.recipient) ?? '');
+  const rights = intersectZones(account === undefined ? reach : account.zones, channel.zones);
+  const routeZones = routes.get(message.route ?? '')?.route.zones ?? reach;
+  return { rights, ownZones: chooseOwnZones(snapshotAt(alert, version), placeZones(rights, routeZones)) };
 }
 
 /** Zero if it is on time. Summaries, escalations and reminders are meant to follow their transition later. */

@@ -1,10 +1,9 @@
 import type { Zones } from '../../../control/zone-scope.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { Rule } from '../../../core/detection/rule.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import type { Snapshot, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEnd, AlertFacts, Measurement } from '../messages/alert-facts.ts';
-import { toSubscriberView, toZoneView, type AlertSurroundings } from './recipient-view.ts';
+import { toZoneView, type AlertSurroundings } from './recipient-view.ts';
 
 interface Sources extends AlertSurroundings {
   /** Undefined if it is deleted, or this release cannot parse it. */
@@ -16,8 +15,8 @@ export function findFacts(
   snapshot: Snapshot,
   sources: Sources,
   zones: Zones | 'public',
-): AlertFacts {
-  const { kind, evidence } = snapshot;
+): Omit<AlertFacts, 'earthquake'> {
+  const { kind } = snapshot;
   // A machine that gets every transition may be sent an active version of an alert that has ended since.
   const hasEnded = kind === 'cleared' || kind === 'cancelled';
   const cause = hasEnded ? (alert.end ?? 'resolved') : undefined;
@@ -34,9 +33,6 @@ export function findFacts(
     },
     measurement: isPublic ? undefined : findMeasurement(alert, measured, sources, zones),
     instruction: isPublic ? undefined : sources.parsedRule?.cap?.instruction,
-    earthquake: isEarthquake({ rule_kind: alert.ruleKind, kind, evidence }, sources.parsedRule)
-      ? { raisedMs: alert.raisedMs, strongWithinM: toSubscriberView(alert, snapshot, sources).strong_within_km * 1000 }
-      : undefined,
   };
 }
 

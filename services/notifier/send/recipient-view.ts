@@ -5,9 +5,11 @@ import { describeAlert } from '../../../control/alerts/describe-alert.ts';
 import type { SeenDevices } from '../../../control/alerts/seen-devices.ts';
 import { toPublicAlert } from '../../../control/subscribers/public-alert.ts';
 import type { Zones } from '../../../control/zone-scope.ts';
+import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { toChange, type Snapshot, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
-import type { Vote } from '../map/draw-map.ts';
+import type { Place } from '../../../core/places/place.ts';
+import type { Vote } from '../map/map-request.ts';
 
 /** What Redis knows around an alert. */
 export interface AlertSurroundings {
@@ -16,6 +18,8 @@ export interface AlertSurroundings {
   readonly devices: ReadonlyMap<string, DeviceRecord>;
   readonly zoneNames: ReadonlyMap<string, string | undefined>;
   readonly cause: Alert['cause'];
+  /** The named places that the recipient may see. */
+  readonly named: readonly Place[];
 }
 
 export const devicesOf = ({ subject, latest, recent, peak }: TrackedAlert): readonly string[] => [
@@ -75,11 +79,32 @@ export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: Aler
       evidence,
     },
     seen,
+    around.named,
   );
 }
 
+/** The public view in the shape of a full alert, so that a webhook that is only in the warned area gets every field. */
+export function toWarnedView(alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings): Alert {
+  const { position, evidence, subject } = publicViewOf(alert, snapshot);
+  const view = toZoneView(
+    { ...alert, position, subject },
+    { ...snapshot, evidence, acknowledged: null },
+    { ...around, devices: new Map(), cause: null },
+    [],
+  );
+  return { ...view, warned_only: true };
+}
+
+export const publicViewOf = (alert: TrackedAlert, snapshot: Snapshot): PublicView =>
+  toPublicView({ ...toChange(alert, snapshot), zones: [] });
+
 export const toSubscriberView = (alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings): PublicAlert =>
-  toPublicAlert({ ...toChange(alert, snapshot), zones: [...snapshot.zones] }, around.rule, around.devices);
+  toPublicAlert(
+    { ...toChange(alert, snapshot), zones: [...snapshot.zones] },
+    around.rule,
+    around.devices,
+    around.named,
+  );
 
 /** The triggered stations in these zones, numbered in the order of their triggers. */
 export function findVotes({ evidence }: Snapshot, { devices }: AlertSurroundings, zones: Zones): readonly Vote[] {

@@ -79,7 +79,9 @@ test('a subscriber gets only earthquakes, with no device in the text or on the m
     assert.ok(alert?.wave, 'the page has no earthquake');
     return alert.wave;
   });
-  const publicMap = (await paint(drawMap(wave, []))).toString('base64');
+  const [lon, lat] = wave.origin.coordinates;
+  const request = { centre: { lat, lon }, isEpicentre: true, footprints: [], votes: [], named: [] };
+  const publicMap = (await paint(drawMap(request))).toString('base64');
   const hasPublicMap = ({ source }: ReceivedMail): boolean => source.replace(/\s/g, '').includes(publicMap);
   assert.deepEqual([admin, subscriber].map(hasPublicMap), [false, true]);
   await eventually(async () => {

@@ -1,7 +1,7 @@
 import { fit, textOf } from '../message-text.ts';
 import { FOR_MACHINES } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
-import { testBody } from './standard.ts';
+import { expectedShaking, testBody } from './standard.ts';
 
 /** A flat object, for `trigger.json` in an automation. */
 export const homeAssistant: WebhookPreset = {
@@ -12,6 +12,18 @@ export const homeAssistant: WebhookPreset = {
     const { alert, title, url, kind: event, reason } = news;
     const { id, status, severity, state, version } = alert;
     const text = fit(textOf(message).text, 3000);
-    return JSON.stringify({ status, title, message: text, severity, event, alert_id: id, url, state, version, reason });
+    return JSON.stringify({
+      status,
+      title,
+      message: text,
+      severity,
+      event,
+      alert_id: id,
+      url,
+      state,
+      version,
+      reason,
+      ...expectedShaking(news),
+    });
   },
 };

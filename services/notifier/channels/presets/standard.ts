@@ -21,12 +21,31 @@ export const standard: WebhookPreset = {
     const body = JSON.stringify({
       type: `alert.${event}`,
       timestamp: isFullAlert(alert) ? alert.updated_at : due,
-      data: { status: alert.status, state: alert.state, version: alert.version, reason, title, url, alert },
+      data: {
+        status: alert.status,
+        state: alert.state,
+        version: alert.version,
+        reason,
+        title,
+        url,
+        alert,
+        ...expectedShaking(news),
+      },
     });
     cache.set(news, { event, body });
     return body;
   },
 };
+
+/** Of an earthquake: the magnitude, and what the receiver's own zone is to expect. Unknown values are left out. */
+export function expectedShaking({ earthquake }: AlertNews): object {
+  const { intensity, arrivalMs } = earthquake?.places.find(({ isOwn }) => isOwn) ?? {};
+  return {
+    magnitude: earthquake?.magnitude,
+    intensity: intensity && Math.floor(intensity * 10) / 10,
+    arrives_at: arrivalMs && new Date(arrivalMs).toISOString(),
+  };
+}
 
 export function testBody(message: Message): object {
   const { title, text } = textOf(message);

@@ -1,14 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { AlertMaps, type MapRequest } from '../../../../services/notifier/map/alert-maps.ts';
+import { AlertMaps } from '../../../../services/notifier/map/alert-maps.ts';
+import type { MapRequest } from '../../../../services/notifier/map/map-request.ts';
 
-const version = (depth: number) => ({ wave: { depth_m: depth }, votes: [] }) as unknown as MapRequest;
+const version = (lat: number): MapRequest => ({
+  centre: { lat, lon: 0 },
+  isEpicentre: true,
+  footprints: [],
+  votes: [],
+  named: [],
+});
 
 function openMaps() {
-  const started: { readonly depth: number; readonly finish: () => void }[] = [];
-  const render = async ({ wave: { depth_m: depth } }: MapRequest) =>
-    await new Promise<Buffer>((resolve) => started.push({ depth, finish: () => resolve(Buffer.of(depth)) }));
+  const started: { readonly lat: number; readonly finish: () => void }[] = [];
+  const render = async ({ centre: { lat } }: MapRequest) =>
+    await new Promise<Buffer>((resolve) => started.push({ lat, finish: () => resolve(Buffer.of(lat)) }));
   return { maps: new AlertMaps(render, 300), started };
 }
 
@@ -28,7 +35,7 @@ test('emails go without a map that is over its budget, wait for it only once, an
 test('of a changing earthquake only the newest waiting map is rendered, and never for another audience', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const { maps, started } = openMaps();
-  const found = [...[1, 2, 3, 4].map((depth) => maps.find('staff', version(depth))), maps.find('public', version(9))];
+  const found = [...[1, 2, 3, 4].map((lat) => maps.find('staff', version(lat))), maps.find('public', version(9))];
   for (const index of [0, 1, 2]) {
     assert.equal(started.length, index + 1);
     started[index]?.finish();

@@ -1,50 +1,173 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { alertSchema } from '../../../../contracts/api/alerts.ts';
+import type { Shaking } from '../../../../core/seismology/shaking.ts';
+import { standard } from '../../../../services/notifier/channels/presets/standard.ts';
+import { writePushBody } from '../../../../services/notifier/channels/push-body.ts';
+import { writeSms } from '../../../../services/notifier/channels/twilio.ts';
+import { drawMap } from '../../../../services/notifier/map/draw-map.ts';
+import { toMapRequest } from '../../../../services/notifier/map/map-request.ts';
 import { compose, track } from '../../../support/composed-alert.ts';
-import { DEVICE_DATA, QUORUM_RULES, quorumOf } from '../../../support/earthquakes.ts';
+import { DEVICE_DATA, EPICENTRE, QUORUM_RULES, quorumOf, SOUTH } from '../../../support/earthquakes.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
 
 const [earthquake, gunshot] = QUORUM_RULES;
 const rule = { ...earthquake, cap: { instruction: 'Open the fire station doors.' } };
 const OMETEPEC = { lat: 16.69, lon: -98.41 };
-const ACAPULCO = { lat: 16.85, lon: -99.91 };
-const quake = (more = {}) => ({ ...quorumOf('earthquake', 'quake'), ...more });
+const PUEBLA = { lat: 19.04, lon: -98.2 };
+const DISCLAIMER = /Telltale is not an official warning service\./;
 
-test('staff get the instruction, the stations, and only towns where strong shaking is expected', async () => {
-  const { news, hasMap } = await compose(track(quake()), { rule });
-  assert.match(news.text, /^Open the fire station doors\.\n/);
-  assert.equal(news.proof, '2 stations within 40 km triggered. Detected in 2 s. Highest reading: 4.57 m/s² at Pier.');
-  assert.equal(news.places[0]?.name, 'Ometepec');
-  assert.doesNotMatch(news.text, /Acapulco|Oaxaca|Puebla/);
+test.beforeEach(() => test.mock.timers.enable({ apis: ['Date'], now: Date.parse('2026-02-16T23:40:00Z') }));
+test.afterEach(() => test.mock.timers.reset());
+
+/** An earthquake that began `beganS` ago. A number is its magnitude. */
+function quake(size: number | Shaking | undefined, beganS = 0, more = {}) {
+  const { evidence, ...change } = quorumOf('earthquake', 'quake');
+  assert.ok(evidence?.origin);
+  const shaking = typeof size === 'number' ? shakingOfMagnitude(EPICENTRE, size) : size;
+  const origin = { ...evidence.origin, time_us: evidence.origin.time_us - beganS * 1e6 };
+  return { ...change, evidence: { ...evidence, origin, shaking }, ...more };
+}
+
+test('a subscriber reads what to do, the magnitude, and their own place with a countdown', async () => {
+  const alert = track(quake(7.1, 30));
+  const { news, mail, hasMap } = await compose(alert, { rule, home: PUEBLA, mailDelayS: 2 });
+  assert.match(
+    news.text,
+    /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 41 s\.\n/,
+  );
+  for (const part of [mail.text, mail.html]) {
+    assert.match(part, /Light shaking expected in Puebla in 39 s \(at 23:40:41 UTC\)\./);
+    assert.match(part, DISCLAIMER);
+    assert.doesNotMatch(part, /Pier|fire station|#take|m\/s²/);
+  }
+  assert.doesNotMatch(JSON.stringify(news), DEVICE_DATA);
   assert.deepEqual([news.urgency, hasMap], ['emergency', true]);
+  const spanish = await compose(alert, { rule, home: PUEBLA, language: 'es' });
+  assert.match(spanish.news.text, /M7\.1 \(estimada\)\. Se espera una sacudida ligera en Puebla en 41 s\./);
 });
 
-test('a subscriber gets advice and their own location first, and nothing private', async () => {
-  const { news, mail } = await compose(track(quake()), { rule, home: OMETEPEC });
-  assert.match(news.text, /^Drop, cover and hold on\.\n/);
-  assert.equal(news.places[0]?.name, 'Your location, Ometepec');
-  assert.doesNotMatch(mail.text + mail.html, /Pier|fire station|#take|m\/s²/);
+test('named places come before towns, and a small earthquake names no distant city', async () => {
+  const named = [
+    { id: 'capital', name: 'Head office', position: { lat: 19.43, lon: -99.13 }, zones: [] },
+    { id: 'school', name: 'Village\nschool', position: { lat: 16.5, lon: -98.3 }, zones: [] },
+  ];
+  const { news } = await compose(track(quake(4.6)), { rule, named });
+  assert.match(
+    news.text,
+    /^Open the fire station doors\.\nM4\.6 \(estimated\)\. Weak shaking expected in Village school in 6 s\./,
+  );
+  assert.match(news.text, /in Ometepec in 2 s/);
+  assert.doesNotMatch(news.text, /Head office|Acapulco|Oaxaca|Puebla|strong/i);
+  assert.equal(news.proof, '2 stations triggered. Highest reading: 4.57 m/s² at Pier.');
+  const spared = await compose(track(quake(4.6)), { rule, home: PUEBLA });
+  assert.match(spared.news.text, /^M4\.6 \(estimated\)\. Little or no shaking expected in Puebla\.\n/);
+});
+
+test('a place that the wave has reached shakes "now", and is never said to be safe', async () => {
+  for (const [beganS, expected] of [
+    [18, /Very strong shaking expected in Ometepec now\./],
+    [100, /Very strong shaking expected in Ometepec from 23:38:22 UTC\./],
+  ] as const) {
+    const { news } = await compose(track(quake(7, beganS)), { rule, home: OMETEPEC });
+    assert.match(news.text, expected);
+    assert.doesNotMatch(news.text, /passed|in -?\d+ s\.\n.*Ometepec/);
+  }
+  const distant = await compose(track(quake(8, 200, { agoS: 190 })), { rule, home: { lat: 23.5, lon: -102 } });
+  assert.match(distant.news.text, /shaking expected at your location in \d+ s\./);
+});
+
+test('the title stays while the epicentre and the magnitude are revised', async () => {
+  const first = quake(5.5);
+  const moved = { lat: 16.35, lon: -98.05 };
+  const shaking = shakingOfMagnitude(moved, 6.8, first.evidence.shaking);
+  const second = { evidence: { ...first.evidence, origin: { ...first.evidence.origin, ...moved }, shaking } };
+  const { news } = await compose(track(first, second), { rule, reason: 'worsened', home: PUEBLA });
+  assert.equal(news.title, 'Earthquake near Ometepec');
+  assert.match(news.text, /M6\.8.*\nUpdate: this earthquake is stronger than first estimated\./);
+});
+
+test('without an origin there is no epicentre, no countdown, and no promise of calm', async () => {
+  const { evidence, ...change } = quake(shakingOfSites([SOUTH], 5.2));
+  const alert = track({ ...change, position: SOUTH, evidence: { ...evidence, origin: undefined } });
+  const { news, mail } = await compose(alert, { rule, home: OMETEPEC });
+  assert.match(news.text, /Epicentre and magnitude not known yet\. Moderate shaking expected in Ometepec\.\n/);
+  assert.doesNotMatch(mail.text, /in \d+ s|M\d/);
   assert.doesNotMatch(JSON.stringify(news), DEVICE_DATA);
-  const far = await compose(track(quake()), { rule, home: ACAPULCO, language: 'es' });
-  assert.match(far.news.text, /^Agáchate, cúbrete y sujétate\./);
-  assert.match(far.news.places[0]?.name ?? '', /^Tu ubicación, Acapulco.*más débil\)$/);
+  assert.match((await compose(alert, { rule, home: PUEBLA })).news.text, /Shaking is possible in Puebla\./);
+  const [unlocated, located] = [alert, track(quake(6.8))].map(({ latest }) =>
+    drawMap(toMapRequest(latest.evidence, [], [])!),
+  );
+  const numerals = (svg = '') => [...svg.matchAll(/>([IVX]+)<\/text/g)].map(([, numeral]) => numeral);
+  assert.deepEqual([numerals(unlocated), numerals(located)], [['V'], ['VII', 'VI', 'V', 'IV', 'III']]);
+  assert.deepEqual(
+    [unlocated, located].map((svg) => svg?.includes('l26 26')),
+    [false, true],
+  );
+});
+
+test('an earthquake without an estimate claims no magnitude or intensity', async () => {
+  const { news } = await compose(track(quake(undefined)), { rule, home: OMETEPEC });
+  assert.match(
+    news.text,
+    /^Drop, cover and hold on\.\nMagnitude and intensity were not estimated\. Shaking is possible in Ometepec in 2 s\.\nMinor, began/,
+  );
+});
+
+test('an account in a warned zone gets the public view, in the shape that webhooks know', async () => {
+  const warned_zones = [
+    { zone: 'puebla', intensity: 4.4 },
+    { zone: 'secret', intensity: 6 },
+  ];
+  const change = quake({ ...shakingOfMagnitude(EPICENTRE, 7.1), warned_zones }, 30);
+  const named = [{ id: 'base', name: 'Secret base', position: OMETEPEC, zones: ['secret'] }];
+  const alert = track(change, { actor: 'operator:olga', acknowledged_by: 'olga' });
+  const { news, mail, message } = await compose(alert, { rule, zones: ['puebla'], named });
+  assert.match(
+    news.text,
+    /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 39 s\./,
+  );
+  const body = standard.write(message, new URL('https://example.org'));
+  for (const text of [body, mail.text, mail.html, JSON.stringify(writePushBody(message))]) {
+    assert.doesNotMatch(text, DEVICE_DATA);
+    assert.doesNotMatch(text, /Pier|secret|south|olga|fire station|#take/i);
+  }
+  const { data } = JSON.parse(body) as { data: Record<string, unknown> };
+  assert.deepEqual(alertSchema.parse(data['alert']).zones, []);
+  assert.deepEqual([data['magnitude'], Math.floor(Number(data['intensity']))], [7.1, 4]);
+  assert.match(String(data['arrives_at']), /^2026-02-16T23:40:39/);
+});
+
+test('an SMS keeps whole sentences and the disclaimer', async () => {
+  const long = { ...rule, cap: { instruction: 'Open the doors. '.repeat(30) } };
+  for (const setting of [{ rule }, { rule: long }]) {
+    const [, , ...rest] = writeSms((await compose(track(quake(7)), setting)).message).split('\n');
+    assert.match(rest[0] ?? '', /^M7\.0 \(estimated\)\. .* in \d+ s\.$/);
+    assert.doesNotMatch(rest.join('\n'), /\.\.\./);
+    assert.match(rest.join('\n'), DISCLAIMER);
+  }
 });
 
 test('an earthquake that is over, cancelled or late is quiet, with no arrival times, map or advice', async () => {
   const cancelled = { kind: 'cancelled', actor: 'operator:ana', note: 'Quarry blast' } as const;
   for (const [alert, reason, expected] of [
-    [track(quake(), { kind: 'cleared' }), 'missed', /began and ended/],
-    [track(quake(), cancelled), 'cancelled', /Reason: Quarry blast/],
-    [track(quake(), { kind: 'cancelled' }), 'cancelled', /too few nearby stations/],
-    [track(quake({ agoS: 300 })), 'raised', /late by 5 min.*already passed/],
+    [
+      track(quake(5), { kind: 'cleared' }),
+      'missed',
+      /began and ended.*\nM5\.0 \(estimated\)\. Light shaking estimated in Ometepec\./,
+    ],
+    [track(quake(5), cancelled), 'cancelled', /Reason: Quarry blast\n(?!M5)/],
+    [track(quake(5), { kind: 'cancelled' }), 'cancelled', /too few nearby stations/],
+    [track(quake(5, 305, { agoS: 300 })), 'raised', /late by 5 min.*no longer an early warning/],
   ] as const) {
     const { news, mail, hasMap } = await compose(alert, { rule, reason, home: OMETEPEC });
     assert.match(mail.text, expected);
-    assert.doesNotMatch(mail.text + mail.html, /Estimated arrival|Drop, cover/);
+    assert.doesNotMatch(mail.text + mail.html, /expected|Drop, cover/);
     assert.deepEqual([news.urgency, hasMap], ['quiet', false]);
   }
 });
 
 test('a located event that is no earthquake predicts no shaking', async () => {
   const { news, hasMap } = await compose(track(quorumOf('gunshot', 'shot')), { rule: gunshot });
-  assert.deepEqual([news.places, news.urgency, hasMap], [[], 'normal', false]);
+  assert.deepEqual([news.earthquake, news.urgency, hasMap], [undefined, 'normal', false]);
 });

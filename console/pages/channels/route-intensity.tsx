@@ -1,0 +1,25 @@
+import type { Route } from '../../../contracts/operations/routes.ts';
+import { MinIntensitySelect } from '../../pieces/min-intensity.tsx';
+import { texts } from '../../texts/texts.ts';
+
+interface Props {
+  readonly route: Route;
+  readonly disabled: boolean;
+  readonly change: (route: Route) => void;
+}
+
+/** Shown only for a route that can match earthquakes. */
+export function RouteIntensity({ route, disabled, change }: Props) {
+  if (route.kinds?.includes('quorum') === false) return null;
+  const { min_intensity: value, ...rest } = route;
+  return (
+    <label class="min-intensity">
+      {texts.value.routes.minIntensity.ofRoute}{' '}
+      <MinIntensitySelect
+        value={value}
+        disabled={disabled}
+        change={(chosen) => change(chosen === undefined ? rest : { ...rest, min_intensity: chosen })}
+      />
+    </label>
+  );
+}

@@ -1,0 +1,55 @@
+import { coarsenEpicentre } from '../../../core/geo/coarsen.ts';
+import type { Position } from '../../../core/geo/position.ts';
+import type { Place } from '../../../core/places/place.ts';
+import { MAX_INTENSITY, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import {
+  expectedFootprints,
+  radiusOfClassM,
+  type Footprint,
+  type ShakingEvidence,
+} from '../../../core/seismology/shaking.ts';
+
+/** A triggered station. */
+export interface Vote {
+  readonly name: string;
+  readonly position: Position;
+  /** 1 for the first to trigger. */
+  readonly order: number;
+}
+
+/** Holds only what is drawn, so that versions of an alert that look the same share a map. */
+export interface MapRequest {
+  readonly centre: Position;
+  /** If false, the centre is a site that shakes, and is not marked. */
+  readonly isEpicentre: boolean;
+  readonly footprints: readonly Footprint[];
+  /** None on a public map. */
+  readonly votes: readonly Vote[];
+  readonly named: readonly Place[];
+}
+
+/** Undefined if there is nothing to draw. */
+export function toMapRequest(
+  { origin, shaking }: ShakingEvidence,
+  votes: readonly Vote[],
+  named: readonly Place[],
+): MapRequest | undefined {
+  const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
+  const centre = origin ?? footprints[0];
+  return centre && { centre: coarsenEpicentre(centre), isEpicentre: origin !== undefined, footprints, votes, named };
+}
+
+/** The intensity classes from III up that have a ring of their own, lowest first. */
+export function ringClasses(footprints: readonly Footprint[]): readonly number[] {
+  const classes = Array.from(
+    { length: MAX_INTENSITY - WARNING_INTENSITY + 1 },
+    (_, index) => WARNING_INTENSITY + index,
+  );
+  return classes.filter((each) => footprints.some((footprint) => ringRadiusM(footprint, each) > 0));
+}
+
+/** Zero if the footprint has no area of just this class. */
+export function ringRadiusM(footprint: Footprint, intensityClass: number): number {
+  const radiusM = radiusOfClassM(footprint, intensityClass) ?? 0;
+  return radiusM > (radiusOfClassM(footprint, intensityClass + 1) ?? 0) ? radiusM : 0;
+}

@@ -1,0 +1,72 @@
+import { intensityClass, romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import type { EarthquakeFacts, ReachedPlace } from './alert-facts.ts';
+import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
+import { formatTime, joinPresent, withoutControls, type Locale } from './format.ts';
+import type { Language } from './texts.ts';
+
+/** How long after the S wave a place is said to shake "now". Afterwards a message gives the time, and never says it is over. */
+export const SHAKING_LASTS_MS = 60_000;
+
+export interface Timing extends Locale {
+  /** When the message leaves, Unix milliseconds. */
+  readonly sentMs: number;
+  /** Adds the clock time to a countdown, for a message that may be read late. */
+  readonly withClock?: boolean;
+}
+
+/**
+ * `M6.8 (estimated). Light shaking expected in Puebla in 40 s.`, then a line for each further place.
+ *
+ * @param isWarning false once the alert has ended or is stale, which leaves out all times
+ */
+export function describeShaking(earthquake: EarthquakeFacts, isWarning: boolean, timing: Timing): readonly string[] {
+  const [first, ...others] = earthquake.places.flatMap((place) => describePlace(place, isWarning, timing) ?? []);
+  return [joinPresent([describeSize(earthquake, isWarning, timing.language), first], ' '), ...others];
+}
+
+function describeSize(
+  { magnitude, isEstimated, isLocated }: EarthquakeFacts,
+  isWarning: boolean,
+  language: Language,
+): string {
+  const texts = EARTHQUAKE_TEXTS[language];
+  if (magnitude !== undefined) return texts.magnitude(magnitude.toFixed(1));
+  if (!isEstimated) return texts.notEstimated;
+  if (!isWarning) return texts.noMagnitude;
+  return isLocated ? texts.magnitudePending : texts.notLocated;
+}
+
+function describePlace(
+  { name, intensity, arrivalMs }: ReachedPlace,
+  isWarning: boolean,
+  timing: Timing,
+): string | undefined {
+  const texts = EARTHQUAKE_TEXTS[timing.language];
+  const where = texts.inPlace(name && withoutControls(name));
+  const when = arrivalMs === undefined ? undefined : describeArrival(arrivalMs, timing);
+  if (intensity === undefined) return isWarning ? toSentence(texts.possible(where), when) : undefined;
+  const shaking = texts.shaking(levelOf(intensity, timing.language));
+  if (!isWarning) return toSentence(texts.estimated(shaking, where));
+  return toSentence(texts.expected(shaking, where), intensity < WARNING_INTENSITY ? undefined : when);
+}
+
+function describeArrival(arrivalMs: number, { language, timeZone, sentMs, withClock = false }: Timing): string {
+  const texts = EARTHQUAKE_TEXTS[language];
+  const clock = (): string => formatTime(arrivalMs, timeZone, language);
+  // Rounded down: a countdown must not promise time that is not there.
+  const seconds = Math.floor((arrivalMs - sentMs) / 1000);
+  if (sentMs - arrivalMs > SHAKING_LASTS_MS) return texts.from(clock());
+  if (seconds < 1) return withClock ? `${texts.now} (${texts.from(clock())})` : texts.now;
+  return withClock ? `${texts.inSeconds(seconds)} (${texts.at(clock())})` : texts.inSeconds(seconds);
+}
+
+/** `III weak, IV light` */
+export const describeLevels = (classes: readonly number[], language: Language): string =>
+  classes.map((each) => `${romanNumeral(each)} ${levelOf(each, language)}`).join(', ');
+
+const levelOf = (intensity: number, language: Language): string =>
+  EARTHQUAKE_TEXTS[language].levels[Math.max(0, intensityClass(intensity) - WARNING_INTENSITY + 1)] ?? '';
+
+function toSentence(claim: string, when?: string): string {
+  return `${claim.charAt(0).toUpperCase()}${joinPresent([claim.slice(1), when], ' ')}.`;
+}

@@ -1,0 +1,58 @@
+import type { Language } from './texts.ts';
+
+const en = {
+  magnitude: (value: string) => `M${value} (estimated).`,
+  magnitudePending: 'Magnitude not estimated yet.',
+  noMagnitude: 'Magnitude not estimated.',
+  notLocated: 'Shaking detected. Epicentre and magnitude not known yet.',
+  notEstimated: 'Magnitude and intensity were not estimated.',
+  /** Below III, then III to X. */
+  levels: ['little or no', 'weak', 'light', 'moderate', 'strong', 'very strong', 'severe', 'violent', 'extreme'],
+  shaking: (level: string) => `${level} shaking`,
+  inPlace: (name: string | undefined) => (name === undefined ? 'at your location' : `in ${name}`),
+  expected: (shaking: string, where: string) => `${shaking} expected ${where}`,
+  estimated: (shaking: string, where: string) => `${shaking} estimated ${where}`,
+  possible: (where: string) => `Shaking is possible ${where}`,
+  inSeconds: (seconds: number) => `in ${seconds} s`,
+  at: (time: string) => `at ${time}`,
+  now: 'now',
+  from: (time: string) => `from ${time}`,
+  worsened: 'Update: this earthquake is stronger than first estimated.',
+  stale: (duration: string) => `It was detected ${duration} ago: this is no longer an early warning.`,
+  aftershocks: 'Aftershocks may follow.',
+  advice: 'Drop, cover and hold on.',
+  triggered: (votes: number) => `${votes} stations triggered.`,
+  disclaimer: 'Telltale is not an official warning service.',
+  mapAlt: 'Map of the earthquake',
+  mapRings: (levels: string) => `Expected intensity: ${levels}.`,
+  mapEpicentre: 'The cross marks the estimated epicentre.',
+};
+
+const es: typeof en = {
+  magnitude: (value) => `M${value} (estimada).`,
+  magnitudePending: 'Magnitud aún sin estimar.',
+  noMagnitude: 'Magnitud sin estimar.',
+  notLocated: 'Se detectó una sacudida. Aún no se conocen el epicentro ni la magnitud.',
+  notEstimated: 'No se estimaron la magnitud ni la intensidad.',
+  levels: ['mínima o nula', 'débil', 'ligera', 'moderada', 'fuerte', 'muy fuerte', 'severa', 'violenta', 'extrema'],
+  shaking: (level) => `sacudida ${level}`,
+  inPlace: (name) => `en ${name ?? 'tu ubicación'}`,
+  expected: (shaking, where) => `Se espera una ${shaking} ${where}`,
+  estimated: (shaking, where) => `Se estima una ${shaking} ${where}`,
+  possible: (where) => `Es posible una sacudida ${where}`,
+  inSeconds: (seconds) => `en ${seconds} s`,
+  at: (time) => `a las ${time}`,
+  now: 'ahora',
+  from: (time) => `desde las ${time}`,
+  worsened: 'Actualización: este terremoto es más fuerte de lo que se estimó al principio.',
+  stale: (duration) => `Se detectó hace ${duration}: ya no es un aviso temprano.`,
+  aftershocks: 'Puede haber réplicas.',
+  advice: 'Agáchate, cúbrete y sujétate.',
+  triggered: (votes) => `Se activaron ${votes} estaciones.`,
+  disclaimer: 'Telltale no es un servicio oficial de alerta.',
+  mapAlt: 'Mapa del terremoto',
+  mapRings: (levels) => `Intensidad prevista: ${levels}.`,
+  mapEpicentre: 'La cruz marca el epicentro estimado.',
+};
+
+export const EARTHQUAKE_TEXTS: Readonly<Record<Language, typeof en>> = { en, es };

@@ -1,0 +1,98 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { findWarnedPlaces } from '../../../control/places/alert-places.ts';
+import { findNearestTown } from '../../../control/places/gazetteer.ts';
+import type { Zones } from '../../../control/zone-scope.ts';
+import { warnedIntensityInZones, warnedRadiusM } from '../../../core/alerts/warned-area.ts';
+import { distanceM, type Position } from '../../../core/geo/position.ts';
+import type { Snapshot } from '../../../core/notifications/tracked-alert.ts';
+import type { Place } from '../../../core/places/place.ts';
+import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { expectedFootprints, intensityBy, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import type { ZoneShape } from '../directory/registry-view.ts';
+import type { EarthquakeFacts, ReachedPlace } from '../messages/alert-facts.ts';
+
+/** Where a recipient is, and the named places that they may see. */
+export interface Whereabouts {
+  /** Of a subscriber. */
+  readonly home: Position | undefined;
+  readonly zones: readonly ZoneShape[];
+  readonly named: readonly Place[];
+}
+
+const MAX_PLACES = 5;
+const MAX_OWN_ZONES = 2;
+/** A subscriber this close to a town or a named place is said to be in it. */
+const IN_PLACE_M = 6000;
+
+/** Of a recipient's zones, those that a message names: the most strongly shaken that the earthquake concerns. */
+export function chooseOwnZones({ zones, evidence: { shaking } }: Snapshot, own: Zones): readonly string[] {
+  if (own === null || shaking === undefined) return [];
+  return own
+    .map((id) => ({ id, intensity: warnedIntensityInZones(shaking, [id]) }))
+    .filter(({ id, intensity }) => intensity >= WARNING_INTENSITY || zones.includes(id))
+    .sort((a, b) => b.intensity - a.intensity)
+    .slice(0, MAX_OWN_ZONES)
+    .map(({ id }) => id);
+}
+
+/** @param evidence as the recipient may see it */
+export function findEarthquakeFacts(
+  raisedMs: number,
+  evidence: ShakingEvidence,
+  wave: Alert['wave'],
+  { home, zones, named }: Whereabouts,
+): EarthquakeFacts {
+  const { origin, shaking } = evidence;
+  const speedMS = shaking?.s_wave_m_s ?? wave?.slow_m_s;
+  const arrivalMs = (awayM: number): number | undefined =>
+    origin && speedMS ? origin.time_us / 1000 + (Math.hypot(awayM, origin.depth_m) / speedMS) * 1000 : undefined;
+  const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
+  /** An area has the intensity and the arrival time of its nearest point. */
+  const ownPlace = (name: string | undefined, distanceToM: (from: Position) => number): ReachedPlace => {
+    const intensity = footprints.length === 0 ? undefined : intensityBy(footprints, distanceToM);
+    // Without a magnitude, nothing is known beyond the surroundings of the sites that shake.
+    const isKnown = shaking?.source !== undefined || (intensity ?? 0) >= WARNING_INTENSITY;
+    return {
+      name,
+      isOwn: true,
+      intensity: isKnown ? intensity : undefined,
+      arrivalMs: origin && arrivalMs(distanceToM(origin)),
+    };
+  };
+  const homeName = home && nameHome(home, named);
+  const own = [
+    ...(home === undefined ? [] : [ownPlace(homeName, (from) => distanceM(from, home))]),
+    ...zones.map(({ name, outline }) => ownPlace(name, (from) => outline.distanceM(from))),
+  ];
+  const others = findWarnedPlaces(
+    evidence,
+    { own: home && { id: '', name: homeName ?? '', position: home }, named },
+    MAX_PLACES,
+  )
+    .filter(
+      ({ kind, name, intensity }) =>
+        kind !== 'own' && intensity >= WARNING_INTENSITY && !own.some((place) => place.name === name),
+    )
+    .map(({ name, intensity, arrivalUs }) => ({
+      name,
+      isOwn: false,
+      intensity,
+      arrivalMs: arrivalUs && arrivalUs / 1000,
+    }));
+  const reachM = origin && shaking?.warned.map((area) => distanceM(origin, area) + (warnedRadiusM(area) ?? 0));
+  return {
+    raisedMs,
+    magnitude: shaking?.magnitude,
+    isEstimated: shaking !== undefined,
+    isLocated: origin !== undefined,
+    lastArrivalMs: reachM && arrivalMs(Math.max(0, ...reachM)),
+    places: [...own, ...others].slice(0, MAX_PLACES),
+  };
+}
+
+function nameHome(home: Position, named: readonly Place[]): string | undefined {
+  const awayM = ({ position }: Place): number => distanceM(home, position);
+  const nearest = named.filter((place) => awayM(place) < IN_PLACE_M).sort((a, b) => awayM(a) - awayM(b));
+  const place = nearest[0] ?? findNearestTown(home);
+  return place !== undefined && awayM(place) < IN_PLACE_M ? place.name : undefined;
+}

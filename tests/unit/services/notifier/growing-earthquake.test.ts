@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Severity } from '../../../../core/alerts/alert.ts';
+import { intensityAt, type Shaking } from '../../../../core/seismology/shaking.ts';
+import { NotificationWorld, ORIGIN, OUTAGE } from '../../../support/notification-world.ts';
+import { shakingOfMagnitude } from '../../../support/shaking.ts';
+
+const north = (km: number) => ({ lat: ORIGIN.lat + km / 111.2, lon: ORIGIN.lon });
+/** The sensors are in `north`. `city` has none. */
+const ZONES = { north: north(20), city: north(300), abroad: north(2000) };
+
+function open(route?: object) {
+  const world = new NotificationWorld();
+  if (route !== undefined) world.setRoute('duty', route);
+  const origin = { ...ORIGIN, depth_m: 10_000, time_us: (world.nowMs - 10_000) * 1000, error_m: 1000 };
+  let last: Shaking | undefined;
+  /** Publishes a version and returns what arrives within a second. Undefined is a version by release 38b2dba. */
+  const estimate = (magnitude: number | undefined, severity: Severity = 'Severe'): readonly string[] => {
+    const next = magnitude === undefined ? undefined : shakingOfMagnitude(ORIGIN, magnitude, last);
+    const warned_zones = Object.entries(ZONES)
+      .map(([zone, position]) => ({ zone, intensity: intensityAt(next?.warned ?? [], position) }))
+      .filter(({ intensity }) => intensity >= 3);
+    last = next ?? last;
+    const readings = [{ device: 'coast', metric: 'x', time_us: origin.time_us, value: 4 }];
+    const evidence = { rule_version: 1, origin, readings, shaking: next && { ...next, warned_zones } };
+    world.report(severity, 'quake', { rule: 'earthquake', rule_kind: 'quorum', evidence });
+    return within(1);
+  };
+  const within = (seconds: number): readonly string[] => {
+    world.advance(seconds);
+    return world.takeDelivered();
+  };
+  return { world, estimate, within };
+}
+
+test('a zone without sensors is warned when III reaches it, and again only for a higher class', () => {
+  const { world, estimate, within } = open({ to: { people: ['cleo', 'abe'] } });
+  world.addPerson('cleo', { zones: ['city'] });
+  world.addPerson('abe', { zones: ['abroad'] });
+  assert.deepEqual(estimate(5, 'Moderate'), []);
+  assert.deepEqual(estimate(6.45, 'Moderate'), ['cleo raised']);
+  assert.deepEqual(estimate(6.5, 'Severe'), []);
+  assert.deepEqual(estimate(7.3), ['cleo worsened']);
+  world.restart();
+  for (const magnitude of [6, undefined, 7.3, 7.35]) assert.deepEqual(estimate(magnitude), []);
+  world.loseRedis();
+  world.importFromDatabase('alert-1');
+  assert.deepEqual(estimate(7.3), []);
+  world.act('cancel', 'quake');
+  assert.deepEqual(within(1), ['cleo cancelled']);
+});
+
+test('somebody without a place is notified again for a higher peak intensity or severity', () => {
+  const { estimate } = open({});
+  assert.deepEqual(estimate(5.3, 'Moderate'), ['ana raised']);
+  assert.deepEqual(estimate(5.4, 'Moderate'), []);
+  assert.deepEqual(estimate(5.4, 'Severe'), ['ana worsened']);
+  assert.deepEqual(estimate(7, 'Severe'), ['ana worsened']);
+});
+
+test('min_intensity narrows routes and subscriptions, but not for an earthquake of unknown size', () => {
+  const { world, estimate } = open({ zones: ['city'], min_intensity: 4, channels: ['siren'] });
+  world.setRoute('anywhere', { min_intensity: 7 });
+  world.addSubscribers(1, { position: ZONES.city, minIntensity: 4 });
+  assert.deepEqual(estimate(5), []);
+  assert.deepEqual(estimate(6.5), []);
+  assert.deepEqual(estimate(7.3), ['siren raised', 'ana raised', 'subscriber:00-0 raised']);
+
+  const old = open({ min_intensity: 7 });
+  old.world.addSubscribers(1, { position: north(80), minIntensity: 7 }, 'near');
+  old.world.addSubscribers(1, { position: ZONES.city }, 'far');
+  assert.deepEqual(old.estimate(undefined), ['ana raised', 'subscriber:00-near0 raised']);
+});
+
+test('somebody who is only warned gets no escalation or reminder', () => {
+  const escalation = [{ after_s: 30, to: { people: ['cleo', 'nora'] } }];
+  const { world, estimate, within } = open({ to: { people: ['cleo'] }, escalation, remind_every_s: 60 });
+  world.setRoute(
+    'city',
+    { channels: ['siren'], escalation: [{ after_s: 30, channels: ['horn'] }] },
+    { reach: ['city'] },
+  );
+  world.addPerson('cleo', { zones: ['city'] });
+  world.addPerson('nora', { zones: ['north'] });
+  assert.deepEqual(estimate(7).toSorted(), ['cleo raised', 'siren raised']);
+  assert.deepEqual(within(100), ['nora escalation', 'nora reminder']);
+});
+
+test('a subscriber gets one email for each class, each with its own id', () => {
+  const { world, estimate } = open();
+  world.addSubscribers(1, { position: north(100) });
+  const reasons = [4, 5.4, 5.5, 6.3, 5.5, 6.3, 7, 7.1].map((magnitude) =>
+    estimate(magnitude).join().replace(/^\S+ /, ''),
+  );
+  assert.deepEqual(reasons, ['', 'raised', '', 'worsened', '', '', 'worsened', '']);
+  assert.equal(world.history.size, 3);
+});
+
+test('subscribers whom the shaking has not reached go first, the nearest of them before the others', () => {
+  const { world, estimate, within } = open();
+  for (const km of [5, 400, 100]) world.addSubscribers(30, { position: north(km) }, `km${km}-`);
+  world.delays.set('mail', 200);
+  const sent = [...estimate(7), ...estimate(7.02), ...estimate(7.03), ...within(10)];
+  const order = sent.map((each) => /km(\d+)/.exec(each)?.[1]);
+  assert.equal(new Set(sent).size, 90);
+  assert.equal(sent.length, 90);
+  // The first few leave while the others are still being planned.
+  assert.ok(order.slice(0, 33).filter((km) => km === '100').length >= 27, order.join());
+  assert.ok(order.slice(-30).filter((km) => km === '5').length >= 27, order.join());
+});
+
+test('a machine gets refinements every 5 s, and growth, acknowledgements and the end at once', () => {
+  const { world, estimate, within } = open({ channels: ['siren'] });
+  const versions: number[] = [];
+  world.onAttempt = ({ version }) => void versions.push(version);
+  for (let second = 0; second < 12; second += 1) estimate(5.3 + (second % 2) * 0.1);
+  within(10);
+  assert.deepEqual(versions, [1, 6, 11, 12]);
+  assert.deepEqual(estimate(5.3), ['siren updated']);
+  assert.deepEqual(estimate(5.35), []);
+  assert.deepEqual(estimate(5.6), ['siren updated']);
+  assert.deepEqual(estimate(5.6, 'Extreme'), ['siren worsened']);
+  world.act('acknowledge', 'quake');
+  assert.deepEqual(within(0.1), ['siren updated']);
+  estimate(5.6, 'Extreme');
+  world.act('clear', 'quake');
+  assert.deepEqual(within(0.1), ['siren resolved']);
+  assert.deepEqual(within(60), []);
+});
+
+test('updates every second do not postpone the fallback of a hanging channel', () => {
+  for (const [channels, expected] of [
+    [['siren', 'horn'], 'horn raised'],
+    [['push', 'mail'], 'ana raised'],
+  ] as const) {
+    const { world, estimate } = open({ channels });
+    world.delays.set(channels[0], 15_000);
+    world.replies.set(channels[0], OUTAGE);
+    const seconds = [5, 5.5, 6, 6.5, 7, 7].map((magnitude) => estimate(magnitude).join());
+    assert.deepEqual(seconds, ['', '', '', '', '', expected]);
+  }
+});
+
+test('a machine that was down gets the latest version as its start, under a new id', () => {
+  const { world, estimate } = open({ channels: ['siren'] });
+  const versionById = new Map<string, number>();
+  world.onAttempt = ({ id, version }) => {
+    assert.equal(versionById.get(id) ?? version, version);
+    versionById.set(id, version);
+  };
+  world.replies.set('siren', OUTAGE);
+  for (const magnitude of [5, 5.1, 5.2]) estimate(magnitude);
+  world.replies.clear();
+  assert.deepEqual(estimate(5.2), ['siren raised']);
+});
