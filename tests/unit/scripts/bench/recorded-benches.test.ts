@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { RunDevice, RunTransition } from '../../../../core/detection/detection-run.ts';
+import type { Position } from '../../../../core/geo/position.ts';
+import { ringsOfMagnitude, type Footprint } from '../../../../core/seismology/shaking.ts';
+import type { RecordedQuake } from '../../../../measure/bench/detection/network-folder.ts';
+import { reportRecordings } from '../../../../measure/bench/detection/recordings-report.ts';
+import { scoreRecording } from '../../../../measure/bench/detection/score-recording.ts';
+import { withNoise, withRecordingAdded } from '../../../../measure/bench/detection/transform-recording.ts';
+import { shippedRules } from '../../../support/shipped-rules.ts';
+
+const ORIGIN_US = 1_700_000_000e6;
+const us = (afterS: number): number => ORIGIN_US + afterS * 1e6;
+const QUAKE: RecordedQuake = {
+  ...{ recording: 'main', path: '', originUs: ORIGIN_US, lat: 0, lon: 0, depthM: 10_000, magnitude: 7 },
+  ...{ expectsSilence: false, aftershocks: [], others: [], observed: undefined },
+};
+/** 33, 111 and 445 km east of the epicentre. */
+const DEVICES: readonly RunDevice[] = Object.entries({ near: 0.3, middle: 1, far: 4 }).map(([device, lon]) => ({
+  ...{ device, site: null, owner: null, position: { lat: 0, lon } },
+  ...{ zones: [], tags: [], status: 'Actual', class: 'fixed' },
+}));
+const { quorum } = shippedRules();
+
+interface Version {
+  readonly subject?: string;
+  readonly atS: number;
+  /** Null for an alert without an origin. */
+  readonly originS?: number | null;
+  readonly position?: Position;
+  readonly magnitude?: number;
+  readonly sites?: Footprint[];
+}
+
+function version({
+  subject = 'main',
+  atS,
+  originS = 0,
+  position = { lat: 0, lon: 0 },
+  magnitude,
+  sites = [],
+}: Version): RunTransition {
+  const source = magnitude === undefined ? undefined : { ...position, rings: ringsOfMagnitude(magnitude) };
+  const evidence = {
+    rule_version: 1,
+    origin: originS === null ? undefined : { ...position, depth_m: 10_000, time_us: us(originS), error_m: 5000 },
+    shaking: { magnitude, source, sites, warned: source === undefined ? sites : [source], s_wave_m_s: 3700 },
+    readings: [{ device: 'near', metric: 'acc_x', time_us: us((originS ?? 0) + 6), value: 1 }],
+  };
+  const transition = { subject, position, evidence, atUs: us(originS ?? 6), zones: [] };
+  return {
+    ...{ of: 'quorum', nowUs: us(atS), rule: quorum },
+    transition: { ...transition, kind: 'updated', severity: 'Severe', status: 'Actual' },
+  };
+}
+
+const score = (changes: Partial<RecordedQuake>, ...versions: readonly Version[]) =>
+  scoreRecording({ ...QUAKE, ...changes }, versions.map(version), DEVICES, [{ name: 'Far', lat: 0, lon: 4 }]);
+
+test('an alert for a foreshock or a distant earthquake is not taken for the main shock', () => {
+  const foreshock = { subject: 'foreshock', atS: 1, originS: -12 };
+  const distant = { subject: 'distant', atS: 2, position: { lat: 3, lon: 0 } };
+  const missed = score({}, foreshock, distant);
+  assert.deepEqual([missed.detected, missed.false_alerts], [false, 2]);
+  const others = [{ ...QUAKE, originUs: us(-12) }];
+  const found = score({ others }, foreshock, distant, { atS: 9 });
+  assert.deepEqual([found.alert_s_after_origin, found.false_alerts], [9, 1]);
+});
+
+test('an aftershock counts as found only with its own alert and an origin time within 5 s', () => {
+  const aftershocks = [100, 200, 300].map((afterS) => ({ ...QUAKE, originUs: us(afterS) }));
+  const alerts = [{ atS: 9 }, { subject: 'a', atS: 108, originS: 101 }, { subject: 'b', atS: 215, originS: 207 }];
+  const scored = score({ aftershocks }, ...alerts);
+  assert.deepEqual([scored.aftershocks_found, scored.false_alerts], [1, 0]);
+});
+
+test('an alert without an origin is a detection, and a site is not predicted from its own measurement', () => {
+  const sites = [{ lat: 0, lon: 0.3, rings: [{ intensity: 5, radius_m: 100_000 }] }];
+  const scored = score({}, { atS: 12, originS: null, sites });
+  assert.deepEqual([scored.detected, scored.epicentre_error_km_first], [true, null]);
+  assert.deepEqual(scored.versions, [
+    { s_after_origin: 12, magnitude: null, intensity: { near: 1, middle: 5, far: 1 } },
+  ]);
+});
+
+test('magnitudes, sites and places are scored by what had been published', () => {
+  const observed = [
+    { device: 'near', mmi_both: 6, first_both_s: { '4.0': 9 }, scored: true },
+    { device: 'middle', mmi_both: 4.5, first_both_s: { '4.0': 30 }, scored: true },
+    { device: 'far', mmi_both: 2, first_both_s: { '4.0': null }, scored: true },
+  ];
+  const scored = score({ observed }, { atS: 10, magnitude: 5 }, { atS: 14, magnitude: 6 }, { atS: 20, magnitude: 7.1 });
+  assert.deepEqual(
+    [scored.magnitude_error_first, scored.magnitude_error_after_5_s, scored.magnitude_error_final],
+    [-2, -1, 0.1],
+  );
+  assert.deepEqual(scored.sites, {
+    warned: ['near', 'middle', 'far'],
+    in_time: ['middle'],
+    late: ['near'],
+    missed: [],
+    needless: ['far'],
+  });
+  assert.equal(scored.places[0]?.warned_s_after_origin, 20);
+  assert.deepEqual(score({ observed }, { atS: 10, magnitude: 5 }).sites?.missed, ['middle']);
+});
+
+test('expected silence passes without an alert and fails with one', () => {
+  const problemsOf = (...versions: readonly Version[]) =>
+    reportRecordings([{ ...score({ expectsSilence: true }, ...versions), delay_s_against_sparse_rules: null }])
+      .problems;
+  assert.deepEqual(problemsOf(), []);
+  assert.deepEqual(problemsOf({ atS: 9 }), ['1 false alerts']);
+});
+
+/** One message of four samples. */
+const second = (endS: number, x: number[], clockOffS = 0) => ({
+  ...{ device_id: 'near', device_t: endS + clockOffS, cloud_t: endS, sr: 4 },
+  ...{ x, y: [0, 0, 0, 0], z: [0, 0, 0, 0] },
+});
+
+test('an added recording is shifted, scaled and freed of its offset, also from a device with a wrong clock', () => {
+  const base = [second(1001, [1, 1, 1, 1]), second(1002, [1, 1, 1, 1])];
+  const added = [second(5001, [7, 7, 107, 7], -1800)];
+  assert.deepEqual(
+    withRecordingAdded(base, added, -4000, 0.02).map(({ x }) => x),
+    [
+      [1, 1, 3, 1],
+      [1, 1, 1, 1],
+    ],
+  );
+});
+
+test('added noise has the given rms and depends only on the seed', () => {
+  const quiet = Array.from({ length: 1000 }, (_, index) => second(1000 + index, [0, 0, 0, 0]));
+  const samples = withNoise(quiet, 1.2, 1).flatMap(({ z }) => z);
+  assert.ok(Math.abs(Math.hypot(...samples) / Math.sqrt(samples.length) - 1.2) < 0.05);
+  assert.deepEqual(withNoise(quiet, 1.2, 1), withNoise(quiet, 1.2, 1));
+  assert.notDeepEqual(withNoise(quiet, 1.2, 2), withNoise(quiet, 1.2, 1));
+});
