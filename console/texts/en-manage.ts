@@ -107,6 +107,7 @@ export const enManage = {
     inAddition: 'Told in addition',
     told: 'Told',
     measured: 'Measured',
+    magnitude: (magnitude: string) => `M${magnitude} (estimated)`,
     severeFrom: (severity: string) => `${severity} from`,
     itWas: 'It was',
     nobodyKnows: 'Nobody knows',

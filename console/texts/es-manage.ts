@@ -120,6 +120,7 @@ export const esManage: typeof enManage = {
     inAddition: 'Se avisa además',
     told: 'Avisado',
     measured: 'Medido',
+    magnitude: (magnitude) => `M${magnitude} (estimada)`,
     severeFrom: (severity) => `${severity} desde`,
     itWas: 'Fue',
     nobodyKnows: 'Nadie lo sabe',

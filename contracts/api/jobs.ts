@@ -51,6 +51,8 @@ const toldAlertSchema = z.object({
   /** What was compared with the limit when it was told, at most, and its unit. */
   strongest: z.number().nullable(),
   unit: z.string().nullable(),
+  /** The last estimate of an earthquake's magnitude. Absent for other alerts. */
+  magnitude: z.number().optional(),
   /** What somebody has said that it was, where it was told; null as long as nobody has. */
   cause: z.string().nullable(),
   /** Whether the version in force tells it too; of one that it alone tells: false, and `only_in_force`. */

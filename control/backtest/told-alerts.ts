@@ -18,6 +18,7 @@ export function alertsOf(
     if (!rules.has(rule)) continue;
     const key = `${rule}|${subject}`;
     const strength = evidence.measure ?? strongestOf(evidence.readings.map(({ value }) => value));
+    const magnitude = evidence.shaking?.magnitude;
     const known = active.get(key);
     if (known === undefined) {
       if (kind !== 'raised') continue;
@@ -31,6 +32,7 @@ export function alertsOf(
         status,
         strongest: strength ?? null,
         unit,
+        ...(magnitude !== undefined && { magnitude }),
         cause: null,
         told_in_force: false,
       };
@@ -39,6 +41,7 @@ export function alertsOf(
       continue;
     }
     known.severity = worseOf(known.severity, severity);
+    if (magnitude !== undefined) known.magnitude = magnitude;
     if (kind === 'cleared' || kind === 'cancelled') {
       known.ended_at = at;
       active.delete(key);

@@ -118,13 +118,17 @@ function ToldTable({ title, alerts }: { readonly title: string; readonly alerts:
         </tr>
       </thead>
       <tbody>
-        {alerts.slice(0, MOST_ROWS).map(({ at, device, severity, strongest, unit, cause }) => (
+        {alerts.slice(0, MOST_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
           <tr key={`${at}${device ?? ''}`}>
             <td>
               {formatMoment(Date.parse(at), read, now.value)}, {device ?? t.several}{' '}
               <span class="quiet">{texts.value.severity[severity]}</span>
             </td>
-            <td class="num">{strongest === null ? '' : formatMeasure(strongest, unit, read.locale)}</td>
+            <td class="num">
+              {magnitude === undefined
+                ? strongest !== null && formatMeasure(strongest, unit, read.locale)
+                : t.magnitude(magnitude.toFixed(1))}
+            </td>
             <td>{cause ?? <span class="quiet">{t.nobodyKnows}</span>}</td>
             <td class="num">
               {device !== null && <a href={`/devices/${encodeURIComponent(device)}`}>{t.readings}</a>}
