@@ -2,7 +2,9 @@ import type { Pool } from 'pg';
 import { mistakesOf } from '../../core/detection/rule-mistakes.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rule.ts';
 import { lookAtRules } from '../../control/rules/look-at-rules.ts';
+import { readTriggerSources } from '../../control/rules/trigger-sources.ts';
 import { WHOLE_RULES } from '../../control/rules/whole-rules.ts';
+import { adviseOnEarthquakeRule } from '../../core/detection/earthquake-fields.ts';
 import { counted } from '../output/counted.ts';
 import { withRedis } from '../stores/with-stores.ts';
 import { ok, warning, type Finding } from './finding.ts';
@@ -30,6 +32,11 @@ export async function checkRules(database: Pool, redisUrl: string | undefined): 
     for (const { member, detail } of mistakesOf(rule)) doubt(rule.id, `${member}: ${detail}`);
     const { misfits = [], doubts = [] } = looks.get(rule.id) ?? {};
     for (const each of [...misfits, ...doubts]) doubt(rule.id, each);
+    if (rule.kind !== 'quorum') continue;
+    for (const { found, add } of adviseOnEarthquakeRule(rule, await readTriggerSources(database, rule, rules, null))) {
+      const fix = `add ${add} to it, in the console or with "telltale rules list --json" and "telltale rules apply"`;
+      findings.push(warning('rules', `rule ${rule.id}: ${found}`, fix));
+    }
   }
   return findings.length > 0
     ? findings

@@ -1,10 +1,12 @@
 import { redisKeys } from '../../contracts/redis-keys.ts';
+import { triggerMisfits } from '../../core/detection/earthquake-fields.ts';
 import { doubtsOf, type KnownNames, type RuleDoubts } from '../../core/detection/rule-doubts.ts';
 import type { Rule } from '../../core/detection/rule.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../stores.ts';
 import type { Zones } from '../zone-scope.ts';
 import { readKnownNames, readMetricsInScope } from './rule-surroundings.ts';
+import { readTriggerSources } from './trigger-sources.ts';
 
 /** What each rule looks for and does not find. Rules that are looked at together know each other. */
 export async function lookAtRules(
@@ -16,7 +18,12 @@ export async function lookAtRules(
   const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);
   const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
   const found = new Map<string, RuleDoubts>();
-  for (const rule of rules) found.set(rule.id, doubtsOf(rule, await readMetricsInScope(database, rule, held), names));
+  for (const rule of rules) {
+    const { misfits, doubts } = doubtsOf(rule, await readMetricsInScope(database, rule, held), names);
+    const ofTriggers =
+      rule.kind === 'quorum' ? triggerMisfits(rule, await readTriggerSources(database, rule, rules, held)) : [];
+    found.set(rule.id, { misfits: [...misfits, ...ofTriggers], doubts });
+  }
   return found;
 }
 

@@ -24,7 +24,7 @@ export async function saveRule(
   const applied = await applyRules(stores, actor, [rule], seen === undefined ? undefined : new Map([[rule.id, seen]]));
   if (applied.ok) return accept(applied.value.result.warnings.map(({ warning }) => warning));
   const { errors, ...refusal } = applied.error;
-  const located = errors?.map((error) => (error.pointer === DEVICES_POINTER ? error : ofUnit(error)));
+  const located = errors?.map((error) => (error.pointer === DEVICES_POINTER ? error : ofMisfit(rule, error.detail)));
   return { ok: false, error: located === undefined ? refusal : { ...refusal, errors: located } };
 }
 
@@ -37,8 +37,8 @@ export interface RuleCheck {
 export async function checkRule(stores: RuleStores, actor: Actor, rule: Rule): Promise<RuleCheck> {
   const { misfits = [], doubts = [] } = (await lookAtRules([rule], stores, actor.zones)).get(rule.id) ?? {};
   const scopeErrors = (await checkScope(stores.database, actor, rule))?.errors ?? [];
-  return { errors: [...scopeErrors, ...misfits.map((detail) => ofUnit({ detail }))], warnings: doubts };
+  return { errors: [...scopeErrors, ...misfits.map((detail) => ofMisfit(rule, detail))], warnings: doubts };
 }
 
-/** Whatever does not fit the metrics that there are is the unit. */
-const ofUnit = ({ detail }: { readonly detail: string }) => ({ pointer: '/unit', detail });
+/** Whatever does not fit the metrics that there are is the unit, or the triggers of a quorum. */
+const ofMisfit = ({ kind }: Rule, detail: string) => ({ pointer: kind === 'quorum' ? '/triggers' : '/unit', detail });

@@ -10,7 +10,7 @@ const KINDS: ReadonlyMap<string, readonly string[]> = new Map(
 /** Of what is inside a rule. */
 const INNER = (
   'metrics devices zones tags time_zone windows days from to until severity limit clear_limit peak raises within_s triggers ' +
-  'fast_m_s slow_m_s depths_m category event response_type description instruction expires_after_s radius_m'
+  'intensity fast_m_s slow_m_s depths_m category event response_type description instruction expires_after_s radius_m'
 ).split(' ');
 /** What people write who know other platforms. */
 const MEANT: ReadonlyMap<string, string> = new Map([
@@ -26,6 +26,12 @@ const MEANT: ReadonlyMap<string, string> = new Map([
   ['tag', 'scope.tags'],
   ['units', 'unit'],
 ]);
+/** Examples for fields whose shape is easily guessed wrong. */
+const EXAMPLES: ReadonlyMap<string, string> = new Map([
+  ['strong_motion', 'write {} to switch it on, or {"intensity": 4}; leave it out to switch it off'],
+  ['intensity_levels', 'write a list such as [{"severity": "Severe", "intensity": 6}]'],
+]);
+const ROMAN_NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
 const LONGEST_SHOWN = 60;
 
 /** What is wrong with a rule, with the member, its value and what to write. @param rule that was parsed */
@@ -45,6 +51,9 @@ export function explainRuleIssue(issue: z.core.$ZodIssue, rule: unknown): string
 
 function explainMember(name: string, place: string, rule: unknown): string {
   const kind = String(valueAt(rule, ['kind']));
+  if (/^(strong_motion|intensity_levels)/.test(place) && INNER.includes(name)) {
+    return `${JSON.stringify(name)}: there is no such member of ${place}; it takes an intensity (MMI)`;
+  }
   const members = place === '' ? (KINDS.get(kind) ?? []) : INNER;
   const where = place === '' ? '' : ` of ${place}`;
   const meant = (place === '' ? MEANT.get(name) : undefined) ?? closestWord(name, members);
@@ -88,6 +97,10 @@ function adviceOn(issue: z.core.$ZodIssue, value: unknown): string {
 }
 
 function adviceOnType(expected: string, value: unknown, member: string): string {
+  const example = EXAMPLES.get(member);
+  if (example !== undefined) return example;
+  const intensity = typeof value === 'string' ? ROMAN_NUMERALS.indexOf(value.trim().toUpperCase()) + 1 : 0;
+  if (member === 'intensity' && intensity > 0) return `write ${intensity}, a number without quotes`;
   const number = typeof value === 'string' ? explainWrittenNumber(value, member) : undefined;
   if (expected === 'number' && number !== undefined) return number;
   if (expected === 'array' && typeof value === 'string') return `write [${JSON.stringify(value)}]`;

@@ -2,6 +2,7 @@
  * What a rule says that no device, zone or clock can fulfil. A rule that is stored goes on as it is; a new one is refused for it.
  */
 import { parseDeviceId } from '../identity/ids.ts';
+import { earthquakeFieldMistakes } from './earthquake-fields.ts';
 import type { Rule } from './rule.ts';
 import { TAG, ZONE_ID } from './rule-parts.ts';
 import { explainTimeZone } from './time-zone-name.ts';
@@ -38,6 +39,7 @@ export function mistakesOf(rule: Rule): readonly RuleMistake[] {
     ...namesIn('scope.zones', zones, ZONE),
     ...namesIn('scope.tags', tags, TAG_NAME),
     ...rule.mutes.flatMap(({ devices: muted }, index) => namesIn(`mutes[${index}].devices`, muted, DEVICE)),
+    ...(rule.kind === 'quorum' ? earthquakeFieldMistakes(rule) : []),
     ...(zoneMistake === undefined
       ? []
       : [{ member: 'schedule.time_zone', detail: `${JSON.stringify(rule.schedule?.time_zone)}: ${zoneMistake}` }]),

@@ -8,6 +8,15 @@ export interface RuleTemplate {
   readonly rules: readonly Readonly<Record<string, unknown>>[];
 }
 
+/** Part of every shipped earthquake rule. `doctor` recommends them for stored rules. */
+export const RECOMMENDED_SHAKING_FIELDS = {
+  intensity_levels: [
+    { severity: 'Severe', intensity: 6 },
+    { severity: 'Extreme', intensity: 8 },
+  ],
+  strong_motion: { intensity: 3 },
+} as const;
+
 const shaking = (changes: Readonly<Record<string, unknown>>) => ({
   kind: 'deviation',
   id: 'shaking',

@@ -8,6 +8,7 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { Registry } from '../../support/registry.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { runTelltale, type CommandRun } from '../../support/command-line.ts';
+import { loadFixture } from '../../support/compat/fixtures.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { ServiceSettings, TestService } from '../../support/process.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
@@ -133,6 +134,41 @@ test('a rule that was stored before goes on, and doctor warns of it', async () =
   assert.match((await telltale('doctor')).stdout, /rule old: schedule\.time_zone: "BST": .* Europe\/London/);
   // No projection has seen it.
   await stores.database.query(`DELETE FROM rules WHERE id = 'old'`);
+});
+
+const [SHAKING, RELEASED_QUORUM] = loadFixture('38b2dba', 'files/earthquake.json') as readonly [{ id: string }, object];
+
+test('doctor flags an earthquake rule of an earlier release without failing, and its fixes silence it', async () => {
+  const runDoctor = async () => {
+    const { code, stdout } = await telltale('doctor', '--json');
+    const { checks } = JSON.parse(stdout) as { checks: { level: string; found: string; fix: string }[] };
+    return { code, advice: checks.filter(({ found }) => found.startsWith('rule stored-quake:')) };
+  };
+  const before = await runDoctor();
+  const stored = { ...RELEASED_QUORUM, id: 'stored-quake' };
+  assert.equal((await apply([SHAKING, stored])).code, 0);
+  const { code, advice } = await runDoctor();
+  assert.equal(code, before.code);
+  assert.deepEqual(
+    advice.map(({ level, found }) => [level, /peak acceleration|can miss/.exec(found)?.[0]]),
+    [
+      ['warning', 'peak acceleration'],
+      ['warning', 'can miss'],
+    ],
+  );
+  const fields = advice.map(({ fix }) => /^add (.*) to it,/.exec(fix)?.[1]).join(',');
+  assert.equal((await apply({ ...stored, ...(JSON.parse(`{${fields}}`) as object) })).code, 0);
+  assert.deepEqual((await runDoctor()).advice, []);
+});
+
+test('strong motion is refused for a quorum whose triggers are not over acceleration', async () => {
+  const quorum = { ...RELEASED_QUORUM, id: 'over-pressure', triggers: ['pressure-jump'] };
+  const trigger = { ...SHAKING, id: 'pressure-jump', scope: { metrics: ['pressure'] } };
+  assert.equal((await apply([trigger, quorum])).code, 0);
+  assert.doesNotMatch((await telltale('doctor')).stdout, /rule over-pressure/);
+  const { code, stderr } = await apply({ ...quorum, strong_motion: {} });
+  assert.notEqual(code, 0);
+  assert.match(stderr, /pressure-jump watches pressure, which is sent in Pa: .* or remove strong_motion/);
 });
 
 test('what rules list --json prints can be applied', async () => {
