@@ -2,16 +2,19 @@ import { z } from 'zod';
 import { severitySchema } from '../core/alerts/alert.ts';
 import type { RuleState } from '../core/detection/evaluate.ts';
 import type { SenderClock } from '../core/detection/sender-clock.ts';
+import type { MonitorState } from '../core/seismology/motion-monitor.ts';
+import { monitorSchema } from './motion.ts';
 
 /**
- * Fields of a shard's detect hash: `position` is the last entry evaluated, `state:<rule>|<device>` a rule's state, and
- * `clock:<device>` what its newest envelope says of its clock, a JSON array.
+ * Fields of a shard's detect hash: `position` is the last entry evaluated, `state:<rule>|<device>` a rule's state,
+ * `motion:<rule>|<device>` its ground-motion monitor, and `clock:<device>` what its newest envelope says of its clock, a JSON array.
  *
  * Workers of different versions read and write them beside each other: new members are optional, and left out when unused.
  */
 export const POSITION_FIELD = 'position';
 const STATE_PREFIX = 'state:';
 const CLOCK_PREFIX = 'clock:';
+const MOTION_PREFIX = 'motion:';
 
 const positionSchema = z.object({ lat: z.number(), lon: z.number() });
 const lastingSchema = z.object({
@@ -107,6 +110,8 @@ export interface DetectCheckpoint {
   readonly states: ReadonlyMap<string, RuleState>;
   /** By device. */
   readonly clocks?: ReadonlyMap<string, SenderClock> | undefined;
+  /** By `<rule>|<device>`. */
+  readonly monitors?: ReadonlyMap<string, MonitorState> | undefined;
   /** Keys of states that are damaged: the rest goes on without them. */
   readonly unreadable?: readonly string[];
 }
@@ -117,11 +122,16 @@ const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
 export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): DetectCheckpoint {
   const states = new Map<string, RuleState>();
   const clocks = new Map<string, SenderClock>();
+  const monitors = new Map<string, MonitorState>();
   const unreadable: string[] = [];
   for (const [field, json] of Object.entries(hash)) {
     if (field.startsWith(CLOCK_PREFIX)) {
       const clock = parseClock(json);
       if (clock !== undefined) clocks.set(field.slice(CLOCK_PREFIX.length), clock);
+    }
+    if (field.startsWith(MOTION_PREFIX)) {
+      const monitor = parseMonitor(json);
+      if (monitor !== undefined) monitors.set(field.slice(MOTION_PREFIX.length), monitor);
     }
     if (!field.startsWith(STATE_PREFIX)) continue;
     const key = field.slice(STATE_PREFIX.length);
@@ -132,7 +142,7 @@ export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): D
       unreadable.push(key);
     }
   }
-  return { position: hash[POSITION_FIELD] ?? '0', states, clocks, unreadable };
+  return { position: hash[POSITION_FIELD] ?? '0', states, clocks, unreadable, ...(monitors.size > 0 && { monitors }) };
 }
 
 /** Undefined for one that cannot be read: the next envelope tells it anew. */
@@ -140,6 +150,15 @@ function parseClock(json: string): SenderClock | undefined {
   try {
     const [key, nonce, createdUs] = clockSchema.parse(JSON.parse(json));
     return { key, nonce, createdUs };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Undefined for one that cannot be read: a new one settles within seconds. */
+function parseMonitor(json: string): MonitorState | undefined {
+  try {
+    return monitorSchema.parse(JSON.parse(json));
   } catch {
     return undefined;
   }
@@ -160,11 +179,13 @@ export function formatDetectCheckpoint({
   position,
   states,
   clocks = new Map(),
+  monitors = new Map(),
 }: DetectCheckpoint): Record<string, string> {
   const fields: Record<string, string> = { [POSITION_FIELD]: position };
   for (const [key, state] of states) fields[`${STATE_PREFIX}${key}`] = JSON.stringify(state);
   for (const [device, { key, nonce, createdUs }] of clocks) {
     fields[`${CLOCK_PREFIX}${device}`] = JSON.stringify([key, nonce, createdUs]);
   }
+  for (const [key, monitor] of monitors) fields[`${MOTION_PREFIX}${key}`] = JSON.stringify(monitor);
   return fields;
 }

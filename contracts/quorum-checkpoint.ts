@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../core/alerts/alert.ts';
 import type { QuorumState } from '../core/detection/quorum/quorum-state.ts';
+import { shakingSchema } from '../core/seismology/shaking.ts';
+import { peaksSchema } from './motion.ts';
 
 /** Fields of the hash of the associator: `position` is the last trigger taken, `state:<rule>` what a quorum rule knows. */
 export const ASSOCIATE_POSITION_FIELD = 'position';
@@ -22,7 +24,21 @@ const triggerSchema = z.object({
   peak: z.number(),
   unit: z.string().optional(),
   isChange: z.literal(true).optional(),
+  codaOf: z.string().optional(),
+  isEmergent: z.literal(true).optional(),
 });
+
+const measurementSchema = triggerSchema
+  .pick({ device: true, site: true, owner: true, position: true, status: true })
+  .extend({
+    isFixed: z.boolean(),
+    onset: z.object({ timeUs: z.int(), isSharp: z.boolean() }).optional(),
+    laterOnsetUs: z.int().optional(),
+    untilUs: z.int(),
+    peak: peaksSchema,
+    background: peaksSchema,
+    isStrong: z.boolean(),
+  });
 
 const originSchema = z.object({
   position: positionSchema,
@@ -38,13 +54,25 @@ const eventSchema = z.object({
   locatedFrom: z.int(),
   raisedUs: z.int(),
   shookUs: z.int(),
-  told: z.object({ severity: severitySchema, voters: z.int(), position: positionSchema }),
+  told: z.object({
+    severity: severitySchema,
+    status: capStatusSchema.optional(),
+    voters: z.int(),
+    position: positionSchema,
+  }),
+  required: z.int().optional(),
+  strongMotion: capStatusSchema.optional(),
+  measurements: z.array(measurementSchema).optional(),
+  shaking: shakingSchema.optional(),
+  estimatedUs: z.number().optional(),
+  publishedUs: z.number().optional(),
 });
 
 const stateSchema = z.object({
   open: z.array(triggerSchema),
   events: z.array(eventSchema),
   falseTriggers: z.record(z.string(), z.array(z.int())),
+  aftershockAreas: z.array(z.object({ position: positionSchema, untilUs: z.int() })).optional(),
 });
 
 export interface QuorumCheckpoint {

@@ -1,12 +1,15 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../core/alerts/alert.ts';
 import type { TriggerNews } from '../core/detection/quorum/trigger.ts';
+import { stationMotionSchema } from './motion.ts';
 
 /** What a rule that emits triggers has found at one device. In the stream: one field, `trigger`; the entry id names it. */
 export const TRIGGER_FIELD = 'trigger';
 
 const triggerSchema = z.object({
+  /** An entry with nothing but `motion` is `cleared`, which every release ignores. */
   kind: z.enum(['raised', 'updated', 'cleared']),
+  motion: stationMotionSchema.optional(),
   rule: z.string(),
   device: z.string(),
   site: z.string().nullable(),
@@ -31,11 +34,12 @@ export interface LoggedTrigger {
   readonly receivedUs: number;
 }
 
-export function formatTrigger({ news: { kind, trigger }, receivedUs }: LoggedTrigger): string {
+export function formatTrigger({ news: { kind, trigger, motion }, receivedUs }: LoggedTrigger): string {
   const { id: _given, position, onsetUs, isChange, ...rest } = trigger;
   const { lat, lon } = position;
   const json: z.input<typeof triggerSchema> = {
-    kind,
+    kind: kind === 'moving' ? 'cleared' : kind,
+    ...(motion !== undefined && { motion }),
     ...rest,
     zones: [...rest.zones],
     position: { lat, lon },
@@ -56,9 +60,13 @@ export function parseTrigger(id: string, text: string): LoggedTrigger | undefine
   }
   const parsed = triggerSchema.safeParse(input);
   if (!parsed.success) return undefined;
-  const { kind, onset_us: onsetUs, received_us: receivedUs, is_change: isChange, ...trigger } = parsed.data;
+  const { kind, motion, onset_us: onsetUs, received_us: receivedUs, is_change: isChange, ...trigger } = parsed.data;
   return {
-    news: { kind, trigger: { id, ...trigger, onsetUs, ...(isChange === true && { isChange }) } },
+    news: {
+      kind,
+      trigger: { id, ...trigger, onsetUs, ...(isChange === true && { isChange }) },
+      ...(motion !== undefined && { motion }),
+    },
     receivedUs,
   };
 }

@@ -6,7 +6,8 @@ import { ARRIVAL_GRACE_US } from './evaluate.ts';
 import type { Heard, PlacedDevice } from './quorum/heard.ts';
 import type { QuorumTransition } from './quorum/quorum-event.ts';
 import { Quorums, type QuorumDecision } from './quorum/quorums.ts';
-import { triggerNewsOf } from './quorum/trigger-of.ts';
+import type { TriggerNews } from './quorum/trigger.ts';
+import { motionNewsOf, triggerNewsOf, type VotingDevice } from './quorum/trigger-of.ts';
 import type { NumericReading, RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule, QuorumRule, Rule } from './rule.ts';
 import type { SenderClock } from './sender-clock.ts';
@@ -19,6 +20,7 @@ export interface RunDevice extends RuleTarget {
   /** Without one it has no vote. */
   readonly position: Position | undefined;
   readonly status: CapStatus;
+  readonly isMobile?: boolean | undefined;
 }
 
 /** What one device sent, and when it came. */
@@ -81,12 +83,15 @@ export class DetectionRun {
     const device = this.#devices.get(id);
     if (device === undefined) return passed;
     const times = { arrivedUs, receivedUs: arrivedUs, seenUs: arrivedUs, createdUs };
-    const pack = { ...times, clock, readings: inTimeOrder(readings) };
-    const { timed, caused } = this.#detector.receive(device, this.#rules, pack);
+    const pack = { ...times, clock, isMobile: device.isMobile, readings: inTimeOrder(readings) };
+    const { timed, caused, reports } = this.#detector.receive(device, this.#rules, pack);
     this.#hear(device, pack);
     return [
       ...passed,
       ...[...timed, ...caused].flatMap(({ rule, transition }) => this.#follow(device, rule, transition, arrivedUs)),
+      ...reports.flatMap(({ rule, motion }) =>
+        this.#associate(device, arrivedUs, (entry, voter) => motionNewsOf(entry, rule, voter, motion)),
+      ),
     ];
   }
 
@@ -129,13 +134,15 @@ export class DetectionRun {
   #follow(device: RunDevice, rule: DeviceRule, transition: RuleTransition, nowUs: number): readonly RunTransition[] {
     const itself: RunTransition = { of: 'device', nowUs, rule, device: device.device, transition };
     if (rule.emits === 'alert') return [itself];
-    const placed = placedDeviceOf(device);
-    if (placed === undefined) return [itself];
+    return [itself, ...this.#associate(device, nowUs, (id, voter) => triggerNewsOf(id, rule.id, voter, transition))];
+  }
+
+  #associate(device: RunDevice, nowUs: number, newsOf: (id: string, voter: VotingDevice) => TriggerNews) {
+    const { position } = device;
+    if (position === undefined) return [];
     this.#triggers += 1;
-    const { zones, status } = device;
-    const news = triggerNewsOf(`${this.#triggers}-0`, rule.id, { ...placed, zones, status }, transition);
-    const decisions = this.#quorums.take(this.#rules.quorums, news, nowUs);
-    return [itself, ...decisions.map((decision) => told(decision, nowUs))];
+    const news = newsOf(`${this.#triggers}-0`, { ...device, position });
+    return this.#quorums.take(this.#rules.quorums, news, nowUs).map((decision) => told(decision, nowUs));
   }
 
   #advanceQuorums(nowUs: number): readonly RunTransition[] {

@@ -1,7 +1,9 @@
 import type { SensorMonitor } from '../sensor-health/sensor-monitor.ts';
 import { SensorMonitors } from '../sensor-health/sensor-monitors.ts';
+import type { MonitorState } from '../seismology/motion-monitor.ts';
 import { isOld } from '../telemetry/reading.ts';
 import { clockToleranceS } from './clock-tolerance.ts';
+import { GroundMotion, type RuleReport } from './ground-motion.ts';
 import { hear, type Heard, type PlacedDevice } from './quorum/heard.ts';
 import { ageOf } from './reading-age.ts';
 import type { NumericReading } from './reading-evaluation.ts';
@@ -36,6 +38,7 @@ interface Found {
   readonly timed: readonly TimedTransition[];
   /** By the readings: `index` is among those of the pack. */
   readonly caused: readonly CausedTransition[];
+  readonly reports: readonly RuleReport[];
 }
 
 /** A device was heard by rules that emit triggers. */
@@ -51,6 +54,7 @@ const AHEAD_US = 1_000_000;
 /** What packs change, for detection as for back-tests: which of their readings count, and in which order. */
 export class Detector {
   readonly states: RuleStates;
+  readonly motion: GroundMotion;
   readonly sensors: SensorMonitors;
   readonly #clocks: Map<string, SenderClock>;
   readonly #changedClocks = new Set<string>();
@@ -60,7 +64,9 @@ export class Detector {
     states: RuleStates,
     clocks: Iterable<readonly [string, SenderClock]> = [],
     sensors = new SensorMonitors(),
+    motion: Iterable<readonly [string, MonitorState]> = [],
   ) {
+    this.motion = new GroundMotion(motion);
     this.states = states;
     this.sensors = sensors;
     this.#clocks = new Map(clocks);
@@ -74,9 +80,10 @@ export class Detector {
     const readings = withAges(pack, seenUs);
     const sensor = this.sensors.of(target.device);
     const reachedUs = Math.min(createdUs, newestUs) + AHEAD_US;
-    const caused = this.states.evaluate(target, rules, readings, arrivedUs, reachedUs, sensor.skips);
+    const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, reachedUs, sensor.skips);
+    const { caused, reports } = this.motion.follow(target, rules, { readings, reachedUs }, evaluated);
     this.#monitor(sensor, target, rules, pack);
-    return { timed: begun.length === 0 ? left : [...left, ...begun], caused };
+    return { timed: begun.length === 0 ? left : [...left, ...begun], caused, reports };
   }
 
   /**

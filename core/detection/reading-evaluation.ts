@@ -1,5 +1,6 @@
 import type { Evidence, Severity } from '../alerts/alert.ts';
 import type { Position } from '../geo/position.ts';
+import type { MotionReport } from '../seismology/motion.ts';
 import type { Measure } from './hysteresis.ts';
 
 /** A reading whose value can be compared. */
@@ -31,6 +32,8 @@ export interface RuleTransition {
   readonly burst?: Burst | undefined;
   /** For those who listen to triggers, whatever unit the rule is meant in. */
   readonly strength?: Strength | undefined;
+  /** Ground motion up to the end of the same pack. */
+  readonly motion?: MotionReport | undefined;
   /** Where the device was, where the rule looks at that. */
   readonly position?: Position | undefined;
 }

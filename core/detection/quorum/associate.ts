@@ -10,10 +10,15 @@
  * Open triggers fit when each is within the window of the newest and, where there is a wave, when one origin explains them all.
  * Time is that of the devices; only what is kept and for how long goes by the platform's clock.
  */
+import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rule.ts';
+import { expectsAftershocks, withAftershocksOf } from './earthquake/aftershock-areas.ts';
+import { passedUs } from './earthquake/estimate.ts';
+import { followMotion } from './earthquake/follow-motion.ts';
+import { isConfirmedByMotion } from './earthquake/strong-motion-quorum.ts';
 import { join, strengthen } from './join-event.ts';
 import { forgetOld, isQuarantined, withTrigger, type FalseTriggers } from './quarantine.ts';
-import { describe, heardBy, type QuorumTransition } from './quorum-event.ts';
+import { centreOf, describe, heardBy, type QuorumTransition } from './quorum-event.ts';
 import type { Association, QuorumState } from './quorum-state.ts';
 import { raise } from './raise-event.ts';
 import { votersAmong, type Network, type Trigger, type TriggerNews } from './trigger.ts';
@@ -25,39 +30,76 @@ const MOST_OPEN_OF_OWNER = 8;
 /** An alert is taken back when less than this part of the fraction that it takes has heard it. */
 const CANCELLED_BELOW = 0.5;
 
-/** What the news changes; the same news again changes nothing. */
+/** Of one device: an earthquake's P and S wave, and what came before them. Other quorums keep the newest only. */
+const MOST_OPEN_OF_STATION = 3;
+const SAME_ARRIVAL_US = 1.5e6;
+
+/**
+ * What the news changes; the same news again changes nothing.
+ *
+ * @param network its `moving` already has the motion of this news
+ */
 export function associate(
   rule: QuorumRule,
   before: QuorumState,
-  news: TriggerNews,
+  { kind, trigger, motion }: TriggerNews,
   network: Network,
   nowUs: number,
 ): Association {
-  const { kind, trigger } = news;
-  if (kind === 'updated') return strengthen(rule, before, trigger, network);
+  const station = motion && isEarthquakeRule(rule) ? network.moving?.get(trigger.device) : undefined;
+  let result: Association = { state: before, transitions: [] };
+  const apply = ({ state, transitions }: Association): void => {
+    result = { state, transitions: [...result.transitions, ...transitions] };
+  };
+  if (kind === 'updated') apply(strengthen(rule, result.state, trigger, network));
+  if (kind === 'raised') apply(takeVote(rule, result.state, trigger, network, nowUs));
+  if (station === undefined || isQuarantined(rule.quarantine, result.state.falseTriggers, trigger.device, nowUs))
+    return result;
+  if (station.isPick) apply(takeVote(rule, result.state, station.trigger, network, nowUs));
+  const healthy = withoutQuarantined(rule, network, result.state.falseTriggers, nowUs);
+  apply(followMotion(rule, result.state, station, healthy, nowUs));
+  return result;
+}
+
+function takeVote(
+  rule: QuorumRule,
+  before: QuorumState,
+  trigger: Trigger,
+  network: Network,
+  nowUs: number,
+): Association {
   // Nothing is raised for the past, as after an hour without an associator.
   const isPast = nowUs - trigger.onsetUs > longestWindowS(rule) * 1e6;
-  if (kind === 'cleared' || isPast || isKnown(before, trigger)) return { state: before, transitions: [] };
-  const falseTriggers = withTrigger(rule.quarantine, before.falseTriggers, trigger.device, nowUs);
+  if (isPast || isKnown(rule, before, trigger)) return { state: before, transitions: [] };
+  const isExcused = isEarthquakeRule(rule) && expectsAftershocks(before, trigger.position);
+  const falseTriggers = isExcused
+    ? before.falseTriggers
+    : withTrigger(rule.quarantine, before.falseTriggers, trigger.device, nowUs);
   if (isQuarantined(rule.quarantine, falseTriggers, trigger.device, nowUs)) {
     const open = before.open.filter(({ device }) => device !== trigger.device);
     return { state: { ...before, open, falseTriggers }, transitions: [] };
   }
   const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
-  const open = withOpen(before.open, trigger);
-  const state = { ...before, open, falseTriggers };
+  const state = { ...before, open: withOpen(rule, before.open, trigger), falseTriggers };
   const joined = join(rule, state, healthy) ?? { state, transitions: [] };
   // Those that have joined may all be older ones.
-  const raised = joined.state.open.includes(trigger) ? raise(rule, joined.state, trigger, healthy, nowUs) : undefined;
+  const newest = joined.state.open.findLast(
+    ({ device, onsetUs }) => device === trigger.device && onsetUs === trigger.onsetUs,
+  );
+  const raised = newest && raise(rule, joined.state, newest, healthy, nowUs);
   return raised === undefined ? joined : { ...raised, transitions: [...joined.transitions, ...raised.transitions] };
 }
 
-/** One trigger of each device, the newest. */
-function withOpen(open: readonly Trigger[], trigger: Trigger): readonly Trigger[] {
-  const others = open.filter(({ device }) => device !== trigger.device);
-  const ofOwner = others.filter(({ owner }) => owner !== null && owner === trigger.owner);
-  const surplus = new Set(ofOwner.slice(0, Math.max(0, ofOwner.length + 1 - MOST_OPEN_OF_OWNER)));
-  return [...others.filter((other) => !surplus.has(other)), trigger].slice(-MOST_OPEN);
+function withOpen(rule: QuorumRule, open: readonly Trigger[], trigger: Trigger): readonly Trigger[] {
+  const withRoom = (triggers: readonly Trigger[], isAlike: (other: Trigger) => boolean, most: number) => {
+    const alike = triggers.filter(isAlike);
+    const surplus = new Set(alike.slice(0, Math.max(0, alike.length + 1 - most)));
+    return triggers.filter((other) => !surplus.has(other));
+  };
+  const mostOfDevice = isEarthquakeRule(rule) ? MOST_OPEN_OF_STATION : 1;
+  const others = withRoom(open, ({ device }) => device === trigger.device, mostOfDevice);
+  const isOfOwner = ({ owner }: Trigger): boolean => owner !== null && owner === trigger.owner;
+  return [...withRoom(others, isOfOwner, MOST_OPEN_OF_OWNER), trigger].slice(-MOST_OPEN);
 }
 
 /** What only time changes. */
@@ -65,13 +107,25 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
   let falseTriggers = forgetOld(rule.quarantine, before.falseTriggers, nowUs);
   const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
   const transitions: QuorumTransition[] = [];
+  const areas = before.aftershockAreas ?? [];
+  let aftershockAreas = areas.some(({ untilUs }) => untilUs < nowUs)
+    ? areas.filter(({ untilUs }) => untilUs >= nowUs)
+    : areas;
   const events = before.events.filter((event) => {
     const voters = votersAmong(event.members);
-    const isOver = nowUs - Math.max(event.raisedUs, event.shookUs) >= rule.clear_after_s * 1e6;
+    const isOver =
+      nowUs - Math.max(event.raisedUs, event.shookUs) >= rule.clear_after_s * 1e6 && nowUs >= passedUs(event);
     const fraction = heardBy(rule, voters, event.origin, healthy);
-    if (!isOver && fraction >= rule.fraction * CANCELLED_BELOW) return true;
+    if (!isOver && (fraction >= rule.fraction * CANCELLED_BELOW || isConfirmedByMotion(event))) return true;
     transitions.push(describe(rule, event, isOver ? 'cleared' : 'cancelled', fraction));
-    if (!isOver) {
+    if (isOver && event.shaking !== undefined) aftershockAreas = withAftershocksOf(aftershockAreas, event);
+    if (
+      !isOver &&
+      !expectsAftershocks(
+        { events: before.events.filter((other) => other !== event), aftershockAreas },
+        centreOf(event),
+      )
+    ) {
       // What convinced nobody else was false after all.
       for (const { device } of event.members) {
         falseTriggers = withTrigger(rule.quarantine, falseTriggers, device, nowUs);
@@ -82,17 +136,25 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
   const keptUs = longestWindowS(rule) * 1e6;
   const open = before.open.filter(({ onsetUs }) => nowUs - onsetUs <= keptUs);
   const isSame =
-    open.length === before.open.length && transitions.length === 0 && falseTriggers === before.falseTriggers;
-  return { state: isSame ? before : { open, events, falseTriggers }, transitions };
+    open.length === before.open.length &&
+    transitions.length === 0 &&
+    falseTriggers === before.falseTriggers &&
+    aftershockAreas === areas;
+  const state = { open, events, falseTriggers, ...(aftershockAreas.length > 0 && { aftershockAreas }) };
+  return { state: isSame ? before : state, transitions };
 }
 
-function isKnown({ open, events }: QuorumState, { device, onsetUs }: Trigger): boolean {
-  const isIt = (known: Trigger): boolean => known.device === device && known.onsetUs >= onsetUs;
+function isKnown(rule: QuorumRule, { open, events }: QuorumState, { device, onsetUs }: Trigger): boolean {
+  // The rule and the motion monitor may each pick the same arrival.
+  const sameUs = isEarthquakeRule(rule) ? SAME_ARRIVAL_US : 0;
+  const isIt = (known: Trigger): boolean => known.device === device && known.onsetUs >= onsetUs - sameUs;
   return open.some(isIt) || events.some(({ members }) => members.some(isIt));
 }
 
 function withoutQuarantined(rule: QuorumRule, network: Network, known: FalseTriggers, nowUs: number): Network {
   return {
+    moving: network.moving,
+    isExcluded: (device) => isQuarantined(rule.quarantine, known, device, nowUs),
     *listeners(around, radiusM) {
       for (const listener of network.listeners(around, radiusM)) {
         if (!isQuarantined(rule.quarantine, known, listener.device, nowUs)) yield listener;

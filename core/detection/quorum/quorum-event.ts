@@ -1,8 +1,20 @@
-import { leastSerious, statusOfMany, type CapStatus, type Evidence, type Severity } from '../../alerts/alert.ts';
+import {
+  leastSerious,
+  severitySchema,
+  statusOfMany,
+  type CapStatus,
+  type Evidence,
+  type Severity,
+} from '../../alerts/alert.ts';
+import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM, type Position } from '../../geo/position.ts';
+import type { Peaks } from '../../seismology/motion.ts';
+import type { Shaking } from '../../seismology/shaking.ts';
+import { STRONG_SITES } from '../../seismology/strong-motion.ts';
+import { peakIntensity } from '../../seismology/warned-area.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { QuorumRule } from '../rule.ts';
-import { estimateOrigin, type Origin } from './origin.ts';
+import { estimateOrigin, type Arrival, type Origin } from './origin.ts';
 import { votersAmong, Votes, type Listener, type Network, type Trigger } from './trigger.ts';
 
 /** Something that enough devices have noticed. */
@@ -20,10 +32,35 @@ export interface QuorumEvent {
   readonly shookUs: number;
   /** What the last transition said. */
   readonly told: Told;
+  /** Votes that it took, where the rule adapted `k`. */
+  readonly required?: number | undefined;
+  /** Set if strong motion raised it: the status that two of those sites agree on. */
+  readonly strongMotion?: CapStatus | undefined;
+  readonly measurements?: readonly Measurement[] | undefined;
+  /** As last published. */
+  readonly shaking?: Shaking | undefined;
+  /** Times of the reports at which the shaking was last estimated and published. */
+  readonly estimatedUs?: number | undefined;
+  readonly publishedUs?: number | undefined;
+}
+
+/** What one station has measured of one earthquake. Times are Unix microseconds by its clock. */
+export interface Measurement extends Pick<Trigger, 'device' | 'site' | 'owner' | 'position' | 'status'> {
+  readonly isFixed: boolean;
+  /** Absent if the station was already moving when the earthquake reached it. */
+  readonly onset?: { readonly timeUs: number; readonly isSharp: boolean } | undefined;
+  /** Its second sharp onset, usually the S wave. */
+  readonly laterOnsetUs?: number | undefined;
+  readonly untilUs: number;
+  readonly peak: Peaks;
+  readonly background: Peaks;
+  /** It has measured sustained strong motion. */
+  readonly isStrong: boolean;
 }
 
 export interface Told {
   readonly severity: Severity;
+  readonly status?: CapStatus | undefined;
   readonly voters: number;
   readonly position: Position;
 }
@@ -52,22 +89,49 @@ const MOST_EVIDENCE = 64;
 /** Of the voters, by distance. */
 const MOST_VOTERS = 0.8;
 
-export function locate(rule: QuorumRule, voters: readonly Trigger[], network: Network): Origin | undefined {
+/** The epicentre, or without an origin the first member's position. */
+export function centreOf({ members, origin }: Pick<QuorumEvent, 'members' | 'origin'>): Position {
+  const position = origin?.position ?? members[0]?.position;
+  if (position === undefined) throw new Error('an event has members');
+  return position;
+}
+
+/** @param later second onsets of the voters */
+export function locate(
+  rule: QuorumRule,
+  voters: readonly Trigger[],
+  network: Network,
+  later: readonly Arrival[] = [],
+): Origin | undefined {
   const [first] = voters;
   if (rule.wave === undefined || first === undefined) return undefined;
   const reachM = rule.within_m * REACH_FACTOR;
   return estimateOrigin(
-    voters.map(({ position, onsetUs }) => ({ position, timeUs: onsetUs })),
-    silentAround(voters, network.listeners(first.position, reachM)),
+    [
+      ...voters.map(({ position, onsetUs, isEmergent }): Arrival => ({
+        position,
+        timeUs: onsetUs,
+        kind: isEmergent ? 'emergent' : 'first',
+      })),
+      ...later,
+    ],
+    silentAround(voters, network.listeners(first.position, reachM), network),
     { wave: rule.wave, arrivalErrorS: Math.hypot(ONSET_ERROR_S, rule.clock_uncertainty_s), reachM },
   );
 }
 
 /** Once per site and owner, and nobody who has voted: a hundred silent devices of one owner are no evidence either. */
-function silentAround(voters: readonly Trigger[], listeners: Iterable<Listener>): readonly Listener[] {
+function silentAround(
+  voters: readonly Trigger[],
+  listeners: Iterable<Listener>,
+  { moving }: Network,
+): readonly Listener[] {
   const votes = new Votes();
   for (const voter of voters) votes.take(voter);
-  return [...listeners].filter((listener) => votes.take(listener));
+  // A station that began to move with the others is not silent, even if too gently to trigger.
+  const hasBegun = ({ device }: Listener): boolean =>
+    (moving?.get(device)?.onsetUs ?? -Infinity) >= (voters[0]?.onsetUs ?? 0);
+  return [...listeners].filter((listener) => votes.take(listener) && !hasBegun(listener));
 }
 
 /** How much earlier or later than its wave a trigger may be, in seconds. */
@@ -105,7 +169,7 @@ export function heardBy(
   const distances = onTime.map(({ position }) => distanceM(centre, position)).sort((a, b) => a - b);
   const radiusM = distances[Math.ceil(MOST_VOTERS * distances.length) - 1] ?? 0;
   const heard = distances.filter((distance) => distance <= radiusM).length;
-  const silent = silentAround(voters, shouldHaveHeard(rule, onTime, { centre, radiusM, origin }, network));
+  const silent = silentAround(voters, shouldHaveHeard(rule, onTime, { centre, radiusM, origin }, network), network);
   return heard === 0 ? 0 : heard / (heard + silent.length);
 }
 
@@ -146,6 +210,29 @@ export function severityOf(rule: QuorumRule, voters: readonly Trigger[]): Severi
   return reached?.severity ?? rule.severity;
 }
 
+/** By the expected intensity where the rule has levels for it. An earthquake's never falls. */
+export function severityOfEvent(rule: QuorumRule, { members, shaking, told }: DescribedEvent): Severity {
+  const intensity = peakIntensity(shaking?.warned ?? []);
+  const levels = rule.intensity_levels?.toSorted((a, b) => b.intensity - a.intensity);
+  const severity =
+    shaking === undefined || levels === undefined
+      ? severityOf(rule, votersAmong(members))
+      : (levels.find((level) => intensity >= level.intensity)?.severity ?? rule.severity);
+  if (told === undefined || told.voters === 0 || !isEarthquakeRule(rule)) return severity;
+  return severitySchema.options.find((worst) => worst === severity || worst === told.severity) ?? severity;
+}
+
+/** What k votes or two sites with strong motion agree on, and no more serious than the rule. */
+export function statusOf(rule: QuorumRule, { members, strongMotion = 'Test' }: DescribedEvent): CapStatus {
+  const byVotes = statusOfMany(
+    votersAmong(members).map(({ status }) => status),
+    rule.k,
+  );
+  return leastSerious(rule.status, statusOfMany([byVotes, strongMotion], 1));
+}
+
+type DescribedEvent = Pick<QuorumEvent, 'subject' | 'members'> & Partial<QuorumEvent>;
+
 /** In the unit of the rule. */
 function peakOf({ unit }: QuorumRule, { peak, unit: given, isChange }: Trigger): number {
   const converter = unit === undefined || given === undefined ? undefined : converterBetween(given, unit);
@@ -154,30 +241,25 @@ function peakOf({ unit }: QuorumRule, { peak, unit: given, isChange }: Trigger):
 
 export function describe(
   rule: QuorumRule,
-  { subject, members, origin }: Pick<QuorumEvent, 'subject' | 'members' | 'origin'>,
+  event: DescribedEvent,
   kind: QuorumTransition['kind'],
   fraction: number,
 ): QuorumTransition {
+  const { subject, members, origin, shaking, strongMotion, required = rule.k } = event;
   const voters = votersAmong(members);
   const [first] = voters;
   if (first === undefined) throw new Error(`${subject} has no voters`);
   return {
     kind,
     subject,
-    severity: severityOf(rule, voters),
-    status: leastSerious(
-      rule.status,
-      statusOfMany(
-        voters.map(({ status }) => status),
-        rule.k,
-      ),
-    ),
+    severity: severityOfEvent(rule, event),
+    status: statusOf(rule, event),
     atUs: origin?.timeUs ?? first.onsetUs,
     position: origin?.position ?? first.position,
     zones: [...new Set(voters.flatMap(({ zones }) => zones))].sort(),
     evidence: {
       rule_version: rule.version,
-      limit: rule.k,
+      limit: strongMotion === undefined ? required : STRONG_SITES,
       measure: voters.length,
       fraction,
       ...(origin !== undefined && {
@@ -189,6 +271,7 @@ export function describe(
           error_m: Math.round(origin.errorM),
         },
       }),
+      ...(shaking !== undefined && { shaking }),
       ...(rule.unit !== undefined && { unit: rule.unit }),
       readings: voters.slice(0, MOST_EVIDENCE).map((voter) => ({
         device: voter.device,
@@ -198,15 +281,4 @@ export function describe(
       })),
     },
   };
-}
-
-/** What a transition of this event tells. */
-export function toldOf(
-  { members, origin }: Pick<QuorumEvent, 'members' | 'origin'>,
-  severity: Severity,
-  voters: number,
-): Told {
-  const position = origin?.position ?? members[0]?.position;
-  if (position === undefined) throw new Error('an event has members');
-  return { severity, voters, position };
 }

@@ -1,3 +1,4 @@
+import type { AftershockArea } from './earthquake/aftershock-areas.ts';
 import type { FalseTriggers } from './quarantine.ts';
 import type { QuorumEvent, QuorumTransition } from './quorum-event.ts';
 import type { Trigger } from './trigger.ts';
@@ -7,6 +8,7 @@ export interface QuorumState {
   readonly open: readonly Trigger[];
   readonly events: readonly QuorumEvent[];
   readonly falseTriggers: FalseTriggers;
+  readonly aftershockAreas?: readonly AftershockArea[] | undefined;
 }
 
 export interface Association {

@@ -3,7 +3,8 @@ import { advance, associate } from './associate.ts';
 import { HeardIndex, type Heard } from './heard.ts';
 import { describe, type QuorumTransition } from './quorum-event.ts';
 import { EMPTY_QUORUM, type Association, type QuorumState } from './quorum-state.ts';
-import type { TriggerNews } from './trigger.ts';
+import { triggerOfMotion } from './trigger-of.ts';
+import type { MovingStation, Network, TriggerNews } from './trigger.ts';
 
 export interface QuorumDecision {
   readonly rule: QuorumRule;
@@ -16,11 +17,15 @@ export type HeardByRule = ReadonlyMap<string, ReadonlyMap<string, Heard>>;
 const SMALLEST_CELL_M = 1000;
 /** Cells of a circle's width. */
 const CELLS = 4;
+/** A station that has not reported for this long is taken to be still. Older reports are history, and raise nothing. */
+const MOVING_FOR_US = 30e6;
 
 /** All quorum rules and what they know. */
 export class Quorums {
   readonly #states: Map<string, QuorumState>;
   readonly #changed = new Set<string>();
+  /** By rule and device. Not checkpointed: each moving station reports again within a second. */
+  readonly #moving = new Map<string, Map<string, MovingStation>>();
   #indexes = new Map<string, HeardIndex>();
   #heard: HeardByRule = new Map();
 
@@ -44,16 +49,20 @@ export class Quorums {
   take(rules: readonly QuorumRule[], news: TriggerNews, nowUs: number): readonly QuorumDecision[] {
     return rules
       .filter(({ enabled, triggers }) => enabled && triggers.includes(news.trigger.rule))
-      .flatMap((rule) =>
-        this.#keep(rule, (before) => associate(rule, before, news, this.#index(rule).at(nowUs), nowUs)),
-      );
+      .flatMap((rule) => {
+        const live = this.#noteMotion(rule, news, nowUs);
+        return this.#keep(rule, (before) => associate(rule, before, live, this.#network(rule, nowUs), nowUs));
+      });
   }
 
   /** What only time changes, and what is taken back because its rule is switched off. */
   advance(rules: readonly QuorumRule[], nowUs: number): readonly QuorumDecision[] {
+    for (const moving of this.#moving.values()) {
+      for (const [device, { untilUs }] of moving) if (nowUs - untilUs > MOVING_FOR_US) moving.delete(device);
+    }
     return rules.flatMap((rule) =>
       this.#keep(rule, (before) =>
-        rule.enabled ? advance(rule, before, this.#index(rule).at(nowUs), nowUs) : takeBack(rule, before),
+        rule.enabled ? advance(rule, before, this.#network(rule, nowUs), nowUs) : takeBack(rule, before),
       ),
     );
   }
@@ -83,6 +92,20 @@ export class Quorums {
       this.#changed.add(rule.id);
     }
     return transitions.map((transition) => ({ rule, transition }));
+  }
+
+  /** Returns the news without its motion if that is too old to act on. */
+  #noteMotion({ id }: QuorumRule, news: TriggerNews, nowUs: number): TriggerNews {
+    const { trigger, motion } = news;
+    if (motion === undefined) return news;
+    if (nowUs - motion.untilUs > MOVING_FOR_US) return { ...news, motion: undefined };
+    const moving = this.#moving.get(id) ?? new Map<string, MovingStation>();
+    this.#moving.set(id, moving.set(trigger.device, { ...motion, trigger: triggerOfMotion(trigger, motion) }));
+    return news;
+  }
+
+  #network(rule: QuorumRule, nowUs: number): Network {
+    return { ...this.#index(rule).at(nowUs), moving: this.#moving.get(rule.id) };
   }
 
   #index(rule: QuorumRule): HeardIndex {

@@ -1,19 +1,13 @@
+import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
+import { ruptureDurationS } from '../../seismology/magnitude.ts';
 import { isInForce } from '../in-force.ts';
 import type { QuorumRule } from '../rule.ts';
+import { ADAPT_WITHIN_M, effectiveQuorum } from './adapt.ts';
+import { isMaskedBy, isSinceFirstWave, magnitudeOf } from './earthquake/wavefield.ts';
 import type { Origin } from './origin.ts';
-import { withoutNewest } from './quarantine.ts';
-import {
-  delaysS,
-  describe,
-  heardBy,
-  isOnTime,
-  locate,
-  severityOf,
-  toldOf,
-  toleranceS,
-  type QuorumEvent,
-} from './quorum-event.ts';
+import { publishRaised } from './publish-event.ts';
+import { delaysS, heardBy, isOnTime, locate, toleranceS, type QuorumEvent } from './quorum-event.ts';
 import type { Association, QuorumState } from './quorum-state.ts';
 import { inOrder, votersAmong, type Network, type Trigger } from './trigger.ts';
 import { windowS } from './window.ts';
@@ -25,54 +19,69 @@ const SAME_WAVE = 0.8;
 /** Of the votes that it takes, where another event is going on. */
 const SECOND_NEEDS = 1.5;
 
+/** Origins this near in time and place are one rupture, beyond the duration that its magnitude gives. */
+const SAME_RUPTURE_S = 3;
+const SAME_RUPTURE_M = 50_000;
+
 /** Undefined when the newest trigger and what is open make no quorum. */
 export function raise(
-  rule: QuorumRule,
+  given: QuorumRule,
   before: QuorumState,
   newest: Trigger,
   network: Network,
   nowUs: number,
 ): Association | undefined {
-  const compatible = before.open.filter((trigger) => isCompatible(rule, trigger, newest));
+  const isUnexplained = (trigger: Trigger): boolean =>
+    !isEarthquakeRule(given) || !before.events.some((event) => isMaskedBy(given, event, trigger));
+  const compatible = before.open.filter((trigger) => isCompatible(given, trigger, newest) && isUnexplained(trigger));
+  if (compatible.length < given.k || !compatible.includes(newest)) return undefined;
+  const rule = effectiveQuorum(given, newest.position, network.listeners(newest.position, ADAPT_WITHIN_M));
   const needed = votesNeeded(rule, before.events, newest);
   const around = inOrder(nearest(compatible, newest, needed + MORE_AROUND));
   const groups = rule.wave === undefined ? nearFirst(rule, around, needed) : ofOneWave(rule, around, needed, network);
   const found = firstHeard(rule, groups, newest, network);
   if (found === undefined) return undefined;
-  const { members, origin, fraction } = found;
+  const { origin, fraction } = found;
+  const members = found.members.filter((member, at, all) => all.findIndex((m) => m.device === member.device) === at);
   const voters = votersAmong(members);
-  if (isPartOfKnown(rule, before.events, voters, network)) return undefined;
+  if (isSameRupture(rule, before.events, origin) || isPartOfKnown(rule, before.events, voters, network))
+    return undefined;
   const [first] = members;
   if (first === undefined) return undefined;
   // Left open, an earlier trigger that was passed over would join, and become the centre of the alert.
   const passedOver = (origin === undefined ? around.slice(0, around.indexOf(first)) : []).filter(
     ({ position }) => distanceM(position, first.position) <= rule.within_m,
   );
-  const severity = severityOf(rule, voters);
-  const event: QuorumEvent = {
+  const event = {
     subject: first.id,
     members,
     origin,
     locatedFrom: voters.length,
     raisedUs: nowUs,
     shookUs: Math.max(...members.map(({ onsetUs }) => onsetUs)),
-    told: toldOf(found, severity, voters.length),
+    ...(rule.k !== given.k && { required: rule.k }),
   };
-  const devices = new Set(members.map(({ device }) => device));
-  return {
-    state: {
-      open: before.open.filter((trigger) => !members.includes(trigger) && !passedOver.includes(trigger)),
-      events: [...before.events, event],
-      falseTriggers: withoutNewest(before.falseTriggers, devices),
-    },
-    transitions: [describe(rule, event, 'raised', fraction)],
-  };
+  const open = before.open.filter((trigger) => !found.members.includes(trigger) && !passedOver.includes(trigger));
+  return publishRaised(given, { ...before, open }, event, network, fraction);
 }
 
 /** Two at once are rarer than one, and what does not fit the first is often no second. */
-function votesNeeded({ k, within_m: withinM }: QuorumRule, events: readonly QuorumEvent[], newest: Trigger): number {
-  const isAround = ({ told }: QuorumEvent): boolean => distanceM(told.position, newest.position) <= 2 * withinM;
-  return events.some(isAround) ? Math.ceil(k * SECOND_NEEDS) : k;
+function votesNeeded(rule: QuorumRule, events: readonly QuorumEvent[], newest: Trigger): number {
+  const isAround = (event: QuorumEvent): boolean =>
+    distanceM(event.told.position, newest.position) <= 2 * rule.within_m &&
+    (!isEarthquakeRule(rule) || isSinceFirstWave(rule, event, newest.position, newest.onsetUs));
+  return events.some(isAround) ? Math.ceil(rule.k * SECOND_NEEDS) : rule.k;
+}
+
+/** A large rupture sends out stronger waves for many seconds, which make stations trigger again. */
+function isSameRupture(rule: QuorumRule, events: readonly QuorumEvent[], origin: Origin | undefined): boolean {
+  if (origin === undefined || !isEarthquakeRule(rule)) return false;
+  return events.some(
+    (event) =>
+      event.origin !== undefined &&
+      Math.abs(origin.timeUs - event.origin.timeUs) / 1e6 <= SAME_RUPTURE_S + ruptureDurationS(magnitudeOf(event)) &&
+      distanceM(origin.position, event.origin.position) <= SAME_RUPTURE_M,
+  );
 }
 
 /** So many, and those of so many votes: a crowd at one site hides nobody behind it. */

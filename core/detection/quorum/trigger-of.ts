@@ -1,6 +1,12 @@
+import type { MotionReport } from '../../seismology/motion.ts';
 import type { RuleTransition } from '../reading-evaluation.ts';
+import type { DeviceRule } from '../rule.ts';
 import type { PlacedDevice } from './heard.ts';
 import type { Trigger, TriggerNews } from './trigger.ts';
+
+/** A device as association sees it. */
+export type VotingDevice = PlacedDevice &
+  Pick<Trigger, 'zones' | 'status'> & { readonly isMobile?: boolean | undefined };
 
 /** What is taken back is no vote any more, as what is over. */
 export function newsOf({ kind }: RuleTransition): TriggerNews['kind'] {
@@ -11,19 +17,12 @@ export function newsOf({ kind }: RuleTransition): TriggerNews['kind'] {
 export function triggerOf(
   id: string,
   rule: string,
-  { device, site, owner, position, zones, status }: PlacedDevice & Pick<Trigger, 'zones' | 'status'>,
+  device: VotingDevice,
   { atUs, evidence, burst, strength }: RuleTransition,
 ): Trigger {
   const newest = evidence.readings.at(-1);
   return {
-    id,
-    rule,
-    device,
-    site,
-    owner,
-    position,
-    zones,
-    status,
+    ...voterOf(id, rule, device),
     metric: newest?.metric ?? '',
     onsetUs: burst?.onsetUs ?? atUs,
     peak: strength?.peak ?? burst?.peak ?? Math.abs(evidence.measure ?? newest?.value ?? 0),
@@ -34,5 +33,29 @@ export function triggerOf(
 
 /** What association is told of a rule's transition. */
 export function triggerNewsOf(...[id, rule, device, transition]: Parameters<typeof triggerOf>): TriggerNews {
-  return { kind: newsOf(transition), trigger: triggerOf(id, rule, device, transition) };
+  const { motion } = transition;
+  return {
+    kind: newsOf(transition),
+    trigger: triggerOf(id, rule, device, transition),
+    ...(motion !== undefined && { motion: { ...motion, isFixed: device.isMobile !== true } }),
+  };
+}
+
+/** A motion report that comes without a transition. */
+export function motionNewsOf(id: string, rule: DeviceRule, device: VotingDevice, motion: MotionReport): TriggerNews {
+  const metric = ('metrics' in rule.scope ? rule.scope.metrics.at(-1) : undefined) ?? '';
+  return {
+    kind: 'moving',
+    trigger: triggerOfMotion({ ...voterOf(id, rule.id, device), metric }, motion),
+    motion: { ...motion, isFixed: device.isMobile !== true },
+  };
+}
+
+/** The latest arrival of a report, as a vote. */
+export function triggerOfMotion(voter: Omit<Trigger, 'onsetUs' | 'peak'>, { onsetUs, peak }: MotionReport): Trigger {
+  return { ...voter, onsetUs, peak: peak.acceleration, unit: 'm/s2', isChange: true };
+}
+
+function voterOf(id: string, rule: string, { device, site, owner, position, zones, status }: VotingDevice) {
+  return { id, rule, device, site, owner, position, zones, status };
 }

@@ -1,5 +1,6 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import type { Position } from '../../geo/position.ts';
+import type { MotionReport } from '../../seismology/motion.ts';
 
 /** What a rule has found at one device: a vote, not an alert. */
 export interface Trigger {
@@ -22,11 +23,27 @@ export interface Trigger {
   readonly unit?: string | undefined;
   /** The peak is a difference or a change: another unit scales it, and does not shift it. */
   readonly isChange?: true | undefined;
+  /** Subject of an earthquake whose coda may have caused it. It stays open, because it may also be the next earthquake. */
+  readonly codaOf?: string | undefined;
+  /** It is no timed onset: the motion emerged from the noise at about that time. */
+  readonly isEmergent?: true | undefined;
 }
 
-/** `updated`: it has become stronger. */
+/** `updated`: it has become stronger. `moving`: only the ground motion is news. */
 export interface TriggerNews {
-  readonly kind: 'raised' | 'updated' | 'cleared';
+  readonly kind: 'raised' | 'updated' | 'cleared' | 'moving';
+  readonly trigger: Trigger;
+  readonly motion?: StationMotion | undefined;
+}
+
+export interface StationMotion extends MotionReport {
+  /** Of the device's class. What is carried around shakes for other reasons. */
+  readonly isFixed: boolean;
+}
+
+/** The newest report of a station whose ground is moving. */
+export interface MovingStation extends StationMotion {
+  /** Identifies the station; its onset and peak are the report's. */
   readonly trigger: Trigger;
 }
 
@@ -43,6 +60,10 @@ export interface Listener {
 /** The devices around, as far as they are known to be there. */
 export interface Network {
   listeners(around: Position, radiusM: number): Iterable<Listener>;
+  /** By device. Empty where the triggers are not over acceleration. */
+  readonly moving?: ReadonlyMap<string, MovingStation> | undefined;
+  /** Whether a device is in quarantine. Such devices are no listeners, but may be in `moving`. */
+  readonly isExcluded?: ((device: string) => boolean) | undefined;
 }
 
 type Voter = Pick<Trigger, 'device' | 'site' | 'owner'>;

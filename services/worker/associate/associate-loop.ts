@@ -28,8 +28,8 @@ const EVERY_MS = 1000;
 const LISTEN_EVERY_MS = 250;
 /** Of so many devices that reading takes long, it is read so much less often that the triggers have this part of the time. */
 const TRIGGERS_SHARE = 0.75;
-/** Triggers that were taken are kept this long, for people who look. */
-const KEEP_TRIGGERS_MS = 3_600_000;
+/** Retention of consumed entries, for debugging. Each moving station adds one a second. */
+const KEEP_TRIGGERS_MS = 600_000;
 /** Of what time alone has decided, behind all that the trigger at the position can have caused. */
 const BY_TIME = 1_000_000;
 

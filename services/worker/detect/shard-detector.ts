@@ -7,9 +7,10 @@ import type { DeviceRecord } from '../../../contracts/registry.ts';
 import { leastSerious } from '../../../core/alerts/alert.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
 import { Detector, hearingOf, noteHeard, type ArrivedPack } from '../../../core/detection/detector.ts';
+import type { RuleReport } from '../../../core/detection/ground-motion.ts';
 import { withoutLasting } from '../../../core/detection/order.ts';
 import type { Heard, PlacedDevice } from '../../../core/detection/quorum/heard.ts';
-import { triggerNewsOf } from '../../../core/detection/quorum/trigger-of.ts';
+import { motionNewsOf, triggerNewsOf, type VotingDevice } from '../../../core/detection/quorum/trigger-of.ts';
 import type { RuleTransition } from '../../../core/detection/reading-evaluation.ts';
 import type { DeviceRule } from '../../../core/detection/rule.ts';
 import { ARRIVAL_GRACE_US, type RuleState } from '../../../core/detection/evaluate.ts';
@@ -84,7 +85,7 @@ export class ShardDetector {
       ]),
     );
     this.#unexplained = new Set(active);
-    this.#detector = new Detector(states, checkpoint.clocks, new SensorMonitors(sensors));
+    this.#detector = new Detector(states, checkpoint.clocks, new SensorMonitors(sensors), checkpoint.monitors);
   }
 
   get sensors(): SensorMonitors {
@@ -116,18 +117,19 @@ export class ShardDetector {
       hasSwitch: pack.value.some((value) => typeof value === 'boolean'),
       isMobile: device.class === 'mobile',
     };
-    const { timed, caused } = this.#detector.receive(target, rules, arrived);
+    const { timed, caused, reports } = this.#detector.receive(target, rules, arrived);
     this.#hear(device, arrived, rules);
-    if (timed.length + caused.length === 0) return NOTHING_CAUSED;
+    if (timed.length + caused.length + reports.length === 0) return NOTHING_CAUSED;
     const told = caused.map(({ rule, transition, index, place }) => {
       // Positions are behind all readings, because the places of those in the pack are causes already.
       const rank = index < readings.length ? index : pack.metric.length + index - readings.length;
       return { rule, transition, device, cause: causeAt(entryId, rank * PLACES + place) };
     });
-    return this.#tell(
+    const { transitions, triggers } = this.#tell(
       [...timed.map((each) => ({ ...each, device, cause: this.#causeByTime(each) })), ...told],
       pack.received_us,
     );
+    return { transitions, triggers: [...triggers, ...motionRequests(entryId, device, reports, pack.received_us)] };
   }
 
   /**
@@ -205,6 +207,7 @@ export class ShardDetector {
       position: this.#position,
       states: this.#detector.states.takeChanged(),
       clocks: this.#detector.takeChangedClocks(),
+      monitors: this.#detector.motion.takeChanged(),
     });
   }
 
@@ -245,6 +248,26 @@ function placedDeviceOf({ id, site, owner, position }: DeviceRecord): PlacedDevi
     : { device: id, site, owner, position: { lat: position.lat, lon: position.lon } };
 }
 
+function votingDeviceOf(device: DeviceRecord): VotingDevice | undefined {
+  const placed = placedDeviceOf(device);
+  return placed && { ...placed, zones: device.zones, status: device.status, isMobile: device.class === 'mobile' };
+}
+
+/** A rule that reports this way has no transition in the entry, so the entry's first cause is free. */
+function motionRequests(
+  entryId: string,
+  device: DeviceRecord,
+  reports: readonly RuleReport[],
+  receivedUs: number,
+): readonly TriggerRequest[] {
+  const voter = votingDeviceOf(device);
+  if (voter === undefined) return [];
+  return reports.map(({ rule, motion }) => ({
+    cause: causeAt(entryId, 0),
+    logged: { news: motionNewsOf('', rule, voter, motion), receivedUs },
+  }));
+}
+
 /** A part of the thumbprint tells one key of a device from another. */
 function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClock {
   return { key: key.slice(0, 8), nonce, createdUs };
@@ -269,10 +292,9 @@ function tell(caused: readonly ToldCause[], receivedUs: number | undefined): Cau
     triggers: caused
       .filter(({ rule }) => rule.emits === 'trigger')
       .flatMap(({ rule, transition, device, cause }) => {
-        const placed = placedDeviceOf(device);
-        if (placed === undefined) return [];
-        const { zones, status } = device;
-        const news = triggerNewsOf('', rule.id, { ...placed, zones, status }, transition);
+        const voter = votingDeviceOf(device);
+        if (voter === undefined) return [];
+        const news = triggerNewsOf('', rule.id, voter, transition);
         const logged = { news, receivedUs: receivedUs ?? transition.atUs };
         return [{ cause, logged }];
       }),

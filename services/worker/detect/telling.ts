@@ -31,9 +31,10 @@ export class Telling {
       });
     }
     for (const request of triggers) {
-      const { rule, device } = request.logged.news.trigger;
+      const { kind, trigger } = request.logged.news;
+      const { rule, device } = trigger;
       this.send(device, async () => {
-        if (await votes.append(request, fence)) metrics.triggers.inc({ rule });
+        if ((await votes.append(request, fence)) && kind !== 'moving') metrics.triggers.inc({ rule });
       });
     }
   }

@@ -1,0 +1,59 @@
+/** The magnitude and expected shaking of an earthquake, from what its stations have measured so far. */
+import { leastSerious } from '../../../alerts/alert.ts';
+import { distanceM } from '../../../geo/position.ts';
+import { intensityClass, intensityOfMotion } from '../../../seismology/intensity.ts';
+import { estimateMagnitude } from '../../../seismology/magnitude.ts';
+import type { Shaking } from '../../../seismology/shaking.ts';
+import { estimateShaking, farthestWarnedM, peakIntensity } from '../../../seismology/warned-area.ts';
+import type { QuorumRule } from '../../rule.ts';
+import { delaysS, statusOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
+import { votersAmong } from '../trigger.ts';
+
+/** Shaking goes on for a while after the S wave has arrived. */
+const AFTER_S_WAVE_S = 10;
+/** Growth that is published at once, without waiting for the next second. */
+const URGENT_GROWTH = 0.5;
+
+/** Undefined while nothing can be said. */
+export function estimate(rule: QuorumRule, event: QuorumEvent): Shaking | undefined {
+  const { origin, shaking: before } = event;
+  const stations = trustedStations(rule, event);
+  const magnitude =
+    origin &&
+    estimateMagnitude(
+      stations.map(({ position, untilUs, onset, peak, background }) => {
+        const { fastS, slowS } = delaysS(rule, origin, { position, onsetUs: untilUs });
+        const afterPS = Math.min(Math.max(fastS, 0), (untilUs - (onset?.timeUs ?? -Infinity)) / 1e6);
+        return { distanceM: distanceM(origin.position, position), peak, background, afterPS, afterSS: slowS };
+      }),
+    );
+  const measured = stations
+    .filter(({ isFixed }) => isFixed)
+    .map(({ position, peak }) => ({ position, intensity: intensityOfMotion(peak.acceleration, peak.velocity) }));
+  const source = origin && magnitude !== undefined ? { position: origin.position, magnitude } : undefined;
+  const shaking = estimateShaking({ source, measured, sWaveMS: rule.wave?.slow_m_s ?? Infinity }, before);
+  return source === undefined && shaking.warned.length === 0 ? before : shaking;
+}
+
+/** One for each site and owner. Exercise devices never influence an Actual alert. */
+export function trustedStations(rule: QuorumRule, event: QuorumEvent): readonly Measurement[] {
+  const status = statusOf(rule, event);
+  const trusted = (event.measurements ?? []).filter((station) => leastSerious(station.status, status) === status);
+  return votersAmong(trusted.sort((a, b) => (a.onset?.timeUs ?? a.untilUs) - (b.onset?.timeUs ?? b.untilUs)));
+}
+
+export function hasChanged(before: Shaking | undefined, after: Shaking | undefined): boolean {
+  return after?.magnitude !== before?.magnitude || after?.warned !== before?.warned;
+}
+
+export function isUrgent(before: Shaking | undefined, after: Shaking | undefined): boolean {
+  const classOf = (shaking: Shaking | undefined): number => intensityClass(peakIntensity(shaking?.warned ?? []));
+  return classOf(after) > classOf(before) || (after?.magnitude ?? 0) >= (before?.magnitude ?? 0) + URGENT_GROWTH;
+}
+
+/** When the S wave has passed the last warned place, Unix microseconds; 0 without an origin. */
+export function passedUs({ origin, shaking }: QuorumEvent): number {
+  if (origin === undefined || shaking === undefined) return 0;
+  const travelS = Math.hypot(farthestWarnedM(shaking, origin.position), origin.depthM) / shaking.s_wave_m_s;
+  return origin.timeUs + (travelS + AFTER_S_WAVE_S) * 1e6;
+}

@@ -1,0 +1,38 @@
+/** What a motion report changes: it grows the earthquake that caused it, or is part of a new one. */
+import type { QuorumRule } from '../../rule.ts';
+import { publishChange, publishRaised } from '../publish-event.ts';
+import type { QuorumEvent, QuorumTransition } from '../quorum-event.ts';
+import type { Association, QuorumState } from '../quorum-state.ts';
+import { relocate } from '../relocate.ts';
+import type { MovingStation, Network } from '../trigger.ts';
+import { eventOfMotion, withMotion } from './measurement.ts';
+import { findStrongMotion } from './strong-motion-quorum.ts';
+
+export function followMotion(
+  rule: QuorumRule,
+  before: QuorumState,
+  station: MovingStation,
+  network: Network,
+  nowUs: number,
+): Association {
+  // A vote that turns out to have been a knock is withdrawn. It still counts towards quarantine.
+  const open = before.open.filter(
+    ({ device, onsetUs }) =>
+      station.fault === undefined || device !== station.trigger.device || onsetUs < station.onsetUs - 1e6,
+  );
+  const state = open.length === before.open.length ? before : { ...before, open };
+  const found = findStrongMotion(rule, state.events, station, network);
+  if (found !== undefined) {
+    const event = { ...found, locatedFrom: 0, raisedUs: nowUs, shookUs: station.untilUs };
+    return publishRaised(rule, state, event, network, 1);
+  }
+  const known = eventOfMotion(rule, state.events, station);
+  if (known === undefined) return { state, transitions: [] };
+  const transitions: QuorumTransition[] = [];
+  // By the station's clock, so that a replay publishes the same versions.
+  const atUs = Math.min(station.untilUs, nowUs);
+  const measured = withMotion(rule, known, station);
+  const shaken: QuorumEvent = station.strong ? { ...measured, shookUs: Math.max(known.shookUs, atUs) } : measured;
+  const after = publishChange(rule, relocate(rule, shaken, network), network, transitions, atUs);
+  return { state: { ...state, events: state.events.map((event) => (event === known ? after : event)) }, transitions };
+}

@@ -1,0 +1,65 @@
+/** What a known earthquake explains: where its waves are at a given time, and how strong they should be there. */
+import { distanceM, type Position } from '../../../geo/position.ts';
+import { peakAccelerationMS2 } from '../../../seismology/attenuation.ts';
+import { expectedIntensity } from '../../../seismology/intensity.ts';
+import { ruptureDurationS, shakingDurationS } from '../../../seismology/magnitude.ts';
+import type { QuorumRule } from '../../rule.ts';
+import { centreOf, delaysS, toleranceS, type QuorumEvent } from '../quorum-event.ts';
+import type { Trigger } from '../trigger.ts';
+
+/** Assumed until one is estimated. */
+const DEFAULT_MAGNITUDE = 5;
+/** Without an origin, motion this near the first station belongs to the earthquake. */
+const UNLOCATED_REACH_M = 400_000;
+/** How much later than its wave an onset may be because the origin is uncertain. More would swallow the next earthquake. */
+const MAX_LATE_S = 3;
+/** Sites amplify: motion up to this multiple of the expected acceleration needs no other explanation. */
+const SITE_AMPLIFICATION = 3;
+
+export const magnitudeOf = ({ shaking }: QuorumEvent): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
+
+/** Intensity by the magnitude alone. */
+export function expectedAt(event: QuorumEvent, position: Position): number {
+  return expectedIntensity(magnitudeOf(event), distanceM(centreOf(event), position));
+}
+
+/** Whether the P wave can have reached the place by then. */
+export function isSinceFirstWave(rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): boolean {
+  const { origin, members } = event;
+  if (origin !== undefined)
+    return delaysS(rule, origin, { position, onsetUs: timeUs }).fastS >= -toleranceS(rule, origin);
+  const [first] = members;
+  if (first === undefined) return false;
+  const apartM = distanceM(first.position, position);
+  const aheadS = toleranceS(rule) + apartM / (rule.wave?.slow_m_s ?? Infinity);
+  return apartM <= UNLOCATED_REACH_M && timeUs >= first.onsetUs - aheadS * 1e6;
+}
+
+/** Whether the time lies between the P wave and the end of the strongest shaking. */
+export function isPassing(rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): boolean {
+  if (!isSinceFirstWave(rule, event, position, timeUs)) return false;
+  const { origin } = event;
+  if (origin === undefined) return true;
+  const durationS = shakingDurationS(magnitudeOf(event), distanceM(origin.position, position));
+  return delaysS(rule, origin, { position, onsetUs: timeUs }).slowS <= durationS + lateToleranceS(rule, event);
+}
+
+/** Whether the onset is the earthquake's P or S wave, and so no evidence of another earthquake. */
+export function isPhaseOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
+  if (event.origin === undefined) return true;
+  const { fastS, slowS } = delaysS(rule, event.origin, trigger);
+  const lateS = lateToleranceS(rule, event);
+  return fastS <= lateS || (slowS >= -lateS && slowS <= lateS + Math.min(lateS, ruptureDurationS(magnitudeOf(event))));
+}
+
+/** Whether the trigger came while the earthquake's waves were passing, and is no stronger than they may be. */
+export function isMaskedBy(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
+  if (!isPassing(rule, event, trigger.position, trigger.onsetUs)) return false;
+  if (event.shaking?.magnitude === undefined) return true;
+  const expected = peakAccelerationMS2(event.shaking.magnitude, distanceM(centreOf(event), trigger.position));
+  return trigger.peak <= SITE_AMPLIFICATION * expected;
+}
+
+function lateToleranceS(rule: QuorumRule, { origin }: QuorumEvent): number {
+  return Math.min(toleranceS(rule, origin), toleranceS(rule) + MAX_LATE_S);
+}

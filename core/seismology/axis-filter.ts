@@ -1,0 +1,171 @@
+/**
+ * Derives acceleration, velocity and displacement from the samples of one accelerometer axis:
+ *
+ *   despike ▶ high-pass ▶ acceleration ▶ integrate ▶ high-pass ▶ velocity ▶ integrate ▶ high-pass ▶ displacement
+ *
+ * Each high-pass is a causal two-pole Butterworth in state-variable form, whose band-pass output is the integral of its
+ * high-pass output. Results are summed over axes into frames on a fixed time grid, so axes need no common timestamps.
+ */
+
+export const FRAME_US = 100_000;
+
+/** Sums over the axes, in SI units squared. */
+export interface Frame {
+  /** Its start, in frames since the Unix epoch. */
+  index: number;
+  /** Squared peaks. */
+  acceleration: number;
+  velocity: number;
+  displacement: number;
+  /** Mean square of the acceleration. */
+  energy: number;
+  /** Squared change of the static offset, which is gravity. */
+  shift: number;
+}
+
+/** Mutated in place. */
+export interface AxisState {
+  timeUs: number;
+  /** Velocity and displacement are withheld until then, while the start-up transient decays. */
+  settledUs: number;
+  /** Smoothed, because timestamps jump between messages and an uneven step would add a false velocity. 0 at first. */
+  periodS: number;
+  /** The newest sample. It is filtered one sample later, when it is known whether it was a spike. */
+  held: number;
+  accepted: number;
+  meanStep: number;
+  offset: number;
+  /** Band-pass and low-pass state of each of the three filters. */
+  integrators: [number, number, number, number, number, number];
+  /** Of the unfinished frame: peak acceleration, velocity and displacement, sum of squares, number of samples. */
+  partial: [number, number, number, number, number];
+}
+
+/** The 3 s corner of the Virtual Seismologist's displacement, radians per second. */
+const CORNER = (2 * Math.PI) / 3;
+/** A longer gap restarts the integration. */
+const MAX_GAP_US = 500_000;
+/** Messages of a device whose real sample rate is above the nominal one overlap a little. */
+const MAX_OVERLAP_US = 200_000;
+/** A larger step back in time is a clock correction, not a retransmission. */
+const CLOCK_STEP_US = 10e6;
+const SETTLE_US = 3e6;
+const OFFSET_WINDOW_FRAMES = 300;
+/** A spike is this many mean steps high, and the next sample is back within this part of it. */
+const SPIKE_STEPS = 8;
+const SPIKE_RETURN = 0.25;
+
+/** @param values the first samples, m/s² */
+export function startAxis(timeUs: number, values: Float64Array): AxisState {
+  const offset = values.reduce((sum, value) => sum + value, 0) / values.length;
+  return {
+    timeUs: timeUs - 1,
+    settledUs: timeUs + SETTLE_US,
+    periodS: 0,
+    held: offset,
+    accepted: offset,
+    meanStep: 0,
+    offset,
+    integrators: [0, offset, 0, 0, 0, 0],
+    partial: [0, 0, 0, 0, 0],
+  };
+}
+
+/** Discards what has been integrated, and takes the present static acceleration as the offset. */
+export function restartAxis(axis: AxisState): void {
+  axis.offset = axis.integrators[1];
+  axis.integrators = [0, axis.offset, 0, 0, 0, 0];
+  axis.partial = [0, 0, 0, 0, 0];
+  axis.settledUs = axis.timeUs + SETTLE_US;
+}
+
+/** Whether samples from this time on cannot continue the axis. */
+export function isDiscontinuous(axis: AxisState, timeUs: number): boolean {
+  return Math.abs(timeUs - axis.timeUs) > CLOCK_STEP_US;
+}
+
+/**
+ * Filters samples, and adds each frame that they complete to `frames`, which stays sorted.
+ *
+ * @param timesUs ascending
+ * @param values  m/s²
+ */
+export function filterAxis(axis: AxisState, timesUs: Float64Array, values: Float64Array, frames: Frame[]): void {
+  if ((timesUs[timesUs.length - 1] ?? 0) <= axis.timeUs) return;
+  const earliestUs = axis.timeUs - MAX_OVERLAP_US;
+  for (let i = 0; i < timesUs.length; i += 1) {
+    const timeUs = timesUs[i] ?? 0;
+    if (timeUs < earliestUs) continue;
+    const elapsedUs = timeUs - axis.timeUs;
+    if (elapsedUs > 0) {
+      if (Math.floor(timeUs / FRAME_US) > Math.floor(axis.timeUs / FRAME_US)) closeFrame(axis, frames);
+      axis.timeUs = timeUs;
+      if (elapsedUs > MAX_GAP_US) restartAxis(axis);
+      else if (elapsedUs > 1) followPeriod(axis, elapsedUs / 1e6);
+    }
+    filterSample(axis, despike(axis, values[i] ?? 0));
+  }
+}
+
+function followPeriod(axis: AxisState, elapsedS: number): void {
+  const { periodS } = axis;
+  axis.periodS = periodS === 0 ? elapsedS : periodS + (Math.min(elapsedS, 3 * periodS) - periodS) / 32;
+}
+
+/** Returns the sample before `next`, or the one before that in place of a spike. */
+function despike(axis: AxisState, next: number): number {
+  const step = Math.abs(axis.held - axis.accepted);
+  const isSpike = step > SPIKE_STEPS * axis.meanStep && Math.abs(next - axis.accepted) < SPIKE_RETURN * step;
+  if (!isSpike) {
+    axis.meanStep += (step - axis.meanStep) / 16;
+    axis.accepted = axis.held;
+  }
+  axis.held = next;
+  return axis.accepted;
+}
+
+function filterSample({ integrators: state, partial, periodS }: AxisState, value: number): void {
+  const gain = (CORNER * periodS) / 2;
+  const feedback = Math.SQRT2 + gain;
+  const scale = 1 / (1 + gain * feedback);
+  let input = value;
+  for (let stage = 0; stage < 3; stage += 1) {
+    const band = state[2 * stage] ?? 0;
+    const low = state[2 * stage + 1] ?? 0;
+    const highPassed = (input - feedback * band - low) * scale;
+    const bandPassed = gain * highPassed + band;
+    state[2 * stage] = bandPassed + gain * highPassed;
+    state[2 * stage + 1] = low + 2 * gain * bandPassed;
+    if (Math.abs(highPassed) > (partial[stage] ?? 0)) partial[stage] = Math.abs(highPassed);
+    if (stage === 0) partial[3] += highPassed * highPassed;
+    input = bandPassed / CORNER;
+  }
+  partial[4] += 1;
+}
+
+function closeFrame(axis: AxisState, frames: Frame[]): void {
+  const { partial } = axis;
+  if (partial[4] === 0) return;
+  const frame = frameAt(frames, Math.floor(axis.timeUs / FRAME_US));
+  const shift = axis.integrators[1] - axis.offset;
+  axis.offset += shift / OFFSET_WINDOW_FRAMES;
+  frame.acceleration += partial[0] ** 2;
+  frame.energy += partial[3] / partial[4];
+  if (axis.timeUs >= axis.settledUs) {
+    frame.velocity += partial[1] ** 2;
+    frame.displacement += partial[2] ** 2;
+    frame.shift += shift ** 2;
+  } else axis.offset = axis.integrators[1];
+  partial.fill(0);
+}
+
+function frameAt(frames: Frame[], index: number): Frame {
+  let at = frames.length;
+  while (at > 0 && (frames[at - 1]?.index ?? 0) >= index) at -= 1;
+  const known = frames[at];
+  if (known?.index === index) return known;
+  const frame = { index, acceleration: 0, velocity: 0, displacement: 0, energy: 0, shift: 0 };
+  if (known === undefined) frames.push(frame);
+  else frames.splice(at, 0, frame);
+  return frame;
+}

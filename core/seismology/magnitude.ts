@@ -1,0 +1,85 @@
+/** Magnitude from peak displacement, after the Virtual Seismologist (Cua and Heaton 2007). */
+import { peakAccelerationMS2, pWaveDisplacementM, sWaveDisplacementM } from './attenuation.ts';
+import type { Peaks } from './motion.ts';
+
+export interface StationAmplitude {
+  readonly distanceM: number;
+  readonly peak: Peaks;
+  readonly background: Peaks;
+  /** Seconds of data since the P wave and since the S wave; negative before them. */
+  readonly afterPS: number;
+  readonly afterSS: number;
+}
+
+const MIN_MAGNITUDE = 3;
+const MAX_MAGNITUDE = 8.5;
+const SEARCH_STEP = 0.25;
+/** The S-wave equation takes over within this time. */
+const S_TRANSITION_S = 2;
+const MIN_SIGNAL_TO_NOISE = 2;
+/** Typical ratio of the peak accelerations of the S and the P wave. */
+const S_OVER_P_ACCELERATION = 3;
+/** Farther stations are used only when fewer than three are nearer. */
+const MAX_DISTANCE_M = 200_000;
+const MIN_STATIONS = 3;
+const FULL_WEIGHT_S = 4;
+const MIN_WEIGHT_S = 0.2;
+/** Distances from the median: values are limited to the first, and dropped beyond the second (a factor of about 30). */
+const CLAMP = 0.7;
+const OUTLIER = 1.5;
+
+/** Undefined from fewer than two stations. No single station can move it by more than a few tenths. */
+export function estimateMagnitude(stations: readonly StationAmplitude[]): number | undefined {
+  const byDistance = [...stations].sort((a, b) => a.distanceM - b.distanceM);
+  const values = byDistance
+    .filter(({ distanceM }, rank) => distanceM <= MAX_DISTANCE_M || rank < MIN_STATIONS)
+    .map((station) => ({
+      magnitude: stationMagnitude(station),
+      weight: Math.min(FULL_WEIGHT_S, Math.max(MIN_WEIGHT_S, station.afterPS)),
+    }))
+    .sort((a, b) => a.magnitude - b.magnitude);
+  if (values.length < 2) return undefined;
+  // Of two middle values the lower: a faulty sensor reads too high more often than too low.
+  const median = values[(values.length - 1) >> 1]?.magnitude ?? NaN;
+  let [sum, weights] = [0, 0];
+  for (const { magnitude, weight } of values) {
+    if (Math.abs(magnitude - median) > OUTLIER) continue;
+    sum += weight * Math.min(median + CLAMP, Math.max(median - CLAMP, magnitude));
+    weights += weight;
+  }
+  return sum / weights;
+}
+
+export function stationMagnitude({ distanceM, peak, background, afterSS }: StationAmplitude): number {
+  const sShare = Math.min(1, Math.max(0, afterSS / S_TRANSITION_S));
+  const byDisplacement = smallestMagnitude(peak.displacement, (magnitude) => {
+    const p = sShare < 1 ? pWaveDisplacementM(magnitude, distanceM) : 1;
+    return p ** (1 - sShare) * (sShare > 0 ? sWaveDisplacementM(magnitude, distanceM) ** sShare : 1);
+  });
+  if (peak.displacement > MIN_SIGNAL_TO_NOISE * background.displacement) return byDisplacement;
+  // Displacement hidden in sensor noise or in an earlier coda is only an upper bound.
+  const acceleration = peak.acceleration * S_OVER_P_ACCELERATION ** (1 - sShare);
+  const byAcceleration = smallestMagnitude(acceleration, (magnitude) => peakAccelerationMS2(magnitude, distanceM));
+  return peak.displacement === 0 ? byAcceleration : Math.min(byDisplacement, byAcceleration);
+}
+
+/** Near the source the curves flatten or turn at large magnitudes, so the first crossing is taken. */
+function smallestMagnitude(observed: number, predict: (magnitude: number) => number): number {
+  let below = predict(MIN_MAGNITUDE);
+  if (observed <= below) return MIN_MAGNITUDE;
+  for (let magnitude = MIN_MAGNITUDE; magnitude < MAX_MAGNITUDE; magnitude += SEARCH_STEP) {
+    const above = predict(magnitude + SEARCH_STEP);
+    if (observed <= above) return magnitude + (SEARCH_STEP * Math.log(observed / below)) / Math.log(above / below);
+    if (above <= below) return magnitude;
+    below = above;
+  }
+  return MAX_MAGNITUDE;
+}
+
+/** How long a fault ruptures: a stress drop of about 3 MPa gives 2 s at M5 and 20 s at M7. */
+export const ruptureDurationS = (magnitude: number): number => 2 * 10 ** ((magnitude - 5) / 2);
+
+/** How long after the S wave the peak motion may still come: the rupture, and 0.05 s for each km of path (Boore 2003). */
+export function shakingDurationS(magnitude: number, distanceM: number): number {
+  return 5 + ruptureDurationS(magnitude) + distanceM / 20_000;
+}

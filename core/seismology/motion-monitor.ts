@@ -1,0 +1,78 @@
+/** Turns the acceleration samples of one station into motion reports. */
+import {
+  filterAxis,
+  FRAME_US,
+  isDiscontinuous,
+  restartAxis,
+  startAxis,
+  type AxisState,
+  type Frame,
+} from './axis-filter.ts';
+import {
+  noteTrigger,
+  startTracker,
+  takeReport,
+  trackFrame,
+  type PickerSettings,
+  type TrackerState,
+} from './motion-tracker.ts';
+import type { MotionReport } from './motion.ts';
+
+/** The samples of one axis in one message. */
+export interface AxisSamples {
+  readonly metric: string;
+  /** Ascending, Unix microseconds. At least one. */
+  readonly timesUs: Float64Array;
+  /** m/s². */
+  readonly values: Float64Array;
+}
+
+/** Mutated in place. */
+export interface MonitorState {
+  axes: (AxisState & { metric: string })[];
+  /** Frames that not every axis has completed yet. */
+  frames: Frame[];
+  tracker?: TrackerState | undefined;
+}
+
+/** An axis that is further behind the others is not waited for. */
+const MAX_AXIS_LAG_US = 3e6;
+
+export const startMonitor = (): MonitorState => ({ axes: [], frames: [] });
+
+/** @param triggerUs onset of a trigger that the rule has found in these samples */
+export function monitorSamples(
+  state: MonitorState,
+  message: readonly AxisSamples[],
+  settings: PickerSettings,
+  triggerUs?: number,
+): MotionReport | undefined {
+  for (const samples of message) filterAxis(axisOf(state, samples), samples.timesUs, samples.values, state.frames);
+  const frames = takeCompleteFrames(state);
+  const tracker = (state.tracker ??= frames[0] && startTracker(frames[0].index * FRAME_US));
+  if (tracker === undefined) return undefined;
+  const { tiltedUs } = tracker;
+  for (const frame of frames) if (frame.index * FRAME_US >= tracker.untilUs) trackFrame(tracker, frame, settings);
+  if (triggerUs !== undefined) noteTrigger(tracker, triggerUs);
+  if (tracker.tiltedUs !== tiltedUs) for (const axis of state.axes) restartAxis(axis);
+  return takeReport(tracker, triggerUs !== undefined);
+}
+
+function axisOf(state: MonitorState, { metric, timesUs, values }: AxisSamples): AxisState {
+  const firstUs = timesUs[0] ?? 0;
+  const known = state.axes.find((axis) => axis.metric === metric);
+  if (known !== undefined && !isDiscontinuous(known, firstUs)) return known;
+  if (known !== undefined) Object.assign(state, startMonitor(), { tracker: undefined });
+  const axis = { metric, ...startAxis(firstUs, values) };
+  state.axes.push(axis);
+  return axis;
+}
+
+function takeCompleteFrames({ axes, frames }: MonitorState): readonly Frame[] {
+  let newestUs = 0;
+  for (const { timeUs } of axes) newestUs = Math.max(newestUs, timeUs);
+  let completeUs = newestUs;
+  for (const { timeUs } of axes) if (timeUs >= newestUs - MAX_AXIS_LAG_US) completeUs = Math.min(completeUs, timeUs);
+  const open = frames.findIndex(({ index }) => index >= Math.floor(completeUs / FRAME_US));
+  return frames.splice(0, open === -1 ? frames.length : open);
+}

@@ -1,0 +1,241 @@
+/**
+ * Follows the frames of one station: its noise, bursts of motion, and the arrivals within a burst.
+ *
+ * A burst begins with a trigger, a sharp onset, a slow rise above the noise or strong motion, and ends back at the noise.
+ * Onsets are picked against the few seconds before them, so that an arrival is seen in the coda of another, where the
+ * long window of a trigger rule is saturated.
+ */
+import { FRAME_US, type Frame } from './axis-filter.ts';
+import {
+  largestPeaks,
+  noPeaks,
+  raisePeaks,
+  type MotionReport,
+  type MotionSecond,
+  type Peaks,
+  type StrongMotion,
+} from './motion.ts';
+import { sustainedIntensity } from './strong-motion.ts';
+
+/** Taken from the trigger rule. */
+export interface PickerSettings {
+  /** m/s². */
+  readonly noiseFloor: number;
+  /** After a start the rule cannot fire for this long. */
+  readonly warmUpS: number;
+  /** A rule with a fixed threshold decides alone what a trigger is. */
+  readonly canPick: boolean;
+}
+
+/** Mutated in place. Times are Unix microseconds. */
+export interface TrackerState {
+  startedUs: number;
+  untilUs: number;
+  shortEnergy: number;
+  /** Since when the energy has been rising above the background. */
+  riseUs?: number | undefined;
+  /** The unfinished second, with sums in place of the means. */
+  current: Peaks & { energy: number; logEnergy: number; shift: number; frames: number };
+  /** Oldest first. */
+  seconds: MotionSecond[];
+  noise?: (Peaks & { energy: number }) | undefined;
+  tiltedUs?: number | undefined;
+  burst?: Burst | undefined;
+}
+
+interface Burst {
+  startedUs: number;
+  /** Peak velocity in its first seconds. */
+  firstVelocity: number;
+  onsetUs: number;
+  isSharp: boolean;
+  isPick: boolean;
+  recent: Peaks;
+  peak: Peaks;
+  background: Peaks;
+  reportedUs: number;
+  strong?: StrongMotion | undefined;
+  fault?: MotionReport['fault'];
+  isOver: boolean;
+}
+
+const SECOND_US = 1e6;
+const SHORT_WINDOW_FRAMES = 5;
+/** The newest second may hold the start of an arrival; the three before it are the background. */
+const KEPT_SECONDS = 4;
+/** Ratios of energy to the background: a pick, and the start of the rise that is its onset. */
+const PICK_RATIO = 7;
+const RISE_RATIO = 2;
+/** Until the background includes the previous arrival. */
+const PICK_HOLD_OFF_US = 3e6;
+/** Ratios of energy to the noise that begin and end a burst without an onset. */
+const BURST_RATIO = 3;
+const QUIET_RATIO = 1.5;
+/** The noise level follows a quieter site quickly and a louder one slowly, so that an earthquake barely raises it. */
+const NOISE_FALL_S = 10;
+const NOISE_RISE_S = 60;
+const MAX_NOISE_STEP = 3;
+/** Machinery that runs on must not be reported for ever. */
+const MAX_BURST_US = 180e6;
+/** A knock has died away within this time, to this part of its energy. An earthquake's P wave lasts until the S wave. */
+const KNOCK_US = 4e6;
+const KNOCK_DECAY = 1 / 200;
+/** About 0.6°, and more than the shaking: ground motion has no static part. */
+const TILT_M_S2 = 0.1;
+const TILT_OVER_SHAKING = 2;
+/** A sensor that tilts is being handled; its motion is distrusted for this long. */
+const TILT_HOLD_US = 20e6;
+const FIRST_MOTION_US = 2e6;
+const GROWTH = 2;
+/** Between reports: shorter just after an onset, when the magnitude changes fastest. */
+const REPORT_US = 900_000;
+const EARLY_REPORT_US = 200_000;
+
+export function startTracker(timeUs: number): TrackerState {
+  return { startedUs: timeUs, untilUs: timeUs, shortEnergy: 0, current: emptySecond(), seconds: [] };
+}
+
+const emptySecond = (): TrackerState['current'] => ({
+  acceleration: 0,
+  velocity: 0,
+  displacement: 0,
+  energy: 0,
+  logEnergy: 0,
+  shift: 0,
+  frames: 0,
+});
+
+export function trackFrame(state: TrackerState, frame: Frame, settings: PickerSettings): void {
+  const timeUs = frame.index * FRAME_US;
+  if (Math.floor(timeUs / SECOND_US) > Math.floor((state.untilUs - 1) / SECOND_US)) closeSecond(state, settings);
+  state.untilUs = timeUs + FRAME_US;
+  const peaks = {
+    acceleration: Math.sqrt(frame.acceleration),
+    velocity: Math.sqrt(frame.velocity),
+    displacement: Math.sqrt(frame.displacement),
+  };
+  const { current } = state;
+  raisePeaks(current, peaks);
+  current.energy += frame.energy;
+  current.logEnergy += Math.log(frame.energy + Number.EPSILON);
+  current.shift = frame.shift;
+  current.frames += 1;
+  state.shortEnergy += (frame.energy - state.shortEnergy) / SHORT_WINDOW_FRAMES;
+  pick(state, timeUs, settings);
+  if (state.burst !== undefined) {
+    raisePeaks(state.burst.recent, peaks);
+    raisePeaks(state.burst.peak, peaks);
+    if (timeUs - state.burst.startedUs < FIRST_MOTION_US) state.burst.firstVelocity = state.burst.peak.velocity;
+  }
+}
+
+/** The trigger rule has fired. A pick of the same arrival is dropped, so that the station does not vote twice. */
+export function noteTrigger(state: TrackerState, onsetUs: number): void {
+  const { burst } = state;
+  const isSameArrival = burst !== undefined && !burst.isOver && onsetUs - burst.onsetUs < PICK_HOLD_OFF_US;
+  Object.assign(isSameArrival ? burst : beginArrival(state, onsetUs), { isSharp: true, isPick: false });
+}
+
+/** Undefined while the station is quiet or no report is due. */
+export function takeReport(state: TrackerState, isForced: boolean): MotionReport | undefined {
+  const { burst, untilUs } = state;
+  if (burst === undefined) return undefined;
+  const { onsetUs, isSharp, isPick, recent, peak, background, strong, fault, isOver } = burst;
+  const intervalUs = untilUs - onsetUs < FIRST_MOTION_US ? EARLY_REPORT_US : REPORT_US;
+  if (!isForced && !isPick && !isOver && untilUs - burst.reportedUs < intervalUs) return undefined;
+  state.burst = isOver ? undefined : { ...burst, isPick: false, recent: noPeaks(), reportedUs: untilUs };
+  return { untilUs, onsetUs, isSharp, isPick, recent, peak: { ...peak }, background, strong, fault };
+}
+
+function pick(state: TrackerState, timeUs: number, { noiseFloor, warmUpS, canPick }: PickerSettings): void {
+  const { seconds, burst, shortEnergy } = state;
+  if (seconds.length < KEPT_SECONDS) return;
+  let background = 0;
+  for (let i = 0; i < KEPT_SECONDS - 1; i += 1) background += (seconds[i]?.energy ?? 0) / (KEPT_SECONDS - 1);
+  const ratio = shortEnergy / Math.max(background, noiseFloor ** 2);
+  state.riseUs = ratio < RISE_RATIO ? undefined : (state.riseUs ?? timeUs);
+  if (ratio < PICK_RATIO || state.riseUs === undefined) return;
+  if (burst?.isSharp === true && state.riseUs - burst.onsetUs < PICK_HOLD_OFF_US) return;
+  const isRuleBlind = burst?.isSharp === true || timeUs - state.startedUs < warmUpS * SECOND_US;
+  Object.assign(beginArrival(state, state.riseUs), {
+    isSharp: true,
+    isPick: canPick && isRuleBlind && !isTilted(state),
+  });
+}
+
+function beginArrival(state: TrackerState, onsetUs: number): Burst {
+  const before = state.burst?.isOver === false ? state.burst : undefined;
+  state.burst = {
+    startedUs: before?.startedUs ?? onsetUs,
+    firstVelocity: before?.firstVelocity ?? 0,
+    onsetUs,
+    isSharp: false,
+    isPick: false,
+    recent: before?.recent ?? noPeaks(),
+    peak: largestPeaks([state.current]),
+    background: largestPeaks(state.seconds.slice(0, KEPT_SECONDS - 1)),
+    reportedUs: 0,
+    strong: before?.strong,
+    fault: isTilted(state) ? 'tilt' : undefined,
+    isOver: false,
+  };
+  return state.burst;
+}
+
+function isTilted({ tiltedUs, untilUs }: TrackerState): boolean {
+  return tiltedUs !== undefined && untilUs - tiltedUs < TILT_HOLD_US;
+}
+
+function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void {
+  const { acceleration, velocity, displacement, frames, ...sums } = state.current;
+  if (frames === 0) return;
+  state.current = emptySecond();
+  const energy = sums.energy / frames;
+  const continuity = Math.exp(sums.logEnergy / frames) / (energy + Number.EPSILON);
+  const second = { acceleration, velocity, displacement, energy, continuity };
+  const previous = state.seconds.at(-1) ?? second;
+  if (state.seconds.push(second) > KEPT_SECONDS) state.seconds.shift();
+  if (Math.sqrt(sums.shift) > Math.max(TILT_M_S2, TILT_OVER_SHAKING * acceleration)) {
+    state.tiltedUs = state.untilUs;
+    if (state.burst !== undefined) state.burst.fault = 'tilt';
+  }
+  const noise = followNoise(state, second);
+  const overNoise = (choose: typeof Math.min): number =>
+    choose(energy, previous.energy) / Math.max(noise.energy, noiseFloor ** 2);
+  const intensity = isTilted(state) ? undefined : sustainedIntensity(state.seconds, noise);
+  if (state.burst === undefined && intensity === undefined && overNoise(Math.min) < BURST_RATIO) return;
+  const burst = state.burst ?? beginArrival(state, state.untilUs - FIRST_MOTION_US);
+  const sinceOnsetUs = state.untilUs - burst.onsetUs;
+  burst.strong =
+    intensity === undefined
+      ? undefined
+      : {
+          sinceUs: burst.strong?.sinceUs ?? state.untilUs,
+          intensity,
+          hasGrown: velocity > GROWTH * burst.firstVelocity && burst.firstVelocity > 0,
+        };
+  const isQuiet = energy < QUIET_RATIO * Math.max(noise.energy, noiseFloor ** 2);
+  if (isQuiet && sinceOnsetUs < KNOCK_US && energy < KNOCK_DECAY * burst.peak.acceleration ** 2) {
+    burst.fault ??= 'knock';
+    burst.isOver = true;
+  }
+  if (intensity === undefined && sinceOnsetUs > KNOCK_US && overNoise(Math.max) < QUIET_RATIO) burst.isOver = true;
+  if (intensity === undefined && sinceOnsetUs > MAX_BURST_US) {
+    burst.isOver = true;
+    state.noise = { acceleration, velocity, displacement, energy };
+  }
+}
+
+function followNoise(state: TrackerState, second: MotionSecond): NonNullable<TrackerState['noise']> {
+  const { acceleration, velocity, displacement, energy } = second;
+  const noise = (state.noise ??= { acceleration, velocity, displacement, energy });
+  for (const key of NOISE_KEYS) {
+    const change = Math.min(second[key], MAX_NOISE_STEP * noise[key]) - noise[key];
+    // Velocity and displacement are 0 until the filters have settled.
+    if (noise[key] === 0) noise[key] = second[key];
+    else if (second[key] > 0) noise[key] += change / (change < 0 ? NOISE_FALL_S : NOISE_RISE_S);
+  }
+  return noise;
+}
+
+const NOISE_KEYS = ['acceleration', 'velocity', 'displacement', 'energy'] as const;

@@ -1,0 +1,45 @@
+/** Whether one station measures strong motion of the kind that earthquakes cause. It needs no onset and no baseline. */
+import { intensityOfMotion, WARNING_INTENSITY } from './intensity.ts';
+import type { MotionSecond, Peaks } from './motion.ts';
+
+/** Longer than a knock or a slammed door rings. */
+export const SUSTAINED_S = 3;
+/** Independent sites that must measure it for an alert. */
+export const STRONG_SITES = 2;
+
+/** Peak acceleration over peak velocity, as a frequency. Traffic, machines and thunder lie above this band. */
+const MAX_FREQUENCY_HZ = 10;
+const MIN_FREQUENCY_HZ = 0.2;
+/** Displacement over velocity. Earthquakes that are felt at separate sites radiate well below 5 Hz. */
+const MIN_DISPLACEMENT_RATIO_S = 1 / (2 * Math.PI * 5);
+/** Continuous random motion has about 0.8; a pile driver or footsteps have pauses between blows. */
+const MIN_CONTINUITY = 0.45;
+const MIN_SIGNAL_TO_NOISE = 2;
+/** Peak velocity of the noisiest usable sensor (MPU-6050 class). A higher baseline was taken during shaking. */
+const MAX_NOISE_VELOCITY_M_S = 0.0035;
+
+/**
+ * The intensity that was reached in each of the last seconds. Undefined below III, or for motion unlike an earthquake's.
+ *
+ * @param noise typical peaks of a quiet second
+ */
+export function sustainedIntensity(seconds: readonly MotionSecond[], noise: Peaks): number | undefined {
+  if (seconds.length < SUSTAINED_S) return undefined;
+  const minVelocity = MIN_SIGNAL_TO_NOISE * Math.min(noise.velocity, MAX_NOISE_VELOCITY_M_S);
+  let lowest = Infinity;
+  for (const second of seconds.slice(-SUSTAINED_S)) {
+    if (second.velocity < minVelocity || !isEarthquakeLike(second)) return undefined;
+    lowest = Math.min(lowest, intensityOfMotion(second.acceleration, second.velocity));
+  }
+  return lowest >= WARNING_INTENSITY ? lowest : undefined;
+}
+
+function isEarthquakeLike({ acceleration, velocity, displacement, continuity }: MotionSecond): boolean {
+  const frequencyHz = acceleration / (2 * Math.PI * velocity);
+  return (
+    frequencyHz >= MIN_FREQUENCY_HZ &&
+    frequencyHz <= MAX_FREQUENCY_HZ &&
+    displacement >= MIN_DISPLACEMENT_RATIO_S * velocity &&
+    continuity >= MIN_CONTINUITY
+  );
+}

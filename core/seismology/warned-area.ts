@@ -1,0 +1,118 @@
+/** Builds the shaking estimate of an alert from its magnitude and from measured intensities. */
+import { coarsenDevicePosition, coarsenEpicentre } from '../geo/coarsen.ts';
+import { distanceM, type Position } from '../geo/position.ts';
+import { intensityClass, WARNING_INTENSITY } from './intensity.ts';
+import {
+  expectedFootprints,
+  intensityAt,
+  radiusOfClassM,
+  ringsOfMagnitude,
+  type Footprint,
+  type Shaking,
+} from './shaking.ts';
+
+export interface MeasuredIntensity {
+  readonly position: Position;
+  readonly intensity: number;
+}
+
+export interface ShakingInput {
+  readonly source: { readonly position: Position; readonly magnitude: number } | undefined;
+  /** One for each independent site. */
+  readonly measured: readonly MeasuredIntensity[];
+  readonly sWaveMS: number;
+}
+
+/** Measured motion is assumed undamped over this distance (PLUM, Kodera et al. 2018). */
+const SITE_RADIUS_M = 30_000;
+/** Three standard deviations of the model. A site that exceeds the estimate by more is limited to that. */
+const MAX_OVER_ESTIMATE = 2;
+const MAX_SITES = 16;
+/** Bounds the size of an alert. Beyond it, footprints are replaced by larger ones that cover them. */
+const MAX_WARNED = 24;
+/** Slack when footprints are merged, for the error of interpolating between rings. */
+const MERGE_MARGIN = 1.02;
+
+/** @param before the alert's previous version, whose warned area is retained */
+export function estimateShaking({ source, measured, sWaveMS }: ShakingInput, before: Shaking | undefined): Shaking {
+  const magnitude = source && Math.round(source.magnitude * 10) / 10;
+  const footprint = source && { ...coarsenEpicentre(source.position), rings: ringsOfMagnitude(magnitude ?? 0) };
+  const estimate = { ...(footprint && { magnitude, source: footprint }), sites: siteFootprints(measured, footprint) };
+  return { ...estimate, warned: extendWarned(before?.warned ?? [], expectedFootprints(estimate)), s_wave_m_s: sWaveMS };
+}
+
+/** The highest intensity that the footprints expect anywhere. */
+export function peakIntensity(footprints: readonly Footprint[]): number {
+  return Math.max(0, ...footprints.map(({ rings }) => rings[0]?.intensity ?? 0));
+}
+
+/** Distance from a point to the farthest warned place; 0 if none is warned. */
+export function farthestWarnedM({ warned }: Shaking, from: Position): number {
+  const reachM = (footprint: Footprint): number => {
+    const radiusM = radiusOfClassM(footprint, WARNING_INTENSITY);
+    return radiusM === undefined ? 0 : distanceM(from, footprint) + radiusM;
+  };
+  return Math.max(0, ...warned.map(reachM));
+}
+
+/** The union of both, without the footprints that others cover. The same array if nothing was added. */
+export function extendWarned(warned: Footprint[], added: readonly Footprint[]): Footprint[] {
+  let all = warned;
+  for (const footprint of added) {
+    const rings = footprint.rings.filter(({ intensity }) => intensity >= WARNING_INTENSITY);
+    const next = { ...footprint, rings };
+    if (rings.length === 0 || all.some((known) => covers(known, next))) continue;
+    all = [...all.filter((known) => !covers(next, known)), next];
+  }
+  while (all.length > MAX_WARNED) all = mergeClosest(all);
+  return all;
+}
+
+function siteFootprints(measured: readonly MeasuredIntensity[], source: Footprint | undefined): Footprint[] {
+  const strongestFirst = [...measured].sort((a, b) => b.intensity - a.intensity);
+  // No single device decides: the strongest counts only as much as the second.
+  const corroborated = strongestFirst[1]?.intensity ?? 0;
+  const footprints: Footprint[] = [];
+  for (const { position, intensity: own } of strongestFirst) {
+    const limit = source === undefined ? Infinity : intensityAt([source], position) + MAX_OVER_ESTIMATE;
+    const intensity = Math.floor(Math.min(own, corroborated, limit) * 10) / 10;
+    const footprint = { ...coarsenDevicePosition(position), rings: [{ intensity, radius_m: SITE_RADIUS_M }] };
+    const known = source === undefined ? footprints : [source, ...footprints];
+    if (intensity >= WARNING_INTENSITY && !known.some((other) => covers(other, footprint))) footprints.push(footprint);
+    if (footprints.length === MAX_SITES) break;
+  }
+  return footprints;
+}
+
+/** Whether each ring of `inner` lies within a ring of `outer` that has at least its intensity. */
+function covers(outer: Footprint, inner: Footprint): boolean {
+  const apartM = distanceM(outer, inner);
+  return inner.rings.every((ring) =>
+    outer.rings.some((other) => other.intensity >= ring.intensity && other.radius_m >= ring.radius_m + apartM),
+  );
+}
+
+/** Replaces the two footprints that are cheapest to merge by one that covers both. */
+function mergeClosest(footprints: readonly Footprint[]): Footprint[] {
+  const sizeM = ({ rings }: Footprint): number => rings.at(-1)?.radius_m ?? 0;
+  let best: { readonly pair: readonly [Footprint, Footprint]; readonly costM: number } | undefined;
+  for (const large of footprints) {
+    for (const small of footprints) {
+      if (small === large || sizeM(small) > sizeM(large)) continue;
+      const isSameKind = Math.abs(large.rings.length - small.rings.length) <= 1;
+      const costM = distanceM(large, small) + (isSameKind ? 0 : sizeM(large));
+      if (best === undefined || costM < best.costM) best = { pair: [large, small], costM };
+    }
+  }
+  if (best === undefined) return [...footprints];
+  const [large, small] = best.pair;
+  const apartM = distanceM(large, small);
+  const all = [...large.rings, ...small.rings.map((ring) => ({ ...ring, radius_m: ring.radius_m + apartM }))];
+  const peak = Math.max(...all.map(({ intensity }) => intensity));
+  const levels = [...new Set([peak, ...all.map(({ intensity }) => intensityClass(intensity))])].sort((a, b) => b - a);
+  const rings = levels.map((level) => {
+    const radiiM = all.filter(({ intensity }) => intensity >= level).map(({ radius_m: radiusM }) => radiusM);
+    return { intensity: level, radius_m: Math.ceil(Math.max(...radiiM) * MERGE_MARGIN) };
+  });
+  return [...footprints.filter((footprint) => footprint !== large && footprint !== small), { ...large, rings }];
+}
