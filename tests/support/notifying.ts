@@ -124,14 +124,15 @@ export class Notifying implements AsyncDisposable {
     valueOf(await changeRoute(this.stores, ADMIN, id, { route: routeSchema.parse({ ...stored?.route, ...fields }) }));
   }
 
-  /** Copies devices, rules and zones to Redis, as the worker does. Tests also insert them without a new registry version. */
+  /** Copies devices, rules, zones and named places to Redis, as the worker does. Tests also insert them without a new registry version. */
   async projectRegistry(): Promise<void> {
-    const { devices, rules, zones } = await loadRegistryRows(this.stores.database, '0');
+    const { devices, rules, zones, places } = await loadRegistryRows(this.stores.database, '0');
     const write = this.stores.redis.multi();
     for (const [key, records] of [
       [redisKeys.devices, devices],
       [redisKeys.rules, rules],
       [redisKeys.zones, zones],
+      [redisKeys.places, places],
     ] as const) {
       for (const [id, record] of records) write.hset(key, id, JSON.stringify(record));
     }

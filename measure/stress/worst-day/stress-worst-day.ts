@@ -10,7 +10,8 @@ import { migrate } from '../../../platform/postgres/migrate.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../../tests/support/alert-requests.ts';
-import { quorumOf } from '../../../tests/support/earthquakes.ts';
+import { EPICENTRE, quorumOf } from '../../../tests/support/earthquakes.ts';
+import { shakingOfMagnitude } from '../../../tests/support/shaking.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
@@ -93,7 +94,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
     for (let index = 0; index < 5; index += 1) {
       await delay(1000, undefined, { signal });
       idle.push((await alerts.shake(`idle-${index}`)).sirenMs);
-      await alerts.append('cleared', quorumOf('earthquake', `idle-${index}`));
+      await alerts.append('cleared', alerts.estimate(`idle-${index}`));
     }
     const subscribers = queued + SERVED_MEANWHILE;
     await addSubscribers(town, subscribers);
@@ -111,18 +112,20 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
     await Promise.all([
       alerts.storm(),
       delay(STORM_MS - FIRST_EARTHQUAKE_BEFORE_MS).then(
-        async () => await alerts.append('raised', quorumOf('earthquake', 'first')),
+        async () => await alerts.revise('first', FIRST_EARTHQUAKE_BEFORE_MS),
       ),
       delay(STORM_MS - KILL_BEFORE_MS).then(() => process.kill(doomed.pid, 'SIGKILL')),
     ]);
     const toSubscribers = (): number =>
       new Set(receivers.mails.flatMap(({ id, to }) => (to === STAFF ? [] : [id]))).size;
     const waiting = subscribers - toSubscribers();
+    // Just before the measured earthquake, so that every subscriber is being planned again.
+    await alerts.append('updated', alerts.estimate('first'));
     const { sirenMs, staffMs } = await alerts.shake('main');
     for (const kind of ['updated', 'updated', 'cleared'] as const) {
-      await alerts.append(kind, { ...quorumOf('earthquake', 'main'), severity: 'Extreme' });
+      await alerts.append(kind, { ...alerts.estimate('main'), severity: 'Extreme' });
     }
-    await alerts.append('cleared', quorumOf('earthquake', 'first'));
+    await alerts.append('cleared', alerts.estimate('first'));
 
     say(`the siren had it after ${sirenMs} ms; waiting for ${2 * subscribers} subscriber emails`);
     await until(
@@ -162,6 +165,7 @@ class Alerts {
   readonly #log: AlertLog;
   readonly #receivers: Receivers;
   readonly #signal: AbortSignal;
+  readonly #earthquakes = new Map<string, Partial<TransitionRequest['transition']>>();
   #causes = 0;
 
   constructor(log: AlertLog, receivers: Receivers, signal: AbortSignal) {
@@ -182,6 +186,29 @@ class Alerts {
     return transition.alert_id;
   }
 
+  /** The next estimate of an earthquake. It stays within one intensity class, so each subscriber is owed one email. */
+  estimate(subject: string): Partial<TransitionRequest['transition']> {
+    const { evidence, ...before } = this.#earthquakes.get(subject) ?? quorumOf('earthquake', subject);
+    const magnitude = evidence?.shaking?.magnitude === 6.8 ? 6.9 : 6.8;
+    const next = {
+      ...before,
+      ...(evidence && {
+        evidence: { ...evidence, shaking: shakingOfMagnitude(EPICENTRE, magnitude, evidence.shaking) },
+      }),
+    };
+    this.#earthquakes.set(subject, next);
+    return next;
+  }
+
+  /** Raises an earthquake and revises it every second. */
+  async revise(subject: string, forMs: number): Promise<void> {
+    await this.append('raised', this.estimate(subject));
+    for (let atMs = 1000; atMs < forMs; atMs += 1000) {
+      await delay(1000);
+      await this.append('updated', this.estimate(subject));
+    }
+  }
+
   async storm(): Promise<void> {
     const startedMs = performance.now();
     for (let index = 1; index <= MINOR_ALERTS; index += 1) {
@@ -192,7 +219,7 @@ class Alerts {
 
   async shake(subject: string): Promise<{ readonly sirenMs: number; readonly staffMs: number }> {
     const askedMs = performance.now();
-    const id = await this.append('raised', quorumOf('earthquake', subject));
+    const id = await this.append('raised', this.estimate(subject));
     const { posts, mails } = this.#receivers;
     const post = () => posts.find(({ path, alert }) => path === '/siren' && alert === id);
     const mail = () => mails.find(({ to, alert }) => to === STAFF && alert === id);

@@ -55,7 +55,7 @@ export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRe
       .join('L')}Z`;
   const fills = areas.map(({ intensity, rings }) => {
     const path = rings.map((ring) => toPath(circleAround(ring.centre, ring.radiusM))).join('');
-    return html`<path d="${path}" fill="${fillOf(intensity)}" />`;
+    return html`<path d="${path}" fill="${fillOf(intensity)}" stroke="${INK}" stroke-opacity="0.5" stroke-width="2" />`;
   });
   const land = landWithin(view.bounds).map((ring) => toPath(ring.map(([lon, lat]) => ({ lat, lon }))));
   const at = isEpicentre ? view.place(centre) : undefined;

@@ -61,7 +61,8 @@ function writeSubject({ alert, title, severity, reason }: AlertNews, language: L
     reason === 'reminder' || reason === 'escalation'
       ? titleOf(alert, ALERT_TEXTS[language].subjectPrefixes[reason], language)
       : title;
-  return alert.status === 'Actual' ? `${subject}, ${severity.toLowerCase()}` : subject;
+  // Beside an intensity, "severe" would be read as the shaking to expect.
+  return alert.status === 'Actual' && alert.shaking === undefined ? `${subject}, ${severity.toLowerCase()}` : subject;
 }
 
 function writeText(news: AlertNews, { language, timeZone, sentMs, reason, leaveUrl }: MailFrame): string {

@@ -132,7 +132,12 @@ function proofOf(
 /** Channels truncate long texts and lock screens show few lines, so a warning starts with what to do. */
 export function writeBody(news: Omit<AlertNews, 'text'>, timing: Timing): string {
   const { alert, severity, began, remark, course, proof, instruction, earthquake, isWarning, disclaimer } = news;
-  const lead = course ?? `${severity}, ${ALERT_TEXTS[timing.language].beganAt(began)}.`;
+  const texts = ALERT_TEXTS[timing.language];
+  const start =
+    earthquake?.isEstimated === true
+      ? `${texts.began(began)} ${EARTHQUAKE_TEXTS[timing.language].severity(severity)}`
+      : `${severity}, ${texts.beganAt(began)}.`;
+  const lead = course ?? start;
   const [headline, ...places] = earthquake === undefined ? [] : describeShaking(earthquake, isWarning, timing);
   const lines = isWarning
     ? [instruction, headline, remark, ...places, lead, proof]

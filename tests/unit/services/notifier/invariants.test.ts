@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { isOpen, mutesAt, scheduleSchema } from '../../../../core/detection/in-force.ts';
 import { isAtLeast } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
-import { NotificationWorld, OUTAGE, type Attempted } from '../../../support/notification-world.ts';
+import { NotificationWorld, ORIGIN, OUTAGE, type Attempted } from '../../../support/notification-world.ts';
+import { shakingOfMagnitude } from '../../../support/shaking.ts';
 
 const MACHINES = ['siren', 'horn'];
 const EVERY_DAY = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
@@ -49,6 +50,7 @@ const event = fc.oneof(
       subject,
       fc.constantFrom('Minor', 'Severe', 'Extreme'),
       fc.constantFrom(['north'], ['north', 'south']),
+      fc.constantFrom(undefined, undefined, 5, 5.1, 7),
     ),
   },
   {
@@ -85,6 +87,14 @@ function apply(world: NotificationWorld, next: Event): void {
     case 'report':
       return void world.report(next[2], next[1], {
         zones: [...new Set([...(world.activeAlert(next[1])?.zones ?? []), ...next[3]])],
+        // An estimate of shaking selects the planning for earthquakes.
+        ...(next[4] && {
+          evidence: {
+            rule_version: 1,
+            readings: [],
+            shaking: shakingOfMagnitude(ORIGIN, next[4], world.activeAlert(next[1])?.evidence.shaking),
+          },
+        }),
       });
     case 'act':
       return world.act(next[2], next[1], next[3]);

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { newChannelSchema } from '../../../contracts/operations/channels.ts';
+import { newRouteSchema } from '../../../contracts/operations/routes.ts';
+import { placeInputSchema } from '../../../contracts/operations/places.ts';
+import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
+import { addChannel } from '../../../control/channels/change-channels.ts';
+import { addPlace } from '../../../control/places/change-places.ts';
+import { addRoute } from '../../../control/routes/change-routes.ts';
+import { findRoute } from '../../../control/routes/list-routes.ts';
+import { confirmSubscription, subscribe } from '../../../control/subscribers/subscriptions.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { DEVICE_DATA, EPICENTRE, PUEBLA_ZONE, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
+import { eventually } from '../../support/eventually.ts';
+import { HookReceiver, jsonOf } from '../../support/hook-receiver.ts';
+import { MailServer, partOf } from '../../support/mail-server.ts';
+import { openNotifying } from '../../support/notifying.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
+
+test('a growing earthquake reaches a zone without sensors, its staff and its subscribers, each from their intensity', async () => {
+  await using receiver = await new HookReceiver().start();
+  await using server = await new MailServer().start();
+  await using platform = await openNotifying();
+  const { database } = platform.stores;
+  await storeQuorums(database);
+  await database.query(
+    `INSERT INTO zones (id, name, area, registry_version) VALUES ('puebla', 'Puebla', ST_SetSRID(ST_GeomFromGeoJSON($1), 4326), 1)`,
+    [JSON.stringify(PUEBLA_ZONE)],
+  );
+  const position = { type: 'Point', coordinates: [-98.2, 19.04] };
+  valueOf(await addPlace(platform.stores, ADMIN, placeInputSchema.parse({ name: 'Old town', lat: 19.04, lon: -98.2 })));
+  await platform.addMailChannel(server.port);
+  const zoneAdmin = { ...ADMIN, zones: ['puebla'] };
+  valueOf(
+    await addChannel(
+      platform.accounts,
+      zoneAdmin,
+      newChannelSchema.parse({ kind: 'webhook', name: 'Siren', url: receiver.url }),
+    ),
+  );
+  await platform.addPerson('ana', { zones: ['puebla'] });
+  await platform.addRoute({ id: 'staff', to: { people: ['ana'] }, channels: ['mail'] });
+  await platform.addRoute({ id: 'siren', zones: ['puebla'], min_intensity: 4, channels: ['siren'] });
+  await platform.startNotifier();
+  const takeMail = async (name: string): Promise<string> =>
+    await eventually(() => {
+      const index = server.mails.findIndex(({ recipients }) => recipients.includes(`${name}@example.org`));
+      assert.notEqual(index, -1, `no email to ${name}`);
+      return partOf(server.mails.splice(index, 1)[0]!, 'text/plain');
+    });
+  const area = { email: 'eva@example.org', position, radius_km: 5, min_intensity: 4, time_zone: 'UTC' };
+  valueOf(await subscribe(platform.accounts, newSubscriptionSchema.parse(area), null));
+  valueOf(await confirmSubscription(platform.accounts, /#confirm=(\S+)/.exec(await takeMail('eva'))?.[1] ?? '', null));
+
+  const { evidence, ...quake } = quorumOf('earthquake', 'quake');
+  assert.ok(evidence);
+  const estimate = (magnitude: number, intensity: number) => {
+    const shaking = { ...shakingOfMagnitude(EPICENTRE, magnitude), warned_zones: [{ zone: 'puebla', intensity }] };
+    return { ...quake, evidence: { ...evidence, shaking } };
+  };
+  await platform.tell('raised', estimate(6.5, 3.3));
+  const first = await takeMail('ana');
+  assert.match(first, /M6\.5 \(estimated\)\. Weak shaking expected in Puebla in \d+ s \(at .*\n.* in Old town in/);
+  assert.doesNotMatch(first, /#take|Home of/);
+
+  await platform.tell('updated', estimate(7.2, 4.1));
+  assert.match(await takeMail('ana'), /Light shaking expected in Puebla/);
+  assert.match(await takeMail('eva'), /M7\.2 \(estimated\)\. Light shaking expected in Old town in/);
+  const body = JSON.stringify(jsonOf(await eventually(() => receiver.posts[0] ?? assert.fail('no request'))));
+  assert.match(body, /"type":"alert.raised".*"version":2.*"warned_only":true.*"magnitude":7.2,"intensity":4\./);
+  assert.doesNotMatch(body, DEVICE_DATA);
+  assert.deepEqual([server.mails.length, receiver.posts.length], [0, 1]);
+
+  // Release 38b2dba stops all notifications if a stored route has an unknown field.
+  assert.equal((await database.query(`SELECT FROM routes WHERE definition ? 'min_intensity'`)).rowCount, 0);
+  const listed = async () => {
+    const { min_intensity: minIntensity, alerts } = valueOf(await findRoute(platform.stores, zoneAdmin, 'siren'));
+    return [minIntensity, alerts];
+  };
+  await eventually(async () => assert.deepEqual(await listed(), [4, 1]));
+  await platform.changeRoute('siren', { min_intensity: 5 });
+  assert.deepEqual(await listed(), [5, 0]);
+  await platform.changeRoute('siren', { min_intensity: undefined });
+  assert.deepEqual(await listed(), [undefined, 1]);
+  const pointless = newRouteSchema.parse({ id: 'cold', kinds: ['threshold'], min_intensity: 4, channels: ['mail'] });
+  assert.match(JSON.stringify(await addRoute(platform.stores, ADMIN, pointless)), /applies only to earthquakes/);
+});
