@@ -60,7 +60,7 @@ test('a growing earthquake reaches a zone without sensors, its staff and its sub
   };
   await platform.tell('raised', estimate(6.5, 3.3));
   const first = await takeMail('ana');
-  assert.match(first, /M6\.5 \(estimated\)\. Weak shaking expected in Puebla in \d+ s \(at .*\n.* in Old town in/);
+  assert.match(first, /M6\.5 \(estimated\)\. Weak shaking expected in Puebla in \d+ s \(at .*\r\n.* in Old town in/);
   assert.doesNotMatch(first, /#take|Home of/);
 
   await platform.tell('updated', estimate(7.2, 4.1));
