@@ -35,11 +35,13 @@ export async function readWorld({ database }: DatabaseStore, { zones: own }: Act
     owner: string | null;
     status: CapStatus;
     tags: string[];
+    isMobile: boolean;
     lat: number | null;
     lon: number | null;
     zones: string[];
   }>(
-    `SELECT id, site, owner, status, tags, ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon,
+    `SELECT id, site, owner, status, tags, class = 'mobile' AS "isMobile",
+             ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon,
              ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry) ORDER BY z.id) AS zones
       FROM devices d WHERE ${isSeenBy('$1')}`,
     [own],
