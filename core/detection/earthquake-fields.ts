@@ -2,11 +2,11 @@
 import { isEarthquakeRule, NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../alerts/earthquake.ts';
 import { severitySchema } from '../alerts/alert.ts';
 import { converterBetween } from '../telemetry/unit-conversion.ts';
+import { ACCELERATION_UNIT, isMonitoredUnit } from './ground-motion.ts';
 import type { MetricInScope } from './rule-doubts.ts';
 import { RECOMMENDED_SHAKING_FIELDS } from './rule-templates.ts';
 import type { QuorumRule, Rule } from './rule.ts';
 
-const ACCELERATION_UNIT = 'm/s2';
 const SHAKING_FIELDS = ['intensity_levels', 'strong_motion'] as const;
 
 /** A trigger rule of a quorum, with the metrics that its devices have sent. */
@@ -74,12 +74,12 @@ function mayMeasureShaking({ triggers }: QuorumRule, sources: readonly TriggerSo
 }
 
 function explainNoAcceleration({ rule, inScope }: TriggerSource): string | undefined {
-  if (rule.kind !== 'deviation' && rule.kind !== 'threshold') return `${rule.id} is of the kind ${rule.kind}`;
+  if (!('limit' in rule)) return `${rule.id} is of the kind ${rule.kind}`;
   if (rule.unit !== undefined && converterBetween(rule.unit, ACCELERATION_UNIT) === undefined) {
     return `${rule.id} is in ${rule.unit}`;
   }
   const [sent] = inScope;
-  if (sent === undefined || inScope.some(({ unit }) => unit === ACCELERATION_UNIT)) return undefined;
+  if (sent === undefined || inScope.some(({ unit }) => isMonitoredUnit(rule, unit))) return undefined;
   return `${rule.id} watches ${sent.metric}, which is sent ${sent.unit === null ? 'without a unit' : `in ${sent.unit}`}`;
 }
 

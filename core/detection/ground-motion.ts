@@ -23,7 +23,7 @@ interface Monitored {
   readonly unitlessScale: number | undefined;
 }
 
-const ACCELERATION_UNIT = 'm/s2';
+export const ACCELERATION_UNIT = 'm/s2';
 /** Metrics without a unit count as acceleration by their name. */
 const ACCELERATION_NAME = /^(acc|accel|acceleration)([_.-]?[xyzen])?$/i;
 /** Far beyond any accelerometer's range; keeps the filters finite. */
@@ -93,6 +93,11 @@ export class GroundMotion {
     this.#monitored = triggers.filter(({ enabled, emits }) => enabled && emits === 'trigger').map(monitoredOf);
     return this.#monitored;
   }
+}
+
+/** Whether a monitor of this trigger rule takes a metric that is sent in this unit. @param unit null for none */
+export function isMonitoredUnit(rule: DeviceRule, unit: string | null): boolean {
+  return unit === null ? monitoredOf(rule).unitlessScale !== undefined : unit === ACCELERATION_UNIT;
 }
 
 function withMotion(caused: CausedTransition, motion: MotionReport): CausedTransition {

@@ -29,7 +29,7 @@ export function replayRecording(
   const asRecorded = new ReplayClock({ originS: 0, startUs: 0, speed: 1 });
   const transitions: RunTransition[] = [];
   for (const second of recording) {
-    const { metrics, readings } = createAccelerationPack(second.device_id, asRecorded.samplesOf(second));
+    const { metrics, readings, unit } = createAccelerationPack(second.device_id, asRecorded.samplesOf(second));
     transitions.push(
       ...run.receive({
         device: second.device_id,
@@ -39,6 +39,7 @@ export function replayRecording(
           metric: metrics[index] ?? '',
           timeUs,
           value,
+          unit,
         })),
       }),
     );

@@ -18,7 +18,7 @@ const QUAKE: RecordedQuake = {
 /** 33, 111 and 445 km east of the epicentre. */
 const DEVICES: readonly RunDevice[] = Object.entries({ near: 0.3, middle: 1, far: 4 }).map(([device, lon]) => ({
   ...{ device, site: null, owner: null, position: { lat: 0, lon } },
-  ...{ zones: [], tags: [], status: 'Actual', class: 'fixed' },
+  ...{ zones: [], tags: [], status: 'Actual' },
 }));
 const { quorum } = shippedRules();
 
