@@ -16,13 +16,9 @@ export const esManage: typeof enManage = {
     off: 'Inactiva',
     versionOf: (version, day) => `versión ${version}, ${day}`,
     templates: {
-      'earthquake-sparse': [
-        'Terremoto, dispositivos dispersos',
-        'Acelerómetros a decenas de kilómetros: tres deben coincidir.',
-      ],
-      'earthquake-dense': [
-        'Terremoto, dispositivos cercanos',
-        'Acelerómetros a pocos kilómetros, como en una ciudad: cuatro deben coincidir.',
+      earthquake: [
+        'Terremoto',
+        'Acelerómetros a cualquier distancia: estima la magnitud y avisa a los lugares donde temblará.',
       ],
       flood: ['Inundación', 'Medidores del nivel en metros: está alto, o sube medio metro por hora.'],
       fire: ['Incendio', 'Detectores de humo y termómetros: humo, o una sala que se calienta 8 °C por minuto.'],

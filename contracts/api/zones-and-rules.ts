@@ -110,6 +110,8 @@ export const ruleTemplateSchema = z.object({
   name: z.string(),
   /** When to take it. */
   about: z.string(),
+  /** The id of the template to offer instead. */
+  superseded_by: z.string().optional(),
   /** To be applied together, in this order. */
   rules: z.array(ruleDefinitionSchema),
 });

@@ -4,6 +4,8 @@ export interface RuleTemplate {
   readonly name: string;
   /** When to take it. */
   readonly about: string;
+  /** The template to offer instead. This one remains for programs that know its id. */
+  readonly superseded_by?: string;
   /** To be applied together, in this order. */
   readonly rules: readonly Readonly<Record<string, unknown>>[];
 }
@@ -12,7 +14,7 @@ export interface RuleTemplate {
 export const RECOMMENDED_SHAKING_FIELDS = {
   intensity_levels: [
     { severity: 'Severe', intensity: 6 },
-    { severity: 'Extreme', intensity: 8 },
+    { severity: 'Extreme', intensity: 7 },
   ],
   strong_motion: { intensity: 3 },
 } as const;
@@ -43,13 +45,27 @@ const earthquake = (changes: Readonly<Record<string, unknown>>) => ({
     { severity: 'Severe', peak: 0.5 },
     { severity: 'Extreme', peak: 2 },
   ],
+  ...RECOMMENDED_SHAKING_FIELDS,
   clear_after_s: 60,
   ...changes,
 });
 
 export const RULE_TEMPLATES: readonly RuleTemplate[] = [
   {
+    id: 'earthquake',
+    name: 'Earthquake',
+    about: 'Accelerometers at any spacing: estimates the magnitude and warns the places that will shake.',
+    rules: [
+      shaking({ long_s: 20, highpass_hz: 0.3, noise_floor: 0.00133 }),
+      earthquake({
+        ...{ k: 3, fraction: 0.4, within_m: 300_000, window_s: 2, clock_uncertainty_s: 0.5, adaptive: true },
+        wave: { fast_m_s: 6500, slow_m_s: 3700, depths_m: [10_000, 20_000, 35_000] },
+      }),
+    ],
+  },
+  {
     id: 'earthquake-sparse',
+    superseded_by: 'earthquake',
     name: 'Earthquake, devices far apart',
     about: 'Accelerometers with tens of kilometres between them: three have to agree.',
     rules: [
@@ -62,6 +78,7 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
   },
   {
     id: 'earthquake-dense',
+    superseded_by: 'earthquake',
     name: 'Earthquake, devices close together',
     about: 'Accelerometers with a few kilometres between them, as in one city: four have to agree.',
     rules: [

@@ -229,13 +229,13 @@ test('the audit says who changed what, from what to what', async () => {
 
 test('blind spots are where the devices that are online cannot agree', async () => {
   await browser.go(ana, '/rules#add');
-  await press(ana, 'Earthquake, devices far apart');
+  await press(ana, 'Earthquake');
   await says(ana, 'Off: nobody is told');
   await press(ana, 'Switch on');
   await says(ana, 'Version 2 is in force');
   await browser.go(ana, '/devices/blind-spots');
   await says(ana, 'Earthquake: unnoticed in');
-  await says(ana, 'It takes 3 devices within 150');
+  await says(ana, 'It takes 3 devices within 300');
   await ana.waitForSelector('.map[aria-busy=false]');
   await eventually(async () => assert.ok((await countColoursOfMap(ana)) > 1, 'the map is empty'));
   await assertForEverybody(ana);

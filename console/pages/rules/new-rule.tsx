@@ -47,7 +47,7 @@ export function NewRule({ known }: { readonly known: readonly RuleResource[] }) 
         {({ items }) => (
           <ul class="templates">
             {limitTemplates(
-              items,
+              items.filter(({ superseded_by: successor }) => successor === undefined),
               me.value?.zones?.map(({ id }) => id),
             ).map((template) => (
               <li key={template.id}>
