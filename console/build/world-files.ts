@@ -7,6 +7,7 @@ import { merge, mesh } from 'topojson-client';
 import type { GeometryCollection, MultiPolygon, Polygon, Topology } from 'topojson-specification';
 import type { Plugin } from 'vite';
 import { EXTENT, MOST_ZOOM, type WorldLayer } from '../map/world.ts';
+import { unwrapLines, unwrapPolygons } from './antimeridian.ts';
 import { simplifyArcs } from './simplify-arcs.ts';
 
 /** Of Natural Earth, at 1:10,000,000. */
@@ -47,13 +48,13 @@ export function worldFiles(): Plugin {
   };
 }
 
-async function readLayers(): Promise<Readonly<Record<WorldLayer, Geometry>>> {
+export async function readLayers() {
   const path = createRequire(import.meta.url).resolve('world-atlas/countries-10m.json');
   const world = simplifyArcs(JSON.parse(await readFile(path, 'utf8')) as World, TOLERANCE);
   const { countries } = world.objects;
   return {
-    land: merge(world, countries.geometries as (Polygon | MultiPolygon)[]),
-    coast: mesh(world, countries, (a, b) => a === b),
-    border: mesh(world, countries, (a, b) => a !== b),
-  };
+    land: unwrapPolygons(merge(world, countries.geometries as (Polygon | MultiPolygon)[])),
+    coast: unwrapLines(mesh(world, countries, (a, b) => a === b)),
+    border: unwrapLines(mesh(world, countries, (a, b) => a !== b)),
+  } satisfies Record<WorldLayer, Geometry>;
 }
