@@ -8,6 +8,11 @@ export interface Resource<T> {
   /** Of the last request. */
   readonly error: ReadonlySignal<unknown>;
   readonly reload: () => void;
+  /**
+   * Reloads after the running request instead of aborting it. An earthquake changes every second: aborting each time would
+   * never finish a request on a slow connection.
+   */
+  readonly refresh: () => void;
   /** Shows what a person has done, before the API has answered. */
   readonly change: (by: (data: T) => T) => void;
 }
@@ -40,18 +45,25 @@ export interface Loader<T> extends Resource<T> {
   stop(): void;
 }
 
+/** `refresh` does not wait for a request that has been running longer. */
+const HANGING_MS = 5000;
+
 export function createLoader<T>(): Loader<T> {
   const data = signal<T | undefined>(undefined);
   const error = signal<unknown>(undefined);
   let abort = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let every: Every<T> | undefined;
+  let runningSinceMs = -Infinity;
+  let isRefreshDue = false;
 
   const run = async (): Promise<void> => {
     clearTimeout(timer);
     abort.abort();
     const mine = new AbortController();
     abort = mine;
+    runningSinceMs = performance.now();
+    isRefreshDue = false;
     try {
       const loaded = await loader.load(mine.signal);
       if (mine.signal.aborted) return;
@@ -60,9 +72,12 @@ export function createLoader<T>(): Loader<T> {
     } catch (failure) {
       if (mine.signal.aborted || isGone(failure)) return;
       error.value = failure;
+    } finally {
+      if (abort === mine) runningSinceMs = -Infinity;
     }
-    plan(retryAfterMs(error.peek()));
+    finish();
   };
+  const finish = (): void => (isRefreshDue ? void run() : plan(retryAfterMs(error.peek())));
   const plan = (latestMs = Infinity): void => {
     clearTimeout(timer);
     const afterMs = Math.min(latestMs, typeof every === 'function' ? every(data.peek()) : (every ?? Infinity));
@@ -77,6 +92,10 @@ export function createLoader<T>(): Loader<T> {
     error,
     load: () => Promise.reject(new Error('nothing to load')),
     reload: () => void run(),
+    refresh: () => {
+      if (abort.signal.aborted || performance.now() - runningSinceMs > HANGING_MS) void run();
+      else isRefreshDue = true;
+    },
     change: (by) => {
       // An answer to what was asked before would take it back.
       abort.abort();

@@ -47,8 +47,8 @@ export const PAGES: readonly ConsolePage[] = [
   {
     path: '/devices/blind-spots',
     section: 'devices',
-    name: (texts) => texts.blindSpots.title,
-    Page: lazy(async () => (await import('../pages/blind-spots/blind-spots-page.tsx')).BlindSpotsPage),
+    name: (texts) => texts.coverage.title,
+    Page: lazy(async () => (await import('../pages/coverage/coverage-page.tsx')).CoveragePage),
   },
   {
     path: '/devices/:id',
@@ -92,6 +92,12 @@ export const PAGES: readonly ConsolePage[] = [
     path: '/settings/zones/:id',
     section: 'settings',
     Page: lazy(async () => (await import('../pages/zone/zone-page.tsx')).ZonePage),
+  },
+  {
+    path: '/settings/places',
+    section: 'settings',
+    name: (texts) => texts.places.title,
+    Page: lazy(async () => (await import('../pages/places/places-page.tsx')).PlacesPage),
   },
   {
     path: '/settings/jobs',

@@ -1,5 +1,10 @@
 import type { AlertMessage } from '../../clients/js/src/index.ts';
 import type { Alert } from '../../contracts/api/alerts.ts';
+import type { Place } from '../../contracts/api/zones-and-rules.ts';
+import { choosePlaces } from '../../core/places/choose-places.ts';
+import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
+import { shakingSchema } from '../../core/seismology/shaking.ts';
+import { positionOf } from '../pieces/arrivals.ts';
 
 const toMoment = (us: number): string => new Date(us / 1000).toISOString();
 
@@ -7,11 +12,13 @@ const toMoment = (us: number): string => new Date(us / 1000).toISOString();
  * The active alerts after applying the stream's latest frames to a list that may be out of date.
  *
  * @param nameOf a device's name, as far as the console knows it
+ * @param places those that the console loaded earlier
  */
 export function applyFrames(
   listed: readonly Alert[],
   frames: Iterable<AlertMessage>,
   nameOf: (device: string) => string,
+  places: readonly Place[] = [],
 ): readonly Alert[] {
   const alerts = new Map(listed.map((alert) => [alert.id, alert]));
   for (const frame of frames) {
@@ -31,9 +38,42 @@ export function applyFrames(
       // The listed reading and vote count belong to an older version.
       strongest: null,
       agreement: null,
+      ...describeEarthquake(frame, [...(known?.places ?? []), ...places]),
     });
   }
   return [...alerts.values()];
+}
+
+/** P-wave over S-wave speed in a Poisson solid. A frame has only the latter, and the console shows neither. */
+const SPEED_RATIO = Math.sqrt(3);
+
+/** Keeps magnitude, rings and countdowns current while the API is down. */
+function describeEarthquake({ evidence }: AlertMessage, places: readonly Place[]): Partial<Alert> {
+  const { origin } = evidence;
+  const shaking = shakingSchema.safeParse(evidence.shaking).data;
+  if (shaking === undefined) return {};
+  const unique = [...new Map(places.map((place) => [place.id, place])).values()];
+  const select = (isNamed: boolean) =>
+    unique
+      .filter(({ named = false }) => named === isNamed)
+      .map(({ id, name, position }) => ({ id, name, position: positionOf(position) }));
+  return {
+    shaking,
+    places: choosePlaces({ origin, shaking }, { named: select(true), towns: select(false) }, MAX_WARNED_PLACES).map(
+      toWarnedPlace,
+    ),
+    wave:
+      origin === undefined
+        ? null
+        : {
+            origin: { type: 'Point', coordinates: [origin.lon, origin.lat] },
+            at: toMoment(origin.time_us),
+            depth_m: origin.depth_m,
+            error_m: origin.error_m,
+            fast_m_s: shaking.s_wave_m_s * SPEED_RATIO,
+            slow_m_s: shaking.s_wave_m_s,
+          },
+  };
 }
 
 /** A frame has no place names, zone names or wave speeds. */

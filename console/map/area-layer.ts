@@ -1,8 +1,8 @@
 import type { FeatureCollection } from 'geojson';
-import type { GeoJSONSource, Map as MapLibre } from 'maplibre-gl';
+import type { ExpressionSpecification, FilterSpecification, GeoJSONSource, Map as MapLibre } from 'maplibre-gl';
 import { colourOf } from '../app/theme.ts';
 
-/** Areas above the land, below all words. Each has a `shade` from 0 to 1. */
+/** Areas above the land, below all words. Each has a `shade` from 0 to 1, in the accent colour if `isAccent`. Lines are always drawn. */
 export class AreaLayer {
   readonly #map: MapLibre;
   readonly #outlined: boolean;
@@ -21,8 +21,8 @@ export class AreaLayer {
 
   paint(): void {
     if (this.#map.getLayer('areas') === undefined) return;
-    this.#map.setPaintProperty('areas', 'fill-color', colourOf('text'));
-    if (this.#outlined) this.#map.setPaintProperty('area-lines', 'line-color', colourOf('accent'));
+    this.#map.setPaintProperty('areas', 'fill-color', fillColour());
+    this.#map.setPaintProperty('area-lines', 'line-color', colourOf('accent'));
   }
 
   #add(): void {
@@ -31,10 +31,13 @@ export class AreaLayer {
       id: 'areas',
       source: 'areas',
       type: 'fill',
-      paint: { 'fill-color': colourOf('text'), 'fill-opacity': ['get', 'shade'], 'fill-antialias': false },
+      filter: ['has', 'shade'],
+      paint: { 'fill-color': fillColour(), 'fill-opacity': ['get', 'shade'], 'fill-antialias': false },
     });
-    if (!this.#outlined) return;
+    const filter: FilterSpecification = this.#outlined || ['!', ['has', 'shade']];
     const paint = { 'line-color': colourOf('accent'), 'line-width': 2 };
-    this.#map.addLayer({ id: 'area-lines', source: 'areas', type: 'line', paint });
+    this.#map.addLayer({ id: 'area-lines', source: 'areas', type: 'line', filter, paint });
   }
 }
+
+const fillColour = (): ExpressionSpecification => ['case', ['has', 'isAccent'], colourOf('accent'), colourOf('text')];

@@ -1,29 +1,27 @@
-import type { Alert } from '../../contracts/api/alerts.ts';
 import type { Point } from '../../contracts/api/parts.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { positionOf } from '../pieces/arrivals.ts';
+import type { Earthquake } from '../pieces/earthquake.ts';
+import { intensityAreas } from './intensity-rings.ts';
+import { pointAt } from './ring.ts';
 
 type Bounds = readonly [west: number, south: number, east: number, north: number];
-interface Located {
-  readonly position: Point | null;
-}
 
-/** People that far ahead of a wave are to be seen with where it began. */
-const AROUND_M = 420_000;
 const MARGIN = 0.15;
+const MIN_RADIUS_M = 50_000;
+/** The view grows in steps of this factor, so that it does not move with every revision of the magnitude. */
+const RADIUS_STEP = 1.3;
 
-/** The earthquake and those ahead of it; without one all devices. Undefined for nothing. */
-export function boundsFor(known: {
-  readonly focus: Alert | undefined;
-  readonly devices: readonly Located[];
-  readonly places: readonly Located[];
-}): Bounds | undefined {
-  const { focus, devices, places } = known;
-  const origin = focus?.wave?.origin ?? focus?.position ?? undefined;
-  const all = [...devices, ...places].flatMap(({ position }) => position ?? []);
-  if (origin === undefined) return boundsOf(devices.flatMap(({ position }) => position ?? []));
-  const centre = positionOf(origin);
-  return boundsOf([origin, ...all.filter((point) => distanceM(positionOf(point), centre) <= AROUND_M)]);
+/** The area of intensity III around an earthquake; undefined for an alert without a position. */
+export function earthquakeBounds(alert: Earthquake & { readonly position?: Point | null }): Bounds | undefined {
+  const discs = intensityAreas(alert.shaking)[0]?.discs ?? [];
+  const point = alert.wave?.origin ?? alert.position;
+  const centre = alert.shaking?.anchor ?? (point ? positionOf(point) : discs[0]?.centre);
+  if (centre === undefined) return undefined;
+  const reachM = Math.max(MIN_RADIUS_M, ...discs.map((disc) => distanceM(centre, disc.centre) + disc.radiusM));
+  const radiusM = MIN_RADIUS_M * RADIUS_STEP ** Math.ceil(Math.log(reachM / MIN_RADIUS_M) / Math.log(RADIUS_STEP));
+  const edge = (quarter: number) => pointAt(centre, (quarter * Math.PI) / 2, radiusM);
+  return [edge(3)[0], Math.max(-85, edge(2)[1]), edge(1)[0], Math.min(85, edge(0)[1])];
 }
 
 /** The smallest box, also across the antimeridian. */

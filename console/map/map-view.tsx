@@ -8,6 +8,7 @@ import { texts } from '../texts/texts.ts';
 import { CROWD } from './crowd.ts';
 import { baseLayers, paintBase, worldSource } from './base-map.ts';
 import { CrowdLayer } from './crowd-layer.ts';
+import { IntensityLegend } from './intensity-legend.tsx';
 import { Overlay } from './overlay.ts';
 import type { Box } from '../../core/geo/place-labels.ts';
 import type { Scene } from './scene.ts';
@@ -75,9 +76,10 @@ export function MapView(props: MapViewProps) {
   const colours = theme.value;
   useEffect(() => drawing.current?.paint(), [colours]);
   return (
-    <section class="map" aria-label={label} aria-busy={state === 'drawing'}>
+    <section class={scene.isExercise ? 'map is-exercise' : 'map'} aria-label={label} aria-busy={state === 'drawing'}>
       <div ref={host} class="canvas" />
       {state === 'failed' && <p class="no-map">{texts.value.now.noMap}</p>}
+      {state !== 'failed' && <IntensityLegend areas={scene.intensity ?? []} />}
       {children}
     </section>
   );

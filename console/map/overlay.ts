@@ -1,10 +1,13 @@
 import { nowMs } from '../api/clock.ts';
-import { positionOf, secondsLeft } from '../pieces/arrivals.ts';
+import { positionOf } from '../pieces/arrivals.ts';
+import { countdownOf, type ShakingPeriod } from '../pieces/earthquake.ts';
+import { BADGE_RADIUS, placeBadges } from './badges.ts';
+import { drawIntensityAreas, drawNumerals } from './draw-intensity.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { texts } from '../texts/texts.ts';
 import { placeLabels, type Box, type Label } from '../../core/geo/place-labels.ts';
 import { ringAround } from './ring.ts';
-import type { Scene, SceneAlert, SceneArea, ScenePlace, Vote } from './scene.ts';
+import type { Scene, SceneAlert, SceneArea, Vote } from './scene.ts';
 import { drawDevice } from './device-dot.ts';
 import { add } from './svg.ts';
 import { WaveFront } from './wave-front.ts';
@@ -15,14 +18,10 @@ interface Point {
 }
 type Project = (lonLat: readonly [number, number]) => Point;
 
-/** Of a vote, pixels. */
-const VOTE_RADIUS = 10;
 const MARGIN = 10;
 /** Of what one drags an area by. */
 const GRIP_RADIUS = 8;
-/** When it has long passed nobody has to be told. */
-const PASSED_S = 20;
-/** Then its front is beyond all whom it concerns. */
+/** The front is drawn at least this long, and until the last warned place has stopped shaking. */
 const RUNS_FOR_MS = 180_000;
 
 const measure = document.createElement('canvas').getContext('2d');
@@ -48,7 +47,7 @@ export class Overlay {
   readonly #project: Project;
   #scene: Scene;
   #front: WaveFront | undefined;
-  #countdowns: readonly { readonly node: SVGElement; readonly atMs: number }[] = [];
+  #countdowns: readonly { readonly node: SVGElement; readonly period: ShakingPeriod }[] = [];
 
   constructor(svg: SVGElement, project: Project, scene: Scene) {
     this.#svg = svg;
@@ -57,8 +56,11 @@ export class Overlay {
   }
 
   get isRunning(): boolean {
-    const { wave } = this.#scene;
-    return wave !== null && !this.#scene.isSmall && nowMs() - Date.parse(wave.at) < RUNS_FOR_MS;
+    const { wave, places, isSmall } = this.#scene;
+    if (wave === null || isSmall) return false;
+    const untilMs = Math.max(Date.parse(wave.at) + RUNS_FOR_MS, ...places.map(({ shaking }) => shaking?.untilMs ?? 0));
+    // One more tick, in which "now" becomes "passed".
+    return nowMs() < untilMs + 2000;
   }
 
   show(scene: Scene, obstacles: readonly Box[]): void {
@@ -69,15 +71,15 @@ export class Overlay {
   /** What moves by itself: the wave front and the countdowns. */
   tick(): void {
     this.#front?.step(nowMs(), this.#project);
-    for (const { node, atMs } of this.#countdowns) {
-      const text = countdown(atMs);
+    for (const { node, period } of this.#countdowns) {
+      const text = countdown(period);
       if (node.textContent !== text) node.textContent = text;
     }
   }
 
   /** @param obstacles where no label may be */
   draw(obstacles: readonly Box[]): void {
-    const { wave, votes, alerts, places, devices, isSmall, isExercise, area } = this.#scene;
+    const { wave, intensity = [], votes, alerts, places, devices, isSmall, isExercise, area } = this.#scene;
     const svg = this.#svg;
     const size = svg.getBoundingClientRect();
     if (size.width === 0) return;
@@ -92,27 +94,12 @@ export class Overlay {
       looks.set(item.id, look);
     };
 
+    drawIntensityAreas(svg, intensity, this.#project);
     if (area !== undefined) drawArea(svg, area, this.#project, taken);
-    this.#front = undefined;
-    if (wave !== null) {
-      const atMs = isSmall ? Date.parse(wave.at) + 20_000 : nowMs();
-      if (isSmall || this.isRunning) {
-        const front = new WaveFront(svg, wave, size, !isSmall);
-        const words = front.draw(atMs, this.#project);
-        if (!isSmall) taken.push(...words);
-        if (!isSmall) this.#front = front;
-      }
-      drawOrigin(svg, at(positionOf(wave.origin)), taken);
-    }
-    const spots = new Map(votes.map((vote) => [vote.id, at(vote.position)]));
-    spread([...spots.values()]);
-    for (const vote of votes) {
-      const spot = spots.get(vote.id);
-      if (spot === undefined) continue;
-      drawVote(svg, vote, spot, taken);
-      const lines = isSmall ? [vote.name] : [vote.name, vote.value];
-      label(['felt', ''], { id: `vote ${vote.id}`, ...spot, radius: VOTE_RADIUS, lines });
-    }
+    this.#front = wave !== null && this.isRunning ? new WaveFront(svg, wave, size) : undefined;
+    if (this.#front !== undefined) taken.push(this.#front.draw(nowMs(), this.#project));
+    // Marks go into layers, so that labels can be ranked in another order than marks are stacked.
+    const [deviceLayer, voteLayer] = [add(svg, 'g'), add(svg, 'g')];
     for (const alert of alerts) {
       const { x, y } = at(alert.position);
       if (x < -MARGIN || y < -MARGIN || x > size.width + MARGIN || y > size.height + MARGIN) continue;
@@ -120,52 +107,67 @@ export class Overlay {
       taken.push({ x: x - 9, y: y - 9, w: 18, h: 18 });
       label(['felt', ''], { id: `alert ${alert.id}`, x, y, radius: 9, lines: [alert.title] });
     }
-    const countdowns = new Map<string, ScenePlace>();
+    const periods = new Map<string, ShakingPeriod | undefined>();
     const middle = area && at(area.position);
     for (const place of places) {
       const { x, y } = at(place.position);
       const isMiddle = middle !== undefined && Math.hypot(middle.x - x, middle.y - y) < GRIP_RADIUS;
-      add(svg, 'rect', { x: x - 2.5, y: y - 2.5, width: 5, height: 5, fill: 'var(--place)', stroke: 'var(--land)' });
+      const half = place.isNamed ? 4 : 2.5;
+      const square = { x: x - half, y: y - half, width: 2 * half, height: 2 * half };
+      add(svg, 'rect', { ...square, fill: `var(--${place.isNamed ? 'text' : 'place'})`, stroke: 'var(--land)' });
       taken.push({ x: x - 3, y: y - 3, w: 6, h: 6 });
-      const second = place.shakingAtMs === null ? '' : countdown(place.shakingAtMs);
       const id = `place ${place.id}`;
-      countdowns.set(id, place);
-      label(['place', 'eta'], {
+      const period = isSmall ? undefined : place.shaking;
+      periods.set(id, period);
+      label([place.isNamed ? 'named' : 'place', 'eta'], {
         id,
         x,
         y,
-        radius: isMiddle ? GRIP_RADIUS : 2,
-        lines: second === '' ? [place.name] : [place.name, second],
+        radius: isMiddle ? GRIP_RADIUS : half,
+        lines: period === undefined ? [place.name] : [place.name, countdown(period)],
+        isRequired: place.isNamed,
       });
     }
+    const epicentre = wave === null ? undefined : at(positionOf(wave.origin));
+    for (const vote of votes) drawStation(voteLayer, vote, at(vote.position));
+    const numbered = votes.filter(({ isNumbered }) => isNumbered).sort((a, b) => a.order - b.order);
+    const badges = placeBadges(
+      numbered.map(({ position }) => at(position)),
+      epicentre,
+    );
+    for (const [index, vote] of numbered.entries()) {
+      const spot = badges[index];
+      if (spot === undefined) continue;
+      drawBadge(voteLayer, vote, at(vote.position), spot, taken);
+      if (isSmall) continue;
+      label(['felt', ''], { id: `vote ${vote.id}`, ...spot, radius: BADGE_RADIUS, lines: [vote.name, vote.value] });
+    }
+    if (epicentre !== undefined) drawOrigin(svg, epicentre, taken);
     for (const { id, position, name, note, state } of devices) {
       const { x, y } = at(position);
       if (x < -MARGIN || y < -MARGIN || x > size.width + MARGIN || y > size.height + MARGIN) continue;
-      if (state !== undefined) drawDevice(svg, state, x, y);
+      if (state !== undefined) drawDevice(deviceLayer, state, x, y);
       taken.push({ x: x - 5, y: y - 5, w: 10, h: 10 });
       if (name === undefined) continue;
       label(['', ''], { id: `device ${id}`, x, y, radius: 5, lines: note === undefined ? [name] : [name, note] });
     }
 
-    const running: { node: SVGElement; atMs: number }[] = [];
-    for (const { label: item, lines, anchor, x, y } of placeLabels(labels, taken, size, widthOf)) {
+    const placed = placeLabels(labels, taken, size, widthOf);
+    drawNumerals(svg, intensity, this.#project, size, [...taken, ...placed.map(({ box }) => box)]);
+    const running: { node: SVGElement; period: ShakingPeriod }[] = [];
+    for (const { label: item, lines, anchor, x, y } of placed) {
       const [first, second] = looks.get(item.id) ?? ['', ''];
       add(svg, 'text', { class: first, x, y, 'text-anchor': anchor }, lines[0]);
       if (lines[1] === undefined) continue;
       const node = add(svg, 'text', { class: second, x, y: y + 14.5, 'text-anchor': anchor }, lines[1]);
-      const atMs = countdowns.get(item.id)?.shakingAtMs ?? null;
-      if (atMs !== null) running.push({ node, atMs });
+      const period = periods.get(item.id);
+      if (period !== undefined) running.push({ node, period });
     }
     this.#countdowns = running;
   }
 }
 
-function countdown(atMs: number): string {
-  const left = secondsLeft(atMs, nowMs());
-  const t = texts.value.alert;
-  if (left > 0) return t.inLong(left);
-  return left > -PASSED_S ? t.shakingNow : left > -RUNS_FOR_MS / 1000 ? t.passed : '';
-}
+const countdown = (period: ShakingPeriod): string => countdownOf(period, nowMs(), texts.value);
 
 function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Project, taken: Box[]): void {
   const points = ringAround(position, radiusM).map(project);
@@ -182,7 +184,7 @@ function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Pr
 }
 
 function drawOrigin(svg: SVGElement, { x, y }: Point, taken: Box[]): void {
-  const cross = add(svg, 'g', { transform: `translate(${x} ${y})` });
+  const cross = add(svg, 'g', { class: 'epicentre', transform: `translate(${x} ${y})` });
   const d = 'M-7-7 7 7M7-7-7 7';
   add(cross, 'path', { d, stroke: 'var(--land)', 'stroke-width': 6, 'stroke-linecap': 'round' });
   add(cross, 'path', { d, stroke: 'var(--severe)', 'stroke-width': 3, 'stroke-linecap': 'round' });
@@ -195,27 +197,17 @@ function drawAlert(svg: SVGElement, { icon, look }: SceneAlert, x: number, y: nu
   add(mark, 'use', { href: `#i-${icon}`, x: x - 8, y: y - 8, width: 16, height: 16 });
 }
 
-function drawVote(svg: SVGElement, { order, severity }: Vote, { x, y }: Point, taken: Box[]): void {
-  const level = severity.toLowerCase();
-  const dot = add(svg, 'g', { transform: `translate(${x} ${y})` });
-  add(dot, 'circle', { r: VOTE_RADIUS, fill: `var(--${level}-fill)`, stroke: 'var(--land)', 'stroke-width': 2 });
-  add(dot, 'text', { class: `order on-${level}`, y: 4, 'text-anchor': 'middle' }, String(order));
-  taken.push({ x: x - VOTE_RADIUS, y: y - VOTE_RADIUS, w: 2 * VOTE_RADIUS, h: 2 * VOTE_RADIUS });
+function drawStation(svg: SVGElement, { severity }: Vote, { x, y }: Point): void {
+  const fill = `var(--${severity.toLowerCase()}-fill)`;
+  add(svg, 'circle', { cx: x, cy: y, r: 4.5, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
 }
 
-/** Votes that would cover one another stand side by side. */
-function spread(spots: readonly Point[]): void {
-  spots.forEach((a, index) => {
-    for (const b of spots.slice(index + 1)) {
-      const apart = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-      const push = (2 * VOTE_RADIUS + 2 - apart) / 2;
-      if (push <= 0) continue;
-      const dx = ((b.x - a.x) / apart) * push;
-      const dy = ((b.y - a.y) / apart) * push;
-      a.x -= dx;
-      a.y -= dy;
-      b.x += dx;
-      b.y += dy;
-    }
-  });
+function drawBadge(svg: SVGElement, { order, severity }: Vote, station: Point, { x, y }: Point, taken: Box[]): void {
+  const level = severity.toLowerCase();
+  const fill = `var(--${level}-fill)`;
+  add(svg, 'path', { d: `M${station.x} ${station.y}L${x} ${y}`, stroke: fill, 'stroke-width': 1.5 });
+  const badge = add(svg, 'g', { transform: `translate(${x} ${y})` });
+  add(badge, 'circle', { r: BADGE_RADIUS, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
+  add(badge, 'text', { class: `order on-${level}`, y: 4, 'text-anchor': 'middle' }, String(order));
+  taken.push({ x: x - BADGE_RADIUS, y: y - BADGE_RADIUS, w: 2 * BADGE_RADIUS, h: 2 * BADGE_RADIUS });
 }

@@ -1,11 +1,16 @@
 import type { AlertDetails } from '../../contracts/api/alerts.ts';
+import type { Place } from '../../contracts/api/zones-and-rules.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { formatMeasure } from '../format/measures.ts';
 import { positionOf } from '../pieces/arrivals.ts';
-import type { Vote } from './scene.ts';
+import { shakingPeriod, type Earthquake } from '../pieces/earthquake.ts';
+import type { ScenePlace, Vote } from './scene.ts';
 
-/** Who felt it, in this order. */
-export function votesOf({ witnesses, severity, transitions }: AlertDetails, locale: string): readonly Vote[] {
+/** The triggered stations. */
+export function votesOf(
+  { witnesses, severity, transitions, agreement }: AlertDetails,
+  locale: string,
+): readonly Vote[] {
   const least = transitions[0]?.severity ?? severity;
   const strongest = Math.max(...witnesses.map(({ vote }) => vote?.peak ?? 0));
   return witnesses.flatMap(({ id, name, position, vote }) => {
@@ -15,6 +20,7 @@ export function votesOf({ witnesses, severity, transitions }: AlertDetails, loca
       position: positionOf(position),
       name: name ?? id,
       order: vote.order,
+      isNumbered: vote.order <= (agreement?.needed ?? Infinity),
       severity: severityOf(vote.peak, strongest, severity, least),
       value: formatMeasure(vote.peak, vote.unit, locale),
     };
@@ -24,4 +30,15 @@ export function votesOf({ witnesses, severity, transitions }: AlertDetails, loca
 /** A vote that is well below the strongest ones has not made the alert what it is. */
 function severityOf(peak: number, strongest: number, worst: Severity, least: Severity): Severity {
   return peak >= strongest / 4 ? worst : least;
+}
+
+/** In order of label priority: named places, then warned towns, then other towns. Only warned places get a countdown. */
+export function scenePlacesOf(alert: Earthquake | undefined, others: readonly Place[]): readonly ScenePlace[] {
+  const warned = alert?.places ?? [];
+  const periods = new Map(warned.map((place) => [place.id, alert && shakingPeriod(alert, place)]));
+  return [...warned, ...others.filter(({ id }) => !periods.has(id))]
+    .map(({ id, name, position, named = false }) => {
+      return { id, name, position: positionOf(position), isNamed: named, shaking: periods.get(id) };
+    })
+    .sort((a, b) => Number(b.isNamed) - Number(a.isNamed));
 }

@@ -3,11 +3,14 @@ import type { Severity } from '../../core/alerts/alert.ts';
 import type { Position } from '../../core/geo/position.ts';
 import type { IconName } from '../pieces/icon.tsx';
 import type { Wave } from '../pieces/arrivals.ts';
+import type { ShakingPeriod } from '../pieces/earthquake.ts';
+import type { IntensityArea } from './intensity-rings.ts';
 
 /** What lies above the map in words and shapes; the list beside the map says the same. */
 export interface Scene {
   /** The alert that it is about. */
   readonly wave: Wave | null;
+  readonly intensity?: readonly IntensityArea[];
   readonly isExercise: boolean;
   readonly votes: readonly Vote[];
   /** Others than the one that it is about. */
@@ -31,6 +34,8 @@ export interface Vote {
   readonly position: Position;
   readonly name: string;
   readonly order: number;
+  /** One of the stations that completed the quorum. */
+  readonly isNumbered: boolean;
   readonly severity: Severity;
   readonly value: string;
 }
@@ -48,8 +53,9 @@ export interface ScenePlace {
   readonly id: string;
   readonly position: Position;
   readonly name: string;
-  /** When strong shaking is there, Unix milliseconds; null without a wave. */
-  readonly shakingAtMs: number | null;
+  readonly isNamed: boolean;
+  /** For the countdown of a warned place. */
+  readonly shaking?: ShakingPeriod | undefined;
 }
 
 export interface SceneDevice {

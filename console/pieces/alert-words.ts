@@ -1,6 +1,7 @@
-import type { Alert } from '../../contracts/api/alerts.ts';
+import type { Alert, Witness } from '../../contracts/api/alerts.ts';
 import { JOINED, formatKm, formatMeasure, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../texts/en.ts';
+import { sizeOf, type Earthquake } from './earthquake.ts';
 
 type Told = Pick<Alert, 'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'status'>;
 
@@ -11,13 +12,34 @@ export function titleOf({ headline, near, device, status }: Told, t: Texts): str
   return status === 'Actual' ? title : `${t.status[status]}: ${title}`;
 }
 
-/** What a quorum agreed on, as a sentence; undefined for what a single device has found. */
-export function agreementOf({ agreement }: Told, t: Texts, locale: string, digits = 0): string | undefined {
+/** The worker stores at most this many devices around an alert. */
+const MAX_WITNESSES = 150;
+const NOT_ONLINE_NEARBY: ReadonlySet<string> = new Set(['silent', 'disabled', 'too-far', 'no-position']);
+
+/**
+ * `9 stations triggered; the fourth after 3.1 s.` Undefined for a single-device alert.
+ *
+ * @param alert with its witnesses, the sentence also says how many stations were online. `agreement.listening` is no such count.
+ */
+export function agreementOf(
+  { agreement, witnesses = [] }: Pick<Alert, 'agreement'> & { readonly witnesses?: readonly Witness[] },
+  t: Texts,
+  locale: string,
+): string | undefined {
   if (agreement === null) return undefined;
-  const { votes, listening, within_m: withinM, took_s: tookS } = agreement;
+  const { votes, needed, within_m: withinM, took_s: tookS } = agreement;
+  const others = witnesses.filter(({ no_vote: noVote }) => noVote !== null && !NOT_ONLINE_NEARBY.has(noVote.reason));
+  const isCountable =
+    others.length > 0 &&
+    witnesses.length < MAX_WITNESSES &&
+    witnesses.every(({ vote, distance_m: awayM }) => vote === null || (awayM ?? 0) <= withinM);
+  const count = isCountable
+    ? t.earthquake.stationsOf(votes, votes + others.length, formatKm(withinM, locale))
+    : t.earthquake.stations(votes);
+  if (tookS === null) return `${count}.`;
   // The API rounds to whole seconds if a voter is hidden: "3.0 s" would overstate the precision.
-  const took = tookS === null ? null : `${formatNumber(tookS, locale, Number.isInteger(tookS) ? 0 : digits)}${JOINED}s`;
-  return t.alert.agreed(votes, listening, formatKm(withinM, locale), took);
+  const took = `${formatNumber(tookS, locale, Number.isInteger(tookS) ? 0 : 1)}${JOINED}s`;
+  return `${count}; ${t.earthquake.nthAfter(needed, took)}.`;
 }
 
 export function strongestOf({ strongest, peak, device }: Told, t: Texts, locale: string): string | undefined {
@@ -31,6 +53,7 @@ export function strongestOf({ strongest, peak, device }: Told, t: Texts, locale:
 }
 
 /** What is behind an alert, in a line. */
-export function proofOf(alert: Told, t: Texts, locale: string): string {
-  return agreementOf(alert, t, locale, 1) ?? strongestOf(alert, t, locale) ?? '';
+export function proofOf(alert: Told & Earthquake, t: Texts, locale: string): string {
+  const evidence = agreementOf(alert, t, locale) ?? strongestOf(alert, t, locale);
+  return [sizeOf(alert, t, locale), evidence].filter(Boolean).join(' ');
 }

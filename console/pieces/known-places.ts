@@ -6,13 +6,13 @@ import { positionOf } from './arrivals.ts';
 const APART_M = 80_000;
 const MOST = 12;
 
-/** @param places the most important first, as the API has them */
+/** All named places, then the largest towns that are well apart. @param places in the order of the API */
 export function knownPlaces(places: readonly Place[]): readonly Place[] {
-  const known: Place[] = [];
-  for (const place of places) {
-    if (known.length === MOST) break;
+  const towns: Place[] = [];
+  for (const place of places.filter(({ named }) => named !== true)) {
+    if (towns.length === MOST) break;
     const position = positionOf(place.position);
-    if (known.every((other) => distanceM(positionOf(other.position), position) >= APART_M)) known.push(place);
+    if (towns.every((other) => distanceM(positionOf(other.position), position) >= APART_M)) towns.push(place);
   }
-  return known;
+  return [...places.filter(({ named }) => named === true), ...towns];
 }

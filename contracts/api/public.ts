@@ -22,7 +22,7 @@ export const publicAlertSchema = alertSchema
   })
   .extend({
     headline: z.string(),
-    /** How far from where it began strong shaking was expected: whoever wants to hear of places there gets a mail. */
+    /** Radius around the epicentre of expected intensity VI (strong) or more; 0 if none is expected, or without an estimate. */
     strong_within_km: z.number(),
     /** Why it was taken back; null for what was not, or where nobody has said it. */
     reason: z.string().nullable(),
@@ -36,7 +36,7 @@ export const publicPageSchema = z.object({
   history_complete: z.boolean(),
   /** Devices that are heard now. */
   online: z.int(),
-  /** Towns around them, the largest first. */
+  /** Named places, then the towns around the devices by population. */
   places: z.array(placeSchema),
   /** When a test last went the whole way; null for never. */
   proved_at: momentSchema.nullable(),

@@ -2,7 +2,9 @@ import type { Pool } from 'pg';
 import type { z } from 'zod';
 import type { alertsQuerySchema } from '../../contracts/api/alerts.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
-import { findNear } from '../places/gazetteer.ts';
+import { findTitlePlace } from '../places/alert-places.ts';
+import { findNearestTown } from '../places/gazetteer.ts';
+import { listNamedPlaces } from '../places/named-places.ts';
 import { IS_ACKNOWLEDGED, isAlertSeenBy, isInZone } from './stored-alert.ts';
 import { IS_WARNED_ONLY } from './warned-alert.ts';
 
@@ -47,7 +49,12 @@ export async function valuesOf(database: Pool, { zones }: Actor, choice: AlertCh
      WHERE a.position IS NOT NULL AND ${FITS_MEMBERS} LIMIT ${MOST_PLACES}`,
     members,
   );
-  const near = rows.filter((position) => fold(findNear(position)?.name ?? '').includes(fold(text)));
+  const named = await listNamedPlaces(database, { zones });
+  const near = rows.filter((position) =>
+    [findNearestTown(position), findTitlePlace(position, named)].some((place) =>
+      fold(place?.name ?? '').includes(fold(text)),
+    ),
+  );
   return [...members, text.toLowerCase(), near.map(({ lat }) => lat), near.map(({ lon }) => lon)];
 }
 

@@ -22,7 +22,7 @@ export async function describeAlerts(
 }
 
 /** @param named the named places that the reader may see */
-export function describeAlert(stored: StoredAlert, seen: SeenDevices, named: readonly Place[] = []): Alert {
+export function describeAlert(stored: StoredAlert, seen: SeenDevices, named: readonly Place[]): Alert {
   const { id, version, state, severity, status, headline, subject, evidence, zones, lat, lon } = stored;
   const { acknowledged_by: by, acknowledged_ms: acknowledgedMs, cause, cause_by: causeBy } = stored;
   const device = stored.rule_kind === 'quorum' ? undefined : seen.get(subject);

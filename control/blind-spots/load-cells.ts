@@ -1,10 +1,12 @@
 import type { Cell } from '../../core/detection/quorum/blind-spots.ts';
+import type { Position } from '../../core/geo/position.ts';
 import type { DatabaseStore } from '../stores.ts';
 
 export interface CellGrid {
   /** Width and height, degrees. */
   readonly size: readonly [number, number];
   readonly cells: readonly Cell[];
+  readonly inZones?: true;
 }
 
 interface Extent {
@@ -15,6 +17,7 @@ interface Extent {
 }
 
 const ACROSS = 40;
+const REACH_ACROSS = 64;
 const KM_PER_DEGREE = 111.195;
 const RADIANS = Math.PI / 180;
 
@@ -38,7 +41,7 @@ export async function loadCells(
                        AND ST_Covers(z.area, ST_SetSRID(ST_MakePoint(lon, lat), 4326)))`,
       [grid.cells.map(({ position }) => position.lon), grid.cells.map(({ position }) => position.lat), zones],
     );
-    return { ...grid, cells: rows.flatMap(({ index }) => grid.cells[index] ?? []) };
+    return { ...grid, inZones: true, cells: rows.flatMap(({ index }) => grid.cells[index] ?? []) };
   }
   if (zones !== null) return { size: [0, 0], cells: [] };
   const ofDevices = await database.query<Extent>(
@@ -56,8 +59,33 @@ export async function loadCells(
   });
 }
 
-function divide({ west, south, east, north }: Extent & { readonly west: number }): CellGrid {
-  const step = Math.max(east - west, north - south, 0.01) / ACROSS;
+/** Everything within the radius of any station, with a margin of uncovered cells so that the edge lies inside. */
+export function cellsInReach(stations: readonly Position[], withinM: number): CellGrid {
+  if (stations.length === 0) return { size: [0, 0], cells: [] };
+  const span = (values: readonly number[], room: number) =>
+    [values.reduce((a, b) => Math.min(a, b)) - room, values.reduce((a, b) => Math.max(a, b)) + room] as const;
+  const reach = withinM / 1000 / KM_PER_DEGREE;
+  const [south, north] = span(
+    stations.map(({ lat }) => lat),
+    reach,
+  );
+  const widest = Math.cos(Math.min(85, Math.max(-south, north)) * RADIANS);
+  const [west, east] = span(
+    stations.map(({ lon }) => lon),
+    reach / widest,
+  );
+  const margin = Math.max(east - west, north - south) / REACH_ACROSS;
+  const extent = {
+    west: Math.max(-180, west - margin),
+    south: Math.max(-85, south - margin),
+    east: Math.min(180, east + margin),
+    north: Math.min(85, north + margin),
+  };
+  return divide(extent, REACH_ACROSS);
+}
+
+function divide({ west, south, east, north }: Extent & { readonly west: number }, across = ACROSS): CellGrid {
+  const step = Math.max(east - west, north - south, 0.01) / across;
   const [columns, rows] = [Math.ceil((east - west) / step) || 1, Math.ceil((north - south) / step) || 1];
   const cells = Array.from({ length: columns * rows }, (_, index): Cell => {
     const lon = west + ((index % columns) + 0.5) * step;

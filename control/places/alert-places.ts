@@ -1,15 +1,14 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
+import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { distanceM, type Position } from '../../core/geo/position.ts';
 import { choosePlaces, titlePosition, type ChosenPlace } from '../../core/places/choose-places.ts';
 import type { Place } from '../../core/places/place.ts';
 import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { radiusOfClassM, type ShakingEvidence } from '../../core/seismology/shaking.ts';
-import { toMoment, toPoint } from '../alerts/wire.ts';
 import { findNearestTown, findTownsAround } from './gazetteer.ts';
 
 /** Within this distance a named place titles an earthquake, even if a town is closer. */
 const NAMED_TITLE_M = 30_000;
-const MAX_DESCRIBED_PLACES = 8;
 
 /** `choosePlaces` with the towns of the gazetteer: the one nearest to the earthquake, then the largest. */
 export function findWarnedPlaces(
@@ -31,15 +30,7 @@ export function findWarnedPlaces(
 export function describeShaking(evidence: ShakingEvidence, named: readonly Place[]): Pick<Alert, 'shaking' | 'places'> {
   if (evidence.shaking === undefined) return {};
   const { warned_zones: _otherZones, ...shaking } = evidence.shaking;
-  const places = findWarnedPlaces(evidence, { named }, MAX_DESCRIBED_PLACES).map((place) => ({
-    id: place.id,
-    name: place.name,
-    position: toPoint(place.position),
-    named: place.kind === 'named',
-    intensity: Math.floor(place.intensity * 10) / 10,
-    arrives_at: place.arrivalUs === undefined ? null : toMoment(place.arrivalUs / 1000),
-  }));
-  return { shaking, places };
+  return { shaking, places: findWarnedPlaces(evidence, { named }, MAX_WARNED_PLACES).map(toWarnedPlace) };
 }
 
 /**

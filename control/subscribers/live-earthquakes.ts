@@ -3,22 +3,21 @@ import type { Transition } from '../../contracts/alert-transition.ts';
 import type { PublicAlert } from '../../contracts/api/public.ts';
 import { redisKeys } from '../../contracts/redis-keys.ts';
 import { isEarthquake, isEarthquakeRule } from '../../core/alerts/earthquake.ts';
+import type { Place } from '../../core/places/place.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
-import { readDevices, readRules } from '../../platform/redis/read-projection.ts';
+import { readRules } from '../../platform/redis/read-projection.ts';
 import { toPublicAlert } from './public-alert.ts';
 
 const SCAN_COUNT = 5000;
 
 /** Actual earthquakes that are active or ended within the last hour, from Redis alone. */
-export async function readLiveEarthquakes(redis: Redis): Promise<readonly PublicAlert[]> {
+export async function readLiveEarthquakes(redis: Redis, named: readonly Place[]): Promise<readonly PublicAlert[]> {
   const rules = await readRules(redis);
   const scans = [...rules.values()].filter(isEarthquakeRule).map(({ id }) => scanRule(redis, id));
   const earthquakes = (await Promise.all(scans))
     .flat()
     .filter((transition) => transition.status === 'Actual' && isEarthquake(transition, rules.get(transition.rule)));
-  const deviceIds = earthquakes.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
-  const devices = await readDevices(redis, deviceIds);
-  return earthquakes.map((transition) => toPublicAlert(transition, rules.get(transition.rule), devices));
+  return earthquakes.map((transition) => toPublicAlert(transition, rules.get(transition.rule), named));
 }
 
 /** Filters in Redis, so that a storm of other alerts is neither transferred nor parsed. */

@@ -1,14 +1,13 @@
 import type { Transition } from '../../contracts/alert-transition.ts';
 import type { PublicAlert } from '../../contracts/api/public.ts';
 import { toPublicView } from '../../core/alerts/public-view.ts';
-import type { Position } from '../../core/geo/position.ts';
-import { strongWithinM } from '../../core/notifications/strong-shaking.ts';
 import type { Place } from '../../core/places/place.ts';
+import { radiusOfClassM } from '../../core/seismology/shaking.ts';
 import { describeAgreement, describeWave } from '../alerts/quorum-facts.ts';
 import { toMoment } from '../alerts/wire.ts';
 import { describeNear, describeShaking } from '../places/alert-places.ts';
 
-type DevicePositions = ReadonlyMap<string, { readonly position: Position | null }>;
+const STRONG_INTENSITY = 6;
 
 /**
  * The public view of an earthquake, with what the public page and subscriber emails add to it: the nearest town, wave
@@ -16,12 +15,7 @@ type DevicePositions = ReadonlyMap<string, { readonly position: Position | null 
  *
  * @param rule its definition, possibly written by another version
  */
-export function toPublicAlert(
-  transition: Transition,
-  rule: unknown,
-  devices: DevicePositions,
-  named: readonly Place[] = [],
-): PublicAlert {
+export function toPublicAlert(transition: Transition, rule: unknown, named: readonly Place[]): PublicAlert {
   const view = toPublicView(transition);
   const state = view.kind === 'cleared' || view.kind === 'cancelled' ? view.kind : 'active';
   return {
@@ -37,7 +31,7 @@ export function toPublicAlert(
     ...describeShaking(view.evidence, named),
     wave: describeWave(rule, view.evidence),
     agreement: roundedAgreement(transition, rule),
-    strong_within_km: strongWithinKm(transition, devices),
+    strong_within_km: strongWithinKm(transition),
     reason: state === 'cancelled' ? (transition.note ?? null) : null,
   };
 }
@@ -50,12 +44,7 @@ function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert[
   return { votes, needed, listening, within_m, took_s };
 }
 
-/** The radius within which subscribers are emailed; see services/notifier/dispatch/alert-feed.ts. */
-function strongWithinKm({ evidence: { origin, readings } }: Transition, devices: DevicePositions): number {
-  if (origin === undefined) return 0;
-  const felt = readings.flatMap(({ device, value }) => {
-    const position = devices.get(device)?.position;
-    return position ? [{ position, peak: value }] : [];
-  });
-  return Math.round(strongWithinM(origin, origin.depth_m, felt) / 1000);
+function strongWithinKm({ evidence: { shaking } }: Transition): number {
+  const radiusM = shaking?.source && radiusOfClassM(shaking.source, STRONG_INTENSITY);
+  return Math.round((radiusM ?? 0) / 1000);
 }

@@ -48,7 +48,7 @@ export class PublicHistory {
       const listed = await this.#places.list(this.#stores, PLATFORM, { limit: MAX_PLACES });
       const places = listed.ok ? [...listed.value.items] : [];
       // Do not cache an empty list: the first devices of a new installation should show up at once.
-      if (places.length === 0) this.#places = new Places();
+      if (places.every(({ named }) => named === true)) this.#places = new Places();
       this.#history = { alerts, places, proved_at: (await findProof(this.#stores)).proved_at, isComplete: true };
     } catch (error) {
       if (!this.#isFailing) this.#onOutage(error);

@@ -1,7 +1,9 @@
 import type { PublicAlert, PublicPage } from '../../contracts/api/public.ts';
+import { readNamedPlaces } from '../../platform/redis/read-projection.ts';
 import { toPoint } from '../alerts/wire.ts';
 import type { DeviceStores } from '../devices/contacts.ts';
 import { findTownsAround } from '../places/gazetteer.ts';
+import { describeNamedPlace } from '../places/named-places.ts';
 import { readLiveEarthquakes } from './live-earthquakes.ts';
 import { HISTORY_MS, MAX_ALERTS, MAX_PLACES, type PublicHistory } from './public-history.ts';
 
@@ -20,9 +22,9 @@ export class PublicPages {
 
   /** Rejects if Redis is down: without it, "no earthquake" would be a guess. */
   async load(): Promise<PublicPage> {
-    const history = await this.#history.read();
+    const [history, named] = await Promise.all([this.#history.read(), readNamedPlaces(this.#stores.redis)]);
     const [live, { online }] = await Promise.all([
-      readLiveEarthquakes(this.#stores.redis),
+      readLiveEarthquakes(this.#stores.redis, named),
       this.#stores.contacts.read(),
     ]);
     // Redis forgets an alert an hour after its end, which a database outage can outlast.
@@ -32,11 +34,16 @@ export class PublicPages {
       .sort((a, b) => b.began_at.localeCompare(a.began_at))
       .filter(({ state }, index) => index < MAX_ALERTS || state === 'active');
     this.#shown = alerts;
+    const storedTowns = history.places.filter((place) => place.named !== true);
+    const towns = storedTowns.length > 0 ? storedTowns : placesAround(alerts);
     return {
       alerts,
       history_complete: history.isComplete,
       online: online.length,
-      places: history.places.length > 0 ? history.places : placesAround(alerts),
+      places: [
+        ...named.map(describeNamedPlace),
+        ...towns.filter((town) => !named.some(({ name }) => name === town.name)),
+      ],
       proved_at: history.proved_at,
     };
   }
@@ -49,16 +56,17 @@ function mergeVersions(alerts: readonly PublicAlert[]): PublicAlert[] {
     const known = merged.get(alert.id);
     if (known !== undefined && known.version > alert.version) continue;
     const { version, state, ended_at, reason } = alert;
-    merged.set(alert.id, known?.wave && alert.wave === null ? { ...known, version, state, ended_at, reason } : alert);
+    const isBare = alert.wave === null && alert.shaking === undefined;
+    merged.set(alert.id, known !== undefined && isBare ? { ...known, version, state, ended_at, reason } : alert);
   }
   return [...merged.values()];
 }
 
 /** Countdowns need towns even if the process started during a database outage. */
 function placesAround(alerts: readonly PublicAlert[]): PublicPage['places'] {
-  const epicentres = alerts
-    .flatMap(({ wave }) => wave?.origin ?? [])
-    .map(({ coordinates: [lon, lat] }) => ({ lat, lon }));
+  const epicentres = alerts.flatMap(({ wave, shaking }) =>
+    wave === null ? (shaking?.warned ?? []) : { lon: wave.origin.coordinates[0], lat: wave.origin.coordinates[1] },
+  );
   return findTownsAround(epicentres, AROUND_EPICENTRE_M)
     .slice(0, MAX_PLACES)
     .map(({ id, name, position }) => ({ id, name, position: toPoint(position) }));

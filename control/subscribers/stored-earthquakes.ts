@@ -2,29 +2,27 @@ import type { Pool } from 'pg';
 import type { Transition } from '../../contracts/alert-transition.ts';
 import type { PublicAlert } from '../../contracts/api/public.ts';
 import { NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../core/alerts/earthquake.ts';
-import type { Position } from '../../core/geo/position.ts';
 import { RULE_OF_ALERT } from '../rules/whole-rules.ts';
+import { PLATFORM } from '../actor.ts';
+import { listNamedPlaces } from '../places/named-places.ts';
 import { toPublicAlert } from './public-alert.ts';
 
 interface Row extends Omit<Transition, 'note'> {
   readonly note: string | null;
   readonly definition: unknown;
-  readonly positions: Readonly<Record<string, { readonly position: Position }>>;
 }
 
-/** The last transition of each earthquake, with its last origin. The conditions are those of `isEarthquake`. */
+/** The last transition of each earthquake, with its last origin or estimate. The conditions are those of `isEarthquake`. */
 const SELECT_EARTHQUAKES = `
   SELECT a.id AS alert_id, a.rule_id AS rule, 'quorum' AS rule_kind, a.subject, a.version, a.severity, a.status, a.headline,
-    last.kind, last.actor, last.note, NULL AS position, coalesce(a.zones, '{}') AS zones, located.evidence, used.definition,
-    extract(epoch FROM last.at)::float8 * 1000000 AS at_us, extract(epoch FROM last.decided_at)::float8 * 1000000 AS decided_us,
-    (SELECT coalesce(json_object_agg(d.id, json_build_object('position',
-       json_build_object('lat', ST_Y(d.position::geometry), 'lon', ST_X(d.position::geometry)))), '{}')
-     FROM jsonb_array_elements(located.evidence->'readings') reading JOIN devices d ON d.id = reading->>'device'
-     WHERE d.position IS NOT NULL) AS positions
+    last.kind, last.actor, last.note,
+    CASE WHEN a.position IS NOT NULL THEN json_build_object('lat', ST_Y(a.position::geometry), 'lon', ST_X(a.position::geometry)) END AS position,
+    coalesce(a.zones, '{}') AS zones, located.evidence, used.definition,
+    extract(epoch FROM last.at)::float8 * 1000000 AS at_us, extract(epoch FROM last.decided_at)::float8 * 1000000 AS decided_us
   FROM alerts a
   JOIN alert_transitions last ON last.alert_id = a.id AND last.version = a.version
   JOIN LATERAL (
-    SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.evidence ? 'origin'
+    SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.evidence ?| '{origin,shaking}'
     ORDER BY t.version DESC LIMIT 1) located ON true
   LEFT JOIN rules r ON r.id = a.rule_id AND r.version = (located.evidence->>'rule_version')::integer
   CROSS JOIN LATERAL (SELECT ${RULE_OF_ALERT} AS definition) used
@@ -39,7 +37,8 @@ export async function listEarthquakes(database: Pool, since: Date, limit: number
      ORDER BY a.state = 'active' DESC, a.raised_at DESC LIMIT $3`,
     [NON_SEISMIC_CATEGORIES, since, limit],
   );
-  return rows.map(({ note, definition, positions, ...transition }) =>
-    toPublicAlert({ ...transition, note: note ?? undefined }, definition, new Map(Object.entries(positions))),
+  const named = await listNamedPlaces(database, PLATFORM);
+  return rows.map(({ note, definition, ...transition }) =>
+    toPublicAlert({ ...transition, note: note ?? undefined }, definition, named),
   );
 }

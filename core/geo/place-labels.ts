@@ -14,11 +14,14 @@ export interface Label {
   /** Of what it stands beside. */
   readonly radius: number;
   readonly lines: readonly string[];
+  /** Without a free spot, it may cover marks, though no other label. */
+  readonly isRequired?: boolean;
 }
 
 export interface PlacedLabel {
   readonly label: Label;
   readonly lines: readonly string[];
+  readonly box: Box;
   readonly anchor: 'start' | 'middle' | 'end';
   /** Of the anchor, and of the first baseline. */
   readonly x: number;
@@ -44,11 +47,13 @@ export function placeLabels(
   const placed: PlacedLabel[] = [];
   for (const label of labels) {
     // Its name alone is better than nothing.
-    for (const lines of [label.lines, label.lines.slice(0, 1)]) {
-      const spot = findSpot(label, lines, boxes, size, widthOf);
+    const attempts = [label.lines, label.lines.slice(0, 1)].map((lines) => ({ lines, avoid: boxes }));
+    if (label.isRequired === true) attempts.push({ lines: label.lines, avoid: placed.map(({ box }) => box) });
+    for (const { lines, avoid } of attempts) {
+      const spot = findSpot(label, lines, avoid, size, widthOf);
       if (spot === undefined) continue;
       boxes.push(spot.box);
-      placed.push({ label, lines, ...spot.text });
+      placed.push({ label, lines, box: spot.box, ...spot.text });
       break;
     }
   }

@@ -84,9 +84,9 @@ test('whoever uses the keyboard alone takes an earthquake on as it happens, whic
   // A hidden page does not poll, so only the alert stream can update it.
   await other.evaluate(`void Object.defineProperty(document, 'visibilityState', { value: 'hidden' })`);
   await pressByKeyboard(page, 'Acknowledge');
-  await says(other, 'You are on it');
+  await says(other, 'Acknowledged by you');
   await pressByKeyboard(page, 'Undo');
-  await Promise.all([says(page, 'Acknowledge'), says(other, 'Acknowledge')]);
+  await Promise.all([page.waitForSelector('.alarm'), other.waitForSelector('.alarm')]);
   await other.close();
 });
 

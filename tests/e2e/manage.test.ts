@@ -234,8 +234,8 @@ test('blind spots are where the devices that are online cannot agree', async () 
   await press(ana, 'Switch on');
   await says(ana, 'Version 2 is in force');
   await browser.go(ana, '/devices/blind-spots');
-  await says(ana, 'Earthquake: unnoticed in');
-  await says(ana, 'It takes 3 devices within 300');
+  await says(ana, 'Earthquake: no coverage');
+  await says(ana, 'Detection requires 3 independent stations within 300');
   await ana.waitForSelector('.map[aria-busy=false]');
   await eventually(async () => assert.ok((await countColoursOfMap(ana)) > 1, 'the map is empty'));
   await assertForEverybody(ana);

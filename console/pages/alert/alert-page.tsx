@@ -11,6 +11,7 @@ import { useDeliveries } from '../../pieces/use-deliveries.ts';
 import { texts } from '../../texts/texts.ts';
 import { Cause } from './cause.tsx';
 import { Comments } from './comments.tsx';
+import { ExpectedShaking } from './expected-shaking.tsx';
 import { Lead } from './lead.tsx';
 import { Section } from './section.tsx';
 import { Source } from './source.tsx';
@@ -37,7 +38,7 @@ export function AlertPage({ id }: { readonly id: string }) {
   const deliveries = useDeliveries(id);
   const changes = alertChanges.value;
   useEffect(() => {
-    if (changes > 0) details.reload();
+    if (changes > 0) details.refresh();
   }, [changes]);
   const alert = details.data.value;
   const title = alert && titleOf(alert, t);
@@ -53,19 +54,20 @@ export function AlertPage({ id }: { readonly id: string }) {
     <main id="main" class={`alert${alert.status === 'Actual' ? '' : ' is-exercise'}`} tabIndex={-1}>
       <Band alert={alert} says />
       <div class="page">
-        <Lead alert={alert} places={known} show={show} />
+        <Lead alert={alert} show={show} />
         <div class="cols">
           <div>
+            <ExpectedShaking alert={alert} />
             <Votes alert={alert} waveforms={traces} />
             <Section alert={alert} waveforms={traces} />
             <Source alert={alert} />
           </div>
           <div>
+            <Where alert={alert} places={known} />
             <Comments alert={alert} reload={details.reload} />
             <Cause alert={alert} show={show} />
             <Told deliveries={deliveries} />
-            <Where alert={alert} places={known} />
-            <Timeline alert={alert} places={known} deliveries={deliveries ?? []} />
+            <Timeline alert={alert} deliveries={deliveries ?? []} />
           </div>
         </div>
       </div>

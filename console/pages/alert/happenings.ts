@@ -1,7 +1,6 @@
 import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
-import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { formatMeasure } from '../../format/measures.ts';
-import { positionOf, shakingAt } from '../../pieces/arrivals.ts';
+import { formatMagnitude } from '../../pieces/earthquake.ts';
 import type { Texts } from '../../texts/en.ts';
 
 export interface Happening {
@@ -14,16 +13,18 @@ export interface Happening {
 
 interface Known {
   readonly alert: AlertDetails;
-  readonly places: readonly Place[];
   /** When half of the people were told. */
   readonly halfToldMs: number | undefined;
 }
 
 /** Behind those that were needed. */
 const MOST_MORE = 5;
+const MAX_ARRIVALS = 3;
+/** The magnitude is revised about once a second. The timeline shows steps of this size, and the last value. */
+const MAGNITUDE_STEP = 0.5;
 
 /** What happened, in the order of its times. */
-export function happeningsOf({ alert, places, halfToldMs }: Known, t: Texts, locale: string): readonly Happening[] {
+export function happeningsOf({ alert, halfToldMs }: Known, t: Texts, locale: string): readonly Happening[] {
   const { wave, witnesses, transitions, agreement } = alert;
   const found: Happening[] = [];
   const tell = (at: string | number, text: string, isKey = false, more?: string): void => {
@@ -46,7 +47,7 @@ export function happeningsOf({ alert, places, halfToldMs }: Known, t: Texts, loc
   transitions.forEach((transition, index) => {
     const { text, isKey } = tellTransition(transition, transitions[index - 1], t);
     const { measure, readings, unit } = transition.evidence;
-    const isWorse = index > 0 && isKey && measure !== undefined && readings.length > 0;
+    const isWorse = index > 0 && transition.kind === 'updated' && isKey && measure !== undefined && readings.length > 0;
     const strongest = Math.max(...readings.map(({ value }) => value));
     const more = isWorse
       ? t.one.upTo(formatMeasure(strongest, unit ?? alert.strongest?.unit ?? null, locale))
@@ -55,12 +56,32 @@ export function happeningsOf({ alert, places, halfToldMs }: Known, t: Texts, loc
     if (text !== '') tell(transition.decided_at, text, isKey, transition.note ?? more ?? foreign);
   });
   if (halfToldMs !== undefined) tell(halfToldMs, t.told.halfTold);
-  const [place] = places;
-  if (wave !== null && place !== undefined) {
-    const atMs = shakingAt(wave, positionOf(place.position));
-    if (atMs > Date.parse(alert.raised_at)) tell(atMs, t.one.shakingIn(place.name));
+  for (const { decided_at: at, text } of revisionsOf(transitions, t, locale)) tell(at, text);
+  const places = alert.state === 'cancelled' ? [] : (alert.places ?? []);
+  for (const { name, arrives_at: at } of places.slice(0, MAX_ARRIVALS)) {
+    if (at !== null) tell(at, t.earthquake.sWaveReaches(name));
   }
   return found.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** The revisions of an earthquake that are worth a line. */
+function revisionsOf(transitions: readonly AlertTransition[], t: Texts, locale: string) {
+  const magnitudes = transitions.map(({ evidence }) => evidence.shaking?.magnitude);
+  const last = magnitudes.findLast((magnitude) => magnitude !== undefined);
+  const settledIndex = magnitudes.findLastIndex((magnitude) => magnitude !== undefined && magnitude !== last) + 1;
+  const locatedIndex = transitions.findIndex(({ evidence }) => evidence.origin !== undefined);
+  let shown: number | undefined;
+  return transitions.flatMap(({ decided_at }, index) => {
+    const lines = index > 0 && index === locatedIndex ? [t.earthquake.located] : [];
+    const magnitude = magnitudes[index];
+    if (magnitude !== undefined && magnitude !== shown) {
+      if (shown === undefined || index >= settledIndex || Math.abs(magnitude - shown) >= MAGNITUDE_STEP) {
+        lines.push(t.earthquake.magnitudeIs(formatMagnitude(magnitude, locale)));
+        shown = magnitude;
+      }
+    }
+    return lines.map((text) => ({ decided_at, text }));
+  });
 }
 
 function tellTransition(

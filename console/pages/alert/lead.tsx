@@ -1,32 +1,32 @@
 import { useRef, useState } from 'preact/hooks';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
-import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { now } from '../../api/clock.ts';
 import { me } from '../../api/session.ts';
 import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
-import { spanOf } from '../../format/times.ts';
 import { agreementOf, strongestOf, titleOf } from '../../pieces/alert-words.ts';
-import { positionOf, shakingAt } from '../../pieces/arrivals.ts';
+import { sizeOf, summaryOf } from '../../pieces/earthquake.ts';
 import { takeAlert } from '../../pieces/take-alert.ts';
 import { reader, texts, type Texts } from '../../texts/texts.ts';
 import { AcknowledgeDialog } from './acknowledge-dialog.tsx';
 import { CancelDialog } from './cancel-dialog.tsx';
+import { warningTimeS } from './warning-times.ts';
 
 interface LeadProps {
   readonly alert: AlertDetails;
-  readonly places: readonly Place[];
   readonly show: (alert: Alert) => void;
 }
 
 const HOUR_MS = 3_600_000;
 
 /** A sentence, and what one can do. */
-export function Lead({ alert, places, show }: LeadProps) {
+export function Lead({ alert, show }: LeadProps) {
   const t = texts.value;
   const { locale } = reader.value;
   const length = useRef<HTMLSelectElement>(null);
   const [isCancelling, setCancelling] = useState(false);
-  const proof = agreementOf(alert, t, locale, 1) ?? strongestOf(alert, t, locale);
-  const rest = [alert.agreement && t.one.itTakes(alert.agreement.needed), warningOf(alert, places, t)];
+  const proof = agreementOf(alert, t, locale) ?? strongestOf(alert, t, locale);
+  const summary = alert.state === 'active' ? summaryOf(alert, now.value, t, locale) : sizeOf(alert, t, locale);
+  const [first, ...rest] = [summary, proof, warningOf(alert, t)].filter(Boolean);
   const isViewer = me.value?.role === 'viewer';
   const mayAct = alert.state === 'active' && !isViewer;
   const wantsAcknowledge = isAcknowledgeLink() && alert.state === 'active' && alert.acknowledged === null;
@@ -35,7 +35,7 @@ export function Lead({ alert, places, show }: LeadProps) {
       <div>
         <h1>{titleOf(alert, t)}</h1>
         <p class="why">
-          <b>{proof}</b> {rest.filter(Boolean).join(' ')}
+          <b>{first}</b> {rest.join(' ')}
         </p>
         {wantsAcknowledge && isViewer && (
           <p class="why" role="status">
@@ -71,10 +71,12 @@ export function Lead({ alert, places, show }: LeadProps) {
   );
 }
 
-/** How long before strong shaking the most important place was told. */
-function warningOf({ wave, raised_at: raisedAt }: Alert, places: readonly Place[], t: Texts): string | undefined {
-  const [place] = places;
-  if (wave === null || place === undefined) return undefined;
-  const seconds = (shakingAt(wave, positionOf(place.position)) - Date.parse(raisedAt)) / 1000;
-  return seconds < 1 ? undefined : t.one.warned(place.name, t.span(spanOf(seconds)));
+/** The warning time of the first named place; without one, of the town that had most. */
+function warningOf(alert: AlertDetails, t: Texts): string | undefined {
+  const { places = [], state } = alert;
+  const place = places.find(({ named }) => named) ?? places.at(-1);
+  const seconds = place && warningTimeS(alert, place);
+  if (place === undefined || seconds === undefined || state === 'cancelled') return undefined;
+  if (seconds <= 0) return t.earthquake.hadNoWarning(place.name);
+  return t.earthquake.hadWarning(place.name, t.alert.in(Math.round(seconds)));
 }

@@ -1,5 +1,5 @@
 import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
-import { shakingAt, positionOf } from '../../pieces/arrivals.ts';
+import { arrivalMs, positionOf } from '../../pieces/arrivals.ts';
 
 /** A device in the plot of all of them. Times are seconds after it began. */
 export interface Row {
@@ -24,7 +24,7 @@ export function rowsOf(alert: AlertDetails, waveforms: Waveforms | undefined): r
   return shown.map((witness) => {
     const { whole = null, unit = null } = kept.get(witness.id ?? '') ?? {};
     const shakingMs =
-      wave === null || witness.position === null ? undefined : shakingAt(wave, positionOf(witness.position));
+      wave === null || witness.position === null ? undefined : arrivalMs(wave, positionOf(witness.position));
     return {
       witness,
       whole,

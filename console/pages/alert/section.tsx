@@ -47,7 +47,11 @@ export function Section({ alert, waveforms }: SectionProps) {
                     <path class="grid" d={`M${x(s)} ${TOP}V${bottom}`} />
                     {Math.abs(x(s) - x(raisedS)) > 32 && (
                       <text x={x(s)} y={24} text-anchor="middle">
-                        {s > 0 ? `${formatNumber(s, reader.value.locale)} s` : isSmall ? '0' : t.one.begins}
+                        {s > 0
+                          ? `${formatNumber(s, reader.value.locale)} s`
+                          : isSmall || alert.wave === null
+                            ? '0'
+                            : t.one.begins}
                       </text>
                     )}
                   </g>

@@ -1,6 +1,5 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Delivery } from '../../../contracts/api/notifications.ts';
-import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { formatClock, formatZone } from '../../format/times.ts';
 import { halfToldAt } from '../../pieces/use-deliveries.ts';
 import { reader, texts } from '../../texts/texts.ts';
@@ -10,15 +9,14 @@ const MINUTE_MS = 60_000;
 
 interface TimelineProps {
   readonly alert: AlertDetails;
-  readonly places: readonly Place[];
   /** Messages about it. */
   readonly deliveries: readonly Delivery[];
 }
 
-export function Timeline({ alert, places, deliveries }: TimelineProps) {
+export function Timeline({ alert, deliveries }: TimelineProps) {
   const t = texts.value;
   const read = reader.value;
-  const happenings = happeningsOf({ alert, places, halfToldMs: halfToldAt(deliveries) }, t, read.locale);
+  const happenings = happeningsOf({ alert, halfToldMs: halfToldAt(deliveries) }, t, read.locale);
   return (
     <section class="panel" aria-labelledby="line">
       <header>

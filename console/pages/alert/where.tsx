@@ -3,48 +3,48 @@ import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { formatKm, formatPosition } from '../../format/measures.ts';
-import { boundsOf } from '../../map/bounds.ts';
+import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { Scene } from '../../map/scene.ts';
-import { votesOf } from '../../map/scene-of-alert.ts';
+import { scenePlacesOf, votesOf } from '../../map/scene-of-alert.ts';
 import { positionOf } from '../../pieces/arrivals.ts';
 import { reader, texts } from '../../texts/texts.ts';
 
 const PADDING = { top: 8, right: 8, bottom: 8, left: 8 };
 const AROUND_M = 320_000;
 
-/** Where it began, and who felt it. */
+/** The epicentre, intensity rings and triggered stations. */
 export function Where({ alert, places }: { readonly alert: AlertDetails; readonly places: readonly Place[] }) {
-  const t = texts.value.one;
+  const { one: t, earthquake } = texts.value;
   const { locale } = reader.value;
   const { wave, position, status } = alert;
-  const around = useMemo(
-    () =>
-      places.filter(
-        (place) => position !== null && distanceM(positionOf(place.position), positionOf(position)) < AROUND_M,
-      ),
-    [places, alert.id],
-  );
-  const scene = useMemo(
-    (): Scene => ({
+  const scene = useMemo((): Scene => {
+    const real = alert.state === 'cancelled' ? undefined : alert;
+    return {
       wave,
+      intensity: intensityAreas(real?.shaking),
       isExercise: status !== 'Actual',
       votes: votesOf(alert, locale),
       alerts: [],
-      places: around.map(({ id, name, position: at }) => ({ id, name, position: positionOf(at), shakingAtMs: null })),
+      places: scenePlacesOf(real, places),
       devices: [],
       isSmall: true,
-    }),
-    [alert.version, around, locale],
-  );
+    };
+  }, [alert.version, places, locale]);
   if (position === null) return null;
   const { lat, lon } = positionOf(position);
-  const bounds = boundsOf([
-    position,
-    ...scene.votes.map(({ position: at }) => pointOf(at)),
-    ...around.map(({ position: at }) => at),
-  ]);
-  const where = formatPosition(lat, lon, locale);
+  const nearby = places.filter((place) => distanceM(positionOf(place.position), { lat, lon }) < AROUND_M);
+  const bounds =
+    alert.shaking === undefined
+      ? boundsOf([
+          position,
+          ...scene.votes.map(({ position: at }) => pointOf(at)),
+          ...nearby.map((place) => place.position),
+        ])
+      : earthquakeBounds(alert);
+  const isUnlocated = wave === null && alert.shaking !== undefined;
+  const where = `${isUnlocated ? `${earthquake.firstStation}: ` : ''}${formatPosition(lat, lon, locale)}`;
   return (
     <section class="panel" aria-labelledby="where">
       <header>

@@ -66,7 +66,7 @@ export function AlertsPage() {
   const changes = alertChanges.value;
   useEffect(() => {
     if (changes === 0) return;
-    for (const each of [past, counted, active]) each.reload();
+    for (const each of [past, counted, active]) each.refresh();
   }, [changes]);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;

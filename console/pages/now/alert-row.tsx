@@ -1,8 +1,9 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import { nowMs } from '../../api/clock.ts';
+import { now, nowMs } from '../../api/clock.ts';
 import { formatMoment } from '../../format/times.ts';
 import { proofOf, titleOf } from '../../pieces/alert-words.ts';
 import { needsSomebody, whoIsOnIt } from '../../pieces/band.tsx';
+import { summaryOf } from '../../pieces/earthquake.ts';
 import { Icon, severityIcon } from '../../pieces/icon.tsx';
 import { reader, texts } from '../../texts/texts.ts';
 
@@ -22,7 +23,12 @@ export function AlertRow({ alert }: { readonly alert: Alert }) {
           {!isActual && <span class={`status status-${status}`}>{t.status[alert.status]}</span>}
           <a href={`/alerts/${alert.id}`}>{titleOf({ ...alert, status: 'Actual' }, t)}</a>
         </h3>
-        <p>{needsSomebody(alert) ? proofOf(alert, t, locale) : whoIsOnIt(alert, t, reader.value)}</p>
+        {alert.shaking !== undefined && <p>{summaryOf(alert, now.value, t, locale)}</p>}
+        {!needsSomebody(alert) ? (
+          <p>{whoIsOnIt(alert, t, reader.value)}</p>
+        ) : (
+          alert.shaking === undefined && <p>{proofOf(alert, t, locale)}</p>
+        )}
       </div>
       <time dateTime={alert.raised_at}>{formatMoment(Date.parse(alert.raised_at), reader.value, nowMs())}</time>
     </li>

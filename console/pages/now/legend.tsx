@@ -15,12 +15,17 @@ export function Legend({ hasVotes, hasOrigin, isExercise }: LegendProps) {
     <ul class={`over legend${isExercise ? ' is-exercise' : ''}`}>
       {hasVotes && (
         <li class="votes">
-          <b>1</b> {t.now.felt}
+          <b>1</b> {t.earthquake.firstStations}
+        </li>
+      )}
+      {hasVotes && (
+        <li class="triggered">
+          <Icon name="online" /> {t.earthquake.triggered}
         </li>
       )}
       {hasOrigin && (
         <li class="began">
-          <Icon name="cross" /> {t.now.began}
+          <Icon name="cross" /> {t.earthquake.epicentre}
         </li>
       )}
       {STATES.map((state) => (

@@ -7,11 +7,11 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { ask } from '../../api/api.ts';
 import { mayAsk } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { boundsFor } from '../../map/bounds.ts';
+import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
 import { votesOf } from '../../map/scene-of-alert.ts';
 import { Icon } from '../../pieces/icon.tsx';
-import { needsSomebody } from '../../pieces/band.tsx';
+import { byImportance } from '../../pieces/earthquake.ts';
 import { reader, texts } from '../../texts/texts.ts';
 import { Demo } from './demo.tsx';
 import { keepView, readView } from './last-view.ts';
@@ -36,9 +36,12 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
   const t = texts.value.now;
   const map = useRef<MapLibre | undefined>(undefined);
   const focus = focusOf(alerts ?? []);
-  const details = useResource(focus && `${focus.id} ${focus.version}`, (signal) =>
+  const details = useResource(focus?.id, (signal) =>
     ask(alertDetailsSchema, `/v1/alerts/${focus?.id ?? ''}`, { signal }),
   );
+  useEffect(() => {
+    if (focus !== undefined) details.refresh();
+  }, [focus?.version]);
   const known = details.data.value;
   const { locale } = reader.value;
   const votes = useMemo(
@@ -52,10 +55,10 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
   // One view from the beginning is better than three in a second.
   const isKnown = devices !== undefined && alerts !== undefined && places !== undefined;
   const seen = useMemo(readView, []);
-  const view = useMemo(
-    () => (isKnown ? boundsFor({ focus, devices, places }) : seen),
-    [isKnown, focus, devices, places],
-  );
+  const view = useMemo(() => {
+    if (!isKnown) return seen;
+    return (focus && earthquakeBounds(focus)) ?? boundsOf(devices.flatMap(({ position }) => position ?? []));
+  }, [isKnown, focus, devices]);
   useEffect(() => {
     if (isKnown && focus === undefined) keepView(view);
   }, [isKnown, focus, view]);
@@ -86,12 +89,10 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
   );
 }
 
-/** The one with a wave that needs somebody most, or else the newest with a wave. */
+/** The most important earthquake; an exercise only if there is no actual one. */
 function focusOf(alerts: readonly Alert[]): Alert | undefined {
-  const waves = alerts.filter(({ wave }) => wave !== null);
-  return (
-    waves.find((alert) => needsSomebody(alert) && alert.status === 'Actual') ?? waves.find(needsSomebody) ?? waves[0]
-  );
+  const located = alerts.filter(({ wave, shaking }) => wave !== null || shaking !== undefined).sort(byImportance);
+  return located.find(({ status }) => status === 'Actual') ?? located[0];
 }
 
 /** On a phone the list lies over a part of the map. */

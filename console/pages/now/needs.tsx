@@ -1,7 +1,6 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Platform, Trouble } from '../../../contracts/api/platform.ts';
-import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { hearing } from '../../live/live-alerts.ts';
 import { needsSomebody } from '../../pieces/band.tsx';
 import { LoadFailure } from '../../pieces/trouble.tsx';
@@ -21,7 +20,6 @@ interface NeedsProps {
   readonly alerts: readonly Alert[] | undefined;
   readonly platform: Platform | undefined;
   readonly troubles: readonly Trouble[] | undefined;
-  readonly places: readonly Place[];
   readonly devices: readonly MapDevice[] | undefined;
   readonly error: unknown;
   /** The API's list is out of date, and `alerts` includes what the stream has sent since. */
@@ -36,7 +34,7 @@ const MOST_LARGE = 3;
 const MOST_LINES = 50;
 
 /** What needs somebody comes first, then what is broken. What is well takes one line. */
-export function Needs({ alerts, platform, troubles = [], places, devices, error, isStale, reload, show }: NeedsProps) {
+export function Needs({ alerts, platform, troubles = [], devices, error, isStale, reload, show }: NeedsProps) {
   const t = texts.value.now;
   const known = alerts ?? [];
   const open = known.filter(needsSomebody).sort(byUrgency);
@@ -59,7 +57,7 @@ export function Needs({ alerts, platform, troubles = [], places, devices, error,
           </p>
         )}
         {first.slice(0, MOST_LARGE).map((alert) => (
-          <Alarm key={alert.id} alert={alert} places={places} isAlone={first.length <= MOST_LARGE} show={show} />
+          <Alarm key={alert.id} alert={alert} isAlone={first.length <= MOST_LARGE} show={show} />
         ))}
         {isCalm && <Calm platform={platform} nextDrill={next} />}
         <Group name={texts.value.alerts.title} count={first.length - MOST_LARGE}>

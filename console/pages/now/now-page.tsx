@@ -53,7 +53,7 @@ export function NowPage() {
   );
   const begin = devices.data.peek() === undefined ? setFirst : undefined;
   const known = devices.data.value ?? first;
-  const { alerts, isStale, error, reload, show } = useActiveAlerts(known);
+  const { alerts, isStale, error, reload, show } = useActiveAlerts(known, places.data.value);
   const { hash } = address.value;
   useEffect(() => {
     sheet.value = hash === '#map' ? 'no' : 'half';
@@ -65,7 +65,6 @@ export function NowPage() {
     document.title = `${open > 0 ? `(${open}) ` : ''}${texts.value.frame.now} · Telltale`;
   }, [open, t]);
 
-  const nearby = places.data.value ?? [];
   const all = texts.value;
   const broken = troubles.data.value?.items;
   // They say how long ago something was.
@@ -81,7 +80,6 @@ export function NowPage() {
           alerts={alerts}
           platform={platform.data.value}
           troubles={broken}
-          places={nearby}
           devices={known}
           error={error}
           isStale={isStale}

@@ -4,7 +4,11 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { severityIcon } from '../../pieces/icon.tsx';
 import { CROWD } from '../../map/crowd.ts';
 import type { Scene, SceneAlert, Vote } from '../../map/scene.ts';
-import { positionOf, shakingAt } from '../../pieces/arrivals.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
+import { scenePlacesOf } from '../../map/scene-of-alert.ts';
+import { positionOf } from '../../pieces/arrivals.ts';
+import { formatMagnitude } from '../../pieces/earthquake.ts';
+import { reader } from '../../texts/texts.ts';
 
 interface Known {
   readonly focus: Alert | undefined;
@@ -25,7 +29,7 @@ export function sceneOf({ focus, alerts, votes, places, devices, notes }: Known)
   const wave = focus?.wave ?? null;
   const voters = new Set(votes.map(({ id }) => id));
   const isCrowded = devices.length >= CROWD;
-  const areAllNamed = wave === null && devices.length <= MOST_NAMED;
+  const areAllNamed = focus === undefined && devices.length <= MOST_NAMED;
   let named = 0;
   const told = devices.flatMap(({ id, name, state, position }) => {
     if (position === null || voters.has(id)) return [];
@@ -42,25 +46,24 @@ export function sceneOf({ focus, alerts, votes, places, devices, notes }: Known)
   });
   return {
     wave,
+    intensity: intensityAreas(focus?.shaking),
     isExercise: focus !== undefined && focus.status !== 'Actual',
     votes,
     alerts: alerts
-      .filter(({ id }) => id !== focus?.id || wave === null)
+      .filter(({ id }) => id !== focus?.id)
       .slice(0, MOST_ALERTS)
       .flatMap(markOf),
-    places: places.map(({ id, name, position }) => {
-      const at = positionOf(position);
-      return { id, name, position: at, shakingAtMs: wave === null ? null : shakingAt(wave, at) };
-    }),
+    places: scenePlacesOf(focus, places),
     devices: told,
     isSmall: false,
   };
 }
 
 /** What has no place is in the list alone. */
-function markOf({ id, position, severity, status, headline, device }: Alert): readonly SceneAlert[] {
+function markOf({ id, position, severity, status, headline, device, shaking }: Alert): readonly SceneAlert[] {
   if (position === null) return [];
   const look = status === 'Actual' ? `sev-${severity.toLowerCase()}` : 'is-exercise sev-severe';
   const icon = severityIcon(severity, status);
-  return [{ id, position: positionOf(position), title: device?.name ?? headline, icon, look }];
+  const size = shaking?.magnitude === undefined ? '' : ` ${formatMagnitude(shaking.magnitude, reader.value.locale)}`;
+  return [{ id, position: positionOf(position), title: device?.name ?? `${headline}${size}`, icon, look }];
 }

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { ask, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { alertChanges, latestFrames } from '../../live/live-alerts.ts';
@@ -18,7 +19,7 @@ async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
 }
 
 /** Active alerts from the API, completed from the stream while the API fails or hangs. */
-export function useActiveAlerts(devices: readonly MapDevice[] | undefined) {
+export function useActiveAlerts(devices: readonly MapDevice[] | undefined, places: readonly Place[] | undefined) {
   const changes = alertChanges.value;
   const [loadedChanges, setLoadedChanges] = useState(changes);
   const list = useResource(
@@ -32,7 +33,7 @@ export function useActiveAlerts(devices: readonly MapDevice[] | undefined) {
     RELOAD_EVERY_MS,
   );
   useEffect(() => {
-    if (changes > 0) list.reload();
+    if (changes > 0) list.refresh();
   }, [changes]);
 
   const error = list.error.value;
@@ -43,9 +44,9 @@ export function useActiveAlerts(devices: readonly MapDevice[] | undefined) {
   const alerts = useMemo(() => {
     if (!usesFrames) return listed;
     const nameOf = (id: string): string => devices?.find((device) => device.id === id)?.name ?? id;
-    const merged = applyFrames(listed ?? [], latestFrames.values(), nameOf);
+    const merged = applyFrames(listed ?? [], latestFrames.values(), nameOf, places);
     return listed === undefined && merged.length === 0 ? undefined : merged;
-  }, [usesFrames, listed, devices, changes]);
+  }, [usesFrames, listed, devices, places, changes]);
   const show = (changed: Alert): void =>
     list.change((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
   return { alerts, isStale, error, reload: list.reload, show };

@@ -1,7 +1,13 @@
+import type { WarnedPlace } from '../../../contracts/api/alerts.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
+import { toWarnedPlace } from '../../../contracts/api/warned-places.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { choosePlaces } from '../../../core/places/choose-places.ts';
+import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityBy } from '../../../core/seismology/shaking.ts';
 import { positionOf } from '../../pieces/arrivals.ts';
+import { evidenceOf } from '../../pieces/earthquake.ts';
 
 /** What somebody has chosen: a town of the list, or a spot on the map. */
 export interface Choice {
@@ -45,11 +51,21 @@ export function areaOf(
     : { position: spot, name: nameOf(km, nearest.name), townId: undefined, radiusKm };
 }
 
-/** How many mails somebody would have got about an area: who was told of a false alarm hears that it was one. */
-export function countMails(alerts: readonly PublicAlert[], { position, radiusKm }: Area): number {
-  return alerts
-    .filter(({ wave, strong_within_km: km }) => {
-      return wave !== null && km > 0 && distanceM(positionOf(wave.origin), position) / 1000 <= km + radiusKm;
-    })
-    .reduce((mails, { state }) => mails + (state === 'cancelled' ? 2 : 1), 0);
+/** The places of an alert, after the visitor's own, which is included even if it is not warned. */
+export function withOwnPlace(alert: PublicAlert, own: Area | undefined): readonly WarnedPlace[] {
+  const places = alert.places ?? [];
+  if (own === undefined) return places;
+  const place = { id: own.townId ?? 'own', name: own.name, position: own.position };
+  const first = choosePlaces(evidenceOf(alert), { own: place, named: [], towns: [] }, 1).map(toWarnedPlace);
+  return [...first, ...places.filter(({ id }) => id !== place.id)];
+}
+
+/** How many of these alerts warned any part of the area. Alerts without an estimate of shaking cannot be counted. */
+export function countWarnings(
+  alerts: readonly PublicAlert[],
+  { position, radiusKm }: Area,
+  minIntensity = WARNING_INTENSITY,
+): number {
+  const awayM = (centre: Position): number => Math.max(0, distanceM(centre, position) - radiusKm * 1000);
+  return alerts.filter(({ shaking }) => intensityBy(shaking?.warned ?? [], awayM) >= minIntensity).length;
 }

@@ -1,7 +1,8 @@
 import { now } from '../../api/clock.ts';
 import { spanOf } from '../../format/times.ts';
 import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { formatMagnitude } from '../../pieces/earthquake.ts';
+import { reader, texts } from '../../texts/texts.ts';
 import { nameOf } from './name-of.ts';
 import type { PublicStatus } from './public-status.ts';
 
@@ -18,10 +19,14 @@ export function Line({ status: { network, earthquake } }: { readonly status: Pub
     );
   }
   const { severity, began_at: beganAt } = earthquake;
+  const magnitude = earthquake.shaking?.magnitude;
   return (
     <a class={`line band-${severity.toLowerCase()}`} href="/public" target="_top">
       <Icon name={severityIcon(severity)} />
-      <span>{nameOf(earthquake, t)}</span>
+      <span>
+        {magnitude !== undefined && `~${formatMagnitude(magnitude, reader.value.locale)} `}
+        {nameOf(earthquake, t)}
+      </span>
       <time dateTime={beganAt}>
         {network === 'unavailable' ? t.open.stale : t.span(spanOf((now.value - Date.parse(beganAt)) / 1000))}
       </time>

@@ -5,26 +5,28 @@ import type { Position } from '../../../core/geo/position.ts';
 import { now } from '../../api/clock.ts';
 import { Flag } from '../../app/flag.tsx';
 import { switchTheme } from '../../app/theme.ts';
-import { formatClock, formatMoment, formatZone, spanOf } from '../../format/times.ts';
-import { boundsOf } from '../../map/bounds.ts';
+import { formatClock, formatMoment, formatZone } from '../../format/times.ts';
+import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
+import { scenePlacesOf } from '../../map/scene-of-alert.ts';
 import { Grip } from '../../map/grip.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { Scene } from '../../map/scene.ts';
 import { agreementOf } from '../../pieces/alert-words.ts';
-import { arrivalsOf, positionOf, secondsLeft } from '../../pieces/arrivals.ts';
+import { sizeOf } from '../../pieces/earthquake.ts';
+import { knownPlaces } from '../../pieces/known-places.ts';
 import { Command } from '../../pieces/command.tsx';
 import { Icon, severityIcon } from '../../pieces/icon.tsx';
 import { PlaceCredit } from '../../pieces/place-credit.tsx';
 import { language, languages, reader, speak, texts } from '../../texts/texts.ts';
-import { areaOf, countMails, type Area, type Choice } from './area.ts';
+import { areaOf, type Area, type Choice } from './area.ts';
+import { Earthquakes } from './earthquakes.tsx';
 import { Line } from './line.tsx';
 import { nameOf } from './name-of.ts';
 import { Subscribe } from './subscribe.tsx';
 import { usePublicPage } from './use-public-page.ts';
 import './public.css';
 
-const MOST_ARRIVALS = 4;
-const MOST_PLACES = 12;
 const NONE: readonly MapDevice[] = [];
 const PADDING = { top: 40, right: 40, bottom: 40, left: 40 };
 const EMBED = `<iframe src="${location.origin}/embed" width="320" height="40" title="Earthquake alerts"></iframe>`;
@@ -47,6 +49,8 @@ export function PublicPage() {
   const places = known?.places ?? [];
   const [choice, choose] = useState<Choice>({ radiusKm: 100 });
   const area = areaOf(choice, places, t.open.away);
+  const own = choice.townId === undefined && choice.spot === undefined ? undefined : area;
+  const others = known?.alerts.filter((alert) => alert.state === 'active' && alert !== current) ?? [];
   return (
     <>
       <header class="top">
@@ -73,7 +77,11 @@ export function PublicPage() {
         <section class="panel hero" aria-label={t.frame.now}>
           <div>
             <div role="status">
-              {current === undefined ? <State title={title} text={hint} /> : <Current alert={current} page={known} />}
+              {current === undefined ? (
+                <State title={title} text={hint} />
+              ) : (
+                <Earthquakes leading={current} others={others} own={own} />
+              )}
               {current !== undefined && network !== 'quiet' && (
                 <div class="state">
                   <p>
@@ -82,8 +90,9 @@ export function PublicPage() {
                 </div>
               )}
             </div>
+            <p class="unofficial">{t.open.official}</p>
             {area !== undefined && (
-              <Subscribe places={places} area={area} mails={countMails(known?.alerts ?? [], area)} choose={choose} />
+              <Subscribe places={places} area={area} alerts={known?.alerts ?? []} choose={choose} />
             )}
           </div>
           {known !== undefined && (
@@ -110,7 +119,6 @@ export function PublicPage() {
             </div>
           </section>
         </div>
-        <p class="soft">{t.open.official}</p>
         <PlaceCredit />
       </main>
     </>
@@ -123,40 +131,6 @@ function State({ title, text }: { readonly title: string; readonly text: string 
       <h1>{title}</h1>
       <p>{text}</p>
     </div>
-  );
-}
-
-function Current({ alert, page }: { readonly alert: PublicAlert; readonly page: Page | undefined }) {
-  const t = texts.value;
-  const beganMs = Date.parse(alert.began_at);
-  const arrivals = alert.wave === null ? [] : arrivalsOf(alert.wave, page?.places ?? []).slice(0, MOST_ARRIVALS);
-  return (
-    <>
-      <div class={`band band-${alert.severity.toLowerCase()}`}>
-        <Icon name={severityIcon(alert.severity)} /> {t.severity[alert.severity]}{' '}
-        <time dateTime={alert.began_at}>
-          {formatClock(beganMs, reader.value)}, {t.ago(spanOf((now.value - beganMs) / 1000))}
-        </time>
-      </div>
-      <div class="state">
-        <h1>{nameOf(alert, t)}</h1>
-        <p class="do">{t.open.todo}</p>
-        <div class="reach">
-          <h2>{t.alert.shakingArrives}</h2>
-          <ul>
-            {arrivals.map(({ place, atMs }) => {
-              const left = secondsLeft(atMs, now.value);
-              return (
-                <li key={place.id}>
-                  <span>{place.name}</span>
-                  <b>{left > 0 ? t.alert.in(left) : t.alert.passed}</b>
-                </li>
-              );
-            })}
-          </ul>
-        </div>
-      </div>
-    </>
   );
 }
 
@@ -173,22 +147,22 @@ function Around({ alert, page, area, townId, move }: AroundProps) {
   const t = texts.value;
   const wave = alert?.wave ?? null;
   const middle = page.places.find(({ id }) => id === townId);
-  const places = [...new Set([...(middle === undefined ? [] : [middle]), ...page.places.slice(0, MOST_PLACES)])];
-  const arrivals = new Map(wave === null ? [] : arrivalsOf(wave, places).map(({ place, atMs }) => [place.id, atMs]));
+  const places = [...new Set([...(middle === undefined ? [] : [middle]), ...knownPlaces(page.places)])];
   const scene: Scene = {
     wave,
+    intensity: intensityAreas(alert?.shaking),
     isExercise: false,
     votes: [],
     alerts: [],
-    places: places.map(({ id, name, position }) => ({
-      ...{ id, name, position: positionOf(position) },
-      shakingAtMs: arrivals.get(id) ?? null,
-    })),
+    places: scenePlacesOf(alert, places),
     devices: [],
     isSmall: false,
     area: area && { position: area.position, radiusM: area.radiusKm * 1000 },
   };
-  const seen = [...places.map(({ position }) => position), ...(wave === null ? [] : [wave.origin])];
+  // A place that the visitor has chosen must stay in view, because its area can be dragged.
+  const view =
+    (townId === undefined && alert && earthquakeBounds(alert)) ||
+    boundsOf([...places.map(({ position }) => position), ...(wave === null ? [] : [wave.origin])]);
   const grip = useRef<Grip | undefined>(undefined);
   useEffect(() => {
     if (area !== undefined) grip.current?.show(area.position, t.open.middle(area.name));
@@ -197,7 +171,7 @@ function Around({ alert, page, area, townId, move }: AroundProps) {
     <MapView
       devices={NONE}
       scene={scene}
-      view={boundsOf(seen)}
+      view={view}
       padding={PADDING}
       label={t.open.map}
       onReady={(map) => {
@@ -241,7 +215,9 @@ function Past({ alerts, isComplete }: { readonly alerts: readonly PublicAlert[];
                 </td>
                 <td>
                   {nameOf(alert, t)}
-                  <small>{agreementOf({ ...alert, device: null, strongest: null }, t, reader.value.locale)}</small>
+                  <small>
+                    {sizeOf(alert, t, reader.value.locale)} {agreementOf(alert, t, reader.value.locale)}
+                  </small>
                 </td>
                 <td>
                   {alert.state === 'active'

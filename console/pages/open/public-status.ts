@@ -1,4 +1,5 @@
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
+import { byImportance } from '../../pieces/earthquake.ts';
 
 /** Older data says nothing about the present: a request hangs, or the tab was in the background. */
 const STALE_AFTER_MS = 10_000;
@@ -12,7 +13,7 @@ export interface PublicStatus {
 
 /** @param ageMs since the data was requested; without data, since the page was opened */
 export function decideStatus(page: PublicPage | undefined, ageMs: number, hasFailed: boolean): PublicStatus {
-  const earthquake = page?.alerts.find(({ state }) => state === 'active');
+  const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(byImportance)[0];
   if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
   if (page === undefined) return { network: 'loading', earthquake };
   return { network: page.online === 0 ? 'offline' : 'quiet', earthquake };

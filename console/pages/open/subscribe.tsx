@@ -1,24 +1,25 @@
 import { useEffect, useState } from 'preact/hooks';
 import { z } from 'zod';
+import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { request } from '../../api/request.ts';
 import { explain } from '../../app/toast.tsx';
 import { MinIntensitySelect } from '../../pieces/min-intensity.tsx';
 import { language, reader, texts } from '../../texts/texts.ts';
-import type { Area, Choice } from './area.ts';
+import { countWarnings, type Area, type Choice } from './area.ts';
 
 const RADII_KM = [30, 60, 100, 200] as const;
 
 interface SubscribeProps {
   readonly places: readonly Place[];
   readonly area: Area;
-  /** How many it would have been. */
-  readonly mails: number;
+  /** Of the last 30 days. */
+  readonly alerts: readonly PublicAlert[];
   readonly choose: (change: (known: Choice) => Choice) => void;
 }
 
 /** Mails of earthquakes around a place, for who confirms the address. */
-export function Subscribe({ places, area, mails, choose }: SubscribeProps) {
+export function Subscribe({ places, area, alerts, choose }: SubscribeProps) {
   const t = texts.value.open;
   const { position, name, townId, radiusKm } = area;
   const [email, setEmail] = useState('');
@@ -104,7 +105,7 @@ export function Subscribe({ places, area, mails, choose }: SubscribeProps) {
         </label>
         <button class="btn main">{t.subscribe}</button>
       </div>
-      <small role="status">{said ?? `${t.would(mails)} ${t.twice}`}</small>
+      <small role="status">{said ?? `${t.would(countWarnings(alerts, area, minIntensity))} ${t.twice}`}</small>
     </form>
   );
 }

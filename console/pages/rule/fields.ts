@@ -1,5 +1,5 @@
 import type { Texts } from '../../texts/texts.ts';
-import type { MemberPath } from './definition.ts';
+import { withMember, type Definition, type MemberPath } from './definition.ts';
 
 /** What people fill in. The rest of a rule is in its text, below the form. */
 export interface Field {
@@ -77,4 +77,32 @@ export function writeTyped(value: unknown): string {
   if (value === undefined || value === null) return '';
   if (Array.isArray(value)) return value.join(' ');
   return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+interface IntensityLevel {
+  readonly severity?: unknown;
+  readonly intensity?: unknown;
+}
+
+/** The JSON editor can put anything into the draft. */
+function intensityLevelsOf({ intensity_levels: levels }: Definition): readonly IntensityLevel[] {
+  return Array.isArray(levels)
+    ? levels.filter((level): level is object => typeof level === 'object' && level !== null)
+    : [];
+}
+
+export function intensityLevelOf(draft: Definition, severity: string): unknown {
+  return intensityLevelsOf(draft).find((level) => level.severity === severity)?.intensity;
+}
+
+/** Empty text removes the level, and with the last one the field: a rule must not have an empty list. */
+export function withIntensityLevel(draft: Definition, severity: string, text: string): Definition {
+  const intensity = readTyped({ path: '', label: 'limit', input: 'number' }, text);
+  const levels = intensityLevelsOf(draft);
+  const all = levels.some((level) => level.severity === severity) ? levels : [...levels, { severity }];
+  const next = all.flatMap((level) => {
+    if (level.severity !== severity) return [level];
+    return intensity === undefined ? [] : [{ severity, intensity }];
+  });
+  return withMember(draft, 'intensity_levels', next.length === 0 ? undefined : next);
 }

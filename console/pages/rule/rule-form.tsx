@@ -4,7 +4,9 @@ import { Icon, severityIcon } from '../../pieces/icon.tsx';
 import { Switch } from '../../pieces/switch.tsx';
 import { texts } from '../../texts/texts.ts';
 import { isSame, memberOf, withMember, type Definition } from './definition.ts';
+import { EarthquakeFields } from './earthquake-fields.tsx';
 import { FIELDS, readTyped, scopeOf, writeTyped, type Field } from './fields.ts';
+import { Typed } from './typed.tsx';
 
 export interface Mistake {
   readonly pointer: string;
@@ -32,13 +34,14 @@ export function RuleForm({ draft, stored, mistakes, change }: RuleFormProps) {
   const t = texts.value.rule;
   const kind = String(draft['kind']);
   const fields = FIELDS[kind] ?? [];
+  const mistakeAt = (path: string) => mistakes.find(({ pointer }) => `${pointer}/`.startsWith(`/${path}/`))?.detail;
   const row = (field: Field) => (
     <TypedField
       key={field.path}
       field={field}
       draft={draft}
       isChanged={!isSame(memberOf(draft, field.path), memberOf(stored, field.path))}
-      mistake={mistakes.find(({ pointer }) => `${pointer}/`.startsWith(`/${field.path}/`))?.detail}
+      mistake={mistakeAt(field.path)}
       change={change}
     />
   );
@@ -58,6 +61,9 @@ export function RuleForm({ draft, stored, mistakes, change }: RuleFormProps) {
           </details>
         )}
         <Severities draft={draft} change={change} />
+        {kind === 'quorum' && draft['wave'] !== undefined && (
+          <EarthquakeFields {...{ draft, mistakeAt, row, change }} />
+        )}
         <div class="field">
           {t.alertsAre}
           <Switch
@@ -114,33 +120,6 @@ function TypedField({ field, draft, isChanged, mistake, change }: TypedFieldProp
         </small>
       )}
     </label>
-  );
-}
-
-interface TypedProps {
-  /** Where no label is around it. */
-  readonly label?: string;
-  readonly value: unknown;
-  readonly field: Field;
-  readonly isWrong: boolean;
-  readonly set: (text: string) => void;
-}
-
-/** Keeps the text that is typed as long as it says the same as the rule. */
-function Typed({ label, value, field, isWrong, set }: TypedProps) {
-  return (
-    <input
-      class="input"
-      inputMode={field.input === 'number' ? 'decimal' : 'text'}
-      spellcheck={false}
-      autocomplete="off"
-      aria-label={label}
-      aria-invalid={isWrong}
-      ref={(input) => {
-        if (input !== null && !isSame(readTyped(field, input.value), value)) input.value = writeTyped(value);
-      }}
-      onInput={(event) => set(event.currentTarget.value)}
-    />
   );
 }
 

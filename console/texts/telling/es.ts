@@ -293,15 +293,15 @@ export const telling = (): ReturnType<typeof english> => ({
     incomplete: 'Esta lista puede estar incompleta en este momento.',
     todo: 'Agáchate, cúbrete y sujétate. Aléjate de las ventanas.',
     map: 'Mapa con tu zona. El texto de al lado dice lo mismo.',
-    tellMe: 'Avísame de los terremotos en mi zona',
+    tellMe: 'Avisos de terremoto por correo',
     around: 'Cerca de',
     within: 'A menos de',
     email: 'Correo',
-    subscribe: 'Avísame',
-    would: (mails) =>
-      mails === 0
-        ? 'En los últimos 30 días no habrías recibido ningún correo.'
-        : `En los últimos 30 días habrías recibido ${mails} ${many(mails, 'correo', 'correos')}.`,
+    subscribe: 'Suscribirse',
+    would: (count) =>
+      count === 0
+        ? 'En los últimos 30 días ninguna alerta avisó a esta zona.'
+        : `En los últimos 30 días ${count} ${many(count, 'alerta avisó', 'alertas avisaron')} a esta zona.`,
     twice: 'Confirmas una vez y te das de baja con un clic.',
     away: (km, place) => `un lugar a ${km} km de ${place}`,
     middle: (place) => `Centro de tu zona: ${place}. Arrástralo o muévelo con las flechas.`,
@@ -320,7 +320,7 @@ export const telling = (): ReturnType<typeof english> => ({
     embed: 'Insertar en tu sitio',
     past: 'Alertas recientes',
     days: '30 días',
-    none: 'No hubo ningún terremoto.',
+    none: 'No se detectó ningún terremoto.',
     when: 'Cuándo',
     severity: 'Gravedad',
     alert: 'Alerta',
@@ -328,7 +328,8 @@ export const telling = (): ReturnType<typeof english> => ({
     goesOn: 'En curso',
     over: 'Terremoto',
     wrong: (reason) => (reason === null ? 'Falsa alarma' : `Falsa: ${reason}`),
-    official: 'Los avisos oficiales vienen de las autoridades.',
+    official:
+      'Telltale no es un servicio oficial de alertas. Puede pasar por alto un terremoto o estimarlo mal. Sigue las indicaciones de las autoridades.',
   },
   got: {
     title: 'Simulacro. No ha pasado nada.',

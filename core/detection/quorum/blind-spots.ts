@@ -1,7 +1,8 @@
 import { distanceM, type Position } from '../../geo/position.ts';
+import type { PossibleSource } from '../../places/warning-times.ts';
 import type { QuorumRule } from '../rule.ts';
-import { noticeTimeS, type PossibleVoter } from './notice-time.ts';
-import { votersAmong } from './trigger.ts';
+import { NearestVoters, shareVote, type NearVoter } from './nearest-voters.ts';
+import { travelTimeS, type PossibleVoter } from './notice-time.ts';
 
 /** A part of the land or sea that somebody cares for. */
 export interface Cell {
@@ -22,30 +23,33 @@ export interface Gain {
 
 type Rule = Pick<QuorumRule, 'k' | 'within_m' | 'wave'>;
 
-/** Devices of one site or owner are one vote: so many times as many are looked at as are needed. */
-const SPARE = 4;
+interface MappedCell extends Cell {
+  /** Up to k, nearest first. */
+  readonly voters: readonly NearVoter[];
+  /** Infinity for never. */
+  readonly s: number;
+}
 
-/** How soon something is noticed in each cell, by these devices and with one more. */
+/** How soon an event is detected in each cell, by these devices and with one more. */
 export class NoticeMap {
   readonly #rule: Rule;
   readonly #soonS: number;
-  readonly #cells: readonly (Cell & {
-    readonly near: readonly PossibleVoter[];
-    /** Infinity for never. */
-    readonly s: number;
-  })[];
+  readonly #devices: readonly PossibleVoter[];
+  readonly #cells: readonly MappedCell[];
 
   constructor(rule: Rule, cells: readonly Cell[], devices: readonly PossibleVoter[], soonS: number) {
     this.#rule = rule;
     this.#soonS = soonS;
-    this.#cells = cells.map((cell) => {
-      const near = nearestVotes(cell.position, devices, rule, rule.k);
-      return { ...cell, near, s: noticeTimeS(rule, cell.position, near) ?? Infinity };
+    this.#devices = devices;
+    const nearest = new NearestVoters(devices);
+    this.#cells = cells.map(({ position, km2 }) => {
+      const voters = nearest.find(position, rule.k, rule.within_m);
+      return { position, km2, voters, s: this.#timeOf(voters) };
     });
   }
 
-  get times(): readonly number[] {
-    return this.#cells.map(({ s }) => s);
+  get sources(): readonly PossibleSource[] {
+    return this.#cells.map(({ position, s }) => ({ position, detectedS: s }));
   }
 
   get areas(): Areas {
@@ -55,45 +59,31 @@ export class NoticeMap {
   }
 
   gainOf(device: PossibleVoter): Gain {
+    const { k, within_m: withinM } = this.#rule;
     const gain = { soon: 0, noticed: 0 };
-    for (const { position, km2, near, s } of this.#cells) {
-      if (s <= this.#soonS || distanceM(position, device.position) > this.#rule.within_m) continue;
-      const then = noticeTimeS(this.#rule, position, [...near, device]) ?? Infinity;
+    let withDevice: NearestVoters | undefined;
+    for (const { position, km2, voters, s } of this.#cells) {
+      // One more device adds at most one vote.
+      if (s <= this.#soonS || voters.length < k - 1) continue;
+      const awayM = distanceM(position, device.position);
+      if (awayM > withinM) continue;
+      let then = this.#timeOf([...voters, { voter: device, awayM }].sort((a, b) => a.awayM - b.awayM));
+      if (then > this.#soonS && s < Infinity) continue;
+      const rivals = voters.filter(({ voter }) => shareVote(voter, device));
+      if (rivals.some((rival) => rival.awayM <= awayM)) continue;
+      if (rivals.length > 0) {
+        // It takes a rival's vote, which may let others of that rival's site or owner vote.
+        withDevice ??= new NearestVoters([...this.#devices, device]);
+        then = this.#timeOf(withDevice.find(position, k, withinM));
+      }
       if (then <= this.#soonS) gain.soon += km2;
       if (s === Infinity && then < Infinity) gain.noticed += km2;
     }
     return gain;
   }
-}
 
-/** The nearest devices, and where they have too few votes together, the nearest of those that have others. */
-function nearestVotes(
-  place: Position,
-  devices: readonly PossibleVoter[],
-  rule: Rule,
-  needed: number,
-): readonly PossibleVoter[] {
-  const near = nearest(place, devices, rule);
-  const voters = votersAmong(near);
-  if (voters.length >= needed || near.length < rule.k * SPARE) return near;
-  const others = devices.filter((device) => !voters.some((voter) => haveOneVote(voter, device)));
-  return [...near, ...nearestVotes(place, others, rule, needed - voters.length)];
-}
-
-function haveOneVote(a: PossibleVoter, b: PossibleVoter): boolean {
-  return a.device === b.device || (a.site !== null && a.site === b.site) || (a.owner !== null && a.owner === b.owner);
-}
-
-function nearest(place: Position, devices: readonly PossibleVoter[], { k, within_m: withinM }: Rule) {
-  const most = k * SPARE;
-  const found: { readonly device: PossibleVoter; readonly awayM: number }[] = [];
-  for (const device of devices) {
-    const awayM = distanceM(place, device.position);
-    const last = found.at(-1);
-    if (awayM > withinM || (found.length === most && last !== undefined && awayM >= last.awayM)) continue;
-    const at = found.findIndex((each) => each.awayM > awayM);
-    found.splice(at === -1 ? found.length : at, 0, { device, awayM });
-    if (found.length > most) found.pop();
+  #timeOf(voters: readonly NearVoter[]): number {
+    const last = voters[this.#rule.k - 1];
+    return last === undefined ? Infinity : travelTimeS(this.#rule, last.awayM);
   }
-  return found.map(({ device }) => device);
 }

@@ -21,6 +21,10 @@ export function noticeTimeS(
     .filter(({ awayM }) => awayM <= withinM)
     .sort((a, b) => a.awayM - b.awayM);
   const last = votersAmong(near)[k - 1];
-  if (last === undefined) return undefined;
-  return wave === undefined ? 0 : Math.hypot(last.awayM, wave.depths_m[0] ?? 0) / wave.fast_m_s;
+  return last && travelTimeS({ wave }, last.awayM);
+}
+
+/** Of the fast wave to a station, from the rule's first depth. */
+export function travelTimeS({ wave }: Pick<QuorumRule, 'wave'>, awayM: number): number {
+  return wave === undefined ? 0 : Math.hypot(awayM, wave.depths_m[0] ?? 0) / wave.fast_m_s;
 }

@@ -6,7 +6,7 @@ export function addBlindSpotRoutes(operations: Operations, desk: BlindSpotDesk):
   operations.add({
     method: 'GET',
     path: '/v1/blind-spots',
-    summary: 'Find places where too few devices work to raise an alert, and the repair that helps most',
+    summary: 'Get detection coverage, the warning time of named places, and the repairs that help most',
     tag: 'Devices',
     needs: 'viewer',
     scope: 'zone',

@@ -99,12 +99,7 @@ export const publicViewOf = (alert: TrackedAlert, snapshot: Snapshot): PublicVie
   toPublicView({ ...toChange(alert, snapshot), zones: [] });
 
 export const toSubscriberView = (alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings): PublicAlert =>
-  toPublicAlert(
-    { ...toChange(alert, snapshot), zones: [...snapshot.zones] },
-    around.rule,
-    around.devices,
-    around.named,
-  );
+  toPublicAlert({ ...toChange(alert, snapshot), zones: [...snapshot.zones] }, around.rule, around.named);
 
 /** The triggered stations in these zones, numbered in the order of their triggers. */
 export function findVotes({ evidence }: Snapshot, { devices }: AlertSurroundings, zones: Zones): readonly Vote[] {

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { publicPageSchema, type PublicPage } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { intensityRadiusM } from '../../../core/seismology/intensity.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
-import { DEVICE_DATA, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
+import { DEVICE_DATA, EPICENTRE, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 
 let platform: Notifying;
 let origin: string;
@@ -86,7 +88,7 @@ test('while PostgreSQL hangs, the page keeps its history and shows a new earthqu
     assert.deepEqual(statesOf(page), [`${id} active`, `${past} cleared`]);
     assert.deepEqual(page.places, places);
     const [live] = page.alerts;
-    assert.deepEqual([live?.near, live?.agreement, live?.strong_within_km], [stored?.near, stored?.agreement, 71]);
+    assert.deepEqual([live?.near, live?.agreement, live?.strong_within_km], [stored?.near, stored?.agreement, 0]);
   });
   const orphan = { position: null, evidence: { rule_version: 1, readings: [] } };
   await platform.tell('cancelled', { ...quorumOf('earthquake', 'outage'), ...orphan });
@@ -115,12 +117,20 @@ test('1,000 views from one address share cached loads while PostgreSQL hangs', a
 });
 
 test('an API that starts without PostgreSQL shows the current earthquake and says that history is missing', async () => {
-  const { alert_id: id } = await platform.tell('raised', quorumOf('earthquake', 'cold'));
+  const school = { id: 'school', name: 'School', rank: 1, position: { lat: 16.8, lon: -98.5 }, zones: [] };
+  await platform.stores.redis.hset(redisKeys.places, school.id, JSON.stringify(school));
+  const quake = quorumOf('earthquake', 'cold');
+  assert.ok(quake.evidence);
+  const evidence = { ...quake.evidence, shaking: shakingOfMagnitude(EPICENTRE, 7.2) };
+  const { alert_id: id } = await platform.tell('raised', { ...quake, evidence });
   const cold = await platform.startApi({ DATABASE_URL: `postgres://nobody@127.0.0.1:${await findFreePort()}/none` });
   const page = await loadPage(cold);
   assert.equal(statesOf(page)[0], `${id} active`);
   assert.equal(page.history_complete, false);
   assert.ok(page.places.some(({ name }) => name === 'Ometepec'));
+  const [alert] = page.alerts;
+  assert.deepEqual([page.places[0]?.name, alert?.places?.[0]?.name, alert?.near?.name], ['School', 'School', 'School']);
+  assert.equal(alert?.strong_within_km, Math.round((intensityRadiusM(7.2, 6) ?? NaN) / 1000));
 });
 
 test('without Redis the page answers 503 instead of stale data, and recovers', async (t) => {

@@ -73,7 +73,7 @@ test('a limit is dragged over what the devices have measured, and shows what it 
 
 test('the second of two people who change one rule is told what changed, and loses nothing typed', async () => {
   const typed = await limitOf(ana);
-  await type(ben, 'What people read', 'The tower shakes');
+  await type(ben, 'Alert title', 'The tower shakes');
   await press(ben, 'Save as version 2');
   await says(ben, 'Version 2 is in force');
 

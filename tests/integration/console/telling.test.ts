@@ -182,14 +182,14 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
     `[...document.querySelectorAll('.area option')].find(({ text }) => text === 'Ometepec')?.value`,
   );
   await page.select('.area select', String(place));
-  await says(page, 'you would have received no emails');
+  await says(page, 'no alerts warned this area');
   const email = await page.waitForSelector('.area input[type=email]');
   await email?.type('eva@example.org');
-  await press(page, 'Tell me');
-  await says(page, 'We have sent you a mail');
+  await press(page, 'Subscribe');
+  await says(page, 'We have sent you an email');
 
   const confirming = await browser.open(linkIn(await mailTo('eva'), /https:\S+#confirm=\S+/));
-  await press(confirming, 'Tell me');
+  await press(confirming, 'Subscribe');
   await says(confirming, 'within 100 km of Ometepec');
   await confirming.close();
 
@@ -204,10 +204,10 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
   const grip = await page.waitForSelector('.map .grip');
   await grip?.focus();
   await page.keyboard.press('ArrowDown');
-  await says(page, 'you would have received 1 email.');
+  await says(page, '1 alert warned this area.');
   // Far out at sea nobody would have heard of it.
   for (let steps = 0; steps < 40; steps += 1) await page.keyboard.press('ArrowDown');
-  await says(page, 'you would have received no emails');
+  await says(page, 'no alerts warned this area');
   assert.match(await chosenPlace(page), /^a place \d+ km from /);
 
   const leaving = await browser.open(linkIn(told, /https:\S+\/leave\/\S+/));

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { areaOf, countMails } from '../../../console/pages/open/area.ts';
+import { areaOf, countWarnings, withOwnPlace } from '../../../console/pages/open/area.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
+import { shakingOfSites } from '../../support/shaking.ts';
 
 const point = (lat: number, lon: number) => ({ type: 'Point' as const, coordinates: [lon, lat] as [number, number] });
 const TOWNS = [
@@ -20,18 +21,32 @@ test('an area is named by the town in which its middle is, or by the nearest one
   assert.equal(areaOf({ radiusKm: 100 }, [], away), undefined);
 });
 
-test('somebody would have got a mail for each earthquake that was strong in the area, and two for a false one', () => {
-  const quake = (lat: number, lon: number, state: PublicAlert['state'] = 'cleared'): PublicAlert => ({
-    ...{ id: '', state, severity: 'Severe', headline: 'Earthquake', reason: null, agreement: null, near: null },
-    ...{ began_at: '2018-02-16T23:39:39Z', ended_at: null, strong_within_km: 80, version: 1, status: 'Actual' },
-    wave: { origin: point(lat, lon), at: '', depth_m: 0, error_m: 0, fast_m_s: 6500, slow_m_s: 3700 },
-  });
-  const area = areaOf({ radiusKm: 30 }, TOWNS, away);
-  assert.ok(area !== undefined);
-  // 105 and 115 km from the middle.
-  const [near, far] = [quake(16.86, -98.894), quake(16.86, -98.8)];
-  assert.equal(countMails([near, far], area), 1);
-  assert.equal(countMails([near, far], { ...area, radiusKm: 60 }), 2);
-  assert.equal(countMails([{ ...near, strong_within_km: 0 }], area), 0);
-  assert.equal(countMails([quake(16.86, -98.894, 'cancelled')], area), 2);
+/** Intensity IV within 30 km of a site at this longitude, at the latitude of Acapulco. */
+const quake = (lon: number): PublicAlert => ({
+  ...{
+    id: '',
+    state: 'cleared',
+    severity: 'Severe',
+    headline: 'Earthquake',
+    reason: null,
+    agreement: null,
+    near: null,
+  },
+  ...{ began_at: '2018-02-16T23:39:39Z', ended_at: null, strong_within_km: 0, version: 1, status: 'Actual' },
+  ...{ wave: null, shaking: shakingOfSites([{ lat: 16.9, lon }], 4) },
+});
+
+test('an alert counts for an area if it warned any part of it with the chosen intensity', () => {
+  const area = areaOf({ radiusKm: 30 }, TOWNS, away) ?? assert.fail();
+  // 51 and 72 km from the middle.
+  const [near, far] = [quake(-99.4), quake(-99.2)];
+  assert.equal(countWarnings([near, far], area), 1);
+  assert.equal(countWarnings([near, far], { ...area, radiusKm: 60 }), 2);
+  assert.equal(countWarnings([near], area, 5), 0);
+  assert.equal(countWarnings([{ ...near, shaking: undefined }], area), 0);
+});
+
+test("the visitor's place comes first, also if it is not warned", () => {
+  const [own] = withOwnPlace(quake(-98.4), areaOf({ radiusKm: 30 }, TOWNS, away));
+  assert.deepEqual([own?.name, own?.intensity], ['Acapulco', 1]);
 });

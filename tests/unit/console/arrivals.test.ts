@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { boundsOf } from '../../../console/map/bounds.ts';
 import { ringAround } from '../../../console/map/ring.ts';
 import { knownPlaces } from '../../../console/pieces/known-places.ts';
-import { arrivalsOf, frontM, secondsLeft, type Wave } from '../../../console/pieces/arrivals.ts';
+import { arrivalMs, frontM, positionOf, secondsLeft, type Wave } from '../../../console/pieces/arrivals.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 
 const BEGAN = Date.parse('2018-02-16T23:39:39Z');
@@ -22,15 +22,11 @@ const PLACES = [
   { id: 'budapest', name: 'Budapest', position: point(47.5, 19.04) },
 ];
 
-test('strong shaking comes to those who are near first, and to those who are far away not at all', () => {
-  const arrivals = arrivalsOf(WAVE, PLACES);
-  assert.deepEqual(
-    arrivals.map(({ place, atMs }) => [place.name, secondsLeft(atMs, BEGAN + 42_000)]),
-    [
-      ['Oaxaca', 3],
-      ['Mexico City', 60],
-    ],
+test('the S wave reaches near places first', () => {
+  const left = PLACES.slice(0, 2).map(({ position }) =>
+    secondsLeft(arrivalMs(WAVE, positionOf(position)), BEGAN + 42_000),
   );
+  assert.deepEqual(left, [60, 3]);
 });
 
 test('a part of a city is no place of its own on a map of a country', () => {
@@ -38,11 +34,13 @@ test('a part of a city is no place of its own on a map of a country', () => {
   const [city, ...others] = PLACES;
   assert.ok(city !== undefined);
   assert.deepEqual(knownPlaces([city, part, ...others]), PLACES);
+  const named = { ...part, named: true };
+  assert.deepEqual(knownPlaces([named, ...PLACES]), [named, ...PLACES]);
 });
 
-test('the front is where strong shaking is at that moment', () => {
-  for (const { atMs, distanceM: away } of arrivalsOf(WAVE, PLACES)) {
-    assert.ok(Math.abs(frontM(WAVE, atMs) - away) < 10);
+test('the front is where the S wave is at that moment', () => {
+  for (const place of PLACES.slice(0, 2).map(({ position }) => positionOf(position))) {
+    assert.ok(Math.abs(frontM(WAVE, arrivalMs(WAVE, place)) - distanceM(positionOf(WAVE.origin), place)) < 10);
   }
   // It comes from below.
   assert.equal(frontM(WAVE, BEGAN + 4000), 0);

@@ -4,6 +4,7 @@ import { formatMetrics, formatReading } from '../../../console/format/measures.t
 import { agreementOf, strongestOf, titleOf } from '../../../console/pieces/alert-words.ts';
 import { en } from '../../../console/texts/en.ts';
 import { es } from '../../../console/texts/es.ts';
+import type { NoVote, Witness } from '../../../contracts/api/alerts.ts';
 import { PROBLEM_CODES } from '../../../contracts/problem.ts';
 
 /** Numbers stay with their units. */
@@ -21,17 +22,21 @@ const QUAKE = {
 
 test('a quorum is a sentence', () => {
   assert.equal(titleOf(QUAKE, en), 'Earthquake near Pinotepa Nacional');
-  assert.equal(said(agreementOf(QUAKE, en, 'en-GB', 1)), '3 stations within 150 km triggered. Detected in 11.4 s.');
-  const some = { ...QUAKE, agreement: { ...QUAKE.agreement, votes: 5, listening: 7, within_m: 30_000, took_s: 4 } };
+  assert.equal(said(agreementOf(QUAKE, en, 'en-GB')), '3 stations triggered; the third after 11.4 s.');
+  assert.equal(said(strongestOf(QUAKE, en, 'en-GB')), 'Peak at Ometepec: 1.9 m/s².');
+  const witness = (reason: NoVote): Witness => ({
+    ...{ id: null, name: null, position: null, distance_m: null, vote: null },
+    no_vote: { reason, since: null, behind_ms: null },
+  });
+  const town = {
+    agreement: { votes: 9, needed: 4, listening: 9, within_m: 40_000, took_s: 3.1 },
+    witnesses: [witness('not-felt'), witness('silent'), witness('too-far')],
+  };
   assert.equal(
-    said(agreementOf(some, en, 'en-GB')),
-    '5 stations within 30 km triggered, of 7 expected. Detected in 4 s.',
+    said(agreementOf(town, en, 'en-GB')),
+    '9 of 10 online stations within 40 km triggered and counted; the fourth after 3.1 s.',
   );
-  assert.equal(said(strongestOf(QUAKE, en, 'en-GB')), 'Strongest at Ometepec: 1.9 m/s².');
-  assert.equal(
-    said(agreementOf(some, es, 'es', 1)),
-    'Se activaron 5 estaciones en un radio de 30 km, de 7 previstas. Detectado en 4 s.',
-  );
+  assert.equal(said(agreementOf(QUAKE, es, 'es')), 'Se activaron 3 estaciones; la tercera, a los 11,4 s.');
 });
 
 test('an exercise says so before anything else', () => {

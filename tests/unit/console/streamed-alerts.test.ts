@@ -4,6 +4,7 @@ import type { AlertMessage } from '../../../clients/js/src/index.ts';
 import { applyFrames } from '../../../console/live/streamed-alerts.ts';
 import { alertSchema } from '../../../contracts/api/alerts.ts';
 import { createTransition } from '../../support/alert-requests.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 
 const frame = (kind: AlertMessage['kind'], version: number, more = {}): AlertMessage => ({
   ...createTransition(kind, { rule: 'warm', alert: 1, version, atUs: 1e15 }),
@@ -18,4 +19,15 @@ test('a frame adds, updates or ends an alert, but never takes the list back to a
   assert.deepEqual([updated?.severity, updated?.acknowledged?.by], ['Extreme', 'ana']);
   assert.deepEqual(applyFrames(listed, [frame('raised', 1, { severity: 'Minor' })], nameOf), listed);
   assert.deepEqual(applyFrames(listed, [frame('cleared', 3)], nameOf), []);
+});
+
+test('without the API an earthquake still gets its magnitude and countdowns from the stream', () => {
+  const origin = { lat: 16.2, lon: -98, depth_m: 0, time_us: 1e15, error_m: 5000 };
+  const evidence = { rule_version: 1, readings: [], origin, shaking: shakingOfMagnitude(origin, 7) };
+  const school = { id: 'school', name: 'School', named: true };
+  const places = [{ ...school, position: { type: 'Point' as const, coordinates: [-98, 17.2] as [number, number] } }];
+  const [alert] = applyFrames([], [frame('raised', 1, { rule_kind: 'quorum', evidence })], nameOf, places);
+  const { shaking, places: [place] = [] } = alertSchema.parse(alert);
+  assert.deepEqual([shaking?.magnitude, place?.name], [7, 'School']);
+  assert.equal(Math.round((Date.parse(place?.arrives_at ?? '') - 1e12) / 1000), 30);
 });

@@ -53,3 +53,15 @@ test('what the API has no time for is asked again when it says, also where a pag
     }
   }
 });
+
+test('changes that come faster than responses do not keep a page from loading', async () => {
+  const loader = createLoader<number>();
+  const responses: ((value: number) => void)[] = [];
+  loader.load = () => new Promise((resolve) => responses.push(resolve));
+  loader.start(undefined);
+  loader.refresh();
+  loader.refresh();
+  responses[0]?.(1);
+  await eventually(() => assert.deepEqual([loader.data.value, responses.length], [1, 2]));
+  loader.stop();
+});

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
+import { warningBands } from '../../../../../core/places/warning-times.ts';
 import { NoticeMap } from '../../../../../core/detection/quorum/blind-spots.ts';
-import type { PossibleVoter } from '../../../../../core/detection/quorum/notice-time.ts';
+import { noticeTimeS, type PossibleVoter } from '../../../../../core/detection/quorum/notice-time.ts';
 
 const KM_PER_DEGREE = 111.195;
 const RULE = { k: 2, within_m: 100_000, wave: { fast_m_s: 5000, slow_m_s: 3000, depths_m: [0] } };
@@ -12,7 +14,7 @@ const cells = [0, 60, 300].map((km) => ({ position: at(km), km2: 10 }));
 test('a cell is noticed by the second device that the wave reaches, or never', () => {
   const map = new NoticeMap(RULE, cells, [device(0), device(20)], 10);
   assert.deepEqual(
-    map.times.map((s) => Math.round(s)),
+    map.sources.map(({ detectedS }) => Math.round(detectedS)),
     [4, 12, Infinity],
   );
   assert.deepEqual(map.areas, { soon: 10, late: 10, never: 10 });
@@ -27,7 +29,7 @@ test('one more device wins where it is the one that was missing, and alone it wi
 });
 
 const firstCellS = (devices: readonly PossibleVoter[]) =>
-  Math.round(new NoticeMap(RULE, cells, devices, 10).times[0] ?? NaN);
+  Math.round(new NoticeMap(RULE, cells, devices, 10).sources[0]?.detectedS ?? NaN);
 
 test('of many devices the nearest ones decide, in whichever order they are listed', () => {
   const many = Array.from({ length: 18 }, (_, index) => device(5 + 5 * index));
@@ -52,4 +54,39 @@ test('the next vote is found where sites and owners cross', () => {
     Array.from({ length: 10 }, (_, km) => ({ ...device(km), site: 'school', owner: ownerAt(km) }));
   assert.equal(firstCellS([...school(String), device(20)]), 4);
   assert.equal(firstCellS([...school((km) => (km === 0 ? 'bo' : 'ana')), { ...device(20), owner: 'ana' }]), 4);
+});
+
+test('times and gains equal those of counting the votes of all devices', () => {
+  const group = fc.constantFrom(null, 'a', 'b', 'c');
+  const fleet = fc.uniqueArray(fc.record({ km: fc.integer({ min: 1, max: 150 }), site: group, owner: group }), {
+    selector: ({ km }) => km,
+    minLength: 1,
+  });
+  const cell = { position: at(0), km2: 1 };
+  fc.assert(
+    fc.property(fleet, fc.integer({ min: 2, max: 3 }), (drawn, k) => {
+      const rule = { ...RULE, k };
+      const all = drawn.map(({ km, site, owner }) => ({ ...device(km), site, owner }));
+      const [added = device(0), ...others] = all;
+      const timeOf = (devices: readonly PossibleVoter[]) => noticeTimeS(rule, cell.position, devices) ?? Infinity;
+      const [before, after] = [timeOf(others), timeOf(all)];
+      const map = new NoticeMap(rule, [cell], others, 10);
+      assert.equal(map.sources[0]?.detectedS, before);
+      assert.deepEqual(map.gainOf(added), {
+        soon: Number(before > 10 && after <= 10),
+        noticed: Number(before === Infinity && after < Infinity),
+      });
+    }),
+    { numRuns: 1000 },
+  );
+});
+
+test('a place gets no warning of an earthquake beneath it, and more the farther away a detected one is', () => {
+  const { sources } = new NoticeMap(RULE, cells, [device(0), device(20), device(290), device(311)], 10);
+  // At 60 km: S after 20 s, detected after 12 s. At 300 km: S after 100 s, detected after 2.2 s. Both less 2 s of latency.
+  assert.deepEqual(warningBands(at(0), sources, { slowMS: 2990, depthM: 0 }), [
+    { from_km: 0, to_km: 25, min_s: 0, max_s: 0 },
+    { from_km: 50, to_km: 100, min_s: 6, max_s: 6 },
+    { from_km: 200, to_km: 400, min_s: 96, max_s: 96 },
+  ]);
 });

@@ -1,5 +1,4 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import type { FeatureCollection } from 'geojson';
 import { blindSpotsSchema, type BlindSpots } from '../../../contracts/api/blind-spots.ts';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
 import { ask } from '../../api/api.ts';
@@ -10,19 +9,20 @@ import { AreaLayer } from '../../map/area-layer.ts';
 import { boundsOf } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { Scene } from '../../map/scene.ts';
+import { scenePlacesOf } from '../../map/scene-of-alert.ts';
 import { Icon } from '../../pieces/icon.tsx';
 import { WaitingPage } from '../../pieces/loaded.tsx';
 import { reader, texts } from '../../texts/texts.ts';
-import './blind-spots.css';
+import { isCovered, shapesOf } from './coverage-shapes.ts';
+import { WarningTimes } from './warning-times.tsx';
+import './coverage.css';
 
 const EVERY_MS = 30_000;
 const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
-/** Light is what is heard: the darker, the later. */
-const SHADES = { soon: 0, late: 0.14, never: 0.38 } as const;
 
-/** Where would something go unnoticed, and which repair helps most? */
-export function BlindSpotsPage() {
-  const t = texts.value.blindSpots;
+/** Where an event would be detected, how much warning named places get, and which repair helps most. */
+export function CoveragePage() {
+  const t = texts.value.coverage;
   const spots = useResource('spots', (signal) => ask(blindSpotsSchema, '/v1/blind-spots', { signal }), EVERY_MS);
   const devices = useResource('map', async (signal) => {
     return (await ask(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
@@ -47,48 +47,53 @@ export function BlindSpotsPage() {
     );
   }
   return (
-    <main id="main" class="blind" tabIndex={-1}>
-      <Said spots={found} rule={found.rule} />
-      <SpotMap spots={found} devices={devices.data.value} />
+    <main id="main" class="coverage" tabIndex={-1}>
+      <Summary spots={found} rule={found.rule} />
+      <CoverageMap spots={found} devices={devices.data.value} />
     </main>
   );
 }
 
-const PARTS = ['soon', 'late', 'never'] as const;
-
-function Said({ spots, rule }: { readonly spots: BlindSpots; readonly rule: NonNullable<BlindSpots['rule']> }) {
-  const t = texts.value.blindSpots;
+function Summary({ spots, rule }: { readonly spots: BlindSpots; readonly rule: NonNullable<BlindSpots['rule']> }) {
+  const t = texts.value.coverage;
   const { locale } = reader.value;
-  const { area_km2: area, repairs, new_device: newDevice, online } = spots;
-  const km2 = (value: number): string => `${formatNumber(value, locale)}${JOINED}km²`;
+  const { repairs, new_device: newDevice, online, places } = spots;
+  const area = spots.coverage.area_km2;
+  const total = area.soon + area.late;
+  // The grid is too coarse for more than two digits.
+  const km2 = (value: number): string => `${formatNumber(Number(value.toPrecision(2)), locale)}${JOINED}km²`;
   const gain = ({ soon, noticed }: { readonly soon: number; readonly noticed: number }): string =>
-    noticed > 0 ? `+${km2(noticed)}` : t.soonerOnly(km2(soon));
+    noticed > 0 ? `+${km2(noticed)}` : t.sooner(km2(soon));
   return (
     <section class="say" aria-labelledby="gist">
       <header>
         <p class="crumb">
           <a href="/devices">{texts.value.devices.title}</a> / {t.title}
         </p>
-        <h1 id="gist">{area.never > 0 ? t.unnoticed(rule.headline, km2(area.never)) : t.allNoticed(rule.headline)}</h1>
-        <div class="share" aria-hidden="true">
-          {PARTS.map((part) => (
-            <i key={part} class={part} style={{ flexGrow: area[part] }} />
+        <h1 id="gist">{total > 0 ? t.covered(rule.headline, km2(total)) : t.notCovered(rule.headline)}</h1>
+        <ul class="key">
+          {(['soon', 'late'] as const).map((part) => (
+            <li key={part}>
+              <i class={part} />
+              {t[part](spots.soon_s)} <b>{km2(area[part])}</b>
+            </li>
           ))}
-        </div>
-        <div role="status">
-          <ul class="key">
-            {PARTS.map((part) => (
-              <li key={part}>
-                <i class={part} />
-                {t[part](spots.soon_s)} <b>{km2(area[part])}</b>
-              </li>
-            ))}
-          </ul>
-        </div>
+          {spots.in_zones && (
+            <li>
+              <i class="never" />
+              {t.never} <b>{km2(spots.area_km2.never)}</b>
+            </li>
+          )}
+          <li>
+            <i class="edge" />
+            {t.edge}
+          </li>
+        </ul>
         <p class="small">{t.needs(rule.k, formatKm(rule.within_m, locale), online)}</p>
       </header>
+      {places !== null && <WarningTimes places={places} />}
       <h2 class="group">
-        {t.oneRepair} <span>{t.moreNoticed}</span>
+        {t.repairs} <span>{t.gain}</span>
       </h2>
       {repairs.length === 0 && <p class="nothing">{t.noRepair}</p>}
       <ul>
@@ -102,12 +107,10 @@ function Said({ spots, rule }: { readonly spots: BlindSpots; readonly rule: NonN
       </ul>
       {newDevice !== null && (
         <>
-          <h2 class="group">{t.orNew}</h2>
+          <h2 class="group">{t.newStation}</h2>
           <p class="try">
             <Icon name="plus" />
-            <span>
-              {t.newAt(formatPosition(newDevice.position.coordinates[1], newDevice.position.coordinates[0], locale))}
-            </span>
+            <span>{formatPosition(newDevice.position.coordinates[1], newDevice.position.coordinates[0], locale)}</span>
             <b>{gain(newDevice.gain_km2)}</b>
           </p>
         </>
@@ -116,10 +119,10 @@ function Said({ spots, rule }: { readonly spots: BlindSpots; readonly rule: NonN
   );
 }
 
-function SpotMap({ spots, devices }: { readonly spots: BlindSpots; readonly devices: readonly MapDevice[] }) {
-  const t = texts.value.blindSpots;
+function CoverageMap({ spots, devices }: { readonly spots: BlindSpots; readonly devices: readonly MapDevice[] }) {
+  const t = texts.value.coverage;
   const layer = useRef<AreaLayer | undefined>(undefined);
-  const cells = useMemo(() => cellsOf(spots), [spots]);
+  const cells = useMemo(() => shapesOf(spots), [spots]);
   useEffect(() => layer.current?.show(cells), [cells]);
   const colours = theme.value;
   useEffect(() => layer.current?.paint(), [colours]);
@@ -131,7 +134,8 @@ function SpotMap({ spots, devices }: { readonly spots: BlindSpots; readonly devi
       const [lon, lat] = position.coordinates;
       return [{ id, position: { lat, lon }, name: silent.has(id) ? (name ?? id) : undefined, note: undefined, state }];
     });
-    return { wave: null, isExercise: false, votes: [], alerts: [], places: [], devices: shown, isSmall: false };
+    const places = scenePlacesOf(undefined, spots.places?.map((place) => ({ ...place, named: true })) ?? []);
+    return { wave: null, isExercise: false, votes: [], alerts: [], places, devices: shown, isSmall: false };
   }, [devices, spots]);
   return (
     <MapView
@@ -146,25 +150,12 @@ function SpotMap({ spots, devices }: { readonly spots: BlindSpots; readonly devi
   );
 }
 
-/** Of all cells: one may be all there is. */
-function cornersOf({ cells, cell: [width, height] }: BlindSpots) {
-  return cells.flatMap(({ lon, lat }) =>
+/** What the map must show: the area of interest, all coverage and the named places. */
+function cornersOf({ cells, cell: [width, height], coverage, places }: BlindSpots) {
+  const corners = [...cells, ...coverage.cells.filter(isCovered)].flatMap(({ lon, lat }) =>
     [-0.5, 0.5].map((side) => {
       return { type: 'Point' as const, coordinates: [lon + side * width, lat + side * height] as [number, number] };
     }),
   );
-}
-
-function cellsOf({ cells, cell: [width, height], soon_s: soonS }: BlindSpots): FeatureCollection {
-  return {
-    type: 'FeatureCollection',
-    features: cells.flatMap(({ lon, lat, s }) => {
-      const shade = SHADES[s === null ? 'never' : s <= soonS ? 'soon' : 'late'];
-      if (shade === 0) return [];
-      const [west, east, south, north] = [lon - width / 2, lon + width / 2, lat - height / 2, lat + height / 2];
-      const ring = [west, east, east, west, west].map((x, index) => [x, index < 2 || index === 4 ? south : north]);
-      const geometry = { type: 'Polygon' as const, coordinates: [ring] };
-      return [{ type: 'Feature' as const, properties: { shade }, geometry }];
-    }),
-  };
+  return [...corners, ...(places ?? []).map(({ position }) => position)];
 }

@@ -1,0 +1,48 @@
+import type { Box } from '../../core/geo/place-labels.ts';
+import { numeralOf } from '../pieces/earthquake.ts';
+import { CLASS_OPACITY, type IntensityArea } from './intensity-rings.ts';
+import { lineOf, type Spot, type View } from './ring-stroke.ts';
+import { pointAt, ringAround } from './ring.ts';
+import { add } from './svg.ts';
+
+type Project = (lonLat: readonly [number, number]) => Spot;
+
+/** Tried in turn for a ring's numeral, in radians from north. */
+const BEARINGS = [180, 135, 225, 90, 270, 45, 315, 0].map((degrees) => (degrees / 180) * Math.PI);
+const NUMERAL = { w: 24, h: 14 };
+
+export function drawIntensityAreas(svg: SVGElement, areas: readonly IntensityArea[], project: Project): void {
+  for (const { intensityClass, discs } of areas) {
+    const outlines = discs.map(({ centre, radiusM }) => `${lineOf(ringAround(centre, radiusM).map(project))}Z`);
+    // One path fills overlapping discs once. Only the first is outlined: the others would draw arcs inside the union.
+    add(svg, 'path', { class: 'mmi', 'data-class': intensityClass, d: outlines.join(''), opacity: CLASS_OPACITY });
+    add(svg, 'path', { class: 'mmi-line', d: outlines[0] ?? '' });
+  }
+}
+
+/** Writes each ring's numeral on it where there is room, and adds its box to `taken`. */
+export function drawNumerals(
+  svg: SVGElement,
+  areas: readonly IntensityArea[],
+  project: Project,
+  { width, height }: View,
+  taken: Box[],
+): void {
+  const isFree = ({ x, y, w, h }: Box): boolean =>
+    x > 0 &&
+    y > 0 &&
+    x + w < width &&
+    y + h < height &&
+    !taken.some((other) => x < other.x + other.w && other.x < x + w && y < other.y + other.h && other.y < y + h);
+  for (const { intensityClass, discs } of areas) {
+    const box = discs
+      .slice(0, 1)
+      .flatMap(({ centre, radiusM }) => BEARINGS.map((bearing) => project(pointAt(centre, bearing, radiusM))))
+      .map(({ x, y }) => ({ x: x - NUMERAL.w / 2, y: y - NUMERAL.h / 2, ...NUMERAL }))
+      .find(isFree);
+    if (box === undefined) continue;
+    const at = { x: box.x + box.w / 2, y: box.y + 11 };
+    add(svg, 'text', { class: 'mmi-numeral', ...at, 'text-anchor': 'middle' }, numeralOf(intensityClass));
+    taken.push(box);
+  }
+}

@@ -1,0 +1,31 @@
+import type { Position } from '../../core/geo/position.ts';
+import { MAX_INTENSITY, WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
+import { expectedFootprints, radiusOfClassM, type Shaking } from '../../core/seismology/shaking.ts';
+
+export interface Disc {
+  readonly centre: Position;
+  readonly radiusM: number;
+}
+
+/** Where an intensity class or more is expected: the union of the discs. */
+export interface IntensityArea {
+  readonly intensityClass: number;
+  readonly discs: readonly Disc[];
+}
+
+/** Opacity of one class. Areas are stacked, so higher classes are darker. */
+export const CLASS_OPACITY = 0.085;
+
+/** From III upwards. Without a magnitude, the warned area around the shaking sites. */
+export function intensityAreas(shaking: Shaking | undefined): readonly IntensityArea[] {
+  if (shaking === undefined) return [];
+  const footprints = shaking.source === undefined ? shaking.warned : expectedFootprints(shaking);
+  const areas: IntensityArea[] = [];
+  for (let intensityClass = WARNING_INTENSITY; intensityClass <= MAX_INTENSITY; intensityClass += 1) {
+    const discs = footprints
+      .map((centre) => ({ centre, radiusM: radiusOfClassM(centre, intensityClass) ?? 0 }))
+      .filter(({ radiusM }) => radiusM > 0);
+    if (discs.length > 0) areas.push({ intensityClass, discs });
+  }
+  return areas;
+}

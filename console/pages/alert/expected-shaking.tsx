@@ -1,0 +1,42 @@
+import type { AlertDetails } from '../../../contracts/api/alerts.ts';
+import { texts } from '../../texts/texts.ts';
+import { Intensity } from '../../pieces/warned-places.tsx';
+import { warningTimeS } from './warning-times.ts';
+
+/** Intensity and warning time of each warned place. */
+export function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
+  const { earthquake: t, alert: words } = texts.value;
+  const { places = [], state, wave } = alert;
+  if (places.length === 0 || state === 'cancelled') return null;
+  return (
+    <section class="panel expected" aria-labelledby="expected">
+      <header>
+        <h2 id="expected">{t.expectedShaking}</h2>
+      </header>
+      <table class="table">
+        <thead>
+          <tr>
+            <th>{t.place}</th>
+            <th>{t.intensity}</th>
+            {wave !== null && <th class="num">{t.warningTime}</th>}
+          </tr>
+        </thead>
+        <tbody>
+          {places.map((place) => {
+            const seconds = Math.round(warningTimeS(alert, place) ?? 0);
+            return (
+              <tr key={place.id}>
+                <td>{place.named ? <b>{place.name}</b> : place.name}</td>
+                <td>
+                  <Intensity value={place.intensity} />
+                </td>
+                {wave !== null && <td class="num">{seconds > 0 ? words.in(seconds) : t.noWarning}</td>}
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+      {wave !== null && <p class="hint">{t.warningHint}</p>}
+    </section>
+  );
+}

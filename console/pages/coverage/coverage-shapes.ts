@@ -1,0 +1,54 @@
+import type { Feature, FeatureCollection } from 'geojson';
+import type { BlindSpots, CoverageGrid } from '../../../contracts/api/blind-spots.ts';
+
+type Cell = CoverageGrid['cells'][number];
+
+/** Opacities; coverage.css has the same. */
+const SHADES = { soon: 0.3, late: 0.12, never: 0.3 } as const;
+
+export const isCovered = ({ s }: Cell): boolean => s !== null;
+
+/** Covered cells, the edge around them, and the uncovered cells of the zones. */
+export function shapesOf({ coverage, cells, cell, in_zones: inZones, soon_s: soonS }: BlindSpots): FeatureCollection {
+  const covered = coverage.cells.filter(isCovered);
+  const missed = inZones ? cells.filter((each) => !isCovered(each)) : [];
+  return {
+    type: 'FeatureCollection',
+    features: [
+      ...covered.map((each) =>
+        square(each, coverage.cell, { shade: SHADES[(each.s ?? 0) <= soonS ? 'soon' : 'late'], isAccent: true }),
+      ),
+      ...missed.map((each) => square(each, cell, { shade: SHADES.never })),
+      { type: 'Feature', properties: {}, geometry: { type: 'MultiLineString', coordinates: edgeOf(coverage) } },
+    ],
+  };
+}
+
+function square({ lon, lat }: Cell, [width, height]: CoverageGrid['cell'], properties: object): Feature {
+  const [west, east, south, north] = [lon - width / 2, lon + width / 2, lat - height / 2, lat + height / 2];
+  const ring = [west, east, east, west, west].map((x, index) => [x, index < 2 || index === 4 ? south : north]);
+  return { type: 'Feature', properties, geometry: { type: 'Polygon', coordinates: [ring] } };
+}
+
+/** The sides between a covered and an uncovered cell. Where the grid just ends, coverage may go on: no edge is drawn. */
+export function edgeOf({ cells, cell: [width, height] }: Pick<CoverageGrid, 'cells' | 'cell'>): number[][][] {
+  const [first] = cells;
+  if (first === undefined) return [];
+  const keyOf = (lon: number, lat: number): string =>
+    `${Math.round((lon - first.lon) / width)} ${Math.round((lat - first.lat) / height)}`;
+  const uncovered = new Set(cells.filter((cell) => !isCovered(cell)).map(({ lon, lat }) => keyOf(lon, lat)));
+  return cells
+    .filter(isCovered)
+    .flatMap(({ lon, lat }) =>
+      NEIGHBOURS.filter(([dx, dy]) => uncovered.has(keyOf(lon + dx * width, lat + dy * height))).map(([dx, dy]) =>
+        [-1, 1].map((end) => [lon + ((dx + end * dy) * width) / 2, lat + ((dy + end * dx) * height) / 2]),
+      ),
+    );
+}
+
+const NEIGHBOURS = [
+  [1, 0],
+  [-1, 0],
+  [0, 1],
+  [0, -1],
+] as const;

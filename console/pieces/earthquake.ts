@@ -1,0 +1,103 @@
+/** What the console and the public page say about an earthquake. No DOM. */
+import type { Alert, WarnedPlace } from '../../contracts/api/alerts.ts';
+import { severitySchema } from '../../core/alerts/alert.ts';
+import { intensityClass, WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
+import type { ShakingEvidence } from '../../core/seismology/shaking.ts';
+import { formatNumber } from '../format/measures.ts';
+import type { Texts } from '../texts/en.ts';
+import { positionOf, secondsLeft } from './arrivals.ts';
+
+export type Earthquake = Pick<Alert, 'state' | 'wave' | 'shaking' | 'places'>;
+
+const NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
+export const numeralOf = (intensity: number): string => NUMERALS[intensityClass(intensity) - 1] ?? '';
+
+export const formatMagnitude = (magnitude: number, locale: string): string => `M${formatNumber(magnitude, locale, 1)}`;
+
+export function evidenceOf({ wave, shaking }: Earthquake): ShakingEvidence {
+  if (wave === null) return { shaking };
+  return {
+    shaking,
+    origin: { ...positionOf(wave.origin), depth_m: wave.depth_m, time_us: Date.parse(wave.at) * 1000 },
+  };
+}
+
+/** Unix milliseconds. */
+export interface ShakingPeriod {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+const MIN_SHAKING_S = 30;
+
+/**
+ * When a place may be shaking; undefined without an origin. Errs on the long side, because "passed" tells people that they
+ * can leave cover: twice the rupture duration, plus half the travel time for scattering and surface waves.
+ */
+export function shakingPeriod({ wave, shaking }: Earthquake, place: WarnedPlace): ShakingPeriod | undefined {
+  if (wave === null || place.arrives_at === null) return undefined;
+  const fromMs = Date.parse(place.arrives_at);
+  const ruptureS = 10 ** (0.5 * (shaking?.magnitude ?? 7) - 2.3);
+  return { fromMs, untilMs: fromMs + (MIN_SHAKING_S + 2 * ruptureS) * 1000 + (fromMs - Date.parse(wave.at)) / 2 };
+}
+
+export function phaseOf({ fromMs, untilMs }: ShakingPeriod, nowMs: number): 'ahead' | 'now' | 'passed' {
+  return secondsLeft(fromMs, nowMs) > 0 ? 'ahead' : nowMs <= untilMs ? 'now' : 'passed';
+}
+
+/** `in 40 s`, `now` or `passed` */
+export function countdownOf(period: ShakingPeriod, nowMs: number, t: Texts): string {
+  const phase = phaseOf(period, nowMs);
+  return phase === 'ahead' ? t.alert.inLong(secondsLeft(period.fromMs, nowMs)) : t.earthquake[phase];
+}
+
+/** `M6.8 (estimated).` Undefined for an alert without an estimate, and for a false alarm. */
+export function sizeOf({ state, wave, shaking }: Earthquake, t: Texts, locale: string): string | undefined {
+  if (shaking === undefined || state === 'cancelled') return undefined;
+  const { estimated, noOrigin, noMagnitude } = t.earthquake;
+  if (shaking.magnitude !== undefined) return `${estimated(formatMagnitude(shaking.magnitude, locale))}.`;
+  return `${wave === null ? noOrigin : noMagnitude}.`;
+}
+
+/** `Light shaking expected in Puebla in 40 s.` */
+export function expectationOf(alert: Earthquake, place: WarnedPlace, nowMs: number, t: Texts): string {
+  const words = t.earthquake;
+  if (place.intensity < WARNING_INTENSITY) return words.littleExpected(place.name);
+  const level = intensityClass(place.intensity);
+  const period = shakingPeriod(alert, place);
+  if (period === undefined) return words[alert.state === 'active' ? 'expected' : 'wasExpected'](level, place.name);
+  const phase = phaseOf(period, nowMs);
+  if (phase === 'ahead') return words.expectedIn(level, place.name, secondsLeft(period.fromMs, nowMs));
+  return words[phase === 'now' ? 'expectedNow' : 'wasExpected'](level, place.name);
+}
+
+/** The place that a one-line summary is about: the first where shaking is not over, preferring named places. */
+export function leadingPlace(alert: Earthquake, nowMs: number): WarnedPlace | undefined {
+  if (alert.state === 'cancelled') return undefined;
+  const places = alert.places ?? [];
+  const isCurrent = (place: WarnedPlace): boolean =>
+    place.intensity >= WARNING_INTENSITY && nowMs <= (shakingPeriod(alert, place)?.untilMs ?? Infinity);
+  return places.find(isCurrent) ?? places[0];
+}
+
+/** `M6.8 (estimated). Light shaking expected in Puebla in 40 s.` Empty without an estimate. */
+export function summaryOf(
+  alert: Earthquake,
+  nowMs: number,
+  t: Texts,
+  locale: string,
+  place = leadingPlace(alert, nowMs),
+): string {
+  return [sizeOf(alert, t, locale), place && expectationOf(alert, place, nowMs, t)].filter(Boolean).join(' ');
+}
+
+type Ranked = Pick<Alert, 'severity' | 'began_at' | 'shaking'>;
+
+/** Most severe first, then the largest, then the newest: a small aftershock must not displace the main shock. */
+export function byImportance(a: Ranked, b: Ranked): number {
+  const rank = ({ severity }: Ranked): number => SEVERITIES.indexOf(severity);
+  const size = ({ shaking }: Ranked): number => shaking?.magnitude ?? 0;
+  return rank(a) - rank(b) || size(b) - size(a) || b.began_at.localeCompare(a.began_at);
+}
+
+const SEVERITIES = severitySchema.options;

@@ -1,0 +1,41 @@
+import type { WarnedPlace } from '../../contracts/api/alerts.ts';
+import { intensityClass } from '../../core/seismology/intensity.ts';
+import { now } from '../api/clock.ts';
+import { texts } from '../texts/texts.ts';
+import { countdownOf, numeralOf, phaseOf, shakingPeriod, type Earthquake } from './earthquake.ts';
+import './warned-places.css';
+
+/** Expected intensity and countdown for each place. */
+export function WarnedPlaces({
+  alert,
+  places,
+}: {
+  readonly alert: Earthquake;
+  readonly places: readonly WarnedPlace[];
+}) {
+  const t = texts.value;
+  if (places.length === 0) return null;
+  return (
+    // Inside a live region, a screen reader would otherwise read every second of every countdown.
+    <ul class="reach" aria-label={t.earthquake.expectedShaking} aria-live="off">
+      {places.map((place) => {
+        const period = shakingPeriod(alert, place);
+        return (
+          <li key={place.id} class={period && phaseOf(period, now.value)}>
+            <span class="name">{place.name}</span>
+            <Intensity value={place.intensity} />
+            {period !== undefined && <b>{countdownOf(period, now.value, t)}</b>}
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+export function Intensity({ value }: { readonly value: number }) {
+  return (
+    <span class="intensity">
+      <i>{numeralOf(value)}</i> {texts.value.earthquake.className(intensityClass(value))}
+    </span>
+  );
+}

@@ -1,0 +1,106 @@
+import { JOINED } from '../../format/measures.ts';
+
+/** By intensity class, from I. */
+const CLASSES = [
+  'Not felt',
+  'Very weak',
+  'Weak',
+  'Light',
+  'Moderate',
+  'Strong',
+  'Very strong',
+  'Severe',
+  'Violent',
+  'Extreme',
+];
+const ORDINALS = ['first', 'second', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth', 'ninth', 'tenth'];
+
+const className = (intensityClass: number): string => CLASSES[intensityClass - 1] ?? '';
+
+export const earthquake = {
+  className,
+  estimated: (magnitude: string) => `${magnitude} (estimated)`,
+  noMagnitude: 'Magnitude not estimated',
+  noOrigin: 'Shaking measured, epicentre unknown',
+  expected: (intensityClass: number, place: string) => `${className(intensityClass)} shaking expected in ${place}.`,
+  expectedIn: (intensityClass: number, place: string, seconds: number) =>
+    `${className(intensityClass)} shaking expected in ${place} in ${seconds}${JOINED}s.`,
+  expectedNow: (intensityClass: number, place: string) =>
+    `${className(intensityClass)} shaking expected in ${place} now.`,
+  wasExpected: (intensityClass: number, place: string) =>
+    `${className(intensityClass)} shaking was expected in ${place}.`,
+  littleExpected: (place: string) => `Little or no shaking expected in ${place}.`,
+  expectedShaking: 'Expected shaking',
+  intensityLegend: 'Expected intensity (MMI)',
+  now: 'now',
+  passed: 'passed',
+  sWave: 'S wave',
+  epicentre: 'Epicentre',
+  firstStations: 'First stations, in order',
+  triggered: 'Triggered',
+  firstStation: 'first station',
+  place: 'Place',
+  intensity: 'Intensity',
+  warningTime: 'Warning time',
+  noWarning: 'none',
+  warningHint:
+    'From the first version of the alert that warned the place to its S wave. Delivery time is not included.',
+  hadWarning: (place: string, time: string) => `${place} had ${time} of warning.`,
+  hadNoWarning: (place: string) => `The S wave reached ${place} before the warning.`,
+  sWaveReaches: (place: string) => `S wave reaches ${place}`,
+  located: 'Epicentre located',
+  magnitudeIs: (magnitude: string) => `Estimated at ${magnitude}`,
+  stations: (count: number) => `${count} stations triggered`,
+  stationsOf: (count: number, online: number, within: string) =>
+    `${count} of ${online} online stations within ${within} triggered and counted`,
+  nthAfter: (nth: number, time: string) => `the ${ORDINALS[nth - 1] ?? `last of the ${nth} required`} after ${time}`,
+  alsoActive: 'Also active',
+};
+
+export const places = {
+  title: 'Places',
+  hint: 'Earthquake warnings, maps and the public page mention these places first. The first one is the default for public subscriptions.',
+  add: 'Add a place',
+  editTitle: (name: string) => `Edit ${name}`,
+  none: 'No named places yet',
+  noneHint:
+    'Name your town, a school or a hospital. Until then, warnings mention only towns of 15,000 people or more, and regional capitals.',
+  name: 'Name',
+  position: 'Position',
+  latitude: 'Latitude',
+  longitude: 'Longitude',
+  degreesHint: 'Decimal degrees, negative for south and west.',
+  isPublic: 'The name and position are visible on the public page, if it is enabled.',
+  save: 'Save',
+  delete: 'Delete',
+  saved: (name: string) => `${name} saved`,
+  deleted: (name: string) => `${name} deleted`,
+};
+
+export const coverage = {
+  title: 'Coverage',
+  noRule: 'Coverage shows where a quorum rule can detect an event. No quorum rule is enabled.',
+  covered: (what: string, area: string) => `${what}: coverage of ${area}`,
+  notCovered: (what: string) => `${what}: no coverage`,
+  soon: (seconds: number) => `Detected within ${seconds} s`,
+  late: (seconds: number) => `Detected after more than ${seconds} s`,
+  never: 'Not detected, in your zones',
+  edge: 'Edge of coverage',
+  needs: (k: number, within: string, online: number) =>
+    `Detection requires ${k} independent stations within ${within} of the source. Online: ${online}.`,
+  warningTimes: 'Warning time',
+  byDistance: 'by distance to the epicentre',
+  warningHint: (seconds: number) =>
+    `For earthquakes inside the coverage, from the worst direction to the best. Assumes ${seconds} s for triggering and delivery.`,
+  noWarning: 'none',
+  noneDetected: 'No earthquake within 400 km would be detected.',
+  noPlaces: 'Name a place to see how much warning it would get.',
+  managePlaces: 'Places',
+  range: (from: string, to: string, unit: string) => `${from} to ${to}${JOINED}${unit}`,
+  repairs: 'Best repairs',
+  gain: 'coverage gained',
+  sooner: (area: string) => `${area} sooner`,
+  noRepair: 'No single repair improves coverage.',
+  newStation: 'Best site for a new station',
+  mapLabel: 'Coverage map. The list beside it has the same figures.',
+};

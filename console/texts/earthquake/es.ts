@@ -1,0 +1,116 @@
+import { JOINED } from '../../format/measures.ts';
+import type * as en from './en.ts';
+
+const CLASSES = [
+  'Imperceptible',
+  'Muy débil',
+  'Débil',
+  'Ligera',
+  'Moderada',
+  'Fuerte',
+  'Muy fuerte',
+  'Severa',
+  'Violenta',
+  'Extrema',
+];
+const ORDINALS = [
+  'primera',
+  'segunda',
+  'tercera',
+  'cuarta',
+  'quinta',
+  'sexta',
+  'séptima',
+  'octava',
+  'novena',
+  'décima',
+];
+
+const className = (intensityClass: number): string => CLASSES[intensityClass - 1] ?? '';
+const shaking = (intensityClass: number): string => `una sacudida ${className(intensityClass).toLowerCase()}`;
+
+export const earthquake: typeof en.earthquake = {
+  className,
+  estimated: (magnitude) => `${magnitude} (estimada)`,
+  noMagnitude: 'Magnitud sin estimar',
+  noOrigin: 'Sacudida medida, epicentro desconocido',
+  expected: (intensityClass, place) => `Se espera ${shaking(intensityClass)} en ${place}.`,
+  expectedIn: (intensityClass, place, seconds) =>
+    `Se espera ${shaking(intensityClass)} en ${place} en ${seconds}${JOINED}s.`,
+  expectedNow: (intensityClass, place) => `Se espera ${shaking(intensityClass)} en ${place} ahora.`,
+  wasExpected: (intensityClass, place) => `Se esperaba ${shaking(intensityClass)} en ${place}.`,
+  littleExpected: (place) => `Se espera poca o ninguna sacudida en ${place}.`,
+  expectedShaking: 'Sacudida esperada',
+  intensityLegend: 'Intensidad esperada (MMI)',
+  now: 'ahora',
+  passed: 'ya pasó',
+  sWave: 'onda S',
+  epicentre: 'Epicentro',
+  firstStations: 'Primeras estaciones, en orden',
+  triggered: 'Activada',
+  firstStation: 'primera estación',
+  place: 'Lugar',
+  intensity: 'Intensidad',
+  warningTime: 'Tiempo de aviso',
+  noWarning: 'ninguno',
+  warningHint:
+    'Desde la primera versión de la alerta que avisó al lugar hasta su onda S. No incluye el tiempo de entrega.',
+  hadWarning: (place, time) => `${place} tuvo ${time} de aviso.`,
+  hadNoWarning: (place) => `La onda S llegó a ${place} antes que el aviso.`,
+  sWaveReaches: (place) => `La onda S llega a ${place}`,
+  located: 'Epicentro localizado',
+  magnitudeIs: (magnitude) => `Estimado en ${magnitude}`,
+  stations: (count) => `Se activaron ${count} estaciones`,
+  stationsOf: (count, online, within) =>
+    `Se activaron y contaron ${count} de ${online} estaciones en línea en un radio de ${within}`,
+  nthAfter: (nth, time) => `la ${ORDINALS[nth - 1] ?? `última de las ${nth} necesarias`}, a los ${time}`,
+  alsoActive: 'También en curso',
+};
+
+export const places: typeof en.places = {
+  title: 'Lugares',
+  hint: 'Los avisos de terremoto, los mapas y la página pública mencionan primero estos lugares. El primero es el predeterminado en las suscripciones públicas.',
+  add: 'Añadir un lugar',
+  editTitle: (name) => `Editar ${name}`,
+  none: 'Todavía no hay lugares',
+  noneHint:
+    'Añada su pueblo, una escuela o un hospital. Hasta entonces, los avisos solo mencionan ciudades de 15.000 habitantes o más y capitales regionales.',
+  name: 'Nombre',
+  position: 'Posición',
+  latitude: 'Latitud',
+  longitude: 'Longitud',
+  degreesHint: 'Grados decimales, negativos para el sur y el oeste.',
+  isPublic: 'El nombre y la posición se ven en la página pública, si está activada.',
+  save: 'Guardar',
+  delete: 'Eliminar',
+  saved: (name) => `Se guardó ${name}`,
+  deleted: (name) => `Se eliminó ${name}`,
+};
+
+export const coverage: typeof en.coverage = {
+  title: 'Cobertura',
+  noRule: 'La cobertura muestra dónde puede detectar un evento una regla de quórum. No hay ninguna activa.',
+  covered: (what, area) => `${what}: cobertura de ${area}`,
+  notCovered: (what) => `${what}: sin cobertura`,
+  soon: (seconds) => `Detectado en ${seconds} s o menos`,
+  late: (seconds) => `Detectado tras más de ${seconds} s`,
+  never: 'No detectado, en sus zonas',
+  edge: 'Límite de la cobertura',
+  needs: (k, within, online) =>
+    `La detección requiere ${k} estaciones independientes a menos de ${within} del origen. En línea: ${online}.`,
+  warningTimes: 'Tiempo de aviso',
+  byDistance: 'según la distancia al epicentro',
+  warningHint: (seconds) =>
+    `Para terremotos dentro de la cobertura, de la peor dirección a la mejor. Supone ${seconds} s para la activación y la entrega.`,
+  noWarning: 'ninguno',
+  noneDetected: 'No se detectaría ningún terremoto a menos de 400 km.',
+  noPlaces: 'Añada un lugar para ver cuánto aviso tendría.',
+  managePlaces: 'Lugares',
+  range: (from, to, unit) => `${from} a ${to}${JOINED}${unit}`,
+  repairs: 'Mejores reparaciones',
+  gain: 'cobertura ganada',
+  sooner: (area) => `${area} antes`,
+  noRepair: 'Ninguna reparación mejora por sí sola la cobertura.',
+  newStation: 'Mejor sitio para una estación nueva',
+  mapLabel: 'Mapa de cobertura. La lista de al lado tiene las mismas cifras.',
+};

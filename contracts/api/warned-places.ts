@@ -1,0 +1,17 @@
+import type { ChosenPlace } from '../../core/places/choose-places.ts';
+import type { WarnedPlace } from './alerts.ts';
+
+/** Length of an alert's `places`. */
+export const MAX_WARNED_PLACES = 8;
+
+export function toWarnedPlace({ id, name, position, kind, intensity, arrivalUs }: ChosenPlace): WarnedPlace {
+  return {
+    id,
+    name,
+    position: { type: 'Point', coordinates: [position.lon, position.lat] },
+    named: kind !== 'town',
+    // Rounding up could raise the class.
+    intensity: Math.floor(intensity * 10) / 10,
+    arrives_at: arrivalUs === undefined ? null : new Date(arrivalUs / 1000).toISOString(),
+  };
+}

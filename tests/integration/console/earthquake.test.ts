@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
+import type { Shaking } from '../../../core/seismology/shaking.ts';
+import { openConsoleBrowser, press, says, textOf, type, type ConsoleBrowser } from '../../support/console-browser.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { EPICENTRE, projectQuorums, quorumOf, SOUTH, storeQuorums } from '../../support/earthquakes.ts';
+import { openNotifying, type Notifying } from '../../support/notifying.ts';
+import { createProjector } from '../../support/projecting.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
+
+let platform: Notifying;
+let browser: ConsoleBrowser;
+let page: Page;
+
+before(async () => {
+  platform = await openNotifying();
+  await Promise.all([projectQuorums(platform.stores.redis), storeQuorums(platform.stores.database)]);
+  await platform.addPerson('ana', { role: 'admin' });
+  browser = await openConsoleBrowser(await platform.startApi());
+  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
+  page = await browser.open(`/#welcome=${code}`);
+  await page.waitForSelector('header.top');
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await platform[Symbol.asyncDispose]();
+});
+
+const textsOf = async (selector: string): Promise<string[]> =>
+  (await page.evaluate(`[...document.querySelectorAll('${selector}')].map((node) => node.textContent)`)) as string[];
+
+test('an operator names a place, and is told what is wrong with a position', async () => {
+  await browser.go(page, '/settings/places');
+  await press(page, 'Add a place');
+  await type(page, 'Name', '<b>Cholula');
+  await type(page, 'Latitude', '-98.3');
+  await type(page, 'Longitude', '-98,3');
+  await press(page, 'Save');
+  await says(page, 'is not on the globe');
+  await type(page, 'Latitude', '19.06');
+  await press(page, 'Save');
+  await says(page, '19.060° N 98.300° W');
+  await createProjector(platform.stores).check();
+});
+
+test('a growing earthquake: sites only, then an epicentre, with the named place first and a short timeline', async () => {
+  const quake = quorumOf('earthquake', 'growing');
+  assert.ok(quake.evidence);
+  const { origin, ...unlocated } = quake.evidence;
+  let shaking: Shaking = { ...shakingOfSites([SOUTH], 4), anchor: SOUTH };
+  const { alert_id: id } = await platform.tell('raised', { ...quake, evidence: { ...unlocated, shaking } });
+  await browser.load(page, '/public');
+  await says(page, 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');
+  await says(page, 'Telltale is not an official warning service.');
+  await page.waitForSelector('.map .mmi');
+  assert.deepEqual(await textsOf('.map .epicentre, .map .wave, .reach b'), []);
+  assert.equal(await textOf(page, '.area select option:checked'), '<b>Cholula');
+
+  for (let tenths = 55; tenths <= 72; tenths += 1) {
+    shaking = shakingOfMagnitude(EPICENTRE, tenths / 10, shaking);
+    await platform.tell('updated', { ...quake, evidence: { ...unlocated, origin, shaking } });
+  }
+  await says(page, 'M7.2 (estimated).');
+  assert.match(await textOf(page, '.summary'), /(Weak|Light) shaking expected in <b>Cholula (in \d+\ss|now)\.$/);
+  assert.deepEqual((await textsOf('.reach .name')).slice(0, 2), ['<b>Cholula', 'Ometepec']);
+  await page.waitForSelector('.map .epicentre');
+
+  await browser.load(page, `/alerts/${id}`);
+  await says(page, '<b>Cholula had');
+  const revisions = (await textsOf('.line span')).flatMap((text) => /Estimated at (\S+)/.exec(text)?.[1] ?? []);
+  assert.deepEqual(revisions, ['M5.5', 'M6.0', 'M6.5', 'M7.0', 'M7.2']);
+});
+
+test('the rule form edits the earthquake options and keeps the others', async () => {
+  await browser.go(page, '/rules/earthquake');
+  await page.click('::-p-text(Adapt to the spacing)');
+  await page.click('::-p-text(Also detect sustained strong motion)');
+  await page.type('[aria-label="Severe from intensity"]', '6');
+  await press(page, 'Save as version 2');
+  await says(page, 'Save as version 3');
+  await browser.load(page, '/rules/earthquake');
+  await type(page, 'Required stations', '3');
+  await press(page, 'Save as version 3');
+  await says(page, 'Save as version 4');
+  await browser.load(page, '/rules/earthquake');
+  const saved = JSON.parse(String(await page.evaluate(`document.querySelector('textarea').value`))) as Record<
+    string,
+    unknown
+  >;
+  assert.deepEqual(
+    [saved['k'], saved['adaptive'], saved['strong_motion'], saved['intensity_levels']],
+    [3, true, { intensity: 3 }, [{ severity: 'Severe', intensity: 6 }]],
+  );
+});

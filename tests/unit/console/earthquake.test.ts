@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readLayers } from '../../../console/build/world-files.ts';
+import { BADGE_RADIUS, placeBadges } from '../../../console/map/badges.ts';
+import { earthquakeBounds } from '../../../console/map/bounds.ts';
+import { intensityAreas } from '../../../console/map/intensity-rings.ts';
+import { edgeOf } from '../../../console/pages/coverage/coverage-shapes.ts';
+import { summaryOf, type Earthquake } from '../../../console/pieces/earthquake.ts';
+import { en } from '../../../console/texts/en.ts';
+import { es } from '../../../console/texts/es.ts';
+import { describeShaking } from '../../../control/places/alert-places.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
+
+const EPICENTRE = { lat: 16.22, lon: -98.01 };
+const OMETEPEC = { id: 'ometepec', name: 'Ometepec', position: { lat: 16.69, lon: -98.41 } };
+
+function earthquake(magnitude: number): Earthquake {
+  const origin = { ...EPICENTRE, depth_m: 16_000, time_us: 0 };
+  const wave = { at: new Date(0).toISOString(), depth_m: 16_000, error_m: 9000, fast_m_s: 6500, slow_m_s: 3700 };
+  return {
+    state: 'active',
+    wave: { ...wave, origin: { type: 'Point', coordinates: [EPICENTRE.lon, EPICENTRE.lat] } },
+    ...describeShaking({ origin, shaking: shakingOfMagnitude(EPICENTRE, magnitude) }, [OMETEPEC]),
+  };
+}
+const summary = (alert: Earthquake, atS: number, t = en, locale = 'en-GB'): string =>
+  summaryOf(alert, atS * 1000, t, locale, alert.places?.[0]).replaceAll('\u00a0', ' ');
+
+test('a place counts down, stays "now" while it may still shake, and only then is past', () => {
+  const alert = earthquake(6.8);
+  assert.match(summary(alert, 9), /^M6\.8 \(estimated\)\. (Light|Moderate) shaking expected in Ometepec in 10 s\.$/);
+  assert.match(summary(alert, 9, es, 'es'), /^M6,8 \(estimada\)\. Se espera una sacudida \w+ en Ometepec en 10 s\.$/);
+  for (const atS of [19, 45, 75]) assert.match(summary(alert, atS), /expected in Ometepec now\.$/);
+  assert.match(summary(alert, 120), /was expected in Ometepec\.$/);
+});
+
+test('nothing is claimed for an alert without an estimate, or for a false alarm', () => {
+  const { state, wave } = earthquake(7);
+  assert.equal(summaryOf({ state, wave }, 0, en, 'en-GB'), '');
+  assert.equal(summaryOf({ ...earthquake(7), state: 'cancelled' }, 0, en, 'en-GB'), '');
+  assert.deepEqual(intensityAreas(undefined), []);
+});
+
+test('an alert without an origin has an area around its sites and no countdown', () => {
+  const shaking = shakingOfSites([OMETEPEC.position, EPICENTRE], 4.2);
+  const alert: Earthquake = { state: 'active', wave: null, ...describeShaking({ shaking }, [OMETEPEC]) };
+  assert.equal(summary(alert, 5), 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');
+  const areas = intensityAreas(shaking).map(({ intensityClass, discs }) => `${intensityClass}: ${discs.length}`);
+  assert.deepEqual(areas, ['3: 2', '4: 2']);
+});
+
+test('the map does not move with every revision of the magnitude', () => {
+  const views = [6.8, 6.81, 6.82, 6.83, 6.84].map((magnitude) => String(earthquakeBounds(earthquake(magnitude))));
+  assert.ok(new Set(views).size <= 2);
+  assert.notEqual(String(earthquakeBounds(earthquake(5))), views[0]);
+});
+
+test('badges leave the epicentre and each other visible, and stay at their stations', () => {
+  const epicentre = { x: 0, y: 0 };
+  const crowded = [0, 1, 2, 3].map((index) => ({ x: index, y: 2 * index }));
+  const stations = [...crowded, { x: 200, y: 0 }];
+  const badges = placeBadges(stations, epicentre).map((spot) => spot ?? assert.fail('no room'));
+  const apart = (a: typeof epicentre, b = epicentre): number => Math.hypot(a.x - b.x, a.y - b.y);
+  for (const [index, badge] of badges.entries()) {
+    assert.ok(apart(badge, stations[index]) < 2.5 * BADGE_RADIUS);
+    for (const other of [epicentre, ...badges.slice(0, index)]) assert.ok(apart(badge, other) > 2 * BADGE_RADIUS);
+  }
+  assert.deepEqual(badges.at(-1), stations.at(-1));
+});
+
+test('the edge of coverage runs between covered and uncovered cells, not where the grid ends', () => {
+  const cells = [5, 12, null].map((s, lon) => ({ lon, lat: 0, s }));
+  assert.deepEqual(edgeOf({ cells, cell: [1, 1] }).flat(2), [1.5, -0.5, 1.5, 0.5]);
+});
+
+test('no coast or border of the world map jumps across the globe', async () => {
+  const { land, coast, border } = await readLayers();
+  for (const line of [...land.coordinates.flat(), ...coast.coordinates, ...border.coordinates]) {
+    const jump = line.find(
+      ([lon = 0, lat = 0], index) => lat > -90 && Math.abs(lon - (line[index - 1]?.[0] ?? lon)) > 180,
+    );
+    assert.equal(jump, undefined);
+  }
+});
