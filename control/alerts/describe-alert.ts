@@ -17,7 +17,9 @@ export async function describeAlerts(
 ): Promise<readonly Alert[]> {
   const ids = alerts.flatMap(({ subject, evidence }) => [subject, ...evidence.readings.map(({ device }) => device)]);
   const seen = alerts.length === 0 ? new Map() : await loadSeenDevices(database, actor, ids);
-  const named = alerts.some(({ evidence }) => evidence.shaking) ? await listNamedPlaces(database, actor) : [];
+  const named = alerts.some(({ evidence }) => evidence.shaking ?? evidence.origin)
+    ? await listNamedPlaces(database, actor)
+    : [];
   return alerts.map((alert) => describeAlert(alert, seen, named));
 }
 

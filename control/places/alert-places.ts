@@ -37,9 +37,13 @@ export function describeShaking(evidence: ShakingEvidence, named: readonly Place
  * The place in an alert's title, and its distance from the alert's current position. An earthquake keeps its place while
  * the epicentre is revised.
  */
-export function describeNear({ shaking }: ShakingEvidence, position: Position, named: readonly Place[]): Alert['near'] {
-  const place =
-    shaking === undefined ? findNearestTown(position) : findTitlePlace(titlePosition(shaking) ?? position, named);
+export function describeNear(
+  { origin, shaking }: ShakingEvidence,
+  position: Position,
+  named: readonly Place[],
+): Alert['near'] {
+  const isLocatedEvent = origin !== undefined || shaking !== undefined;
+  const place = findTitlePlace((shaking && titlePosition(shaking)) ?? position, isLocatedEvent ? named : []);
   return place === undefined ? null : { name: place.name, distance_m: Math.round(distanceM(position, place.position)) };
 }
 

@@ -26,7 +26,7 @@ export const shakingSchema = z.object({
   /** Covers `source` and `sites` of this and every earlier version: it never shrinks. */
   warned: z.array(footprintSchema),
   s_wave_m_s: z.number(),
-  /** Coarsened position of the first version. Titles name the place near it, so that they do not change. */
+  /** Centre of the first estimate. Titles name the place near it, so that they do not change. */
   anchor: z.object({ lat: z.number(), lon: z.number() }).optional(),
   /** Zones that `warned` reaches with intensity III or more, and the highest intensity in each. They grant no rights. */
   warned_zones: z.array(z.object({ zone: z.string(), intensity: z.number() })).optional(),

@@ -38,7 +38,10 @@ export function estimateShaking({ source, measured, sWaveMS }: ShakingInput, bef
   const magnitude = source && Math.round(source.magnitude * 10) / 10;
   const footprint = source && { ...coarsenEpicentre(source.position), rings: ringsOfMagnitude(magnitude ?? 0) };
   const estimate = { ...(footprint && { magnitude, source: footprint }), sites: siteFootprints(measured, footprint) };
-  return { ...estimate, warned: extendWarned(before?.warned ?? [], expectedFootprints(estimate)), s_wave_m_s: sWaveMS };
+  const [first] = expectedFootprints(estimate);
+  const anchor = before?.anchor ?? (first && { lat: first.lat, lon: first.lon });
+  const warned = extendWarned(before?.warned ?? [], expectedFootprints(estimate));
+  return { ...estimate, warned, s_wave_m_s: sWaveMS, ...(anchor && { anchor }) };
 }
 
 /** The highest intensity that the footprints expect anywhere. */

@@ -1,3 +1,4 @@
+import { addPlace } from '../../control/places/change-places.ts';
 import { importZones } from '../../control/zones/import-zones.ts';
 import { parseManifest } from '../../cli/fleet/parse-manifest.ts';
 import { readRules } from '../../cli/rules-file.ts';
@@ -9,7 +10,7 @@ import { ADMIN, valueOf } from '../../tests/support/control.ts';
 import { deviceRegistration } from '../../tests/support/registrations.ts';
 import { Registry } from '../../tests/support/registry.ts';
 
-const RULES = 'deploy/rules/earthquake-sparse.json';
+const RULES = 'deploy/rules/earthquake.json';
 
 /** Where OpenEEW has its devices, by the id that they have in a replay. */
 const NAMES: Readonly<Record<string, string>> = {
@@ -32,6 +33,11 @@ const NAMES: Readonly<Record<string, string>> = {
 const SILENT = [
   { id: 'openeew-004', name: 'Pinotepa Nacional', lat: 16.35, lon: -98.05 },
   { id: 'openeew-016', name: 'Río Grande', lat: 16.01, lon: -97.45 },
+] as const;
+
+const PLACES = [
+  { name: 'Mexico City', lat: 19.433, lon: -99.133 },
+  { name: 'Acapulco', lat: 16.853, lon: -99.823 },
 ] as const;
 
 /** West, south, east, north. */
@@ -67,6 +73,7 @@ export async function registerNetwork(
   try {
     const registry = new Registry(database);
     valueOf(await importZones({ database }, ADMIN, drawZones()));
+    for (const place of PLACES) valueOf(await addPlace({ database }, ADMIN, place));
     const recorded = parseManifest(manifest).map((device) => ({ ...device, status: 'Actual' as const }));
     const isRecorded = (id: string): boolean => recorded.some((device) => device.id === id);
     const silent = SILENT.filter(({ id }) => !isRecorded(id));

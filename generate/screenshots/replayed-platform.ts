@@ -40,6 +40,7 @@ export async function replayOnPlatform(
       ...plainEnvironment(process.env),
       ...(await findPlatformPorts()),
       TELLTALE_DEV_DIR: folder,
+      TELLTALE_API_PUBLIC_PAGE: 'true',
       DATABASE_URL: await createBenchDatabase(cluster, 'screenshots'),
     };
     const program = { command: process.execPath, env };

@@ -6,10 +6,11 @@ import { says, untilLoaded, wear, type ConsoleBrowser } from '../../tests/suppor
 const LOOKS = [
   { name: 'light', theme: 'light', width: 1440, height: 900 },
   { name: 'dark', theme: 'dark', width: 1440, height: 900 },
-  { name: 'phone', theme: 'light', width: 360, height: 740 },
+  { name: 'phone', theme: 'light', width: 390, height: 844 },
+  { name: 'phone-dark', theme: 'dark', width: 390, height: 844 },
 ] as const;
 /** Of places, on the first page: the wave has passed some and is on its way to others. */
-const WAVE_PASSES_MS = 12_000;
+const WAVE_PASSES_MS = 20_000;
 
 /** Each page in each look, as `<page>-<look>.png`, while an earthquake is new. */
 export async function takePictures(browser: ConsoleBrowser, page: Page, folder: string): Promise<void> {
@@ -23,13 +24,17 @@ export async function takePictures(browser: ConsoleBrowser, page: Page, folder: 
   const alert = String(await page.evaluate(`document.querySelector('.alarm h2 a').pathname`));
   const device = '/devices/openeew-006';
   for (const [name, path] of [
+    ['public', '/public'],
+    ['coverage', '/devices/blind-spots'],
+    ['places', '/settings/places'],
+    ['rule', '/rules/earthquake'],
     ['devices', '/devices'],
     ['device', device],
     ['alerts', '/alerts'],
     ['statistics', '/statistics?length=day'],
     ['alert', alert],
   ] as const) {
-    await browser.go(page, path);
+    await browser.load(page, path);
     // What was measured is kept a while after it.
     if (name === 'alert') await page.waitForSelector('.votes li svg path.trace');
     await take(page, name, folder);

@@ -43,6 +43,8 @@ export interface Shaking {
   /** Covers this and every earlier version: it never shrinks. */
   readonly warned: readonly Footprint[];
   readonly s_wave_m_s: number;
+  /** Centre of the first estimate. It is the same in every version, so a title made from it does not change. */
+  readonly anchor?: { readonly lat: number; readonly lon: number };
   /** Zones in which intensity III or more is expected. */
   readonly warned_zones?: readonly { readonly zone: string; readonly intensity: number }[] | undefined;
 }

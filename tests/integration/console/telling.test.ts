@@ -22,6 +22,7 @@ import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 
 const OMETEPEC = { lat: 16.69, lon: -98.41 };
 const TIJUANA = { lat: 32.51, lon: -117.04 };
@@ -138,6 +139,7 @@ async function shake(device: string, { lat, lon }: typeof OMETEPEC, subject: str
     },
     evidence: {
       ...{ rule_version: 1, origin: { lat, lon, depth_m: 20_000, time_us: timeUs, error_m: 1000 } },
+      shaking: shakingOfMagnitude({ lat, lon }, 5),
       readings: [{ device, metric: 'x', time_us: timeUs, value: 4 }],
     },
   });

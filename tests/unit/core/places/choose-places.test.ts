@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeNear, findWarnedPlaces } from '../../../../control/places/alert-places.ts';
+import type { Shaking } from '../../../../core/seismology/shaking.ts';
+import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
 
 const place = (name: string, lat: number, lon: number) => ({ id: name, name, position: { lat, lon } });
@@ -45,8 +47,11 @@ test('the title prefers a named place and does not follow a revised epicentre', 
     { lat: 42.76, lon: 12.95 },
     { lat: 42.83, lon: 13.4 },
   ];
-  const before = shakingOfMagnitude(first, 6);
-  const after = shakingOfMagnitude(revised, 6.4, before);
+  const estimate = (position: typeof first, magnitude: number, earlier?: Shaking) =>
+    estimateShaking({ source: { position, magnitude }, measured: [], sWaveMS: 3700 }, earlier);
+  // The larger estimate replaces the first one in `warned`.
+  const before = estimate(first, 5);
+  const after = estimate(revised, 7.5, before);
   assert.equal(describeNear({ shaking: before }, first, [])?.name, 'Spoleto');
   assert.equal(describeNear({ shaking: after }, revised, [])?.name, 'Spoleto');
   assert.equal(describeNear({ shaking: after }, revised, [NORCIA])?.name, 'Norcia');
