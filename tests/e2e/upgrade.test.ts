@@ -8,6 +8,7 @@ import type { Release } from '../support/compat/fixtures.ts';
 import { migrateWith, replaceWorker, restartWith, startLoad } from '../support/compat/rolling-upgrade.ts';
 import { Town } from '../support/compat/town.ts';
 import { runTelltale } from '../support/command-line.ts';
+import { ShippedRulesTown } from '../support/compat/shipped-rules-town.ts';
 import { buildCommit, hasCommit } from '../support/earlier-build.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { THIS_BUILD } from '../support/process.ts';
@@ -97,11 +98,16 @@ test(
 
     // The released API writes to the migrated tables, while workers and notifiers of both versions run.
     await using during = new Town('during', admin, ingestPort);
+    const shipped = new ShippedRulesTown(platform, admin);
     await switchDataPlane(platform, THIS_BUILD, released, async () => {
       await using _releasedNotifier = platform.service('notifier');
       await platform.start('notifier', THIS_BUILD);
       await during.create(20);
       await during.raiseEarthquake();
+      await shipped.applyRules();
+      await shipped.changeRule('Edited while mixed');
+      await shipped.assertWarns(released, 'Edited while mixed');
+      await shipped.assertRuleIsWhole('Edited while mixed');
     });
     await restartWith(platform, THIS_BUILD, 'api');
     for (const town of [before, during]) {
@@ -112,20 +118,29 @@ test(
     await after.create(30);
     await after.raiseEarthquake();
     const active = (await released.client.active()).alerts.filter(({ rule_kind: kind }) => kind === 'quorum');
-    assert.deepEqual(active.map(({ rule }) => rule).sort(), ['after', 'before', 'during']);
+    assert.deepEqual(
+      active
+        .map(({ rule }) => rule)
+        .filter((rule) => rule !== 'shipped')
+        .sort(),
+      ['after', 'before', 'during'],
+    );
 
     await switchDataPlane(platform, release.tree, released);
     const towns = [before, during, after];
+    await shipped.assertWarns(released, 'Edited while mixed');
     await after.network.send('after-rollback', [1]);
     await assertReadingsStoredOnce(
       platform,
       fleet,
-      towns.flatMap(({ network }) => network.acknowledged),
+      [...towns.map(({ network }) => network), ...shipped.networks].flatMap(({ acknowledged }) => acknowledged),
     );
     for (const service of CONTROL_PLANE) await restartWith(platform, release.tree, service);
     await platform.start('jobs', release.tree);
     for (const town of towns) await town.assertIntact();
     await after.assertPendingAreDelivered(databaseUrl);
+    await shipped.changeRule('Edited after the rollback');
+    await shipped.assertRuleIsWhole('Edited after the rollback');
     await runReleasedCommand(platform, ['audit', 'verify']);
     await assertHistoryIsComplete(platform.stores, [released, current]);
   },

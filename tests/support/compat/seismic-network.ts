@@ -10,7 +10,7 @@ const STATIONS = 8;
 const RADIUS_DEGREES = 0.1;
 /** 8 Hz, so that sample times are exact in binary. */
 const STEP_S = 0.125;
-const QUIET_SAMPLES = 120;
+const QUIET_S = 15;
 const SHAKING_SAMPLES = 8;
 
 /** Stations in a ring around an epicentre, for the rules in tests/fixtures/38b2dba/files/earthquake.json. */
@@ -23,14 +23,14 @@ export class SeismicNetwork {
     this.#ingestPort = ingestPort;
   }
 
-  async register(api: ApiClient, name: string, longitude: number): Promise<void> {
+  async register(api: ApiClient, name: string, longitude: number, tag = name): Promise<void> {
     for (let index = 0; index < STATIONS; index += 1) {
       const device = new SignedDevice(`${name}-${index}`);
       const angle = (2 * Math.PI * index) / STATIONS;
       const coordinates = [longitude + RADIUS_DEGREES * Math.cos(angle), RADIUS_DEGREES * Math.sin(angle)];
       const { api_key: apiKey } = await api.call<{ api_key: string }>('POST', '/devices', {
         id: device.id,
-        tags: [name],
+        tags: [tag],
         position: { type: 'Point', coordinates },
         public_key: Buffer.from(device.key().publicKey).toString('base64url'),
       });
@@ -39,24 +39,29 @@ export class SeismicNetwork {
   }
 
   /** Sends enough background for the STA/LTA window, then a second of strong motion. */
-  shake(): Promise<void> {
-    const sample = (index: number): number => (index < QUIET_SAMPLES ? 0.001 : 0.2) * (index % 4 < 2 ? 1 : -1);
+  shake(metrics = ['ground'], quietS = QUIET_S): Promise<void> {
+    const quietSamples = quietS / STEP_S;
+    const sample = (index: number): number => (index < quietSamples ? 0.001 : 0.2) * (index % 4 < 2 ? 1 : -1);
     return this.send(
-      'ground',
-      Array.from({ length: QUIET_SAMPLES + SHAKING_SAMPLES }, (_, index) => sample(index)),
+      metrics,
+      Array.from({ length: quietSamples + SHAKING_SAMPLES }, (_, index) => sample(index)),
     );
   }
 
   /** Every station sends these samples, ending now, and retries as a device does until they are accepted. */
-  async send(metric: string, values: readonly number[]): Promise<void> {
+  async send(metrics: string | readonly string[], values: readonly number[]): Promise<void> {
     const startS = Math.floor(Date.now() / 1000) - values.length * STEP_S;
-    const records = values.map((v, index) => ({ n: metric, u: 'm/s2', t: startS + index * STEP_S, v }));
+    const records = values.flatMap((v, index) =>
+      [metrics].flat().map((n) => ({ n, u: 'm/s2', t: startS + index * STEP_S, v })),
+    );
     const sent = this.#stations.map(async ({ device, apiKey }) => {
       await eventually(async () => {
         const reply = await send(this.#ingestPort, device.request({ apiKey, body: JSON.stringify(records) }));
         assert.equal(reply.status, 202, reply.body);
       });
-      this.acknowledged.push(...records.map(({ t, v }) => ({ device: device.id, metric, timeUs: t * 1e6, value: v })));
+      this.acknowledged.push(
+        ...records.map(({ n, t, v }) => ({ device: device.id, metric: n, timeUs: t * 1e6, value: v })),
+      );
     });
     await Promise.all(sent);
   }
