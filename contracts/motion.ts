@@ -6,13 +6,13 @@ import type { MonitorState } from '../core/seismology/motion-monitor.ts';
 const peakFields = { acceleration: z.number(), velocity: z.number(), displacement: z.number() };
 export const peaksSchema = z.object(peakFields);
 
+const arrivalSchema = z.object({ onsetUs: z.int(), isSharp: z.boolean(), peak: peaksSchema, background: peaksSchema });
+
 const arrivalFields = {
-  onsetUs: z.int(),
-  isSharp: z.boolean(),
+  ...arrivalSchema.shape,
+  whole: arrivalSchema,
   isPick: z.boolean(),
   recent: peaksSchema,
-  peak: peaksSchema,
-  background: peaksSchema,
   strong: z.object({ sinceUs: z.int(), intensity: z.number(), hasGrown: z.boolean() }).optional(),
   fault: z.enum(['knock', 'tilt']).optional(),
 };
@@ -41,9 +41,7 @@ export const monitorSchema = z.object({
       current: z.object({ ...peakFields, energy: n, logEnergy: n, shift: n, frames: n }),
       seconds: z.array(z.object({ ...peakFields, energy: n, continuity: n })),
       noise: z.object({ ...peakFields, energy: n }).optional(),
-      burst: z
-        .object({ ...arrivalFields, startedUs: n, firstVelocity: n, reportedUs: n, isOver: z.boolean() })
-        .optional(),
+      burst: z.object({ ...arrivalFields, firstVelocity: n, reportedUs: n, isOver: z.boolean() }).optional(),
     })
     .optional(),
 }) satisfies z.ZodType<MonitorState>;

@@ -25,6 +25,7 @@ const triggerSchema = z.object({
   unit: z.string().optional(),
   isChange: z.literal(true).optional(),
   codaOf: z.string().optional(),
+  isInCoda: z.literal(true).optional(),
   isEmergent: z.literal(true).optional(),
 });
 

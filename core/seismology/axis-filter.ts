@@ -51,9 +51,9 @@ const MAX_OVERLAP_US = 200_000;
 const CLOCK_STEP_US = 10e6;
 const SETTLE_US = 3e6;
 const OFFSET_WINDOW_FRAMES = 300;
-/** A spike is this many mean steps high, and the next sample is back within this part of it. */
-const SPIKE_STEPS = 8;
-const SPIKE_RETURN = 0.25;
+/** In mean steps: the height of a spike, and how near the next sample is back. Removing a real sample would add a false velocity. */
+const SPIKE_STEPS = 30;
+const SPIKE_RETURN_STEPS = 4;
 
 /** @param values the first samples, m/s² */
 export function startAxis(timeUs: number, values: Float64Array): AxisState {
@@ -115,7 +115,8 @@ function followPeriod(axis: AxisState, elapsedS: number): void {
 /** Returns the sample before `next`, or the one before that in place of a spike. */
 function despike(axis: AxisState, next: number): number {
   const step = Math.abs(axis.held - axis.accepted);
-  const isSpike = step > SPIKE_STEPS * axis.meanStep && Math.abs(next - axis.accepted) < SPIKE_RETURN * step;
+  const isSpike =
+    step > SPIKE_STEPS * axis.meanStep && Math.abs(next - axis.accepted) < SPIKE_RETURN_STEPS * axis.meanStep;
   if (!isSpike) {
     axis.meanStep += (step - axis.meanStep) / 16;
     axis.accepted = axis.held;

@@ -16,9 +16,11 @@ const MAX_MAGNITUDE = 8.5;
 const SEARCH_STEP = 0.25;
 /** The S-wave equation takes over within this time. */
 const S_TRANSITION_S = 2;
-const MIN_SIGNAL_TO_NOISE = 2;
+export const MIN_SIGNAL_TO_NOISE = 2;
 /** Typical ratio of the peak accelerations of the S and the P wave. */
 const S_OVER_P_ACCELERATION = 3;
+/** How far the magnitude by acceleration may fall short. */
+const ACCELERATION_SHORTFALL = 0.5;
 /** Farther stations are used only when fewer than three are nearer. */
 const MAX_DISTANCE_M = 200_000;
 const MIN_STATIONS = 3;
@@ -57,10 +59,11 @@ export function stationMagnitude({ distanceM, peak, background, afterSS }: Stati
     return p ** (1 - sShare) * (sShare > 0 ? sWaveDisplacementM(magnitude, distanceM) ** sShare : 1);
   });
   if (peak.displacement > MIN_SIGNAL_TO_NOISE * background.displacement) return byDisplacement;
-  // Displacement hidden in sensor noise or in an earlier coda is only an upper bound.
+  // Displacement hidden in noise or in an earlier coda is an upper bound. Acceleration saturates, and is a lower one.
   const acceleration = peak.acceleration * S_OVER_P_ACCELERATION ** (1 - sShare);
   const byAcceleration = smallestMagnitude(acceleration, (magnitude) => peakAccelerationMS2(magnitude, distanceM));
-  return peak.displacement === 0 ? byAcceleration : Math.min(byDisplacement, byAcceleration);
+  if (peak.displacement === 0) return byAcceleration;
+  return Math.min(byDisplacement, byAcceleration + ACCELERATION_SHORTFALL);
 }
 
 /** Near the source the curves flatten or turn at large magnitudes, so the first crossing is taken. */

@@ -10,6 +10,7 @@ import {
   largestPeaks,
   noPeaks,
   raisePeaks,
+  type Arrival,
   type MotionReport,
   type MotionSecond,
   type Peaks,
@@ -43,16 +44,12 @@ export interface TrackerState {
   burst?: Burst | undefined;
 }
 
-interface Burst {
-  startedUs: number;
+interface Burst extends Arrival {
+  whole: Arrival;
   /** Peak velocity in its first seconds. */
   firstVelocity: number;
-  onsetUs: number;
-  isSharp: boolean;
   isPick: boolean;
   recent: Peaks;
-  peak: Peaks;
-  background: Peaks;
   reportedUs: number;
   strong?: StrongMotion | undefined;
   fault?: MotionReport['fault'];
@@ -125,7 +122,8 @@ export function trackFrame(state: TrackerState, frame: Frame, settings: PickerSe
   if (state.burst !== undefined) {
     raisePeaks(state.burst.recent, peaks);
     raisePeaks(state.burst.peak, peaks);
-    if (timeUs - state.burst.startedUs < FIRST_MOTION_US) state.burst.firstVelocity = state.burst.peak.velocity;
+    raisePeaks(state.burst.whole.peak, peaks);
+    if (timeUs - state.burst.whole.onsetUs < FIRST_MOTION_US) state.burst.firstVelocity = state.burst.peak.velocity;
   }
 }
 
@@ -133,18 +131,30 @@ export function trackFrame(state: TrackerState, frame: Frame, settings: PickerSe
 export function noteTrigger(state: TrackerState, onsetUs: number): void {
   const { burst } = state;
   const isSameArrival = burst !== undefined && !burst.isOver && onsetUs - burst.onsetUs < PICK_HOLD_OFF_US;
-  Object.assign(isSameArrival ? burst : beginArrival(state, onsetUs), { isSharp: true, isPick: false });
+  if (isSameArrival && burst.isSharp) burst.isPick = false;
+  else beginArrival(state, onsetUs, true);
 }
 
 /** Undefined while the station is quiet or no report is due. */
 export function takeReport(state: TrackerState, isForced: boolean): MotionReport | undefined {
   const { burst, untilUs } = state;
   if (burst === undefined) return undefined;
-  const { onsetUs, isSharp, isPick, recent, peak, background, strong, fault, isOver } = burst;
+  const { onsetUs, isSharp, isPick, recent, peak, background, whole, strong, fault, isOver } = burst;
   const intervalUs = untilUs - onsetUs < FIRST_MOTION_US ? EARLY_REPORT_US : REPORT_US;
   if (!isForced && !isPick && !isOver && untilUs - burst.reportedUs < intervalUs) return undefined;
   state.burst = isOver ? undefined : { ...burst, isPick: false, recent: noPeaks(), reportedUs: untilUs };
-  return { untilUs, onsetUs, isSharp, isPick, recent, peak: { ...peak }, background, strong, fault };
+  return {
+    untilUs,
+    onsetUs,
+    isSharp,
+    isPick,
+    recent,
+    peak: { ...peak },
+    background,
+    whole: { ...whole, peak: { ...whole.peak } },
+    strong,
+    fault,
+  };
 }
 
 function pick(state: TrackerState, timeUs: number, { noiseFloor, warmUpS, canPick }: PickerSettings): void {
@@ -157,23 +167,20 @@ function pick(state: TrackerState, timeUs: number, { noiseFloor, warmUpS, canPic
   if (ratio < PICK_RATIO || state.riseUs === undefined) return;
   if (burst?.isSharp === true && state.riseUs - burst.onsetUs < PICK_HOLD_OFF_US) return;
   const isRuleBlind = burst?.isSharp === true || timeUs - state.startedUs < warmUpS * SECOND_US;
-  Object.assign(beginArrival(state, state.riseUs), {
-    isSharp: true,
-    isPick: canPick && isRuleBlind && !isTilted(state),
-  });
+  beginArrival(state, state.riseUs, true).isPick = canPick && isRuleBlind && !isTilted(state);
 }
 
-function beginArrival(state: TrackerState, onsetUs: number): Burst {
+function beginArrival(state: TrackerState, onsetUs: number, isSharp: boolean): Burst {
   const before = state.burst?.isOver === false ? state.burst : undefined;
+  const background = largestPeaks(state.seconds.slice(0, KEPT_SECONDS - 1));
+  const arrival = (): Arrival => ({ onsetUs, isSharp, peak: largestPeaks([state.current]), background });
+  const isFirst = before === undefined || (!before.whole.isSharp && onsetUs - before.whole.onsetUs < PICK_HOLD_OFF_US);
   state.burst = {
-    startedUs: before?.startedUs ?? onsetUs,
+    ...arrival(),
+    whole: isFirst ? arrival() : before.whole,
     firstVelocity: before?.firstVelocity ?? 0,
-    onsetUs,
-    isSharp: false,
     isPick: false,
     recent: before?.recent ?? noPeaks(),
-    peak: largestPeaks([state.current]),
-    background: largestPeaks(state.seconds.slice(0, KEPT_SECONDS - 1)),
     reportedUs: 0,
     strong: before?.strong,
     fault: isTilted(state) ? 'tilt' : undefined,
@@ -204,7 +211,7 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
     choose(energy, previous.energy) / Math.max(noise.energy, noiseFloor ** 2);
   const intensity = isTilted(state) ? undefined : sustainedIntensity(state.seconds, noise);
   if (state.burst === undefined && intensity === undefined && overNoise(Math.min) < BURST_RATIO) return;
-  const burst = state.burst ?? beginArrival(state, state.untilUs - FIRST_MOTION_US);
+  const burst = state.burst ?? beginArrival(state, state.untilUs - FIRST_MOTION_US, false);
   const sinceOnsetUs = state.untilUs - burst.onsetUs;
   burst.strong =
     intensity === undefined

@@ -22,21 +22,26 @@ export interface StrongMotion {
   hasGrown: boolean;
 }
 
-/** What a station reports about once a second while it moves. Times are Unix microseconds by its clock. */
-export interface MotionReport {
-  readonly untilUs: number;
-  /** Of the latest arrival. */
-  readonly onsetUs: number;
+/** Motion from an onset until now. */
+export interface Arrival {
+  /** Unix microseconds. */
+  onsetUs: number;
   /** The onset is abrupt enough to be timed. Otherwise it is when the motion emerged from the noise. */
-  readonly isSharp: boolean;
+  isSharp: boolean;
+  peak: Peaks;
+  /** In the seconds before the onset: noise, or the coda of an earlier arrival. */
+  background: Peaks;
+}
+
+/** What a station reports about once a second while it moves: its latest arrival, and more. Times are by its clock. */
+export interface MotionReport extends Readonly<Arrival> {
+  readonly untilUs: number;
   /** The onset is new and sharp, and came while the trigger rule could not fire: it is a trigger of its own. */
   readonly isPick: boolean;
   /** Since the previous report. */
   readonly recent: Peaks;
-  /** Since the onset. */
-  readonly peak: Peaks;
-  /** In the seconds before the onset: noise, or the coda of an earlier arrival. */
-  readonly background: Peaks;
+  /** The whole stretch of motion, of which the latest arrival is the last part. */
+  readonly whole: Arrival;
   readonly strong?: StrongMotion | undefined;
   /** The motion since the onset was not the ground's: the sensor was knocked or has tilted. */
   readonly fault?: 'knock' | 'tilt' | undefined;

@@ -70,7 +70,7 @@ function takeVote(
 ): Association {
   // Nothing is raised for the past, as after an hour without an associator.
   const isPast = nowUs - trigger.onsetUs > longestWindowS(rule) * 1e6;
-  if (isPast || isKnown(rule, before, trigger)) return { state: before, transitions: [] };
+  if (isPast || isKnown(network, before, trigger)) return { state: before, transitions: [] };
   const isExcused = isEarthquakeRule(rule) && expectsAftershocks(before, trigger.position);
   const falseTriggers = isExcused
     ? before.falseTriggers
@@ -144,9 +144,9 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
   return { state: isSame ? before : state, transitions };
 }
 
-function isKnown(rule: QuorumRule, { open, events }: QuorumState, { device, onsetUs }: Trigger): boolean {
+function isKnown(network: Network, { open, events }: QuorumState, { device, onsetUs }: Trigger): boolean {
   // The rule and the motion monitor may each pick the same arrival.
-  const sameUs = isEarthquakeRule(rule) ? SAME_ARRIVAL_US : 0;
+  const sameUs = network.moving?.has(device) === true ? SAME_ARRIVAL_US : 0;
   const isIt = (known: Trigger): boolean => known.device === device && known.onsetUs >= onsetUs - sameUs;
   return open.some(isIt) || events.some(({ members }) => members.some(isIt));
 }

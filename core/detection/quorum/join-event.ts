@@ -45,7 +45,7 @@ export function join(rule: QuorumRule, before: QuorumState, network: Network): A
     const event = bestEvent(rule, before.events, trigger);
     if (event === undefined) return [trigger];
     const isCoda = isEarthquakeRule(rule) && !isPhaseOf(rule, event, trigger);
-    if (isCoda && trigger.codaOf !== undefined) return [trigger];
+    if (isCoda && (trigger.isInCoda === true || trigger.codaOf !== undefined)) return [trigger];
     joining.set(event, [...(joining.get(event) ?? []), trigger]);
     return isCoda ? [{ ...trigger, codaOf: event.subject }] : [];
   });

@@ -7,8 +7,11 @@
  */
 import type { Point, Wave } from './wave.ts';
 
-/** `first` and `later` are a station's first and second sharp onset; `emergent` is motion that rose slowly. */
-export type OnsetKind = 'first' | 'later' | 'emergent';
+/**
+ * `first` and `later` are a station's first and second sharp onset; `emergent` is motion that rose slowly; `coda` is an onset
+ * picked during earlier motion, which hides weak waves and has many onsets of its own.
+ */
+export type OnsetKind = 'first' | 'later' | 'emergent' | 'coda';
 
 export interface Cell extends Point {
   /** Of its side. */
@@ -38,6 +41,7 @@ interface Odds {
 const ODDS: Readonly<Record<OnsetKind, Odds>> = {
   first: { fast: 1, between: 0.15, slow: 0.15, stray: 0.002 },
   later: { fast: 0.1, between: 0.5, slow: 1, stray: 0.02 },
+  coda: { fast: 1, between: 0.1, slow: 1, stray: 0.03 },
   emergent: { fast: 0.3, between: 1, slow: 0.2, stray: 0.01 },
 };
 /** The onset of the slow wave is less sharp. */
@@ -114,6 +118,14 @@ export class OriginLikelihood {
   originTimeS(source: Point & { readonly depthM: number }): number {
     this.#place(source, source.depthM, 0);
     return this.#bestTime().timeS;
+  }
+
+  /** Of each arrival from the nearer of its two waves, seconds. */
+  residualsS(source: Point & { readonly depthM: number }): readonly number[] {
+    const originS = this.originTimeS(source);
+    return this.#onsets.map(({ timeS, fastS, slowS }) =>
+      Math.min(Math.abs(timeS - originS - fastS), Math.abs(timeS - originS - slowS)),
+    );
   }
 
   /** Fills the scratch fields of the onsets. */

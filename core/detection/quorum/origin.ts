@@ -8,7 +8,7 @@
 import { LocalPlane } from '../../geo/local-plane.ts';
 import { distanceM, type Position } from '../../geo/position.ts';
 import { OriginLikelihood, type Cell, type Fit, type OnsetKind } from './origin-likelihood.ts';
-import type { Wave } from './wave.ts';
+import type { Point, Wave } from './wave.ts';
 
 export interface Arrival {
   readonly position: Position;
@@ -50,6 +50,11 @@ const RESOLUTION = 0.4;
 const MOST_ARRIVALS = 12;
 const MOST_LATER_ARRIVALS = 8;
 const MOST_SILENCES = 24;
+/** From this many arrivals on, their scatter replaces the assumed error if it is smaller. */
+const ARRIVALS_TO_MEASURE_ERROR = 8;
+const MIN_ARRIVAL_ERROR_S = 0.25;
+/** Part of the distance to the nearest station, for an azimuthal gap of 270° or more; none up to 90°. */
+const EXTRAPOLATION_ERROR = 0.35;
 
 type FittedCell = Cell & Fit;
 
@@ -67,21 +72,44 @@ export function estimateOrigin(
     ...plane.toPoint(position),
     timeS: (timeUs - first.timeUs) / 1e6,
   });
-  const likelihood = new OriginLikelihood(
-    [
-      ...byTime.filter(({ kind }) => kind !== 'later').slice(0, MOST_ARRIVALS),
-      ...byTime.filter(({ kind }) => kind === 'later').slice(0, MOST_LATER_ARRIVALS),
-    ].map(({ position, timeUs, kind = 'first' }) => ({ ...relative(position, timeUs), kind })),
-    nearestTo(first.position, silences).map(({ position, heardUntilUs }) => relative(position, heardUntilUs)),
-    options,
+  const used = [
+    ...byTime.filter(({ kind }) => kind !== 'later').slice(0, MOST_ARRIVALS),
+    ...byTime.filter(({ kind }) => kind === 'later').slice(0, MOST_LATER_ARRIVALS),
+  ].map(({ position, timeUs, kind = 'first' }) => ({ ...relative(position, timeUs), kind }));
+  const silent = nearestTo(first.position, silences).map(({ position, heardUntilUs }) =>
+    relative(position, heardUntilUs),
   );
-  const mean = meanOf(sample(likelihood, options));
+  const solve = (arrivalErrorS: number) => {
+    const likelihood = new OriginLikelihood(used, silent, { ...options, arrivalErrorS });
+    return { likelihood, mean: meanOf(sample(likelihood, { ...options, arrivalErrorS })) };
+  };
+  const prior = solve(options.arrivalErrorS);
+  const measuredS =
+    used.length < ARRIVALS_TO_MEASURE_ERROR ? Infinity : errorOf(prior.likelihood.residualsS(prior.mean));
+  const { likelihood, mean } = measuredS < options.arrivalErrorS ? solve(measuredS) : prior;
   return {
     position: plane.toPosition(mean),
     timeUs: Math.round(first.timeUs + likelihood.originTimeS(mean) * 1e6),
     depthM: mean.depthM,
-    errorM: mean.errorM,
+    errorM: Math.hypot(mean.errorM, extrapolationErrorM(mean, used)),
   };
+}
+
+/** A robust standard deviation, enlarged for the four parameters that were fitted. */
+function errorOf(residualsS: readonly number[]): number {
+  const count = residualsS.length;
+  const medianS = residualsS.toSorted((a, b) => a - b)[count >> 1] ?? Infinity;
+  return Math.max(MIN_ARRIVAL_ERROR_S, 1.5 * medianS * Math.sqrt(count / (count - 4)));
+}
+
+/** With stations on one side only, an error in the wave speeds moves the origin without spoiling the fit. */
+function extrapolationErrorM(source: Point, stations: readonly Point[]): number {
+  const bearings = stations.map(({ x, y }) => Math.atan2(y - source.y, x - source.x)).sort((a, b) => a - b);
+  const gap = Math.max(
+    ...bearings.map((bearing, i) => (bearings[i + 1] ?? (bearings[0] ?? 0) + 2 * Math.PI) - bearing),
+  );
+  const nearestM = Math.min(...stations.map(({ x, y }) => Math.hypot(x - source.x, y - source.y)));
+  return EXTRAPOLATION_ERROR * nearestM * Math.min(1, Math.max(0, gap / Math.PI - 0.5));
 }
 
 function nearestTo(centre: Position, silences: readonly Silence[]): readonly Silence[] {

@@ -108,10 +108,10 @@ export function locate(
   const reachM = rule.within_m * REACH_FACTOR;
   return estimateOrigin(
     [
-      ...voters.map(({ position, onsetUs, isEmergent }): Arrival => ({
+      ...voters.map(({ position, onsetUs, isEmergent, isInCoda }): Arrival => ({
         position,
         timeUs: onsetUs,
-        kind: isEmergent ? 'emergent' : 'first',
+        kind: isEmergent ? 'emergent' : isInCoda ? 'coda' : 'first',
       })),
       ...later,
     ],

@@ -3,7 +3,7 @@ import { advance, associate } from './associate.ts';
 import { HeardIndex, type Heard } from './heard.ts';
 import { describe, type QuorumTransition } from './quorum-event.ts';
 import { EMPTY_QUORUM, type Association, type QuorumState } from './quorum-state.ts';
-import { triggerOfMotion } from './trigger-of.ts';
+import { triggerOfMotion, withCoda } from './trigger-of.ts';
 import type { MovingStation, Network, TriggerNews } from './trigger.ts';
 
 export interface QuorumDecision {
@@ -96,12 +96,13 @@ export class Quorums {
 
   /** Returns the news without its motion if that is too old to act on. */
   #noteMotion({ id }: QuorumRule, news: TriggerNews, nowUs: number): TriggerNews {
-    const { trigger, motion } = news;
+    const { motion } = news;
+    const trigger = withCoda(news.trigger, motion);
     if (motion === undefined) return news;
     if (nowUs - motion.untilUs > MOVING_FOR_US) return { ...news, motion: undefined };
     const moving = this.#moving.get(id) ?? new Map<string, MovingStation>();
     this.#moving.set(id, moving.set(trigger.device, { ...motion, trigger: triggerOfMotion(trigger, motion) }));
-    return news;
+    return { ...news, trigger };
   }
 
   #network(rule: QuorumRule, nowUs: number): Network {

@@ -4,7 +4,8 @@ import { ruptureDurationS } from '../../seismology/magnitude.ts';
 import { isInForce } from '../in-force.ts';
 import type { QuorumRule } from '../rule.ts';
 import { ADAPT_WITHIN_M, effectiveQuorum } from './adapt.ts';
-import { isMaskedBy, isSinceFirstWave, magnitudeOf } from './earthquake/wavefield.ts';
+import { isMaskedBy, isPassing, isSinceFirstWave, magnitudeOf } from './earthquake/wavefield.ts';
+import { onsetsOfOneSource } from './earthquake/onsets-in-coda.ts';
 import type { Origin } from './origin.ts';
 import { publishRaised } from './publish-event.ts';
 import { delaysS, heardBy, isOnTime, locate, toleranceS, type QuorumEvent } from './quorum-event.ts';
@@ -36,10 +37,14 @@ export function raise(
   const compatible = before.open.filter((trigger) => isCompatible(given, trigger, newest) && isUnexplained(trigger));
   if (compatible.length < given.k || !compatible.includes(newest)) return undefined;
   const rule = effectiveQuorum(given, newest.position, network.listeners(newest.position, ADAPT_WITHIN_M));
-  const needed = votesNeeded(rule, before.events, newest);
-  const around = inOrder(nearest(compatible, newest, needed + MORE_AROUND));
+  const isInCoda = isEarthquakeRule(rule) && isDisturbed(rule, before.events, newest);
+  const needed = isInCoda ? rule.k + 1 : votesNeeded(rule, before.events, newest);
+  const near = inOrder(nearest(compatible, newest, needed + MORE_AROUND));
+  const around = isInCoda ? onsetsOfOneSource(rule, near, newest) : near;
+  if (isInCoda && around.length < Math.ceil(rule.k * SECOND_NEEDS)) return undefined;
   const groups = rule.wave === undefined ? nearFirst(rule, around, needed) : ofOneWave(rule, around, needed, network);
-  const found = firstHeard(rule, groups, newest, network);
+  // A coda deafens stations, so their silence gets no extra weight in a dense network.
+  const found = firstHeard(isInCoda ? { ...rule, fraction: given.fraction } : rule, groups, newest, network);
   if (found === undefined) return undefined;
   const { origin, fraction } = found;
   const members = found.members.filter((member, at, all) => all.findIndex((m) => m.device === member.device) === at);
@@ -67,10 +72,21 @@ export function raise(
 
 /** Two at once are rarer than one, and what does not fit the first is often no second. */
 function votesNeeded(rule: QuorumRule, events: readonly QuorumEvent[], newest: Trigger): number {
-  const isAround = (event: QuorumEvent): boolean =>
-    distanceM(event.told.position, newest.position) <= 2 * rule.within_m &&
-    (!isEarthquakeRule(rule) || isSinceFirstWave(rule, event, newest.position, newest.onsetUs));
-  return events.some(isAround) ? Math.ceil(rule.k * SECOND_NEEDS) : rule.k;
+  const isAround = ({ told }: QuorumEvent): boolean => distanceM(told.position, newest.position) <= 2 * rule.within_m;
+  return !isEarthquakeRule(rule) && events.some(isAround) ? Math.ceil(rule.k * SECOND_NEEDS) : rule.k;
+}
+
+/** Whether the station is in the waves or the coda of an active earthquake. */
+function isDisturbed(
+  rule: QuorumRule,
+  events: readonly QuorumEvent[],
+  { position, onsetUs, isInCoda }: Trigger,
+): boolean {
+  return events.some(
+    (event) =>
+      isSinceFirstWave(rule, event, position, onsetUs) &&
+      (isInCoda === true || event.shaking === undefined || isPassing(rule, event, position, onsetUs)),
+  );
 }
 
 /** A large rupture sends out stronger waves for many seconds, which make stations trigger again. */

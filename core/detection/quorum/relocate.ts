@@ -1,6 +1,7 @@
 /** Estimates the origin of an event again as its stations report more onsets. */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rule.ts';
+import { isPhaseOf } from './earthquake/wavefield.ts';
 import type { Arrival, Origin } from './origin.ts';
 import { delaysS, isOnTime, locate, toleranceS, type QuorumEvent } from './quorum-event.ts';
 import { inOrder, votersAmong, type Network, type Trigger } from './trigger.ts';
@@ -33,10 +34,14 @@ export function relocate(rule: QuorumRule, event: QuorumEvent, network: Network)
 }
 
 /** The first onset of each station: its vote, or where it has none, the start of its motion. */
-function onsetsOf(rule: QuorumRule, { members, measurements = [], origin }: QuorumEvent): readonly Trigger[] {
+function onsetsOf(rule: QuorumRule, event: QuorumEvent): readonly Trigger[] {
+  const { members, measurements = [], origin } = event;
   const [first] = members;
   // What shakes on behind the wave says nothing about where it began.
-  const votes = members.filter((member) => origin === undefined || isWithinWave(rule, origin, member));
+  const votes = members.filter(
+    (member) =>
+      origin === undefined || (member.isInCoda ? isPhaseOf(rule, event, member) : isWithinWave(rule, origin, member)),
+  );
   const voters = new Set(votes.map(({ device }) => device));
   const others = measurements.flatMap(({ device, site, owner, position, onset }): Trigger[] => {
     if (first === undefined || onset === undefined || voters.has(device)) return [];

@@ -56,6 +56,12 @@ export function triggerOfMotion(voter: Omit<Trigger, 'onsetUs' | 'peak'>, { onse
   return { ...voter, onsetUs, peak: peak.acceleration, unit: 'm/s2', isChange: true };
 }
 
+/** Marks a trigger that came while its station was still moving from an earlier arrival. */
+export function withCoda(trigger: Trigger, motion: MotionReport | undefined): Trigger {
+  const isInCoda = motion !== undefined && motion.whole.isSharp && motion.whole.onsetUs < motion.onsetUs;
+  return isInCoda ? { ...trigger, isInCoda } : trigger;
+}
+
 function voterOf(id: string, rule: string, { device, site, owner, position, zones, status }: VotingDevice) {
   return { id, rule, device, site, owner, position, zones, status };
 }

@@ -25,6 +25,8 @@ export interface Trigger {
   readonly isChange?: true | undefined;
   /** Subject of an earthquake whose coda may have caused it. It stays open, because it may also be the next earthquake. */
   readonly codaOf?: string | undefined;
+  /** The station had been moving since an earlier sharp onset. */
+  readonly isInCoda?: true | undefined;
   /** It is no timed onset: the motion emerged from the noise at about that time. */
   readonly isEmergent?: true | undefined;
 }

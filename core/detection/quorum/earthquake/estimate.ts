@@ -2,7 +2,7 @@
 import { leastSerious } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { intensityClass, intensityOfMotion } from '../../../seismology/intensity.ts';
-import { estimateMagnitude } from '../../../seismology/magnitude.ts';
+import { estimateMagnitude, MIN_SIGNAL_TO_NOISE } from '../../../seismology/magnitude.ts';
 import type { Shaking } from '../../../seismology/shaking.ts';
 import { estimateShaking, farthestWarnedM, peakIntensity } from '../../../seismology/warned-area.ts';
 import type { QuorumRule } from '../../rule.ts';
@@ -17,7 +17,7 @@ const URGENT_GROWTH = 0.5;
 /** Undefined while nothing can be said. */
 export function estimate(rule: QuorumRule, event: QuorumEvent): Shaking | undefined {
   const { origin, shaking: before } = event;
-  const stations = trustedStations(rule, event);
+  const stations = trustedStations(rule, event).filter(hasSignal);
   const magnitude =
     origin &&
     estimateMagnitude(
@@ -36,10 +36,16 @@ export function estimate(rule: QuorumRule, event: QuorumEvent): Shaking | undefi
 }
 
 /** One for each site and owner. Exercise devices never influence an Actual alert. */
-export function trustedStations(rule: QuorumRule, event: QuorumEvent): readonly Measurement[] {
+function trustedStations(rule: QuorumRule, event: QuorumEvent): readonly Measurement[] {
   const status = statusOf(rule, event);
   const trusted = (event.measurements ?? []).filter((station) => leastSerious(station.status, status) === status);
   return votersAmong(trusted.sort((a, b) => (a.onset?.timeUs ?? a.untilUs) - (b.onset?.timeUs ?? b.untilUs)));
+}
+
+/** Motion that barely rose above the noise, or above an earlier coda, says nothing about this earthquake. */
+function hasSignal({ onset, peak, background, isStrong }: Measurement): boolean {
+  if (onset?.isSharp === true || peak.displacement > MIN_SIGNAL_TO_NOISE * background.displacement) return true;
+  return isStrong && onset !== undefined;
 }
 
 export function hasChanged(before: Shaking | undefined, after: Shaking | undefined): boolean {

@@ -4,7 +4,7 @@ import { largestPeaks } from '../../../seismology/motion.ts';
 import type { QuorumRule } from '../../rule.ts';
 import { centreOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
 import type { MovingStation } from '../trigger.ts';
-import { expectedAt, isPassing, isSinceFirstWave } from './wavefield.ts';
+import { expectedAt, isPassing, isPhaseOf, isSinceFirstWave } from './wavefield.ts';
 
 /** The nearest decide the magnitude; the limit bounds the state in a network of thousands. */
 const MAX_MEASUREMENTS = 100;
@@ -37,19 +37,24 @@ function measure(
   rule: QuorumRule,
   event: QuorumEvent,
   known: Measurement | undefined,
-  { trigger, isFixed, onsetUs, isSharp, untilUs, recent, peak, background, strong }: MovingStation,
+  station: MovingStation,
 ): Measurement {
+  const { trigger, isFixed, untilUs, recent, whole, strong } = station;
   const { device, site, owner, position, status } = trigger;
-  // The peak of a burst that began earlier is another event's.
-  const isOwnBurst = isSinceFirstWave(rule, event, position, onsetUs);
-  const hasOnset = isOwnBurst && (isSharp || peak.acceleration >= MIN_ONSET_GAIN * background.acceleration);
-  const onset = known?.onset ?? (hasOnset ? { timeUs: onsetUs, isSharp } : undefined);
-  const isLater = hasOnset && isSharp && onset !== undefined && onsetUs > onset.timeUs;
+  // A station that was already moving has an onset of this earthquake only if it fits one of its waves.
+  const isOwnWhole = isSinceFirstWave(rule, event, position, whole.onsetUs);
+  const isOwnLatest =
+    isOwnWhole || (isSinceFirstWave(rule, event, position, station.onsetUs) && isPhaseOf(rule, event, trigger));
+  const first = isOwnWhole ? whole : isOwnLatest ? station : undefined;
+  const hasOnset =
+    first !== undefined && (first.isSharp || first.peak.acceleration >= MIN_ONSET_GAIN * first.background.acceleration);
+  const onset = known?.onset ?? (hasOnset ? { timeUs: first.onsetUs, isSharp: first.isSharp } : undefined);
+  const isLater = isOwnLatest && station.isSharp && onset !== undefined && station.onsetUs > onset.timeUs;
   return {
     ...{ device, site, owner, position, status, isFixed, onset, untilUs },
-    laterOnsetUs: known?.laterOnsetUs ?? (isLater ? onsetUs : undefined),
-    peak: largestPeaks([isOwnBurst ? peak : recent, known?.peak ?? recent]),
-    background: known?.background ?? (isOwnBurst ? background : recent),
+    laterOnsetUs: known?.laterOnsetUs ?? (isLater ? station.onsetUs : undefined),
+    peak: largestPeaks([first?.peak ?? recent, known?.peak ?? recent]),
+    background: known?.background ?? first?.background ?? recent,
     isStrong: known?.isStrong === true || strong !== undefined,
   };
 }

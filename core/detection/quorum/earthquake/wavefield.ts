@@ -5,6 +5,7 @@ import { expectedIntensity } from '../../../seismology/intensity.ts';
 import { ruptureDurationS, shakingDurationS } from '../../../seismology/magnitude.ts';
 import type { QuorumRule } from '../../rule.ts';
 import { centreOf, delaysS, toleranceS, type QuorumEvent } from '../quorum-event.ts';
+import { CODA_TOLERANCE_S } from './onsets-in-coda.ts';
 import type { Trigger } from '../trigger.ts';
 
 /** Assumed until one is estimated. */
@@ -48,14 +49,20 @@ export function isPassing(rule: QuorumRule, event: QuorumEvent, position: Positi
 export function isPhaseOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
   if (event.origin === undefined) return true;
   const { fastS, slowS } = delaysS(rule, event.origin, trigger);
-  const lateS = lateToleranceS(rule, event);
-  return fastS <= lateS || (slowS >= -lateS && slowS <= lateS + Math.min(lateS, ruptureDurationS(magnitudeOf(event))));
+  const lateS = trigger.isInCoda ? 2 * CODA_TOLERANCE_S : lateToleranceS(rule, event);
+  return (
+    (fastS <= lateS && (fastS >= -lateS || !trigger.isInCoda)) ||
+    (slowS >= -lateS && slowS <= lateS + Math.min(lateS, ruptureDurationS(magnitudeOf(event))))
+  );
 }
 
 /** Whether the trigger came while the earthquake's waves were passing, and is no stronger than they may be. */
 export function isMaskedBy(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
   if (!isPassing(rule, event, trigger.position, trigger.onsetUs)) return false;
-  if (event.shaking?.magnitude === undefined) return true;
+  if (event.shaking?.magnitude === undefined || event.origin === undefined) return true;
+  // Once the S wave of the whole rupture has passed, a moving station only calms down.
+  const afterS = delaysS(rule, event.origin, trigger).slowS - ruptureDurationS(event.shaking.magnitude);
+  if (trigger.isInCoda === true && afterS > 0) return false;
   const expected = peakAccelerationMS2(event.shaking.magnitude, distanceM(centreOf(event), trigger.position));
   return trigger.peak <= SITE_AMPLIFICATION * expected;
 }
