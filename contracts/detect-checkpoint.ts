@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import { severitySchema } from '../core/alerts/alert.ts';
-import type { RuleState } from '../core/detection/evaluate.ts';
+import type { SavedState } from '../core/detection/kept-states.ts';
 import type { SenderClock } from '../core/detection/sender-clock.ts';
 import type { MonitorState } from '../core/seismology/motion-monitor.ts';
 import { monitorSchema } from './motion.ts';
+import { savedAdditionsSchema } from './late-checkpoint.ts';
 
 /**
  * Fields of a shard's detect hash: `position` is the last entry evaluated, `state:<rule>|<device>` a rule's state,
@@ -100,6 +101,7 @@ const stateSchemas = {
     burst: z.object({ onsetUs: z.int(), peak: z.number(), reported: z.number().optional() }).optional(),
   }),
 };
+const additionsSchema = savedAdditionsSchema(stateSchemas.threshold);
 /** States without a kind are from before there were others. */
 const kindSchema = z.object({ kind: z.string().default('threshold') });
 
@@ -107,7 +109,7 @@ export interface DetectCheckpoint {
   /** `0` before the first entry. */
   readonly position: string;
   /** By `<rule>|<device>`. */
-  readonly states: ReadonlyMap<string, RuleState>;
+  readonly states: ReadonlyMap<string, SavedState>;
   /** By device. */
   readonly clocks?: ReadonlyMap<string, SenderClock> | undefined;
   /** By `<rule>|<device>`. */
@@ -120,7 +122,7 @@ const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
 
 /** A state of a kind that a later version keeps is left out: which alerts are raised is known without it. */
 export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): DetectCheckpoint {
-  const states = new Map<string, RuleState>();
+  const states = new Map<string, SavedState>();
   const clocks = new Map<string, SenderClock>();
   const monitors = new Map<string, MonitorState>();
   const unreadable: string[] = [];
@@ -164,10 +166,11 @@ function parseMonitor(json: string): MonitorState | undefined {
   }
 }
 
-function parseState(json: string): RuleState | undefined {
+function parseState(json: string): SavedState | undefined {
   const input: unknown = JSON.parse(json);
   const { kind } = kindSchema.parse(input);
-  return isKnown(kind) ? stateSchemas[kind].parse({ ...Object(input), kind }) : undefined;
+  if (!isKnown(kind)) return undefined;
+  return { ...stateSchemas[kind].parse({ ...Object(input), kind }), ...additionsSchema.parse(input) };
 }
 
 function isKnown(kind: string): kind is keyof typeof stateSchemas {

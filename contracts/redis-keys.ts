@@ -66,6 +66,10 @@ export const redisKeys = {
   devices: 'tt:{registry}:devices',
   /** Hash: API key id to its record. */
   apiKeys: 'tt:{registry}:api-keys',
+  /** JSON pairs: device id and the reporting interval that an operator has set, in seconds. */
+  reportIntervals: 'tt:{registry}:report-intervals',
+  /** Hash: the last heartbeat of ingest, and its outages. See platform/redis/ingest-heartbeat.lua. */
+  ingestHeartbeat: 'tt:{registry}:ingest-heartbeat',
   /** Hash: rule id to its newest version. */
   rules: 'tt:{registry}:rules',
   /** Hash: rule id to the fields that release 38b2dba would reject. See contracts/rule-extensions.ts. */
@@ -97,6 +101,12 @@ export const redisKeys = {
   alertRecords: 'tt:{alerts}:records',
   /** Hash: lease to the highest fencing token that has spoken under it; nobody with a lower one may any more. */
   alertFence: 'tt:{alerts}:fence',
+  /** Stream of past alerts: see contracts/past-alert.ts. */
+  pastAlerts: 'tt:{alerts}:past',
+  /** Sorted set of their ids by when they were appended, Unix milliseconds. */
+  pastAlertIds: 'tt:{alerts}:past-ids',
+  /** The last entry of that stream that is in PostgreSQL. */
+  pastAlertsStored: 'tt:{alerts}:past-stored',
   /** The nonce of the last proof that detection has seen: see contracts/prover.ts. */
   proof: 'tt:{alerts}:proof',
 

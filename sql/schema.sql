@@ -182,6 +182,7 @@ CREATE TABLE public.alerts (
     cause_by text,
     cause_at timestamp with time zone,
     rule_extensions jsonb,
+    past boolean DEFAULT false NOT NULL,
     CONSTRAINT alerts_cause_check CHECK (((cause <> ''::text) AND (length(cause) <= 100))),
     CONSTRAINT alerts_evidence_check CHECK ((evidence = ANY (ARRAY['due'::text, 'begun'::text, 'kept'::text]))),
     CONSTRAINT alerts_state_check CHECK ((state = ANY (ARRAY['active'::text, 'cleared'::text, 'cancelled'::text]))),
@@ -464,9 +465,11 @@ CREATE TABLE public.devices (
     name text,
     retired_at timestamp with time zone,
     version integer DEFAULT 1 NOT NULL,
+    report_interval_s integer,
     CONSTRAINT devices_class_check CHECK ((class = ANY (ARRAY['fixed'::text, 'mobile'::text]))),
     CONSTRAINT devices_id_check CHECK ((id ~ '^[A-Za-z0-9][A-Za-z0-9:._-]{0,127}$'::text)),
     CONSTRAINT devices_name_check CHECK (((name <> ''::text) AND (length(name) <= 200))),
+    CONSTRAINT devices_report_interval_s_check CHECK ((report_interval_s > 0)),
     CONSTRAINT devices_retired_check CHECK (((retired_at IS NULL) OR disabled)),
     CONSTRAINT devices_status_check CHECK ((status = ANY (ARRAY['Actual'::text, 'Exercise'::text, 'Test'::text])))
 );

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../command.ts';
+import type { printHistory } from './alert-history.ts';
 import type { OutputOptions } from '../output/tell.ts';
 import type { acknowledgeAlert } from './operate-alerts.ts';
 import type { tailAlerts } from './tail-alerts.ts';
@@ -11,6 +12,17 @@ export function addAlertCommands(program: Command): void {
     description: 'list active alerts',
     examples: ['alerts list', 'alerts list --json'],
   }).action(async (options: OutputOptions) => (await import('./operate-alerts.ts')).printAlerts(options));
+  addCommand(alerts, {
+    usage: 'history',
+    description: 'list recent alerts, newest first; "past" marks those found in late readings',
+    examples: ['alerts history', 'alerts history --device dev-101 --json'],
+  })
+    .option('--device <device>', 'only alerts about this device')
+    .option('--rule <rule>', 'only alerts of this rule')
+    .option('--limit <number>', 'at most this many', '50')
+    .action(async (options: Parameters<typeof printHistory>[0]) =>
+      (await import('./alert-history.ts')).printHistory(options),
+    );
   addCommand(alerts, {
     usage: 'tail',
     description: 'print every change of an alert as it happens, until Ctrl-C; with --json one object a line',

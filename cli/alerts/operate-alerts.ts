@@ -74,7 +74,7 @@ function operatorOf({ by }: Pick<ActionOptions, 'by'>): Actor {
 }
 
 /** Of what is kept in the database, also when the alert is over. */
-async function withBothStores<T>(use: (stores: Stores) => Promise<Outcome<T>>): Promise<T> {
+export async function withBothStores<T>(use: (stores: Stores) => Promise<Outcome<T>>): Promise<T> {
   const redisUrl = await findRedis();
   return await withStores(async ({ database }) =>
     withRedis(redisUrl, async (redis) => takeOutcome(await use({ database, redis }))),

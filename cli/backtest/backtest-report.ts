@@ -19,10 +19,10 @@ function number(count: number, noun: string): string {
 
 function formatTransitions(transitions: readonly BacktestTransition[]): readonly string[] {
   const rows = transitions.map(
-    ({ at, decided_at: decidedAt, kind, severity, rule, rule_kind: ruleKind, subject, evidence }) => [
+    ({ at, decided_at: decidedAt, kind, severity, rule, rule_kind: ruleKind, subject, evidence, past }) => [
       at,
       `${((Date.parse(decidedAt) - Date.parse(at)) / 1000).toFixed(1)} s`,
-      kind,
+      past === true ? `${kind} (past)` : kind,
       severity,
       rule,
       subject,

@@ -59,7 +59,7 @@ export function addDeviceCommands(program: Command): void {
   }).action(async (options: OutputOptions) => (await import('./device-files.ts')).exportDeviceFile(options));
   addCommand(devices, {
     usage: 'show <device>',
-    description: 'show a device: position, keys, last readings, clock, and why it was refused',
+    description: 'show a device: position, keys, last readings, clock, sensor health, skipped readings and refusals',
     examples: ['devices show dev-101'],
   }).action(async (device: string, options: OutputOptions) =>
     (await import('./show-device.ts')).showDevice(device, options),
@@ -92,7 +92,7 @@ export function addDeviceCommands(program: Command): void {
     );
   addCommand(devices, {
     usage: 'describe <device>',
-    description: 'change the name, status or tags of a device',
+    description: 'change the name, status, tags or reporting interval of a device',
     examples: [
       'devices describe dev-101 --status Test --tag roof north',
       'devices describe dev-101 --name "Tűztorony, 3. emelet"',
@@ -102,6 +102,7 @@ export function addDeviceCommands(program: Command): void {
     .option('--status <status>', 'highest status of alerts about it: Actual, Exercise or Test')
     .option('--tag <tag...>', 'tags that rules can select; replaces all tags')
     .option('--no-tags', 'remove all tags')
+    .option('--report-interval <duration>', 'how often it reports, such as 30s, 15m or 1d; "auto" learns it')
     .action(async (device: string, options: Parameters<typeof describeDevice>[1]) =>
       (await import('./describe-device.ts')).describeDevice(device, options),
     );

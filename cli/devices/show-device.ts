@@ -1,30 +1,39 @@
+import { describeHealth, describeProblems } from '../../control/devices/describe-health.ts';
 import { findKnownDevice, type KnownDevice } from '../../control/devices/device-directory.ts';
 import { listDeviceRefusals, type DeviceRefusal } from '../../control/devices/device-refusals.ts';
+import { readSensorState } from '../../control/devices/sensor-health.ts';
+import { SensorMonitor } from '../../core/sensor-health/sensor-monitor.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../operator.ts';
 import { formatTable } from '../output/table.ts';
 import { tellResult, type OutputOptions } from '../output/tell.ts';
 import { withRedis, withStores, type Stores } from '../stores/with-stores.ts';
+import { formatHealth } from './format-health.ts';
 
 export async function showDevice(deviceId: string, options: OutputOptions): Promise<void> {
   await withStores(async (stores) => {
     const device = await findKnownDevice(stores, localOperator(), deviceId);
     if (!device.ok)
       throw new CommandFailure(`${device.error.detail}: "telltale devices list" has them`, { code: device.error.code });
-    const refusals = await loadRefusals(stores, deviceId);
-    tellResult(options, { ...device.value, refusals: refusals ?? null }, [
-      ...format(device.value),
+    const { refusals, sensor } = (await loadFromRedis(stores, deviceId)) ?? {};
+    const [health, problems] = [sensor && describeHealth(sensor), describeProblems(sensor?.problems ?? [])];
+    const learnedUs = sensor && new SensorMonitor(sensor).intervalUs;
+    tellResult(options, { ...device.value, refusals: refusals ?? null, health: health ?? null, problems }, [
+      ...format(device.value, learnedUs),
+      ...formatHealth(health, problems),
       ...formatRefusals(refusals),
     ]);
   });
 }
 
 /** Undefined where Redis is not known, or does not answer. */
-async function loadRefusals({ database, redisUrl }: Stores, id: string): Promise<readonly DeviceRefusal[] | undefined> {
+async function loadFromRedis({ database, redisUrl }: Stores, id: string) {
   if (redisUrl === undefined) return undefined;
   try {
-    const refusals = await withRedis(redisUrl, (redis) => listDeviceRefusals({ database, redis }, localOperator(), id));
-    return refusals.ok ? refusals.value : [];
+    return await withRedis(redisUrl, async (redis) => {
+      const refusals = await listDeviceRefusals({ database, redis }, localOperator(), id);
+      return { refusals: refusals.ok ? refusals.value : [], sensor: await readSensorState(redis, id) };
+    });
   } catch {
     return undefined;
   }
@@ -38,7 +47,12 @@ function formatRefusals(refusals: readonly DeviceRefusal[] | undefined): readonl
   return ['', ...formatTable(['refused', 'times', 'last', 'why'], rows)];
 }
 
-function format(device: KnownDevice): readonly string[] {
+function formatInterval(setS: number | null, learnedUs: number | undefined): string {
+  if (setS !== null) return `${setS} s`;
+  return learnedUs === undefined ? '-' : `${Number((learnedUs / 1e6).toFixed(1))} s (automatic)`;
+}
+
+function format(device: KnownDevice, learnedUs: number | undefined): readonly string[] {
   const { lat, lon, clock_offset_ms: offsetMs } = device;
   const facts = [
     ['device', device.device],
@@ -58,6 +72,7 @@ function format(device: KnownDevice): readonly string[] {
     ['zones', device.zones.join(' ') || '-'],
     ['tags', device.tags.join(' ') || '-'],
     ['heard', device.heard_at ?? 'never'],
+    ['interval', formatInterval(device.report_interval_s, learnedUs)],
     ['clock', offsetMs === null ? '-' : `${offsetMs} ms behind ours`],
   ];
   const keys = [

@@ -3,13 +3,14 @@ import { JOINED, formatKm, formatMeasure, formatNumber, formatReading } from '..
 import type { Texts } from '../texts/en.ts';
 import { sizeOf, type Earthquake } from './earthquake.ts';
 
-type Told = Pick<Alert, 'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'status'>;
+type Told = Pick<Alert, 'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'past' | 'status'>;
 
 /** `Earthquake near Pinotepa Nacional`; what is no emergency says so first. */
-export function titleOf({ headline, near, device, status }: Told, t: Texts): string {
+export function titleOf({ headline, near, device, past, status }: Told, t: Texts): string {
   const title =
     device !== null ? t.alert.at(headline, device.name) : near !== null ? t.alert.near(headline, near.name) : headline;
-  return status === 'Actual' ? title : `${t.status[status]}: ${title}`;
+  const marked = past === true ? `${t.sensorHealth.pastAlert}: ${title}` : title;
+  return status === 'Actual' ? marked : `${t.status[status]}: ${marked}`;
 }
 
 /** The worker stores at most this many devices around an alert. */

@@ -8,6 +8,7 @@ import { telling } from './telling/en.ts';
 import { profile, signIn } from './account/en.ts';
 import { coverage, earthquake, places } from './earthquake/en.ts';
 import { people } from './people-en.ts';
+import { sensorHealth } from './sensor-health/en.ts';
 import { security } from './security/en.ts';
 
 const span = ({ count, unit }: Span): string => `${count}${JOINED}${unit === 'days' && count === 1 ? 'day' : unit}`;
@@ -21,6 +22,7 @@ export const en = {
   places,
   coverage,
   people,
+  sensorHealth,
   profile,
   signIn,
   security,

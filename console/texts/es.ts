@@ -9,6 +9,7 @@ import { telling } from './telling/es.ts';
 import { profile, signIn } from './account/es.ts';
 import { coverage, earthquake, places } from './earthquake/es.ts';
 import { people } from './people-es.ts';
+import { sensorHealth } from './sensor-health/es.ts';
 import { security } from './security/es.ts';
 
 const span = ({ count, unit }: Span): string =>
@@ -24,6 +25,7 @@ export const es: Texts = {
   places,
   coverage,
   people,
+  sensorHealth,
   profile,
   signIn,
   security,

@@ -113,6 +113,8 @@ export const alertSchema = z.object({
   places: z.array(warnedPlaceSchema).optional(),
   /** An earthquake outside the reader's zones whose shaking reaches them: this is its public view, and it is read-only. */
   warned_only: z.literal(true).optional(),
+  /** It was over when its readings arrived. People were notified; streams, CAP and machine webhooks were not. */
+  past: z.literal(true).optional(),
 });
 export type Alert = z.infer<typeof alertSchema>;
 export const alertsSchema = pageOf(alertSchema);

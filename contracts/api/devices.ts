@@ -1,12 +1,14 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { TAG } from '../../core/detection/rule-parts.ts';
+import { reportIntervalSchema } from '../operations/device.ts';
 import { lineSchema, momentSchema, namedSchema, pageOf, pageQuerySchema, pointSchema, severalOf } from './parts.ts';
+import { sensorHealthSchema, sensorProblemSchema } from './sensor-health.ts';
 
 /** `/v1/devices` */
 
 /**
- * `online`: heard within three of its periods, or five seconds. `late`: what comes is more than a minute old. `silent`: none of
+ * `online`: seen within three reporting intervals, or five seconds. `late`: what comes is more than a minute old. `silent`: none of
  * these. `disabled`: an operator has switched it off.
  */
 export const deviceStateSchema = z.enum(['online', 'late', 'silent', 'disabled']);
@@ -57,6 +59,8 @@ export const listedDeviceSchema = z.object({
   refused: z.string().nullable(),
   /** Of a late one: how old what comes from it is. */
   late_by_s: z.number().nullable(),
+  /** Sensor faults, and rules that keep skipping its readings. Left out when there are none. */
+  problems: z.array(sensorProblemSchema).optional(),
 });
 export type ListedDevice = z.infer<typeof listedDeviceSchema>;
 
@@ -125,6 +129,11 @@ export const deviceSchema = listedDeviceSchema.extend({
   rules: z.array(z.object({ id: z.string(), headline: z.string() })),
   /** Share of the last 30 days, or of its life, in which it was heard. */
   availability: z.number().min(0).max(1).nullable(),
+  /** Set by an operator; null when it is learned. The device is offline after three intervals. */
+  report_interval_s: z.number().nullable().optional(),
+  learned_interval_s: z.number().nullable().optional(),
+  /** Left out before its first message. */
+  health: sensorHealthSchema.optional(),
 });
 export type Device = z.infer<typeof deviceSchema>;
 
@@ -219,6 +228,7 @@ export const addedDeviceSchema = z.object({
 /** `PATCH /v1/devices/{id}` with `If-Match`: what is left out stays as it is. */
 export const changeDeviceSchema = z.strictObject({
   ...described,
+  report_interval_s: reportIntervalSchema.optional(),
   disabled: z.boolean().optional(),
   /** Beside `disabled: false`: also one that was taken out of service for good. */
   retired: z.literal(false).optional(),

@@ -34,5 +34,11 @@ export const newDeviceSchema = z
   .refine(hasWholePosition, HALF_POSITION);
 export type NewDevice = z.output<typeof newDeviceSchema>;
 
-export const deviceChangeSchema = z.strictObject(description).refine(hasWholePosition, HALF_POSITION);
+const INTERVAL = 'whole seconds from 1 to 2592000 (30 days)';
+/** How often a device is expected to report. Null: learned from its messages. */
+export const reportIntervalSchema = z.int(INTERVAL).min(1, INTERVAL).max(2_592_000, INTERVAL).nullable();
+
+export const deviceChangeSchema = z
+  .strictObject({ ...description, report_interval_s: reportIntervalSchema.optional() })
+  .refine(hasWholePosition, HALF_POSITION);
 export type DeviceChange = z.output<typeof deviceChangeSchema>;

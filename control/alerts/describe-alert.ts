@@ -52,6 +52,7 @@ export function describeAlert(stored: StoredAlert, seen: SeenDevices, named: rea
     strongest: findStrongest(evidence, seen),
     ...(peak && { peak: { value: peak.value, unit: peak.unit } }),
     wave,
+    ...(stored.past === true && { past: true as const }),
     ...(stored.is_outside === true && { warned_only: true as const }),
     ...describeShaking(evidence, named),
   };

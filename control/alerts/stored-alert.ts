@@ -8,6 +8,7 @@ import { RULE_OF_ALERT } from '../rules/whole-rules.ts';
 
 /** Times are Unix milliseconds. */
 export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 'severity' | 'status' | 'headline'> {
+  readonly past?: boolean | undefined;
   readonly rule_id: string;
   readonly rule_kind: string;
   /** As it was when the alert was raised, perhaps by another version of the platform; null when nobody knows any more. */
@@ -66,7 +67,7 @@ const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
 
 /** $1 are the zones of the actor, who hears of no others. */
 export const SELECT_ALERT = `
-  SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject,
+  SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject, a.past,
     coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, ${RULE_OF_ALERT} AS rule,
     ${coordinate('ST_Y')} AS lat, ${coordinate('ST_X')} AS lon, ${IS_COARSE} AS is_coarse,
     NOT ${isAlertSeenBy('$1')} AS is_outside,

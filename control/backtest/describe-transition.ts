@@ -15,6 +15,8 @@ export interface BacktestTransition {
   readonly status: CapStatus;
   readonly position: { readonly lat: number; readonly lon: number } | null;
   readonly evidence: Evidence;
+  /** Of an alert that was over when its readings arrived. */
+  readonly past?: true;
 }
 
 /** Undefined for what is a vote alone: a trigger alerts nobody. */

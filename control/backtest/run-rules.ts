@@ -60,18 +60,24 @@ export class RuleRun {
   }
 
   receive(pack: RunPack): void {
-    this.#tell(this.#run.receive(pack));
+    this.#tell(this.#run.receive(pack), pack.arrivedUs);
   }
 
   /** Nothing else comes until then. */
   endAt(nowUs: number): void {
-    this.#tell(this.#run.advanceTo(nowUs));
+    this.#tell(this.#run.advanceTo(nowUs), nowUs);
   }
 
-  #tell(found: ReturnType<DetectionRun['receive']>): void {
+  #tell(found: ReturnType<DetectionRun['receive']>, nowUs: number): void {
     for (const each of found) {
       const described = describeTransition(each, this.#devices);
       if (described !== undefined) this.transitions.push(described);
+    }
+    for (const { rule, device, raised, cleared } of this.#run.takePastAlerts()) {
+      for (const transition of [raised, cleared]) {
+        const described = describeTransition({ of: 'device', nowUs, rule, device, transition }, this.#devices);
+        if (described !== undefined) this.transitions.push({ ...described, past: true });
+      }
     }
   }
 }

@@ -11,6 +11,7 @@ import { refuseOutside, updateDevices } from './write-devices.ts';
 
 export interface ChangedDevice extends DeviceFacts {
   readonly device: string;
+  readonly report_interval_s: number | null;
   /** To be named by whoever changes it next. */
   readonly version: number;
 }
@@ -35,11 +36,13 @@ export async function changeDevice(
       const detail = `${id} tells its position by itself`;
       return refuse('schema-invalid', detail, [{ pointer: '/lat', detail: `cannot be given: ${detail}` }]);
     }
-    const after = { ...factsOf(before.value), ...withoutUndefined(change) };
-    const compared = compareMembers(factsOf(before.value), after);
+    const known = { ...factsOf(before.value), report_interval_s: before.value.report_interval_s };
+    const after = { ...known, ...withoutUndefined(change) };
+    const compared = compareMembers(known, after);
     const result = { device: id, ...after, version: before.value.version + (compared === undefined ? 0 : 1) };
     if (compared === undefined) return accept({ result, facts: [] });
     await updateDevices(client, [{ device: id, ...after }], registryVersion);
+    await client.query('UPDATE devices SET report_interval_s = $2 WHERE id = $1', [id, after.report_interval_s]);
     const outside = await refuseOutside(client, actor, [id]);
     if (outside !== undefined) return { ok: false, error: outside };
     return accept({ result, facts: [{ action: 'device.change', subject: subjectOfDevice(id), ...compared }] });

@@ -1,8 +1,9 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import { parseContacts } from '../../contracts/intake.ts';
 import { redisKeys } from '../../contracts/redis-keys.ts';
-import { judgeContact, type Contact } from '../../core/telemetry/contact.ts';
+import { judgeContact, type Contact, type Expectation } from '../../core/telemetry/contact.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
+import { readExpectations } from '../../platform/redis/read-expectations.ts';
 import { Recent } from '../recent.ts';
 import type { Stores } from '../stores.ts';
 
@@ -28,7 +29,8 @@ export class Contacts {
       const hashes = await Promise.all(
         Array.from({ length: shards }, (_, shard) => this.#redis.hgetall(redisKeys.contacts(shard))),
       );
-      return new HeardFleet(new Map(hashes.flatMap((hash) => [...parseContacts(hash)])), Date.now());
+      const expected = await readExpectations(this.#redis);
+      return new HeardFleet(new Map(hashes.flatMap((hash) => [...parseContacts(hash)])), Date.now(), expected);
     });
   }
 }
@@ -37,13 +39,21 @@ export class Contacts {
 export class HeardFleet {
   readonly #contacts: ReadonlyMap<string, Contact>;
   readonly #nowUs: number;
+  readonly #expected: (device: string) => Expectation;
   readonly online: readonly string[];
   readonly late: readonly string[];
 
-  constructor(contacts: ReadonlyMap<string, Contact>, nowMs: number) {
+  constructor(
+    contacts: ReadonlyMap<string, Contact>,
+    nowMs: number,
+    expected = (_device: string): Expectation => ({}),
+  ) {
+    this.#expected = expected;
     this.#contacts = contacts;
     this.#nowUs = nowMs * 1000;
-    const judged = [...contacts].map(([device, contact]) => [device, judgeContact(contact, this.#nowUs)] as const);
+    const judged = [...contacts].map(
+      ([device, contact]) => [device, judgeContact(contact, this.#nowUs, expected(device))] as const,
+    );
     this.online = judged.flatMap(([device, hearing]) => (hearing === 'online' ? [device] : []));
     this.late = judged.flatMap(([device, hearing]) => (hearing === 'late' ? [device] : []));
   }
@@ -53,7 +63,7 @@ export class HeardFleet {
   }
 
   stateOf({ id, disabled }: { readonly id: string; readonly disabled: boolean }): DeviceState {
-    return disabled ? 'disabled' : judgeContact(this.#contacts.get(id), this.#nowUs);
+    return disabled ? 'disabled' : judgeContact(this.#contacts.get(id), this.#nowUs, this.#expected(id));
   }
 
   heardSince(ms: number): readonly string[] {

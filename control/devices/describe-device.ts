@@ -5,8 +5,10 @@ import type { Actor } from '../actor.ts';
 import type { Outcome } from '../outcome.ts';
 import type { RulesInForce, WatchingRules } from '../rules/rules-in-force.ts';
 import type { DeviceStores } from './contacts.ts';
+import { describeHealth } from './describe-health.ts';
 import { findKnownDevice } from './device-directory.ts';
 import { describeListed, LISTED, type ListedRow } from './device-summary.ts';
+import { readSensorState } from './sensor-health.ts';
 
 export interface DetailStores extends DeviceStores {
   readonly rules: RulesInForce;
@@ -52,7 +54,9 @@ export async function describeDevice(
      FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2`,
     [actor.zones, id],
   );
-  const [listed] = await describeListed(redis, await contacts.read(), rows);
+  const [fleet, sensor] = await Promise.all([contacts.read(), readSensorState(redis, id)]);
+  const [listed] = await describeListed(redis, fleet, rows);
+  const learnedUs = fleet.find(id)?.periodUs;
   const [figures] = rows;
   if (listed === undefined || figures === undefined) throw new Error('a device is never deleted');
   const {
@@ -85,6 +89,9 @@ export async function describeDevice(
       }),
       rules: named(watching),
       availability: figures.availability,
+      report_interval_s: known.value.report_interval_s,
+      learned_interval_s: learnedUs === undefined ? null : learnedUs / 1e6,
+      ...(sensor && { health: describeHealth(sensor) }),
     },
   });
 }

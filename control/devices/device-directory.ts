@@ -38,6 +38,8 @@ interface KnownKey {
 }
 
 export interface KnownDevice extends ListedDevice {
+  /** Null: learned from its messages. */
+  readonly report_interval_s: number | null;
   readonly keys: readonly (KnownKey & { readonly thumbprint: string })[];
   readonly api_keys: readonly KnownKey[];
   readonly metrics: readonly {
@@ -109,7 +111,7 @@ export async function findKnownDevice(
   id: string,
 ): Promise<Outcome<KnownDevice>> {
   const devices = await database.query<Omit<KnownDevice, 'keys' | 'api_keys' | 'metrics'>>(
-    `SELECT ${DEVICE}
+    `SELECT ${DEVICE}, d.report_interval_s
      FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2 AND ${isSeenBy('$1')}`,
     [actor.zones, id],
   );

@@ -5,6 +5,8 @@ import { parseRefusals } from '../../contracts/refusal.ts';
 import type { CapStatus } from '../../core/alerts/alert.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { HeardFleet } from './contacts.ts';
+import { describeProblems } from './describe-health.ts';
+import { readProblemsOf } from './sensor-health.ts';
 
 export interface SummaryRow {
   readonly id: string;
@@ -59,6 +61,10 @@ export async function describeListed(
   rows: readonly ListedRow[],
 ): Promise<readonly ListedDevice[]> {
   const refusals = rows.length === 0 ? [] : await redis.hmget(redisKeys.refusals, ...rows.map(({ id }) => id));
+  const problems = await readProblemsOf(
+    redis,
+    rows.flatMap(({ id, disabled }) => (disabled ? [] : [id])),
+  );
   return rows.map((row, index) => {
     const summary = summarise(row, fleet);
     const contact = fleet.find(row.id);
@@ -74,6 +80,7 @@ export async function describeListed(
       behind_ms: row.offset_ms,
       refused: isRefused ? newest.code : null,
       late_by_s: isLate ? (contact.atUs - contact.newestUs) / 1e6 : null,
+      ...(problems.has(row.id) && { problems: describeProblems(problems.get(row.id) ?? []) }),
     };
   });
 }

@@ -17,6 +17,22 @@ export async function readSensorProblems(redis: Redis): Promise<ReadonlyMap<stri
   return new Map(hashes.flatMap((hash) => [...parseSensorProblems(hash)]));
 }
 
+/** The same for some devices only. */
+export async function readProblemsOf(
+  redis: Redis,
+  devices: readonly string[],
+): Promise<ReadonlyMap<string, readonly SensorProblem[]>> {
+  const shards = devices.length === 0 ? 0 : await readShardCount(redis);
+  const found = await Promise.all(
+    Array.from({ length: shards }, async (_, shard) => {
+      const own = devices.filter((device) => shardOf(device, shards) === shard);
+      const values = own.length === 0 ? [] : await redis.hmget(redisKeys.sensorProblems(shard), ...own);
+      return own.flatMap((device, index) => (values[index] ? [[device, values[index]] as const] : []));
+    }),
+  );
+  return parseSensorProblems(Object.fromEntries(found.flat()));
+}
+
 /** Undefined for a device that has not sent anything. */
 export async function readSensorState(redis: Redis, device: string): Promise<SensorState | undefined> {
   const shards = await readShardCount(redis);

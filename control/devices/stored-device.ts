@@ -21,6 +21,7 @@ export interface StoredDevice extends DeviceFacts {
   readonly version: number;
   readonly disabled: boolean;
   readonly is_retired: boolean;
+  readonly report_interval_s: number | null;
   /** It is where it says: whoever describes it does not move it while it is mobile. */
   readonly reports_position: boolean;
   /** Whether the actor may see it. */
@@ -36,7 +37,7 @@ export async function loadStoredDevices(
   const { rows } = await client.query<StoredDevice>(
     `SELECT d.id AS device, d.version, d.class, d.name, d.site, d.owner, d.status, d.tags, ST_Y(d.position::geometry) AS lat,
             ST_X(d.position::geometry) AS lon, d.altitude_m AS alt_m, d.disabled, d.retired_at IS NOT NULL AS is_retired,
-            d.position_at IS NOT NULL AS reports_position, ${isSeenBy('$2')} AS is_seen
+            d.position_at IS NOT NULL AS reports_position, d.report_interval_s, ${isSeenBy('$2')} AS is_seen
      FROM devices d WHERE d.id = ANY($1)`,
     [ids, actor.zones],
   );

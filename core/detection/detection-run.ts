@@ -12,7 +12,7 @@ import type { NumericReading, RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule, QuorumRule, Rule } from './rule.ts';
 import type { SenderClock } from './sender-clock.ts';
 import { RuleIndex, type RuleTarget } from './rule-index.ts';
-import { inTimeOrder, RuleStates } from './rule-states.ts';
+import { inTimeOrder, RuleStates, type FoundPastAlert } from './rule-states.ts';
 
 export interface RunDevice extends RuleTarget {
   readonly site: string | null;
@@ -103,6 +103,11 @@ export class DetectionRun {
       told.push(...this.#pass(this.#passedUs + ADVANCE_EVERY_US));
     }
     return [...told, ...this.#pass(nowUs)];
+  }
+
+  /** Excursions inside backlogs, found since the last call. */
+  takePastAlerts(): readonly FoundPastAlert[] {
+    return this.#detector.states.takePastAlerts();
   }
 
   #isWaiting(): boolean {

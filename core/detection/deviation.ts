@@ -4,7 +4,7 @@
  *
  *   readings of one time ──▶ without spikes ──▶ high-pass ──▶ magnitude ──▶ STA/LTA or z-score ──▶ hysteresis
  *
- * Several metrics make a sample when all of them have a reading of the same time. A reading that is not newer than the newest
+ * Several metrics make a sample when all of them have a reading of the same time: see align-axes.ts. A reading that is not newer than the newest
  * sample changes nothing, nor does a second one of a metric and time.
  *
  * A burst begins when the measure leaves the clear limit. Its onset is when a seismic phase arrived, better than when the
@@ -35,6 +35,8 @@ interface Gathered {
 export const MEASURE = 'deviation';
 /** Its square and all that is made of it is finite: a device must not make states that cannot be written. */
 export const LARGEST_VALUE = 1e100;
+/** Readings of different axes that are further apart are not one sample. */
+export const MAX_AXIS_SKEW_US = 50_000;
 const MEASURES = [MEASURE];
 /** Of short windows, from an onset to when the limit is reached. */
 const LONGEST_ONSET = 4;
@@ -48,7 +50,7 @@ export function evaluateDeviation(
   reading: NumericReading,
   reachedUs: number,
 ): Evaluation<DeviationState> {
-  const gathered = gather(before, reading, reachedUs);
+  const gathered = gather(before, reading, reachedUs, skewUsOf(rule, before));
   if (gathered === undefined) return { state: before };
   if (!rule.scope.metrics.every((metric) => Object.hasOwn(gathered.values, metric))) {
     return { state: { ...before, gathered } };
@@ -56,20 +58,31 @@ export function evaluateDeviation(
   return evaluateSample(rule, before, gathered, reading.device);
 }
 
+/** Readings that waited for `lateness_s` come sorted but not aligned: those within half a sample interval belong together. */
+function skewUsOf({ lateness_s: latenessS }: DeviationRule, { gathered, baseline }: DeviationState): number {
+  if (latenessS === 0 || gathered === undefined) return 0;
+  return Math.max(0, Math.min(MAX_AXIS_SKEW_US, (gathered.timeUs - (baseline?.atUs ?? -Infinity)) / 2 - 1));
+}
+
 /** Undefined when the reading is no news. */
 function gather(
   before: DeviationState,
   { metric, timeUs, value: given }: NumericReading,
   reachedUs: number,
+  skewUs: number,
 ): Gathered | undefined {
   const value = Math.max(-LARGEST_VALUE, Math.min(LARGEST_VALUE, given));
   if (!isNews(before, { metric: MEASURE, timeUs }) || timeUs === before.baseline?.atUs) return undefined;
   const { gathered } = before;
-  if (gathered === undefined || timeUs > gathered.timeUs || gathered.timeUs > Math.max(timeUs, reachedUs)) {
+  if (
+    gathered === undefined ||
+    timeUs > gathered.timeUs + (Object.hasOwn(gathered.values, metric) ? 0 : skewUs) ||
+    gathered.timeUs > Math.max(timeUs, reachedUs)
+  ) {
     return { timeUs, values: { [metric]: value } };
   }
   if (timeUs < gathered.timeUs || Object.hasOwn(gathered.values, metric)) return undefined;
-  return { timeUs, values: { ...gathered.values, [metric]: value } };
+  return { timeUs: gathered.timeUs, values: { ...gathered.values, [metric]: value } };
 }
 
 function evaluateSample(

@@ -1,5 +1,6 @@
 import type { ZoneArea } from '../geo/zone-area.ts';
 import { absenceDueUs, hearReading, passTime, type AbsenceState } from './absence.ts';
+import type { ArrivedReading } from './arrived-reading.ts';
 import { evaluateDeviation } from './deviation.ts';
 import { evaluateGeofence } from './geofence.ts';
 import type { HoldingState } from './holding-state.ts';
@@ -16,13 +17,13 @@ import {
 import { allowAfter, beginAnew, withoutLasting } from './order.ts';
 import { evaluateRate } from './rate.ts';
 import { inUnitOf, strengthOf, unitOf } from './rule-unit.ts';
-import { ownOf, type MetricState } from './hysteresis.ts';
+import { isNews, ownOf, type MetricState } from './hysteresis.ts';
 import type { Evaluation, Measured, NumericReading, RuleTransition } from './reading-evaluation.ts';
 import type { AbsenceRule, DeviceRule } from './rule.ts';
 import { clearAfterS, decideAlert, type AlertMemory } from './alert-lifecycle.ts';
 import { evaluateThreshold } from './threshold.ts';
 
-type HoldingRule = Exclude<DeviceRule, AbsenceRule>;
+export type HoldingRule = Exclude<DeviceRule, AbsenceRule>;
 
 type FollowedState = HoldingState & AlertMemory & Waiting;
 
@@ -78,7 +79,7 @@ export function initialState({ kind }: DeviceRule, raised: boolean): RuleState {
 export function evaluateRule(
   rule: DeviceRule,
   known: RuleState,
-  reading: NumericReading,
+  reading: ArrivedReading,
   surroundings: Surroundings,
 ): RuleEvaluation {
   const before = known.kind === rule.kind ? known : { ...initialState(rule, known.raised), held: known.held };
@@ -92,12 +93,33 @@ export function evaluateRule(
     const { state, transitions } = evaluateInOrder(rule, before, [reading], surroundings);
     return { state: state === before ? known : state, transitions };
   }
-  if (rule.lateness_s > LONGEST_WAIT_S && reading.timeUs <= (before.watermarkUs ?? -Infinity)) {
+  const mayBeBehind = rule.lateness_s > LONGEST_WAIT_S || reading.age?.isLate === true;
+  if (mayBeBehind && reading.timeUs <= (before.watermarkUs ?? -Infinity)) {
     return evaluateBehind(rule, before, reading, surroundings);
   }
   const released = takeIn(before, reading, waitUsOf(rule), surroundings);
   if (released.left === undefined) return { state: known, transitions: [] };
   return release(rule, before, released, surroundings);
+}
+
+/** Like `evaluateRule`, after what the previous readings made true by lasting until this one. For rules without `lateness_s`. */
+export function evaluateAfterGap(
+  rule: HoldingRule,
+  before: RuleState,
+  reading: NumericReading,
+  surroundings: Surroundings,
+): RuleEvaluation {
+  const isOrdered = before.kind === rule.kind && before.waiting === undefined;
+  if (!isOrdered || !isLasting(rule) || !isNews(before, reading))
+    return evaluateRule(rule, before, reading, surroundings);
+  return evaluateInOrder(rule, before, [reading], surroundings, surroundings.arrivedUs - reading.timeUs);
+}
+
+/** What the last readings make true by lasting until a time of the device's clock. */
+export function passGap(rule: HoldingRule, device: string, before: RuleState, untilUs: number): RuleEvaluation {
+  if (before.kind !== rule.kind || !isLasting(rule)) return { state: before, transitions: [] };
+  const { state, transitions } = passMoments(rule, device, before, untilUs);
+  return { state, transitions: transitions.map(inPlace) };
 }
 
 /** What a device has gathered comes in parts: of one metric all may be evaluated before another one's comes, which has an order of its own. */
@@ -179,7 +201,7 @@ function momentOf(rule: LastingRule, device: string, state: FollowedState, reach
   return moment !== undefined && moment.atUs < untilUs ? moment : undefined;
 }
 
-function waitUsOf({ lateness_s: latenessS }: HoldingRule): number {
+export function waitUsOf({ lateness_s: latenessS }: HoldingRule): number {
   return Math.min(latenessS, LONGEST_WAIT_S) * 1e6;
 }
 

@@ -1,6 +1,12 @@
+import type { PendingAxes } from './align-axes.ts';
 import type { RuleState } from './evaluate.ts';
+import { withoutActive } from './late/late-evaluation.ts';
+import type { LateState } from './late/late-state.ts';
 import type { DeviceRule } from './rule.ts';
 import type { RuleIndex, RuleTarget } from './rule-index.ts';
+
+/** A rule's state as it is checkpointed. Older workers drop the two additions. */
+export type SavedState = RuleState & { readonly axes?: PendingAxes | undefined; readonly late?: LateState | undefined };
 
 /** What one rule knows of one device. */
 export interface Kept {
@@ -10,6 +16,8 @@ export interface Kept {
   readonly key: string;
   /** Undefined while nothing is known but that an alert is active. */
   state: RuleState | undefined;
+  axes: PendingAxes | undefined;
+  late: LateState | undefined;
   /** An alert is active, and there is no state. */
   isBare: boolean;
   /** Since they were last taken. */
@@ -47,10 +55,13 @@ export class KeptStates {
   readonly #byDevice = new Map<string, KnownDevice>();
   #changed: Kept[] = [];
 
-  constructor(states: Iterable<readonly [key: string, state: RuleState]>) {
-    for (const [key, state] of states) {
+  constructor(states: Iterable<readonly [key: string, state: SavedState]>) {
+    for (const [key, { axes, late, ...state }] of states) {
       const { rule, device } = namesOf(key);
-      this.of(rule, device).state = state;
+      const kept = this.of(rule, device);
+      kept.state = state;
+      kept.axes = axes;
+      kept.late = late === undefined || state.raised ? late : withoutActive(late, state);
     }
   }
 
@@ -91,11 +102,13 @@ export class KeptStates {
     this.#changed.push(kept);
   }
 
-  takeChanged(): ReadonlyMap<string, RuleState> {
-    const changed = new Map<string, RuleState>();
+  takeChanged(): ReadonlyMap<string, SavedState> {
+    const changed = new Map<string, SavedState>();
     for (const kept of this.#changed) {
       kept.isChanged = false;
-      if (kept.state !== undefined) changed.set(kept.key, kept.state);
+      const { key, state, axes, late } = kept;
+      if (state !== undefined)
+        changed.set(key, axes === undefined && late === undefined ? state : { ...state, axes, late });
     }
     this.#changed = [];
     return changed;
@@ -112,7 +125,17 @@ function keptOf({ byRule }: KnownDevice, rule: string, device: string): Kept {
   let kept = byRule.get(rule);
   if (kept === undefined) {
     const key = `${rule}|${device}`;
-    kept = { rule, device, key, state: undefined, isBare: false, isChanged: false, timerUs: Infinity };
+    kept = {
+      rule,
+      device,
+      key,
+      state: undefined,
+      axes: undefined,
+      late: undefined,
+      isBare: false,
+      isChanged: false,
+      timerUs: Infinity,
+    };
     byRule.set(rule, kept);
   }
   return kept;

@@ -40,5 +40,7 @@ export function counts(rule: DeviceRule, age: ReadingAge): boolean {
     // What waits has to be the same when it is evaluated again later.
     if (age.wasOld || (age.isOld && rule.lateness_s === 0)) return false;
   }
+  // Thresholds take readings of any age: see late/late-evaluation.ts.
+  if (rule.kind === 'threshold' && rule.emits === 'alert') return true;
   return rule.lateness_s > LONGEST_WAIT_S ? age.ageUs <= rule.lateness_s * 1e6 : !age.isLate;
 }

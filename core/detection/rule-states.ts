@@ -1,6 +1,8 @@
 import type { SkipRecorder } from '../sensor-health/skipped-readings.ts';
 import { Downtime } from '../telemetry/downtime.ts';
 import { TimerWheel } from '../time/timer-wheel.ts';
+import { alignAxes, needsAlignment } from './align-axes.ts';
+import { MEASURE } from './deviation.ts';
 import {
   beginRuleAnew,
   dueUs,
@@ -8,10 +10,13 @@ import {
   evaluateTime,
   initialState,
   isSame,
+  type RuleEvaluation,
   type RuleState,
   type Surroundings,
 } from './evaluate.ts';
-import { KeptStates, namesOf, type Applying, type Kept } from './kept-states.ts';
+import { KeptStates, namesOf, type Applying, type Kept, type SavedState } from './kept-states.ts';
+import type { PastAlert } from './late/excursions.ts';
+import { lateDueUs, LateEvaluation, raisesAlerts } from './late/late-evaluation.ts';
 import { allowAfter } from './order.ts';
 import type { ArrivedReading } from './arrived-reading.ts';
 import { counts } from './reading-age.ts';
@@ -20,7 +25,7 @@ import { passQuietValues } from './quiet-values.ts';
 import { POSITION, type RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule } from './rule.ts';
 import { isInScope, type RuleIndex, type RuleTarget } from './rule-index.ts';
-import { skipReasonOf } from './skip-reason.ts';
+import { hasDroppedSample, skipReasonOf } from './skip-reason.ts';
 
 export interface CausedTransition {
   readonly rule: DeviceRule;
@@ -39,6 +44,11 @@ export interface TimedTransition {
   readonly place: number;
   /** When it was due, Unix microseconds by the clock of the platform: the same whoever finds it and when. */
   readonly dueUs: number;
+}
+
+export interface FoundPastAlert extends PastAlert {
+  readonly rule: DeviceRule;
+  readonly device: string;
 }
 
 /** A state that time may change. */
@@ -64,11 +74,12 @@ export class RuleStates {
   /** What is raised, by device. */
   readonly #raised = new Map<string, Set<Kept>>();
   readonly #timers = new TimerWheel();
+  readonly #past: FoundPastAlert[] = [];
   /** By which the timers are set. */
   #rules: RuleIndex | undefined;
 
   /** @param states by `<rule>|<device>` */
-  constructor(states: Iterable<readonly [string, RuleState]> = []) {
+  constructor(states: Iterable<readonly [string, SavedState]> = []) {
     this.#kept = new KeptStates(states);
     for (const kept of this.#kept.all()) if (kept.state?.raised === true) this.#noteRaised(kept, true);
   }
@@ -128,7 +139,8 @@ export class RuleStates {
     return rules.ofDevices.flatMap((rule) => {
       const kept = this.#kept.find(rule.id, device);
       if (kept?.state === undefined) return [];
-      const { state, transitions } = beginRuleAnew(rule, device, kept.state, atUs, surroundings);
+      const begun = beginRuleAnew(rule, device, kept.state, atUs, surroundings);
+      const { state, transitions } = this.#restart(kept, rule, kept.state, begun);
       if (state !== kept.state) this.#keep(kept, rule, state);
       return transitions.map((placed) => ({ rule, device, ...placed, dueUs: arrivedUs }));
     });
@@ -159,17 +171,17 @@ export class RuleStates {
     for (;;) {
       const kept = this.#kept.find(rule.id, device);
       const before = kept?.state;
-      const due = before === undefined ? undefined : this.#dueUs(rule, device, before, nowUs);
+      const due = kept === undefined || before === undefined ? undefined : this.#dueUs(kept, rule, before, nowUs);
       if (kept === undefined || before === undefined || due === undefined) return told;
       if (target === undefined || !isInScope(rule, target)) return [...told, ...this.#withdraw(rule, device, nowUs)];
       if (due >= nowUs) {
         this.#setTimer(kept, due);
         return told;
       }
-      const evaluation = evaluateTime(rule, before, device, due, nowUs, (zone) => rules.areaOf(zone));
+      const evaluation = this.#evaluateTime(kept, rule, before, due, nowUs, rules);
       const { state, transitions } = evaluation;
       this.#keep(kept, rule, state);
-      if (transitions.length === 0 && isSame(state, before)) {
+      if (transitions.length === 0 && isSame(state, before) && this.#dueUs(kept, rule, state, nowUs) === due) {
         this.#setTimer(kept, undefined);
         return told;
       }
@@ -191,7 +203,7 @@ export class RuleStates {
       const { device, state } = kept;
       const rule = rules.find(kept.rule);
       if (rule?.enabled === true) {
-        if (state !== undefined) this.#setTimer(kept, dueUs(rule, device, state));
+        if (state !== undefined) this.#setTimer(kept, earliestDueUs(kept, rule, state));
       } else if (rule === undefined) this.#setTimer(kept, undefined);
       else withdrawn.push(...this.#withdraw(rule, device, nowUs));
     }
@@ -219,43 +231,56 @@ export class RuleStates {
   }
 
   /** Those that have changed since the last call. */
-  takeChanged(): ReadonlyMap<string, RuleState> {
+  takeChanged(): ReadonlyMap<string, SavedState> {
     return this.#kept.takeChanged();
+  }
+
+  /** Past alerts found since the last call. They are not transitions: nothing that reacts to live alerts may get them. */
+  takePastAlerts(): readonly FoundPastAlert[] {
+    return this.#past.splice(0);
   }
 
   /** All readings of a pack that one rule looks at: what it knows of the device is kept once. */
   #evaluateRule(
     { rule, kept }: Applying,
-    readings: readonly ArrivedReading[],
+    given: readonly ArrivedReading[],
     surroundings: Surroundings & { readonly reachedUs: number },
     skips: SkipRecorder | undefined,
   ): readonly CausedTransition[] {
     const { reachedUs } = surroundings;
+    const { axes, late } = kept;
     const known = kept.state ?? initialState(rule, kept.isBare);
     let caused: CausedTransition[] | undefined;
     let state = known;
     let beforeAhead: RuleState | undefined;
-    const samples = passQuietSamples(rule, state, readings, reachedUs);
+    let readings = given;
+    let origins: readonly number[] | undefined;
+    let samples = axes === undefined ? passQuietSamples(rule, state, readings, reachedUs) : undefined;
     let index = 0;
     if (samples !== undefined) [state, index] = [samples.state, samples.readings];
+    kept.axes = undefined;
+    if (index < readings.length && needsAlignment(rule)) {
+      const evaluatedUs = (state.kind === 'deviation' ? state.metrics[MEASURE]?.newestUs : undefined) ?? -Infinity;
+      ({
+        readings,
+        origins,
+        pending: kept.axes,
+      } = alignAxes(rule, axes, given, { from: index, evaluatedUs, reachedUs, skips }));
+      samples = passQuietSamples(rule, state, readings, reachedUs);
+      [state, index] = [samples?.state ?? state, samples?.readings ?? 0];
+    }
     while (index < readings.length) {
-      const quiet = passQuietValues(rule, state, readings, index, reachedUs);
+      const isCatchingUp = kept.late?.catchUp !== undefined;
+      const quiet = isCatchingUp ? undefined : passQuietValues(rule, state, readings, index, reachedUs);
       if (quiet !== undefined) {
         [state, index] = [quiet.state, quiet.next];
         continue;
       }
       const reading = readings[index];
-      if (reading === undefined || !looksAt(rule, reading)) {
-        index += 1;
-        continue;
-      }
-      if (reading.age !== undefined && !counts(rule, reading.age)) skips?.skip(rule.id, 'late', reading.metric);
-      else {
-        const evaluation = evaluateRule(rule, state, reading, surroundings);
-        const reason = evaluation.state === state ? skipReasonOf(rule, state, reading) : undefined;
-        if (reason !== undefined) skips?.skip(rule.id, reason, reading.metric);
+      if (reading !== undefined && looksAt(rule, reading)) {
+        const evaluation = this.#evaluateReading(kept, rule, state, reading, surroundings, skips);
         for (const { transition, place } of evaluation.transitions) {
-          (caused ??= []).push({ rule, transition, index, place });
+          (caused ??= []).push({ rule, transition, index: origins?.[index] ?? index, place });
         }
         if (reading.timeUs > reachedUs) beforeAhead ??= state;
         state = evaluation.state;
@@ -265,12 +290,76 @@ export class RuleStates {
     if (beforeAhead !== undefined && beforeAhead.kind !== 'absence' && state.kind !== 'absence') {
       state = allowAfter(state, reachedUs, beforeAhead);
     }
-    if (state !== known) this.#keep(kept, rule, state);
+    if (state !== known || kept.axes !== axes || kept.late !== late) this.#keep(kept, rule, state);
     return caused ?? NOTHING;
   }
 
-  #dueUs(rule: DeviceRule, device: string, state: RuleState, nowUs: number): number | undefined {
-    const due = dueUs(rule, device, state);
+  #evaluateReading(
+    kept: Kept,
+    rule: DeviceRule,
+    state: RuleState,
+    reading: ArrivedReading,
+    surroundings: Surroundings,
+    skips: SkipRecorder | undefined,
+  ): RuleEvaluation {
+    const { age, metric } = reading;
+    if (age !== undefined && !counts(rule, age)) {
+      skips?.skip(rule.id, 'late', metric);
+      return { state, transitions: [] };
+    }
+    let evaluation: RuleEvaluation;
+    let isEvaluated: boolean;
+    if (raisesAlerts(rule) && (age?.isLate === true || (kept.late?.catchUp ?? kept.late?.backfill) !== undefined)) {
+      const step = new LateEvaluation(rule, kept.device, state, kept.late);
+      isEvaluated = step.take(reading, surroundings);
+      evaluation = this.#adopt(kept, rule, step);
+    } else {
+      evaluation = this.#noteLive(kept, rule, state, evaluateRule(rule, state, reading, surroundings));
+      isEvaluated = evaluation.state !== state;
+    }
+    const reason = isEvaluated ? undefined : skipReasonOf(rule, state, reading);
+    if (reason !== undefined) skips?.skip(rule.id, reason, metric);
+    else if (hasDroppedSample(state, evaluation.state)) skips?.skip(rule.id, 'missing_axis', metric);
+    return evaluation;
+  }
+
+  #evaluateTime(kept: Kept, rule: DeviceRule, state: RuleState, atUs: number, nowUs: number, rules: RuleIndex) {
+    const areaOf = (zone: string) => rules.areaOf(zone);
+    if (raisesAlerts(rule) && kept.late !== undefined) {
+      const step = new LateEvaluation(rule, kept.device, state, kept.late);
+      const due = step.passTime(atUs, nowUs, areaOf);
+      return { ...this.#adopt(kept, rule, step), dueUs: due };
+    }
+    const evaluation = evaluateTime(rule, state, kept.device, atUs, nowUs, areaOf);
+    return { ...this.#noteLive(kept, rule, state, evaluation), dueUs: evaluation.dueUs };
+  }
+
+  /** Remembers when live alerts were active, so that a backlog of the same time is not reported again. */
+  #noteLive(kept: Kept, rule: DeviceRule, before: RuleState, evaluation: RuleEvaluation): RuleEvaluation {
+    if (evaluation.transitions.length === 0 || !raisesAlerts(rule)) return evaluation;
+    const step = new LateEvaluation(rule, kept.device, before, kept.late);
+    step.apply(evaluation);
+    return this.#adopt(kept, rule, step);
+  }
+
+  #adopt(kept: Kept, rule: DeviceRule, { state, transitions, late, past }: LateEvaluation): RuleEvaluation {
+    kept.late = late;
+    for (const alert of past) this.#past.push({ rule, device: kept.device, ...alert });
+    return { state, transitions };
+  }
+
+  #restart(kept: Kept, rule: DeviceRule, before: RuleState, evaluation: RuleEvaluation): RuleEvaluation {
+    kept.axes = undefined;
+    if (!raisesAlerts(rule) || kept.late === undefined) return evaluation;
+    const step = new LateEvaluation(rule, kept.device, before, kept.late);
+    step.apply(evaluation);
+    step.restart();
+    return this.#adopt(kept, rule, step);
+  }
+
+  /** An absence deadline moves with downtime. A timer may fire before it, and is then set again. */
+  #dueUs(kept: Kept, rule: DeviceRule, state: RuleState, nowUs: number): number | undefined {
+    const due = earliestDueUs(kept, rule, state);
     if (due === undefined || state.kind !== 'absence' || state.raised || state.heardUs === undefined) return due;
     return this.downtime.extend(state.heardUs, due, nowUs);
   }
@@ -280,7 +369,7 @@ export class RuleStates {
     if (kept.state?.raised !== state.raised) this.#noteRaised(kept, state.raised);
     kept.state = state;
     this.#kept.note(kept);
-    const due = dueUs(rule, kept.device, state);
+    const due = earliestDueUs(kept, rule, state);
     // A timer that is too early, or for nothing, finds out by itself: that costs less than to move it with each reading.
     if (due !== undefined && kept.timerUs > due) this.#setTimer(kept, due);
   }
@@ -299,8 +388,11 @@ export class RuleStates {
     if (kept.state === undefined && !kept.isBare) return [];
     const before = kept.state ?? initialState(rule, true);
     const forgotten = initialState(rule, false);
-    if (!isSame(before, forgotten)) this.#keep(kept, rule, forgotten);
-    if (!before.raised || before.held === true) return [];
+    const isWithheld = kept.late?.catchUp?.excursion !== undefined;
+    const hasMore = (kept.axes ?? kept.late) !== undefined;
+    kept.axes = kept.late = undefined;
+    if (hasMore || !isSame(before, forgotten)) this.#keep(kept, rule, forgotten);
+    if (!before.raised || before.held === true || isWithheld) return [];
     const evidence = { rule_version: rule.version, readings: [] };
     const transition = { kind: 'cancelled', atUs: nowUs, severity: rule.severity, evidence } as const;
     return [{ rule, device, transition, place: 0, dueUs: nowUs }];
@@ -316,6 +408,10 @@ export class RuleStates {
 }
 
 const NOTHING: readonly CausedTransition[] = [];
+
+function earliestDueUs({ device, late }: Kept, rule: DeviceRule, state: RuleState): number | undefined {
+  return late !== undefined && raisesAlerts(rule) ? lateDueUs(rule, device, state, late) : dueUs(rule, device, state);
+}
 
 /** Each once, in the order in which they come. */
 function metricsOf(readings: readonly ArrivedReading[]): readonly string[] {

@@ -6,6 +6,14 @@ import type { NumericReading } from './reading-evaluation.ts';
 import type { DeviceRule } from './rule.ts';
 import { inUnitOf } from './rule-unit.ts';
 
+/** Whether a deviation rule gave up an incomplete sample for a newer one. */
+export function hasDroppedSample(before: RuleState, after: RuleState): boolean {
+  if (before.kind !== 'deviation' || after.kind !== 'deviation' || before.gathered === undefined) return false;
+  return (
+    after.gathered !== undefined && after.gathered.timeUs > before.gathered.timeUs && after.baseline === before.baseline
+  );
+}
+
 /** Why a reading left the state of a rule unchanged. Undefined when the rule did not need it. */
 export function skipReasonOf(rule: DeviceRule, state: RuleState, reading: NumericReading): SkipReason | undefined {
   if (state.kind === 'absence') return undefined;

@@ -3,6 +3,7 @@ import { destinationOf, isSettled, type Delivery } from './delivery.ts';
 import { earthquakeMachineNeed, earthquakePersonNeed, exposureOfZones, type Exposure } from './earthquake-needs.ts';
 import { askNeed, machineNeed, personNeed } from './needs.ts';
 import type { RouteProgress } from './notification-log.ts';
+import { forPeopleOnly } from './past-alerts.ts';
 import { quietUntilMs } from './quiet-hours.ts';
 import { overlapsZones, passesFilters } from './route-match.ts';
 import {
@@ -100,7 +101,7 @@ class RoutePlanner {
 
   run(): RouteProgress {
     const { routing, plan } = this.#context;
-    const { route } = this.#route;
+    const route = this.#alert.isPast === true ? forPeopleOnly(routing, this.#route.route) : this.#route.route;
     const zoned = toZoned(this.#alert.latest);
     const first = findChains(routing, this.#route, route, zoned);
     const steps = route.escalation.map(({ to, channels = route.channels }) =>

@@ -1,4 +1,5 @@
 import { nextTimeOfDay } from '../time/next-time-of-day.ts';
+import { nextPastSummaryMs } from './past-alerts.ts';
 import type { RoutingRoute } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -14,11 +15,13 @@ export type StormWindows = ReadonlyMap<string, StormWindow>;
 /** Counts one message. Returns when its summary is due, or null to send it at once. */
 export function countMessage(
   windows: { get(key: string): StormWindow | undefined; set(key: string, window: StormWindow): void },
-  { id, route }: RoutingRoute,
-  { ruleKind, latest, peak, end }: TrackedAlert,
+  routing: RoutingRoute,
+  { ruleKind, latest, peak, end, isPast }: TrackedAlert,
   nowMs: number,
 ): number | null {
+  const { id, route } = routing;
   if (route.summary_at !== undefined) return nextTimeOfDay(nowMs, route.summary_at, route.time_zone);
+  if (isPast === true) return nextPastSummaryMs(windows, routing, nowMs);
   if (ruleKind === 'quorum' || (end === null ? latest : peak).severity === 'Extreme') return null;
   // Ends have a window of their own, so that all-clears never delay a new alert.
   const key = `${id}|${end === null ? latest.severity : 'ended'}`;

@@ -23,6 +23,8 @@ export interface AlertChange {
   readonly position: Position | null;
   readonly zones: readonly string[];
   readonly evidence: Evidence;
+  /** Of an alert that was over when its readings arrived. */
+  readonly past?: boolean | undefined;
 }
 
 /** An alert at one version. Times are Unix milliseconds. */
@@ -70,6 +72,8 @@ export interface TrackedAlert {
   /** Since when it needs an acknowledgement (a future time while one runs out); null if acknowledged until its end. */
   readonly unacknowledged: { readonly version: number; readonly sinceMs: number; readonly isExpiry: boolean } | null;
   readonly end: EndCause | null;
+  /** See past-alerts.ts. */
+  readonly isPast?: boolean | undefined;
   /** A real earthquake that was seen while it was active: subscribers are notified of it. */
   readonly isPublic?: boolean | undefined;
 }
@@ -177,6 +181,7 @@ function startTracking(change: AlertChange): TrackedAlert {
     levelVersion: latest.version,
     unacknowledged: unacknowledgedOf(latest),
     end: endCauseOf(change),
+    ...(change.past === true && { isPast: true }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { Downtime } from './downtime.ts';
 import { isOnline } from './is-online.ts';
 import { isOld } from './reading.ts';
 
@@ -7,7 +8,7 @@ export interface Contact {
   readonly atUs: number;
   /** The newest reading in that pack, by the device's clock. */
   readonly newestUs: number;
-  /** Moving mean of the time between two packs, by the device's clock; undefined after the first. */
+  /** Its learned reporting interval: see core/sensor-health/report-interval.ts. */
   readonly periodUs: number | undefined;
   /** All that have come since it was first heard. */
   readonly packs: number;
@@ -18,35 +19,32 @@ export interface HeardPack {
   readonly receivedUs: number;
   readonly newestUs: number;
   readonly readings: number;
+  readonly periodUs: number | undefined;
 }
 
-/** Of a new gap in the mean. */
-const NEW_SHARE = 1 / 8;
-/** A gap counts as so many periods at most: after a silence of days a device that stops again is silent at once. */
-const LONGEST_GAP_PERIODS = 10;
-
-export function meet(before: Contact | undefined, { receivedUs, newestUs, readings }: HeardPack): Contact {
-  if (before === undefined) return { atUs: receivedUs, newestUs, periodUs: undefined, packs: 1, readings };
-  // Several packs may tell of one time, and what was kept comes in a burst.
-  const gapUs = newestUs - before.newestUs;
+export function meet(before: Contact | undefined, { receivedUs, newestUs, readings, periodUs }: HeardPack): Contact {
   return {
-    atUs: Math.max(before.atUs, receivedUs),
+    atUs: Math.max(before?.atUs ?? 0, receivedUs),
     newestUs,
-    periodUs: gapUs <= 0 ? before.periodUs : nextPeriodUs(before.periodUs, gapUs),
-    packs: before.packs + 1,
-    readings: before.readings + readings,
+    periodUs: periodUs ?? before?.periodUs,
+    packs: (before?.packs ?? 0) + 1,
+    readings: (before?.readings ?? 0) + readings,
   };
-}
-
-function nextPeriodUs(beforeUs: number | undefined, gapUs: number): number {
-  if (beforeUs === undefined) return gapUs;
-  return Math.round(beforeUs + NEW_SHARE * (Math.min(gapUs, LONGEST_GAP_PERIODS * beforeUs) - beforeUs));
 }
 
 /** `late`: it sends, and what comes is more than a minute old. */
 export type Hearing = 'online' | 'late' | 'silent';
 
-export function judgeContact(contact: Contact | undefined, nowUs: number): Hearing {
-  if (contact === undefined || !isOnline(contact, nowUs)) return 'silent';
-  return isOld(contact.newestUs, contact.atUs) ? 'late' : 'online';
+export interface Expectation {
+  /** The reporting interval that an operator has set; it replaces the learned one. */
+  readonly intervalUs?: number | undefined;
+  readonly downtime?: Downtime | undefined;
+}
+
+export function judgeContact(contact: Contact | undefined, nowUs: number, expected: Expectation = {}): Hearing {
+  if (contact === undefined) return 'silent';
+  const { atUs, newestUs } = contact;
+  const { intervalUs: periodUs = contact.periodUs, downtime = Downtime.NONE } = expected;
+  if (!isOnline({ atUs, periodUs }, nowUs - downtime.between(atUs, nowUs))) return 'silent';
+  return isOld(newestUs, atUs) ? 'late' : 'online';
 }

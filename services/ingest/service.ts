@@ -9,6 +9,8 @@ import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { appendSecurityEvents } from '../../platform/redis/append-security-events.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
+import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
+import { createIngestHeartbeat, HEARTBEAT_EVERY_MS } from '../../platform/redis/ingest-heartbeat.ts';
 import { RegistryWatch } from '../../platform/redis/registry-watch.ts';
 import { SourceBlocks } from '../../platform/redis/source-blocks.ts';
 import { AdmissionQueue } from './admit/admission-queue.ts';
@@ -126,6 +128,13 @@ export async function startIngest(context: Context): Promise<void> {
   // Closed first, because the connections close when every reply is out.
   resources.defer('registry requests', () => requests.close());
   await server.listen();
+  const beat = createIngestHeartbeat(redis);
+  // While ingest refuses everything, devices cannot be blamed for their silence either.
+  const pass = async (): Promise<void> => (admissions.refusesAll ? undefined : await beat());
+  const heartbeat = new RunLoop({ name: 'heartbeat', log, pass, pauseMs: HEARTBEAT_EVERY_MS });
+  // Not awaited: a Redis that does not answer must not delay the shutdown.
+  resources.defer('heartbeat', () => void heartbeat.close());
+  heartbeat.start();
   log.info({ host: config.public.host, port: config.public.port }, 'listening');
   if (mqtt === undefined) return;
   resources.defer('MQTT connections', () => mqtt.close());

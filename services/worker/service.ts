@@ -15,6 +15,7 @@ import { RegistryWatch } from '../../platform/redis/registry-watch.ts';
 import { AlertStore } from './alerts/alert-store.ts';
 import { PruneAlerts } from './alerts/prune-alerts.ts';
 import { StoreAlertsLoop } from './alerts/store-alerts-loop.ts';
+import { storePastAlerts } from './alerts/store-past-alerts.ts';
 import { createAuditLoops } from './audit/audit-loops.ts';
 import { ClocksWatch } from './clocks/clocks-watch.ts';
 import type { WorkerConfig } from './config.ts';
@@ -43,6 +44,7 @@ const REDIS_START_TIMEOUT_MS = 20_000;
 /** A change of the registry reaches Redis within this time. */
 const PROJECT_EVERY_MS = 250;
 const PRUNE_ALERTS_EVERY_MS = 60_000;
+const STORE_PAST_ALERTS_EVERY_MS = 500;
 const KEEP_EVIDENCE_EVERY_MS = 2000;
 const WATCH_CLOCKS_EVERY_MS = 60_000;
 /** What statistics are behind. */
@@ -197,7 +199,8 @@ function createRegistryLoops({ databases }: WorkerContext, projector: Projector)
 function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
   const { redis, openRedis: open, databases, leases } = context;
   const { write } = databases;
-  const alerts = new StoreAlertsLoop({ reader: open('worker-alerts'), redis }, new AlertStore(write), context);
+  const alertStore = new AlertStore(write);
+  const alerts = new StoreAlertsLoop({ reader: open('worker-alerts'), redis }, alertStore, context);
   const requests = new CarryOutLoop({ reader: open('worker-requests'), redis }, { database: write }, context);
   const events = new StoreSecurityEventsLoop(
     { reader: open('worker-security'), redis },
@@ -214,6 +217,11 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
       pass: passUnderLease(leases, 'alerts', () => prune.pass()),
     },
     { name: 'store alerts', pass: passUnderLease(leases, 'alerts', (token) => alerts.pass(token)) },
+    {
+      name: 'store past alerts',
+      pauseMs: STORE_PAST_ALERTS_EVERY_MS,
+      pass: passUnderLease(leases, 'alerts', () => storePastAlerts(redis, alertStore, context.log)),
+    },
     {
       name: 'keep evidence',
       pauseMs: KEEP_EVIDENCE_EVERY_MS,

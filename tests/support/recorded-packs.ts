@@ -1,10 +1,10 @@
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import type { RunPack } from '../../core/detection/detection-run.ts';
 import { readRecording } from '../../firmware-sim/replay/recording.ts';
 import { ReplayClock } from '../../firmware-sim/replay/replay-clock.ts';
 
 /** One folder per network. Tests that need them are skipped where they are missing. */
-export const RECORDINGS = fileURLToPath(new URL('../../../shared/data', import.meta.url));
+export const RECORDINGS = join('..', 'shared', 'data');
 const AXES = ['acc_x', 'acc_y', 'acc_z'];
 
 /** The messages of a recording in the order of their arrival, with the three axes of each sample together. */

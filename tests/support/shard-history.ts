@@ -105,6 +105,13 @@ export async function tellHistory(
       told.push(`${transition.kind}@${(transition.at_us - START_MS * 1000) / 1e6}${severity}${who}${status}`);
     }
   };
+  /** A replay finds them again, and their log drops those by id. */
+  const tellPast = ({ states }: ShardDetector): void => {
+    for (const { raised, cleared } of states.takePastAlerts()) {
+      const past = `past@${raised.atUs / 1e6 - HISTORY_START_S}-${cleared.atUs / 1e6 - HISTORY_START_S}`;
+      if (keptBehind === undefined || !told.includes(past)) told.push(past);
+    }
+  };
   const detectorOf = (fields: Readonly<Record<string, string>>): ShardDetector =>
     new ShardDetector(parseDetectCheckpoint(fields), {
       active: new Set([...alerts].filter(([, { active }]) => active).map(([key]) => key)),
@@ -114,6 +121,7 @@ export async function tellHistory(
     });
   const advance = async (detector: ShardDetector, atS: number): Promise<void> => {
     tell(await detector.advanceTime((HISTORY_START_S + atS) * 1e6, index, (id) => registry.get(id)));
+    tellPast(detector);
   };
   /** Nothing is in the log that has not been evaluated. */
   const readToEnd = async (detector: ShardDetector, atS: number): Promise<void> => {
@@ -127,6 +135,7 @@ export async function tellHistory(
     if (device === undefined) throw new Error(`${pack.device} is no device`);
     await advance(detector, step.at);
     if (isWatched(device)) tell(detector.evaluate(id, pack, device, index, (HISTORY_START_S + nowS) * 1e6));
+    tellPast(detector);
     detector.advance(id);
   };
 

@@ -37,6 +37,7 @@ export function Lead({ alert, show }: LeadProps) {
         <p class="why">
           <b>{first}</b> {rest.join(' ')}
         </p>
+        {alert.past === true && <p class="why">{t.sensorHealth.pastAlertHint}</p>}
         {wantsAcknowledge && isViewer && (
           <p class="why" role="status">
             <b>{t.alert.needsOperator}</b>

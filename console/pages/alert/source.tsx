@@ -16,9 +16,11 @@ export function Source({ alert }: { readonly alert: AlertDetails }) {
       <button class="link" onClick={() => void save(`/v1/alerts/${id}`, `alert-${id}.json`)}>
         {t.evidence}
       </button>
-      <button class="link" onClick={() => void save(`/v1/alerts/${id}/cap`, `alert-${id}.xml`)}>
-        {t.cap}
-      </button>
+      {alert.past !== true && (
+        <button class="link" onClick={() => void save(`/v1/alerts/${id}/cap`, `alert-${id}.xml`)}>
+          {t.cap}
+        </button>
+      )}
       <span class="mono">{id}</span>
     </p>
   );

@@ -43,7 +43,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
 function AlertLine({ alert }: { readonly alert: Alert }) {
   const t = texts.value;
   const read = reader.value;
-  const raisedMs = Date.parse(alert.raised_at);
+  const raisedMs = Date.parse(alert.past === true ? alert.began_at : alert.raised_at);
   const isActual = alert.status === 'Actual';
   return (
     <tr>

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { formatMetrics, formatNumber, formatPosition, formatShare } from '../../format/measures.ts';
+import { spanOf } from '../../format/times.ts';
 import { positionOf } from '../../pieces/arrivals.ts';
 import { reader, texts } from '../../texts/texts.ts';
 
@@ -18,6 +19,7 @@ export function About({ device }: { readonly device: Device }) {
     [t.owner, device.owner],
     [t.alertsAre, texts.value.status[device.status]],
     [t.sends, perS > 0 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
+    [texts.value.sensorHealth.interval, intervalOf(device)],
     [t.tags, tags.join(', ')],
     [
       t.rules,
@@ -49,6 +51,12 @@ export function About({ device }: { readonly device: Device }) {
       </dl>
     </section>
   );
+}
+
+function intervalOf({ report_interval_s: setS, learned_interval_s: learnedS }: Device): string {
+  const t = texts.value;
+  if (typeof setS === 'number') return t.span(spanOf(setS));
+  return typeof learnedS === 'number' ? t.sensorHealth.automatic(t.span(spanOf(learnedS))) : '';
 }
 
 function placeOf(position: NonNullable<Device['position']>, locale: string): string {

@@ -15,6 +15,7 @@ import { ApiKeys } from './api-keys.tsx';
 import { changeDevice, type KnownDevice } from './change-device.ts';
 import { ClockPanel } from './clock-panel.tsx';
 import { EditDialog } from './edit-dialog.tsx';
+import { HealthPanel } from './health-panel.tsx';
 import { Keys } from './keys.tsx';
 import { ReadingsPanel } from './readings-panel.tsx';
 import { RefusalsPanel } from './refusals-panel.tsx';
@@ -57,7 +58,10 @@ export function DevicePage({ id }: { readonly id: string }) {
       </header>
       <ReadingsPanel device={device} />
       <div class="cols">
-        <RefusalsPanel id={id} />
+        <div class="stack">
+          <HealthPanel device={device} />
+          <RefusalsPanel id={id} />
+        </div>
         <div class="stack">
           <ClockPanel id={id} />
           <Keys device={device} mayChange={mayChange} reload={loaded.reload} />

@@ -6,6 +6,7 @@ import { texts } from '../../texts/texts.ts';
 import { changeDevice, type KnownDevice } from './change-device.ts';
 
 const LONGEST_NAME = 100;
+const LONGEST_INTERVAL_S = 2_592_000;
 /** One or more tags with spaces between them. */
 const TAGS = '\\s*([A-Za-z0-9][A-Za-z0-9_.\\-]*\\s*)*';
 
@@ -17,12 +18,13 @@ interface EditDialogProps {
 
 export function EditDialog({ known, loaded, closed }: EditDialogProps) {
   const t = texts.value.device;
-  const { id, name, tags, status } = known.data;
+  const { id, name, tags, status, report_interval_s: intervalS } = known.data;
   const save = (given: FormData): void => {
     const change = {
       name: textOf(given, 'name').trim() || null,
       tags: textOf(given, 'tags').trim().split(/\s+/).filter(Boolean),
       status: capStatusSchema.parse(given.get('status')),
+      report_interval_s: Number(textOf(given, 'interval')) || null,
     };
     void changeDevice(known, change, loaded);
   };
@@ -34,6 +36,18 @@ export function EditDialog({ known, loaded, closed }: EditDialogProps) {
       <label class="field">
         {t.tags} <input class="input" name="tags" pattern={TAGS} defaultValue={tags.join(' ')} />
         <small>{t.tagsHint}</small>
+      </label>
+      <label class="field">
+        {texts.value.sensorHealth.intervalField}{' '}
+        <input
+          class="input"
+          name="interval"
+          type="number"
+          min={1}
+          max={LONGEST_INTERVAL_S}
+          defaultValue={intervalS ?? ''}
+        />
+        <small>{texts.value.sensorHealth.intervalHint}</small>
       </label>
       <label class="field">
         {t.alertsAre}{' '}

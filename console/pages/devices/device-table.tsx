@@ -72,6 +72,7 @@ function DeviceRow({ device, activity }: DeviceRowProps) {
       <td>
         <State state={device.state} />
         {why !== undefined && <span class="why">{why}</span>}
+        {device.problems !== undefined && <span class="why bad">{labelsOf(device.problems, t)}</span>}
       </td>
       <td class="zone soft">{device.zones.map(({ name }) => name).join(', ')}</td>
       <td class="trace-cell">{activity !== undefined && <Spark activity={activity} />}</td>
@@ -82,6 +83,12 @@ function DeviceRow({ device, activity }: DeviceRowProps) {
         <ClockOffset behindMs={device.behind_ms} />
       </td>
     </tr>
+  );
+}
+
+function labelsOf(problems: NonNullable<DeviceOverview['problems']>, { sensorHealth: t }: Texts): string {
+  return [...new Set(problems.map(({ kind }) => (kind === 'skipped' ? t.skipping : t.problems[kind].label)))].join(
+    ', ',
   );
 }
 

@@ -83,7 +83,9 @@ class EmailSender implements TypeSender<'email'> {
     if (notice !== undefined) return writeNoticeMail(notice, frame);
     const [only] = news;
     if (only === undefined) throw new Error('a message needs an alert or a notice');
-    return news.length === 1 && purpose !== 'summary' ? writeAlertMail(only, frame) : writeSummaryMail(news, frame);
+    return news.length === 1 && (purpose !== 'summary' || 'past' in only.alert)
+      ? writeAlertMail(only, frame)
+      : writeSummaryMail(news, frame);
   }
 
   #open({ id, version, configuration }: ChannelOf<'email'>): MailSender {

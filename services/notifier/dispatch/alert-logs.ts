@@ -59,7 +59,8 @@ export class AlertLogs {
 
   /** Adds or replaces an alert. An earlier one of its series that is still active has lost its end, and is ended. */
   putAlert(alert: TrackedAlert, nowMs: number): Series {
-    const key = `${alert.rule}|${alert.subject}`;
+    // A past alert has no place in the order of the live ones.
+    const key = alert.isPast === true ? alert.id : `${alert.rule}|${alert.subject}`;
     const series: Series = this.#series.get(key) ?? { key, alerts: [], partitions: new Map() };
     this.#series.set(key, series);
     this.#byAlert.set(alert.id, series);

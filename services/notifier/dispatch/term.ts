@@ -6,6 +6,7 @@ import { AlertFeed, isAfter, type FeedContext } from './alert-feed.ts';
 import { DatabaseSync, type SyncContext } from './database-sync.ts';
 import { Dispatcher, type DispatcherContext } from './dispatcher.ts';
 import { JobWatch } from './job-watch.ts';
+import { PastAlertFeed } from './past-alert-feed.ts';
 
 export interface TermContext extends DispatcherContext, FeedContext, SyncContext {
   /** Hands a job to the queue, or runs it in this process. */
@@ -27,6 +28,7 @@ export class Term {
   readonly #id: string;
   readonly #context: TermContext;
   readonly #watch: JobWatch;
+  readonly #past: PastAlertFeed;
   #revision: number;
   #sync: DatabaseSync | undefined;
   #committed = { atMs: -Infinity, cursor: '', results: '' };
@@ -41,6 +43,7 @@ export class Term {
     this.#context = context;
     this.dispatcher = new Dispatcher(context);
     this.#watch = new JobWatch(context.store, this.dispatcher.jobs);
+    this.#past = new PastAlertFeed(context, this.dispatcher);
   }
 
   wake(): void {
@@ -97,6 +100,7 @@ export class Term {
       registry.refresh(),
     ]);
     this.dispatcher.restore(fields, Date.now());
+    this.#past.restore(fields);
     const stored = fields.get(logFields.cursor);
     const own = stored === undefined ? undefined : String(JSON.parse(stored));
     const isStale = own === undefined || vacantMs > STALE_AFTER_MS;
@@ -130,7 +134,10 @@ export class Term {
   }
 
   async #read(feed: AlertFeed, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) if (await feed.read()) this.wake();
+    while (!signal.aborted) {
+      if (await feed.read()) this.wake();
+      if (await this.#past.read()) this.wake();
+    }
   }
 
   /** Returns when the next step is due, Unix milliseconds. */

@@ -46,6 +46,8 @@ export interface AlertEnd {
   readonly note: string | null;
   readonly change: 'rule-deleted' | 'rule-disabled' | 'device-disabled' | 'changed';
   readonly peakSeverity: Severity;
+  /** It was over when its readings arrived. */
+  readonly isPast?: boolean | undefined;
 }
 
 /** What a message says beyond the API's view of an alert, already limited to what its recipient may see. */

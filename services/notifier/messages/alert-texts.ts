@@ -7,6 +7,7 @@ const en = {
   outcomes: {
     resolved: 'Resolved',
     missed: 'Already over',
+    past: 'Past alert',
     'false-alarm': 'False alarm',
     unwatched: 'No longer monitored',
     lost: 'Status unknown',
@@ -14,6 +15,7 @@ const en = {
   subjectPrefixes: { reminder: 'Reminder', escalation: 'Unacknowledged' },
   resolved: 'This alert is over.',
   missed: 'This alert began and ended before you were notified.',
+  past: 'The device sent these readings late. The alert was over when they arrived.',
   cancelledByOperator: 'This was a false alarm: an operator cancelled it.',
   cancelledByRecount: 'This was a false alarm: too few nearby stations confirmed it.',
   reason: (note: string) => `Reason: ${note}`,
@@ -60,6 +62,7 @@ const es: typeof en = {
   outcomes: {
     resolved: 'Resuelta',
     missed: 'Ya terminó',
+    past: 'Alerta pasada',
     'false-alarm': 'Falsa alarma',
     unwatched: 'Ya no se supervisa',
     lost: 'Estado desconocido',
@@ -67,6 +70,7 @@ const es: typeof en = {
   subjectPrefixes: { reminder: 'Recordatorio', escalation: 'Sin reconocer' },
   resolved: 'Esta alerta ha terminado.',
   missed: 'Esta alerta empezó y terminó antes de que se te notificara.',
+  past: 'El dispositivo envió estas lecturas con retraso. La alerta ya había terminado cuando llegaron.',
   cancelledByOperator: 'Fue una falsa alarma: un operador la canceló.',
   cancelledByRecount: 'Fue una falsa alarma: no la confirmaron suficientes estaciones cercanas.',
   reason: (note) => `Motivo: ${note}`,

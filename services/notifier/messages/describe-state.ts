@@ -8,10 +8,10 @@ import { wordOf } from './notice.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { TEXTS, type Language } from './texts.ts';
 
-export type Outcome = EndCause | 'missed';
+export type Outcome = EndCause | 'missed' | 'past';
 
-export const outcomeOf = ({ cause }: AlertEnd, reason: SendReason): Outcome =>
-  cause === 'resolved' && reason === 'missed' ? 'missed' : cause;
+export const outcomeOf = ({ cause, isPast }: AlertEnd, reason: SendReason): Outcome =>
+  isPast === true ? 'past' : cause === 'resolved' && reason === 'missed' ? 'missed' : cause;
 
 /** `Exercise: Resolved: Too warm: Freezer 2`. Whether it is real always comes first. */
 export function titleOf(alert: RecipientAlert, prefix: string | undefined, language: Language): string {

@@ -29,6 +29,7 @@ export function findFacts(
       isByOperator: snapshot.actor !== 'detection',
       note: snapshot.note,
       change: isPublic ? 'changed' : findChange(alert, sources),
+      isPast: alert.isPast,
       peakSeverity: alert.peak.severity,
     },
     measurement: isPublic ? undefined : findMeasurement(alert, measured, sources, zones),

@@ -49,6 +49,7 @@ export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: Aler
       id: alert.id,
       version: snapshot.version,
       state,
+      past: alert.isPast,
       severity: snapshot.severity,
       status: snapshot.status,
       headline: alert.headline,

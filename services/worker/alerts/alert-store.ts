@@ -8,6 +8,7 @@ export interface StoredTransition {
   readonly transition: Transition;
   /** Of an operator: by which way. */
   readonly asked?: Asked;
+  readonly isPast?: boolean;
 }
 
 const STATE_OF_KIND = { raised: 'active', updated: 'active', cleared: 'cleared', cancelled: 'cancelled' } as const;
@@ -31,20 +32,21 @@ export class AlertStore {
     await inTransaction(this.#database, async (client) => {
       await client.query(
         `INSERT INTO alerts (id, rule_id, subject, version, state, severity, status, headline, position, raised_at,
-                             ended_at, updated_at, acknowledged_by, acknowledged_at, acknowledged_until, zones, rule_kind, rule,
-                             rule_extensions)
+                             ended_at, updated_at, acknowledged_by, acknowledged_at, acknowledged_until, zones, rule_kind, past,
+                             rule, rule_extensions)
          SELECT id, rule_id, subject, version, state, severity, status, headline,
                 ST_SetSRID(ST_MakePoint(lon, lat), 4326)::geography,
                 timestamptz 'epoch' + raised_us * interval '1 microsecond',
                 timestamptz 'epoch' + ended_us * interval '1 microsecond',
                 timestamptz 'epoch' + updated_us * interval '1 microsecond', acknowledged_by,
                 timestamptz 'epoch' + acknowledged_us * interval '1 microsecond',
-                timestamptz 'epoch' + acknowledged_until_us * interval '1 microsecond', zones, rule_kind,
+                timestamptz 'epoch' + acknowledged_until_us * interval '1 microsecond', zones, rule_kind, past,
                 (SELECT definition FROM rules r WHERE r.id = rule_id AND r.version = rule_version),
                 (SELECT extensions FROM rules r WHERE r.id = rule_id AND r.version = rule_version)
          FROM json_to_recordset($1) AS a (id uuid, rule_id text, subject text, version integer, state text, severity text,
                 status text, headline text, lon float8, lat float8, raised_us bigint, ended_us bigint, updated_us bigint,
-                acknowledged_by text, acknowledged_us bigint, acknowledged_until_us bigint, zones text[], rule_kind text, rule_version integer)
+                acknowledged_by text, acknowledged_us bigint, acknowledged_until_us bigint, zones text[], rule_kind text,
+                past boolean, rule_version integer)
          ORDER BY id
          ON CONFLICT (id) DO UPDATE SET version = excluded.version, state = excluded.state,
            severity = excluded.severity, ended_at = excluded.ended_at, updated_at = excluded.updated_at,
@@ -103,7 +105,7 @@ function livesOf(transitions: readonly StoredTransition[]): readonly Life[] {
 
 /** As the last one of them left it. */
 function alertRow(life: Life): Record<string, unknown> {
-  const [{ transition: first }] = life;
+  const [{ transition: first, isPast = false }] = life;
   const last = life.at(-1)?.transition ?? first;
   const state = STATE_OF_KIND[last.kind];
   return {
@@ -115,6 +117,7 @@ function alertRow(life: Life): Record<string, unknown> {
     ...{ acknowledged_by: last.acknowledged_by, acknowledged_us: acknowledgedUs(life, last.acknowledged_by) },
     ...{ acknowledged_until_us: last.acknowledged_until_us, rule_kind: last.rule_kind },
     rule_version: first.evidence.rule_version,
+    past: isPast,
   };
 }
 

@@ -8,11 +8,14 @@ import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import { causeAt } from '../alerts/cause-at.ts';
+import { PastAlertLog } from '../alerts/past-alert-log.ts';
 import type { WorkerMetrics } from '../metrics.ts';
+import { DowntimeWatch } from './downtime-watch.ts';
 import { HeldDetections, type DetectCollaborators, type Detection } from './held-detections.ts';
 import type { DetectPlace } from './lag-reports.ts';
 import { readLogTime } from './log-time.ts';
 import { ShortTurns } from '../short-turns.ts';
+import { toPastAlertEntry } from './past-alerts.ts';
 import { readPacks, type LoggedPack } from './read-packs.ts';
 import type { RegistryView } from './registry-view.ts';
 import type { RuleTimes } from './rule-times.ts';
@@ -62,6 +65,8 @@ export class DetectLoop {
   readonly #times: RuleTimes;
   readonly #metrics: WorkerMetrics;
   readonly #held: HeldDetections;
+  readonly #downtime: DowntimeWatch;
+  readonly #pastAlerts: PastAlertLog;
   /** When the logs of the shards had last been read to their end, by the monotonic clock. A pass that fails leaves it as it is. */
   readonly #caughtUpAtMs = new Map<number, number>();
   /** Since when this worker has them, by the same clock. */
@@ -76,6 +81,8 @@ export class DetectLoop {
     this.#connections = connections;
     this.#prove = defineScript(connections.redis, 'ttPassProof', 'pass-proof.lua', import.meta.url);
     this.#held = new HeldDetections(connections.redis, shardCount, collaborators);
+    this.#downtime = new DowntimeWatch(connections.redis);
+    this.#pastAlerts = new PastAlertLog(connections.redis);
     this.#registry = collaborators.registry;
     this.#told = collaborators;
     this.#times = collaborators.times;
@@ -102,6 +109,7 @@ export class DetectLoop {
   async pass(shards: ReadonlyMap<number, number>, stop?: AbortSignal): Promise<void> {
     try {
       await this.#follow(shards);
+      await this.#downtime.refresh();
       const askedAtMs = performance.now();
       const { askedAtUs, streams } = await this.#read();
       const telling = new Telling(this.#told);
@@ -117,6 +125,7 @@ export class DetectLoop {
       } finally {
         await telling.settle();
       }
+      await this.#appendPastAlerts();
       for (const [shard, isWhole] of seen) if (isWhole) this.#caughtUpAtMs.set(shard, askedAtMs);
       this.#keepWhatIsDue();
     } catch (error) {
@@ -146,6 +155,19 @@ export class DetectLoop {
       this.#caughtUpAtMs.set(shard, performance.now());
     }
     await this.#held.follow(shards);
+  }
+
+  /** After the live alerts of the pass, and before its checkpoint. */
+  async #appendPastAlerts(): Promise<void> {
+    const found = [...this.#held.all.values()].flatMap(({ detector }) => detector.states.takePastAlerts());
+    if (found.length === 0) return;
+    const devices = await Promise.all(found.map(async ({ device }) => await this.#registry.device(device)));
+    const nowUs = Date.now() * 1000;
+    await this.#pastAlerts.append(
+      found.flatMap((alert, index) =>
+        devices[index] === undefined ? [] : [toPastAlertEntry(alert, devices[index], nowUs)],
+      ),
+    );
   }
 
   #keepWhatIsDue(): void {
@@ -215,8 +237,11 @@ export class DetectLoop {
     const { detector, intake, token } = work.detection;
     const found = pack && this.#registry.device(pack.device);
     const device = found instanceof Promise ? await found : found;
+    const entryUs = causeAt(id, 0).entryMs * 1000;
+    this.#downtime.noteArrival(entryUs);
+    detector.states.downtime = this.#downtime.at(entryUs);
     // Whatever the entry is: what time changes has its place behind the one before.
-    if (this.#mayChange(detector)) await this.#advanceTime(work, causeAt(id, 0).entryMs * 1000);
+    if (this.#mayChange(detector)) await this.#advanceTime(work, entryUs);
     if (pack?.device === PROVER) {
       const proof = String(pack.nonce);
       telling.send(PROVER, () => this.#passOn(proof));
@@ -233,7 +258,9 @@ export class DetectLoop {
       this.#times.note(shard, pack.device, tookMs);
       if (caused !== NOTHING_CAUSED) telling.tell({ lease: shard, token }, caused, pack.received_us);
     }
-    if (pack !== undefined) intake.count(pack, device?.zones ?? [], Date.now());
+    if (pack !== undefined) {
+      intake.count(pack, device?.zones ?? [], Date.now(), detector.sensors.find(pack.device)?.intervalUs);
+    }
     detector.advance(id);
     return { zones: device?.zones ?? [], tookMs };
   }
@@ -264,6 +291,7 @@ export class DetectLoop {
     const { detector, token } = detection;
     const rules = await this.#registry.rules();
     if (!detector.mayChange(rules)) return;
+    detector.states.downtime = this.#downtime.at(heardUpToUs);
     const caused = await detector.advanceTime(heardUpToUs, rules, (id) => this.#registry.device(id));
     telling.tell({ lease: shard, token }, caused, undefined);
   }

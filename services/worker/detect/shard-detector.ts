@@ -13,7 +13,8 @@ import type { Heard, PlacedDevice } from '../../../core/detection/quorum/heard.t
 import { motionNewsOf, triggerNewsOf, type VotingDevice } from '../../../core/detection/quorum/trigger-of.ts';
 import type { RuleTransition } from '../../../core/detection/reading-evaluation.ts';
 import type { DeviceRule } from '../../../core/detection/rule.ts';
-import { ARRIVAL_GRACE_US, type RuleState } from '../../../core/detection/evaluate.ts';
+import { ARRIVAL_GRACE_US } from '../../../core/detection/evaluate.ts';
+import type { SavedState } from '../../../core/detection/kept-states.ts';
 import type { RuleIndex, RuleTarget } from '../../../core/detection/rule-index.ts';
 import {
   inTimeOrder,
@@ -86,6 +87,10 @@ export class ShardDetector {
     );
     this.#unexplained = new Set(active);
     this.#detector = new Detector(states, checkpoint.clocks, new SensorMonitors(sensors), checkpoint.monitors);
+  }
+
+  get states(): RuleStates {
+    return this.#detector.states;
   }
 
   get sensors(): SensorMonitors {
@@ -302,12 +307,17 @@ function tell(caused: readonly ToldCause[], receivedUs: number | undefined): Cau
 }
 
 /** Its alert is not active: it may be raised by the next reading, unless nobody was to be told, or somebody took it back. */
-function asOver(state: RuleState, isCancelled: boolean): RuleState {
-  if (!state.raised || state.held === true || isCancelled) return state;
+function asOver(state: SavedState, isCancelled: boolean): SavedState {
+  const isWithheld = state.late?.catchUp?.excursion !== undefined;
+  if (!state.raised || state.held === true || isWithheld || isCancelled) return state;
   return { ...(state.kind === 'absence' ? state : withoutLasting(state)), raised: false };
 }
 
-function describe(rule: DeviceRule, device: DeviceRecord, transition: RuleTransition): TransitionRequest['transition'] {
+export function describe(
+  rule: DeviceRule,
+  device: DeviceRecord,
+  transition: RuleTransition,
+): TransitionRequest['transition'] {
   return {
     rule: rule.id,
     rule_kind: rule.kind,

@@ -28,12 +28,18 @@ export class ShardIntake {
     this.#figures = figures;
   }
 
-  /** @param zones of the device that sent it */
-  count(pack: AdmittedPack, zones: readonly string[], nowMs: number): void {
+  /**
+   * @param zones    of the device that sent it
+   * @param periodUs its learned reporting interval
+   */
+  count(pack: AdmittedPack, zones: readonly string[], nowMs: number, periodUs: number | undefined): void {
     const { device, received_us: receivedUs, time_us: times } = pack;
     let newestUs = -Infinity;
     for (const timeUs of times) if (timeUs > newestUs) newestUs = timeUs;
-    this.#contacts.set(device, meet(this.#contacts.get(device), { receivedUs, newestUs, readings: times.length }));
+    this.#contacts.set(
+      device,
+      meet(this.#contacts.get(device), { receivedUs, newestUs, readings: times.length, periodUs }),
+    );
     this.#heard.add(device);
 
     const fromS = quarterOf(Math.max(receivedUs / 1000, nowMs - LONGEST_WAIT_MS));

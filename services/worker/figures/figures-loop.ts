@@ -2,6 +2,7 @@ import { intakeField, parseContacts, parseIntake, parseRefusalCounts, type Intak
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { judgeContact } from '../../../core/telemetry/contact.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readExpectations } from '../../../platform/redis/read-expectations.ts';
 import type { Partitions } from '../../../platform/postgres/partitions.ts';
 import type { FiguresStore, SampledDevice } from './figures-store.ts';
 
@@ -60,9 +61,14 @@ export class FiguresLoop {
 
   async #sample(nowMs: number): Promise<void> {
     const hashes = await Promise.all(this.#shards.map((shard) => this.#redis.hgetall(redisKeys.contacts(shard))));
+    const expected = await readExpectations(this.#redis);
     const sampled = hashes.flatMap((hash) =>
       [...parseContacts(hash)].map(([device, contact]): SampledDevice => {
-        return { device, isHeard: judgeContact(contact, nowMs * 1000) !== 'silent', packs: contact.packs };
+        return {
+          device,
+          isHeard: judgeContact(contact, nowMs * 1000, expected(device)) !== 'silent',
+          packs: contact.packs,
+        };
       }),
     );
     await this.#partitions.ensureFor('device_hours', [nowMs * 1000]);

@@ -8,7 +8,13 @@ import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
 import { ProjectionWrite, PROJECTION_HASHES, type Triple } from './projection-write.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
-import { loadRegistryRows, loadRegistrySizes, loadRegistryVersions, type RegistryRows } from './registry-source.ts';
+import {
+  loadRegistryRows,
+  loadRegistrySizes,
+  loadRegistryVersions,
+  loadReportIntervals,
+  type RegistryRows,
+} from './registry-source.ts';
 
 /**
  * Keeps the projection of the registry in Redis at the version of the database. Every write names the version that it
@@ -74,6 +80,7 @@ export class Projector {
     }
     // After the records and before the version: who is told that the trust has changed finds the new records.
     if (isNew || trust !== this.#trust) await this.#raiseTrust(trust, isNew);
+    await this.#redis.set(redisKeys.reportIntervals, await loadReportIntervals(this.#database));
     const isDone = await write.finish(version);
     if (isDone) {
       await this.#redis.set(redisKeys.registryNamedVersion, version);

@@ -42,6 +42,15 @@ export async function loadRegistryVersions(database: Pool): Promise<RegistryVers
   return versions;
 }
 
+/** As `redisKeys.reportIntervals` holds them. */
+export async function loadReportIntervals(database: Pool): Promise<string> {
+  const { rows } = await database.query({
+    text: 'SELECT id, report_interval_s FROM devices WHERE report_interval_s IS NOT NULL',
+    rowMode: 'array',
+  });
+  return JSON.stringify(rows);
+}
+
 /** How much each part of the registry holds. */
 export type RegistrySizes = Readonly<Record<keyof RegistryRows, number>>;
 

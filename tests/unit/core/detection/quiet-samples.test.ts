@@ -173,7 +173,11 @@ for (const { name, packs, before = {}, after = before } of afterQuiet) {
         expected = evaluateRule(rule, expected, reading, { arrivedUs: 0, areaOf: () => undefined }).state;
       }
     }
-    const kept = states.takeChanged().get('shaking|dev-1');
-    assert.deepEqual(JSON.parse(JSON.stringify(kept)), JSON.parse(JSON.stringify(expected)));
+    // An incomplete sample waits in `axes` for packs, and in `gathered` for single readings.
+    const kept = { ...states.takeChanged().get('shaking|dev-1'), axes: undefined, late: undefined };
+    assert.deepEqual(
+      JSON.parse(JSON.stringify(kept)),
+      JSON.parse(JSON.stringify({ ...expected, gathered: undefined })),
+    );
   });
 }

@@ -46,9 +46,12 @@ test('each rule takes readings as old as it has use for', () => {
   const young: ReadingAge = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
   const late = { ...young, isLate: true, ageUs: 3600e6 };
   assert.deepEqual([counts(absence, late), counts(absence, { ...young, isHeld: true })], [true, false]);
-  assert.deepEqual([counts(ruleWith(), young), counts(ruleWith(), late)], [true, false]);
-  assert.equal(counts(ruleWith({ lateness_s: 60 }), late), false);
-  const patient = ruleWith({ lateness_s: 3600 });
+  assert.deepEqual([counts(ruleWith(), young), counts(ruleWith(), late)], [true, true]);
+  assert.equal(counts(ruleWith({ emits: 'trigger' }), late), false);
+  const rate = { kind: 'rate', over_s: 60 };
+  assert.deepEqual([counts(ruleWith(rate), young), counts(ruleWith(rate), late)], [true, false]);
+  assert.equal(counts(ruleWith({ ...rate, lateness_s: 60 }), late), false);
+  const patient = ruleWith({ ...rate, lateness_s: 3600 });
   assert.deepEqual([counts(patient, late), counts(patient, { ...late, ageUs: 3600e6 + 1 })], [true, false]);
 });
 

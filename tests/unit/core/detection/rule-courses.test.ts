@@ -106,10 +106,10 @@ test('a value in the former unit of a rule raises nothing as time passes', () =>
   assert.deepEqual(changed().send(1, y(1, 0)).waitUntil(20).told, []);
 });
 
-test('an old reading is ignored beside a live one, and does not interrupt a duration', () => {
+test('an old reading raises no live alert beside a live one, and interrupts a duration when it is the newest', () => {
   assert.deepEqual(new Course(HIGH).send(100, x(0, 11), x(100, 1)).told, []);
   const course = new Course({ ...HIGH, duration_s: 100 }).send(0, x(0, 11));
-  assert.deepEqual(course.send(90, x(1, 1)).waitUntil(101).told, ['raised@100']);
+  assert.deepEqual(course.send(90, x(1, 1)).waitUntil(200).told, []);
 });
 
 test('a second value of the same time does not interrupt a duration', () => {
@@ -134,7 +134,7 @@ test('readings that wait are evaluated when the rule waits no more', () => {
 
 test('a logger may send one metric after the other, and its last minute in any order', () => {
   const logger = () => new Course({ ...HIGH, lateness_s: 3600 });
-  assert.deepEqual(logger().send(600, x(0, 1), x(600, 1)).send(601, y(0, 11)).told, ['raised@0']);
+  assert.deepEqual(logger().send(600, x(0, 1), x(600, 1)).send(601, y(0, 11)).waitUntil(700).told, ['raised@0']);
   assert.deepEqual(logger().send(600, x(590, 1)).send(601, x(580, 11)).waitUntil(700).told, [
     'raised@580',
     'cleared@590',

@@ -1,9 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgeContact, meet, type Contact } from '../../../../core/telemetry/contact.ts';
+import { SensorMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
+import { judgeContact, meet as meetWith, type Contact, type HeardPack } from '../../../../core/telemetry/contact.ts';
+import { Downtime } from '../../../../core/telemetry/downtime.ts';
 
 const SECOND_US = 1e6;
 const START_US = 1_790_000_000 * SECOND_US;
+
+const monitors = new WeakMap<Contact, SensorMonitor>();
+
+/** With the interval that detection learns. */
+function meet(before: Contact | undefined, pack: Omit<HeardPack, 'periodUs'>): Contact {
+  const { receivedUs, newestUs: timeUs } = pack;
+  const monitor = (before && monitors.get(before)) ?? new SensorMonitor();
+  monitor.observe({ createdUs: receivedUs, receivedUs, readings: [{ metric: 'x', timeUs, value: 1 }] });
+  const contact = meetWith(before, { ...pack, periodUs: monitor.intervalUs });
+  monitors.set(contact, monitor);
+  return contact;
+}
 
 /** A pack of a reading every so many seconds, each as old as told when it comes. */
 function hearEvery(periodS: number, packs: number, ageS = 0, before?: Contact): Contact {
@@ -53,6 +67,20 @@ test('what was kept and comes in a burst leaves the period as it is', () => {
   assert.deepEqual([contact.packs, contact.readings], [60, 80]);
 });
 
-test('one longer gap moves the period by an eighth of the difference', () => {
-  assert.equal(hearEvery(140, 1, 0, hearEvery(60, 10)).periodUs, 70 * SECOND_US);
+test('one longer gap leaves the period as it is, and a second one changes it', () => {
+  assert.equal(hearEvery(140, 1, 0, hearEvery(60, 10)).periodUs, 60 * SECOND_US);
+  assert.equal(hearEvery(140, 2, 0, hearEvery(60, 10)).periodUs, 140 * SECOND_US);
+});
+
+test('an interval that an operator has set replaces the learned one', () => {
+  const contact = hearEvery(1, 10);
+  const after = (seconds: number) => judgeContact(contact, contact.atUs + seconds * SECOND_US, { intervalUs: 3600e6 });
+  assert.deepEqual([after(10_800), after(10_801)], ['online', 'silent']);
+});
+
+test('platform downtime is not silence', () => {
+  const contact = hearEvery(10, 10);
+  const downtime = new Downtime([[contact.atUs + 5 * SECOND_US, contact.atUs + 605 * SECOND_US]]);
+  const after = (seconds: number) => judgeContact(contact, contact.atUs + seconds * SECOND_US, { downtime });
+  assert.deepEqual([after(630), after(631)], ['online', 'silent']);
 });

@@ -59,6 +59,7 @@ for (const [index, rule] of RULES.entries()) {
         const active = new Set<string>();
         for (const line of told) {
           const [what = '', device = 'dev-1'] = [line.split('@')[0], line.split(' ')[1]];
+          if (what === 'past') continue;
           assert.equal(active.has(device), what !== 'raised', `${line} of ${told.join(', ')}`);
           if (what === 'raised') active.add(device);
           if (what === 'cleared' || what === 'cancelled') active.delete(device);

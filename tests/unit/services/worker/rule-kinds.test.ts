@@ -76,13 +76,13 @@ const histories: readonly History[] = [
     expected: ['raised@9'],
   },
   {
-    name: 'threshold: what is more than a minute late changes nothing, and a minute late it does',
+    name: 'threshold: what is more than a minute late raises the alert with its own time, at once when a live reading follows',
     rules: [threshold()],
     steps: [
       { at: 100, readings: [['x', 39.9, 99]] },
       { at: 101, readings: [['x', 41, 99]] },
     ],
-    expected: ['raised@41'],
+    expected: ['raised@39.9'],
   },
   {
     name: 'threshold: a reading of the future counts at its time, and what comes before that is old',
@@ -746,7 +746,7 @@ const batches: readonly History[] = [
       pass(7261.5),
       pass(9000),
     ],
-    expected: ['raised@3660', 'cleared@3720'],
+    expected: ['past@3660-3720'],
   },
   {
     name: 'a logger that sends one metric after the other',
@@ -769,19 +769,137 @@ const batches: readonly History[] = [
       },
       pass(7300),
     ],
-    expected: ['raised@3600', 'cleared@3660', 'raised@7190'],
+    expected: ['past@3600-3660', 'raised@7190'],
   },
   {
-    name: 'older readings it does not take',
+    name: 'a threshold also takes older readings',
     rules: [threshold({ lateness_s: 3600 })],
     steps: [{ at: 7200, readings: [['x', 0, 11]] }, { at: 7201, readings: [['y', 3602, 11]] }, pass(7300)],
-    expected: ['raised@3602'],
+    expected: ['raised@0'],
   },
   {
     name: 'also what was held back on its way',
     rules: [threshold({ lateness_s: 3600 })],
     steps: [{ at: 7200, created: 3601, readings: [['x', 3601, 11]] }, pass(7300)],
     expected: ['raised@3601'],
+  },
+];
+
+type Sent = readonly (readonly [timeS: number, value: number])[];
+const upload = (atS: number, ...sent: Sent): HistoryStep => ({
+  at: atS,
+  readings: sent.map(([timeS, value]) => ['x', timeS, value]),
+});
+const EXCURSION: Sent = [
+  [100, 0],
+  [200, 11],
+  [300, 12],
+  [400, 0],
+];
+
+/** Late readings and backlogs, with rules that have no `lateness_s`. */
+const late: readonly History[] = [
+  {
+    name: 'a reading that is 90 s late raises the alert within seconds, and a late all-clear ends it',
+    rules: [threshold()],
+    steps: [upload(100, [10, 11]), pass(104.5), upload(104.6, [20, 0]), pass(105)],
+    expected: ['raised@10', 'cleared@20'],
+  },
+  {
+    name: 'a late all-clear ends a live alert',
+    rules: [threshold()],
+    steps: [at(0, 11), upload(200, [100, 0])],
+    expected: ['raised@0', 'cleared@100'],
+  },
+  {
+    name: 'an excursion inside a backlog is a past alert',
+    rules: [threshold()],
+    steps: [upload(9000, ...EXCURSION), pass(9100)],
+    expected: ['past@200-400'],
+  },
+  {
+    name: 'an excursion is a past alert when each reading of the backlog has its own message',
+    rules: [threshold()],
+    steps: [...EXCURSION.map((sent, index) => upload(9000 + 10 * index, sent)), pass(9100)],
+    expected: ['past@200-400'],
+  },
+  {
+    name: 'an excursion is a past alert when live readings arrived first',
+    rules: [threshold({ duration_s: 100 })],
+    steps: [at(8999, 0), ...EXCURSION.map((sent, index) => upload(9000 + 10 * index, sent)), pass(9200)],
+    expected: ['past@300-400'],
+  },
+  {
+    name: 'a backlog leaves the live alert that arrived first alone',
+    rules: [threshold()],
+    steps: [at(8999, 11), upload(9000, ...EXCURSION, [8000, 11]), pass(9200)],
+    expected: ['raised@8999', 'past@200-400'],
+  },
+  {
+    name: 'an excursion at the end of a backlog ended before the live readings that arrived first',
+    rules: [threshold()],
+    steps: [at(8999, 0), upload(9000, [200, 11]), pass(9200)],
+    expected: ['past@200-8999'],
+  },
+  {
+    name: 'a backlog that ends in an excursion raises a live alert',
+    rules: [threshold()],
+    steps: [upload(9000, ...EXCURSION, [8000, 11]), pass(9100)],
+    expected: ['past@200-400', 'raised@8000'],
+  },
+  {
+    name: 'a backlog that is uploaded twice is reported once, and a live alert is not reported again as a past one',
+    rules: [threshold()],
+    steps: [
+      at(10, 11),
+      at(20, 0),
+      upload(9000, ...EXCURSION),
+      upload(9050, [10, 11], [20, 0], ...EXCURSION),
+      pass(9200),
+    ],
+    expected: ['raised@10', 'cleared@20', 'past@200-400'],
+  },
+  {
+    name: 'backlog messages may come newest first',
+    rules: [threshold()],
+    steps: [at(8999, 0), upload(9000, [500, 11], [600, 0]), upload(9001, ...EXCURSION), pass(9200)],
+    expected: ['past@500-600', 'past@200-400'],
+  },
+  {
+    name: 'a sensor that sends only changes: its late readings last until the next one',
+    rules: [threshold({ duration_s: 900, clear_after_s: 60 })],
+    steps: [upload(9000, [100, 11], [200, 0], [1000, 11], [3000, 0]), pass(9200)],
+    expected: ['past@1900-3060'],
+  },
+  {
+    name: 'the same behind live readings',
+    rules: [threshold({ duration_s: 900, clear_after_s: 60 })],
+    steps: [at(8999, 0), upload(9000, [100, 11], [200, 0], [1000, 11], [3000, 0]), pass(9200)],
+    expected: ['past@1900-3060'],
+  },
+  {
+    name: 'a duration that is nearly over does not end between two messages of a backlog',
+    rules: [threshold({ duration_s: 900 })],
+    steps: [upload(9000, [100, 11], [999, 11]), pass(9004), upload(9005, [1100, 11], [1200, 0]), pass(9200)],
+    expected: ['past@1000-1200'],
+  },
+  {
+    name: 'a live reading raises its alert at once during an upload',
+    rules: [threshold()],
+    steps: [upload(9000, ...EXCURSION), at(9001, 11)],
+    expected: ['past@200-400', 'raised@9001'],
+  },
+  {
+    name: 'a device that is always late does not postpone its alert',
+    rules: [threshold()],
+    steps: [100, 101, 102, 103, 104, 105].map((atS) => upload(atS, [atS - 90.5, 11], [atS - 90, 11])),
+    expected: ['raised@9.5'],
+  },
+  {
+    name: 'a withheld alert of a device that is disabled is never raised',
+    rules: [threshold()],
+    steps: [upload(9000, [200, 11]), { at: 9001, devices: [{ disabled: true }] }, pass(9100)],
+    expected: [],
   },
 ];
 
@@ -812,7 +930,7 @@ const disabled: readonly History[] = [
   },
 ];
 
-const all: readonly History[] = [...histories, ...lasting, ...clocks, ...batches, ...disabled];
+const all: readonly History[] = [...histories, ...lasting, ...clocks, ...batches, ...late, ...disabled];
 for (const { name, rules, steps, expected, world, mostBehind = 3 } of all) {
   test(name, async () => assert.deepEqual(await tellHistory(rules, steps, {}, world), expected));
   test(`${name}: also when all is in the log twice`, async () => {

@@ -1,0 +1,96 @@
+import type { Device } from '../../../contracts/api/devices.ts';
+import type { SensorHealth, SensorProblemView } from '../../../contracts/api/sensor-health.ts';
+import { now } from '../../api/clock.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { formatMoment } from '../../format/times.ts';
+import { Icon } from '../../pieces/icon.tsx';
+import { reader, texts } from '../../texts/texts.ts';
+
+type Skipped = SensorHealth['skipped'][number];
+
+const significant = (value: number): string =>
+  Math.abs(value).toLocaleString(reader.value.locale, { maximumSignificantDigits: 3 });
+
+/** Faults with their cause and fix, skipped readings, and what was measured. */
+export function HealthPanel({ device: { health, problems = [] } }: { readonly device: Device }) {
+  const t = texts.value.sensorHealth;
+  if (health === undefined) return null;
+  const isCurrent = ({ rule, reason }: Skipped): boolean =>
+    problems.some((problem) => problem.kind === 'skipped' && problem.rule === rule && problem.reason === reason);
+  return (
+    <section class="panel health" aria-labelledby="sensor-health">
+      <header>
+        <h2 id="sensor-health">{t.title}</h2>
+        {problems.length === 0 && <span class="end">{t.healthy}</span>}
+      </header>
+      <ul>
+        {problems.map((problem) => problem.kind !== 'skipped' && <ProblemRow key={problem.kind} problem={problem} />)}
+        {health.skipped.map((skipped) => (
+          <SkippedRow key={`${skipped.rule} ${skipped.reason}`} skipped={skipped} isCurrent={isCurrent(skipped)} />
+        ))}
+      </ul>
+      {health.accelerometer !== null && <Measurements sensor={health.accelerometer} />}
+    </section>
+  );
+}
+
+function ProblemRow({ problem }: { readonly problem: Exclude<SensorProblemView, { kind: 'skipped' }> }) {
+  const { kind, value, limit = 0 } = problem;
+  const { label, cause, fix } = texts.value.sensorHealth.problems[kind];
+  return (
+    <li class="row is-problem">
+      <Icon name="cross" />
+      <div>
+        <h3>{label}</h3>
+        <p>{cause(significant(value), significant(limit), value < 0)}</p>
+        <p class="fix">{fix}</p>
+      </div>
+    </li>
+  );
+}
+
+function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonly isCurrent: boolean }) {
+  const t = texts.value;
+  const read = reader.value;
+  const { rule, reason, metric, count, last_at: at } = skipped;
+  const [cause, fix] = t.sensorHealth.skips[reason];
+  return (
+    <li class={isCurrent ? 'row is-problem' : 'row'}>
+      <Icon name={isCurrent ? 'cross' : 'clock'} />
+      <div>
+        <h3>{t.sensorHealth.skipped(cause)}</h3>
+        <p>
+          {t.sensorHealth.skippedBy(metric)} <a href={`/rules/${encodeURIComponent(rule)}`}>{rule}</a>.{' '}
+          {!isCurrent && t.sensorHealth.noLonger}
+        </p>
+        <p class="fix">{fix}</p>
+      </div>
+      <span class="aside">
+        {t.device.times(formatNumber(count, read.locale), formatMoment(Date.parse(at), read, now.value))}
+      </span>
+    </li>
+  );
+}
+
+function Measurements({ sensor }: { readonly sensor: NonNullable<SensorHealth['accelerometer']> }) {
+  const t = texts.value.sensorHealth;
+  const { locale } = reader.value;
+  const { at_rest_m_s2: atRest, tilt_degrees: tilt } = sensor;
+  const facts = [
+    [t.noise, `${significant(sensor.noise_m_s2)} m/s²`],
+    [t.rate, `${significant(sensor.sample_rate_hz)} Hz`],
+    ...(atRest === null ? [] : [[t.atRest, `${formatNumber(atRest, locale, 2)} m/s²`]]),
+    ...(tilt === null ? [] : [[t.tilt, `${formatNumber(tilt, locale, 1)}°`]]),
+    [t.gaps, formatNumber(sensor.gaps, locale)],
+  ];
+  return (
+    <dl class="facts body">
+      {facts.map(([name, value]) => (
+        <>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </>
+      ))}
+    </dl>
+  );
+}

@@ -1,0 +1,90 @@
+import type { MeasuredProblem } from '../../../core/sensor-health/sensor-problems.ts';
+import type { SkipReason } from '../../../core/sensor-health/skipped-readings.ts';
+
+interface ProblemTexts {
+  readonly label: string;
+  /** Both numbers are formatted and have no sign. */
+  readonly cause: (value: string, limit: string, isNegative: boolean) => string;
+  readonly fix: string;
+}
+
+const problems: Readonly<Record<MeasuredProblem['kind'], ProblemTexts>> = {
+  stuck: {
+    label: 'Stuck sensor',
+    cause: (value) => `The same values for ${value} s. It does not count in earthquake detection.`,
+    fix: 'Restart the device and check the sensor wiring. If the firmware rounds values, send more digits.',
+  },
+  scale: {
+    label: 'Implausible scale',
+    cause: (value) => `It reads ${value} m/s² at rest; expected 9.81, or 0 with gravity removed.`,
+    fix: 'Convert to m/s² in the firmware, and check the range setting of the sensor.',
+  },
+  clock: {
+    label: 'Clock offset',
+    cause: (value, limit, isAhead) =>
+      `The clock is ${value} s ${isAhead ? 'ahead' : 'behind, or messages take that long'}; the tolerance is ${limit} s.`,
+    fix: 'Synchronise the clock with NTP or GNSS.',
+  },
+  low_rate: {
+    label: 'Low sample rate',
+    cause: (value, limit) => `${value} samples per second; detection needs at least ${limit}.`,
+    fix: 'Raise the sample rate, and send every sample.',
+  },
+  noisy: {
+    label: 'High noise',
+    cause: (value, limit) => `Noise at rest is ${value} m/s², above ${limit} m/s², so weak shaking is missed.`,
+    fix: 'Fix the sensor to a wall or floor away from machines, and check that values are in m/s².',
+  },
+  gaps: {
+    label: 'Gaps in data',
+    cause: (value) => `Samples are missing for ${value} % of the time.`,
+    fix: 'Check power, network and rejected messages, and keep sampling while a message is sent.',
+  },
+  clipping: {
+    label: 'Clipping',
+    cause: (value) => `The signal was cut off at ${value} m/s² in the last 24 hours, so strong shaking is underestimated.`,
+    fix: 'Set the sensor to a wider range, at least ±2 g.',
+  },
+  tilt: {
+    label: 'Tilt changed',
+    cause: (value) => `The sensor has tilted by ${value}°.`,
+    fix: 'Check that it is still firmly mounted. The new orientation is accepted after 24 hours.',
+  },
+};
+
+const skips: Readonly<Record<SkipReason, readonly [cause: string, fix: string]>> = {
+  late: ['Arrived too late', 'Send readings within a minute of measuring them, and check the clock of the device.'],
+  out_of_order: ['Arrived after newer readings', 'Send readings in order and only once, or set lateness_s on the rule.'],
+  same_time: ['Same time as an earlier reading', 'Give each reading its own time, with fractions of a second.'],
+  wrong_unit: [
+    'Unit does not match the rule',
+    'Change the unit of the rule, or correct the metric with "telltale devices correct-unit".',
+  ],
+  not_a_number: ['Not a number or boolean', 'Send a number (v) or a boolean (vb), not text such as "ON".'],
+  missing_axis: [
+    'Another metric of the rule is missing',
+    'Send every metric of the rule for each sample, at most 50 ms apart, or remove the missing one from the rule.',
+  ],
+};
+
+export const sensorHealth = {
+  title: 'Sensor health',
+  healthy: 'No problem found',
+  problems,
+  skips,
+  skipping: 'Readings skipped',
+  skipped: (cause: string) => `Readings skipped: ${cause.toLowerCase()}`,
+  skippedBy: (metric: string) => `${metric}, rule`,
+  noLonger: 'Not a current problem.',
+  noise: 'Noise',
+  rate: 'Sample rate',
+  atRest: 'At rest',
+  tilt: 'Tilt',
+  gaps: 'Recent gaps',
+  interval: 'Reporting interval',
+  automatic: (span: string) => `${span} (automatic)`,
+  intervalField: 'Reporting interval (seconds)',
+  intervalHint: 'The device is offline after three intervals. If empty, it is learned from its messages.',
+  pastAlert: 'Past alert',
+  pastAlertHint: 'The readings arrived after it was over. It was not sent to alert streams, CAP or machine webhooks.',
+};

@@ -1,0 +1,81 @@
+import type { sensorHealth as en } from './en.ts';
+
+export const sensorHealth: typeof en = {
+  title: 'Estado del sensor',
+  healthy: 'Sin problemas detectados',
+  problems: {
+    stuck: {
+      label: 'Sensor bloqueado',
+      cause: (value) => `Los mismos valores durante ${value} s. No cuenta en la detección de sismos.`,
+      fix: 'Reinicia el dispositivo y revisa el cableado del sensor. Si el firmware redondea, envía más decimales.',
+    },
+    scale: {
+      label: 'Escala inverosímil',
+      cause: (value) => `Mide ${value} m/s² en reposo; se espera 9,81, o 0 sin la gravedad.`,
+      fix: 'Convierte a m/s² en el firmware y revisa el rango del sensor.',
+    },
+    clock: {
+      label: 'Desfase del reloj',
+      cause: (value, limit, isAhead) =>
+        `El reloj va ${value} s ${isAhead ? 'adelantado' : 'atrasado, o los mensajes tardan eso'}; la tolerancia es de ${limit} s.`,
+      fix: 'Sincroniza el reloj con NTP o GNSS.',
+    },
+    low_rate: {
+      label: 'Muestreo insuficiente',
+      cause: (value, limit) => `${value} muestras por segundo; la detección necesita al menos ${limit}.`,
+      fix: 'Aumenta la frecuencia de muestreo y envía todas las muestras.',
+    },
+    noisy: {
+      label: 'Ruido alto',
+      cause: (value, limit) => `El ruido en reposo es de ${value} m/s², más de ${limit} m/s²: no detecta sacudidas débiles.`,
+      fix: 'Fija el sensor a una pared o al suelo, lejos de máquinas, y comprueba que los valores estén en m/s².',
+    },
+    gaps: {
+      label: 'Huecos en los datos',
+      cause: (value) => `Faltan muestras el ${value} % del tiempo.`,
+      fix: 'Revisa la alimentación, la red y los mensajes rechazados, y sigue muestreando durante el envío.',
+    },
+    clipping: {
+      label: 'Saturación',
+      cause: (value) => `La señal se saturó en ${value} m/s² en las últimas 24 horas: subestima las sacudidas fuertes.`,
+      fix: 'Configura un rango mayor en el sensor, de al menos ±2 g.',
+    },
+    tilt: {
+      label: 'Inclinación cambiada',
+      cause: (value) => `El sensor se ha inclinado ${value}°.`,
+      fix: 'Comprueba que siga bien fijado. La nueva orientación se acepta a las 24 horas.',
+    },
+  },
+  skips: {
+    late: ['Llegaron demasiado tarde', 'Envía las lecturas en menos de un minuto y revisa el reloj del dispositivo.'],
+    out_of_order: [
+      'Llegaron después de otras más recientes',
+      'Envía las lecturas en orden y una sola vez, o configura lateness_s en la regla.',
+    ],
+    same_time: ['Misma hora que una lectura anterior', 'Da a cada lectura su propia hora, con fracciones de segundo.'],
+    wrong_unit: [
+      'La unidad no coincide con la regla',
+      'Cambia la unidad de la regla o corrige la métrica con "telltale devices correct-unit".',
+    ],
+    not_a_number: ['No es un número ni un booleano', 'Envía un número (v) o un booleano (vb), no un texto como "ON".'],
+    missing_axis: [
+      'Falta otra métrica de la regla',
+      'Envía todas las métricas de la regla en cada muestra, con 50 ms de diferencia como máximo, o quita de la regla la que falta.',
+    ],
+  },
+  skipping: 'Lecturas omitidas',
+  skipped: (cause) => `Lecturas omitidas: ${cause.toLowerCase()}`,
+  skippedBy: (metric) => `${metric}, regla`,
+  noLonger: 'No es un problema actual.',
+  noise: 'Ruido',
+  rate: 'Muestreo',
+  atRest: 'En reposo',
+  tilt: 'Inclinación',
+  gaps: 'Huecos recientes',
+  interval: 'Intervalo de envío',
+  automatic: (span) => `${span} (automático)`,
+  intervalField: 'Intervalo de envío (segundos)',
+  intervalHint: 'El dispositivo queda sin conexión tras tres intervalos. Si está vacío, se aprende de sus mensajes.',
+  pastAlert: 'Alerta pasada',
+  pastAlertHint: 'Las lecturas llegaron cuando ya había terminado. No se envió a flujos de alertas, CAP ni webhooks de máquinas.',
+};

@@ -1,0 +1,272 @@
+/**
+ * Evaluation of a rule that raises alerts, with readings that may be late.
+ *
+ *   late, newest of its metric ──▶ the rule's state ──▶ raise withheld ──┬─ cleared meanwhile ──▶ past alert
+ *                                                                        └─ upload finished ───▶ live alert
+ *   late, behind newer ones ─────▶ backfill state ────▶ raise withheld ──── cleared ───────────▶ past alert
+ *
+ * A raise is withheld for a few seconds because the next message of the same upload may end it, and an alert that is over must
+ * not switch a siren. A live reading ends the wait. All times come from the log, so a replay decides the same.
+ */
+import type { ArrivedReading } from '../arrived-reading.ts';
+import {
+  dueUs,
+  evaluateAfterGap,
+  evaluateRule,
+  evaluateTime,
+  initialState,
+  passGap,
+  waitUsOf,
+  type HoldingRule,
+  type PlacedTransition,
+  type RuleEvaluation,
+  type RuleState,
+  type Surroundings,
+} from '../evaluate.ts';
+import { isNews, type MetricState } from '../hysteresis.ts';
+import type { RuleTransition } from '../reading-evaluation.ts';
+import type { DeviceRule, ThresholdRule } from '../rule.ts';
+import { skipReasonOf } from '../skip-reason.ts';
+import {
+  addSpan,
+  beginExcursion,
+  endActive,
+  isReported,
+  NOTHING_REPORTED,
+  updateExcursion,
+  withReading,
+  type Excursion,
+  type PastAlert,
+  type Reported,
+} from './excursions.ts';
+import type { Backfill, CatchUp, LateState } from './late-state.ts';
+
+/** The wait for the next message of an upload grows with the age of the readings: 3 s at 90 s. */
+const HOLD = { share: 1 / 30, minUs: 2e6, maxUs: 15e6 };
+/** A backfill never raises a live alert, so it can wait longer for the rest of an excursion. */
+const BACKFILL = { openUs: 60e6, endingUs: 3e6, forgetUs: 600e6 };
+
+export function raisesAlerts(rule: DeviceRule): rule is HoldingRule {
+  return rule.emits === 'alert' && rule.kind !== 'absence';
+}
+
+/** When time alone may change the state, by the clock of the log. */
+export function lateDueUs(rule: DeviceRule, device: string, state: RuleState, late: LateState): number | undefined {
+  const due = Math.min(
+    ruleDueUs(rule, device, state, late.catchUp),
+    late.catchUp?.untilUs ?? Infinity,
+    late.backfill?.untilUs ?? Infinity,
+  );
+  return due === Infinity ? undefined : due;
+}
+
+/** During an upload the next reading decides how long the previous one held, not a timer. */
+function ruleDueUs(rule: DeviceRule, device: string, state: RuleState, catchUp: CatchUp | undefined): number {
+  const isPaused = catchUp !== undefined && state.kind !== 'absence' && state.waiting === undefined;
+  return (isPaused ? undefined : dueUs(rule, device, state)) ?? Infinity;
+}
+
+/** A restored state whose alert ended after the checkpoint. */
+export function withoutActive(late: LateState, state: RuleState): LateState {
+  const newestUs = Math.max(0, ...metricsOf(state).map((metric) => metric.newestUs));
+  return { ...late, reported: endActive(late.reported, newestUs) };
+}
+
+const metricsOf = (state: RuleState): readonly MetricState[] =>
+  state.kind === 'absence' ? [] : Object.values(state.metrics);
+const isBeyond = (state: RuleState): boolean =>
+  metricsOf(state).some(({ beyondSinceUs }) => beyondSinceUs !== undefined);
+
+/** One step, a reading or a timer, of one rule and device. */
+export class LateEvaluation {
+  state: RuleState;
+  /** Of live alerts. */
+  readonly transitions: PlacedTransition[] = [];
+  readonly past: PastAlert[] = [];
+  readonly #rule: HoldingRule;
+  readonly #device: string;
+  #catchUp: CatchUp | undefined;
+  #backfill: Backfill | undefined;
+  #reported: Reported;
+
+  constructor(rule: HoldingRule, device: string, state: RuleState, late: LateState | undefined) {
+    this.#rule = rule;
+    this.#device = device;
+    this.state = state;
+    this.#catchUp = late?.catchUp;
+    this.#backfill = late?.backfill;
+    this.#reported = late?.reported ?? NOTHING_REPORTED;
+  }
+
+  get late(): LateState {
+    return { catchUp: this.#catchUp, backfill: this.#backfill, reported: this.#reported };
+  }
+
+  /** Returns false when the reading was not evaluated. */
+  take(reading: ArrivedReading, surroundings: Surroundings): boolean {
+    const isLate = reading.age?.isLate === true;
+    const isAfterGap = this.#rule.lateness_s === 0 && (isLate || this.#catchUp !== undefined);
+    const evaluation = (isAfterGap ? evaluateAfterGap : evaluateRule)(this.#rule, this.state, reading, surroundings);
+    if (evaluation.state === this.state) {
+      return (isLate || this.#backfill !== undefined) && this.#takeBackfill(reading, surroundings);
+    }
+    if (isLate) this.#extendCatchUp(reading, surroundings.arrivedUs);
+    else this.#noteLive(reading, surroundings.arrivedUs);
+    this.apply(evaluation);
+    if (this.#catchUp?.excursion !== undefined) {
+      this.#catchUp = { ...this.#catchUp, excursion: withReading(this.#rule, this.#catchUp.excursion, reading) };
+    }
+    if (!isLate && this.#rule.lateness_s === 0) this.#endCatchUp();
+    return true;
+  }
+
+  /** Runs the timer that `lateDueUs` named. Returns when it was due. */
+  passTime(atUs: number, nowUs: number, areaOf: Surroundings['areaOf']): number {
+    if (ruleDueUs(this.#rule, this.#device, this.state, this.#catchUp) <= atUs) {
+      const evaluation = evaluateTime(this.#rule, this.state, this.#device, atUs, nowUs, areaOf);
+      this.apply(evaluation);
+      return evaluation.dueUs;
+    }
+    if (this.#catchUp?.untilUs === atUs) {
+      this.#clearIfOver(this.#catchUp);
+      this.#endCatchUp();
+    } else this.#passBackfill(atUs);
+    return atUs;
+  }
+
+  /** The clock of the device was set back, so earlier times no longer compare. */
+  restart(): void {
+    this.#endCatchUp();
+    this.#closeBackfill();
+    this.#backfill = undefined;
+    this.#reported = NOTHING_REPORTED;
+  }
+
+  /** Adopts an evaluation of the rule's own state, and sorts its transitions into live and withheld ones. */
+  apply({ state, transitions }: RuleEvaluation): void {
+    let before = this.state;
+    this.state = state;
+    for (const { transition } of transitions) {
+      const catchUp = this.#catchUp;
+      const isWithheld = transition.kind === 'raised' && transition.atUs < (catchUp?.liveFromUs ?? Infinity);
+      if (catchUp !== undefined && (isWithheld || catchUp.excursion !== undefined)) {
+        this.#catchUp = { ...catchUp, excursion: this.#follow(catchUp.excursion, before, transition) };
+      } else this.#publish(transition);
+      if (transition.kind === 'cleared') before = state;
+    }
+  }
+
+  #publish(given: RuleTransition): void {
+    // A timer may have raised the alert after the time of the late reading that ends it.
+    const earliestUs = this.#catchUp === undefined ? 0 : (this.#reported.activeSinceUs ?? 0);
+    const transition = given.atUs < earliestUs ? { ...given, atUs: earliestUs } : given;
+    if (transition.kind === 'raised') this.#reported = { ...this.#reported, activeSinceUs: transition.atUs };
+    else if (transition.kind !== 'updated') this.#reported = endActive(this.#reported, transition.atUs);
+    this.transitions.push({ transition, place: this.transitions.length });
+  }
+
+  /** Returns the excursion that is still open. */
+  #follow(excursion: Excursion | undefined, before: RuleState, transition: RuleTransition): Excursion | undefined {
+    if (transition.kind === 'raised') return beginExcursion(this.#rule, before, transition);
+    if (excursion === undefined) return undefined;
+    if (transition.kind === 'updated') return updateExcursion(excursion, transition);
+    const { sinceUs, peak: raised } = excursion;
+    const atUs = Math.max(raised.atUs, transition.atUs);
+    if (!isReported(this.#reported, [sinceUs, atUs])) {
+      this.past.push({ sinceUs, raised, cleared: { ...transition, atUs, severity: raised.severity } });
+      this.#reported = addSpan(this.#reported, [sinceUs, atUs]);
+    }
+    return undefined;
+  }
+
+  /** Only an upload that is catching up extends the wait: a device that is always late must not postpone its alert forever. */
+  #extendCatchUp({ timeUs, age }: ArrivedReading, arrivedUs: number): void {
+    const before = this.#catchUp;
+    if (before?.liveFromUs !== undefined) return;
+    if (before !== undefined && timeUs - before.timeUs <= 2 * (arrivedUs - before.arrivedUs)) return;
+    const ageUs = age?.ageUs ?? 0;
+    const holdUs = Math.min(HOLD.maxUs, Math.max(HOLD.minUs, ageUs * HOLD.share));
+    const untilUs = arrivedUs + Math.round(waitUsOf(this.#rule) + holdUs);
+    this.#catchUp = { untilUs, timeUs, ageUs, arrivedUs, excursion: before?.excursion };
+  }
+
+  #noteLive({ timeUs }: ArrivedReading, arrivedUs: number): void {
+    const before = this.#catchUp;
+    if (before === undefined || before.liveFromUs !== undefined) return;
+    const untilUs = Math.min(before.untilUs, arrivedUs + Math.round(waitUsOf(this.#rule)));
+    this.#catchUp = { ...before, untilUs, liveFromUs: timeUs };
+  }
+
+  /** The last readings were within the limits, and `clear_after_s` has passed since. */
+  #clearIfOver({ excursion, timeUs, ageUs }: CatchUp): void {
+    if (excursion === undefined) return;
+    const passed = passGap(this.#rule, this.#device, this.state, timeUs + ageUs);
+    if (!passed.state.raised) this.apply(passed);
+  }
+
+  #endCatchUp(): void {
+    const excursion = this.#catchUp?.excursion;
+    this.#catchUp = undefined;
+    if (excursion !== undefined) this.#publish(excursion.current);
+  }
+
+  #takeBackfill(reading: ArrivedReading, surroundings: Surroundings): boolean {
+    if (this.#rule.kind !== 'threshold' || skipReasonOf(this.#rule, this.state, reading) !== 'out_of_order')
+      return false;
+    const { timeUs } = reading;
+    const rule = withoutWaiting(this.#rule);
+    const known = this.#backfill;
+    if (known?.state.kind === 'threshold' && !isNews(known.state, reading)) {
+      if (timeUs >= known.fromUs) return false;
+      this.#closeBackfill();
+      this.#backfill = undefined;
+    }
+    const before = this.#backfill ?? {
+      state: initialState(rule, false),
+      fromUs: timeUs,
+      newestUs: timeUs,
+      excursion: undefined,
+    };
+    const { state, transitions } = evaluateAfterGap(rule, before.state, reading, surroundings);
+    let { excursion } = before;
+    for (const { transition } of transitions) excursion = this.#follow(excursion, before.state, transition);
+    const waitUs = excursion === undefined ? BACKFILL.forgetUs : isBeyond(state) ? BACKFILL.openUs : BACKFILL.endingUs;
+    this.#backfill = {
+      state,
+      fromUs: Math.min(before.fromUs, timeUs),
+      newestUs: Math.max(before.newestUs, timeUs),
+      untilUs: surroundings.arrivedUs + waitUs,
+      excursion: excursion && withReading(rule, excursion, reading),
+    };
+    return true;
+  }
+
+  #passBackfill(atUs: number): void {
+    const backfill = this.#backfill;
+    if (backfill?.excursion === undefined) this.#backfill = undefined;
+    // Live readings are beyond the limit too: wait until they raise the alert or return.
+    else if (isBeyond(backfill.state) && isBeyond(this.state) && !this.state.raised) {
+      this.#backfill = { ...backfill, untilUs: atUs + BACKFILL.openUs };
+    } else {
+      this.#closeBackfill();
+      this.#backfill = { ...backfill, excursion: undefined, untilUs: atUs + BACKFILL.forgetUs };
+    }
+  }
+
+  /** The backlog ends in an excursion. Either it continues as the live alert, or it ended before the live readings. */
+  #closeBackfill(): void {
+    const { state, excursion, newestUs = 0 } = this.#backfill ?? {};
+    if (this.#rule.kind !== 'threshold' || state === undefined || excursion === undefined) return;
+    const live = metricsOf(this.state);
+    const liveUs = Math.max(newestUs, ...live.map((metric) => metric.newestUs));
+    const { transitions } = passGap(withoutWaiting(this.#rule), this.#device, state, liveUs);
+    const cleared = transitions.find(({ transition }) => transition.kind === 'cleared')?.transition;
+    if (cleared === undefined && isBeyond(state) && this.state.raised) return;
+    const atUs = Math.max(newestUs, ...live.map(({ withinSinceUs = 0 }) => withinSinceUs));
+    const evidence = { rule_version: this.#rule.version, readings: [] };
+    this.#follow(excursion, state, cleared ?? { kind: 'cleared', atUs, severity: excursion.peak.severity, evidence });
+  }
+}
+
+const withoutWaiting = (rule: ThresholdRule): ThresholdRule =>
+  rule.lateness_s === 0 ? rule : { ...rule, lateness_s: 0 };

@@ -1,0 +1,17 @@
+-- Notes that ingest accepts readings, and records an outage when the previous heartbeat of any ingest process is too old.
+--
+-- KEYS[1] hash: `last` heartbeat, and `outages` as "<from>-<to>,", oldest first. Unix milliseconds
+-- ARGV[1] milliseconds without a heartbeat that are an outage
+
+local MAX_OUTAGES_LENGTH = 2800
+local time = redis.call('TIME')
+local now = time[1] * 1000 + math.floor(time[2] / 1000)
+local last = tonumber(redis.call('HGET', KEYS[1], 'last')) or now
+if now - last > tonumber(ARGV[1]) then
+  local outages = (redis.call('HGET', KEYS[1], 'outages') or '') .. string.format('%.0f-%.0f,', last, now)
+  if #outages > MAX_OUTAGES_LENGTH then
+    outages = string.sub(outages, string.find(outages, ',') + 1)
+  end
+  redis.call('HSET', KEYS[1], 'outages', outages)
+end
+redis.call('HSET', KEYS[1], 'last', string.format('%.0f', now))

@@ -1,0 +1,17 @@
+import { z } from 'zod';
+import { redisKeys } from '../../contracts/redis-keys.ts';
+import type { Expectation } from '../../core/telemetry/contact.ts';
+import { Downtime } from '../../core/telemetry/downtime.ts';
+import { readIngestUptime } from './ingest-heartbeat.ts';
+import type { Redis } from './open-redis.ts';
+
+const intervalsSchema = z.array(z.tuple([z.string(), z.number()]));
+
+/** What decides whether a device is offline. An ongoing outage is left out: nobody is online while ingest is down. */
+export async function readExpectations(redis: Redis): Promise<(device: string) => Expectation> {
+  const [json, { outages }] = await Promise.all([redis.get(redisKeys.reportIntervals), readIngestUptime(redis)]);
+  const learned = { downtime: new Downtime(outages) };
+  const intervals = intervalsSchema.parse(JSON.parse(json ?? '[]'));
+  const set = new Map(intervals.map(([device, seconds]) => [device, { ...learned, intervalUs: seconds * 1e6 }]));
+  return (device) => set.get(device) ?? learned;
+}

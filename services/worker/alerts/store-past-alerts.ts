@@ -1,0 +1,30 @@
+import { TOLD_WITHIN_MS } from '../../../contracts/alert-transition.ts';
+import { FIRST_CURSOR } from '../../../contracts/cursor.ts';
+import { parsePastAlert } from '../../../contracts/past-alert.ts';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { AlertStore } from './alert-store.ts';
+
+const READ_COUNT = 500;
+
+/** Copies new past alerts to the database, and trims those that are stored and too old to notify anyone of. */
+export async function storePastAlerts(redis: Redis, store: AlertStore, log: Logger): Promise<void> {
+  const after = (await redis.get(redisKeys.pastAlertsStored)) ?? FIRST_CURSOR;
+  const entries = await redis.xrange(redisKeys.pastAlerts, `(${after}`, '+', 'COUNT', READ_COUNT);
+  const [last] = entries.at(-1) ?? [];
+  if (last === undefined) return;
+  await store.store(
+    entries.flatMap(([id, fields]) => {
+      const transitions = parsePastAlert(fields) ?? [];
+      if (transitions.length === 0) log.error({ entry: id }, 'a past alert cannot be read; it is not stored');
+      return transitions.map((transition) => ({
+        cursor: `past:${id}:${transition.version}`,
+        transition,
+        isPast: true,
+      }));
+    }),
+  );
+  await redis.set(redisKeys.pastAlertsStored, last);
+  await redis.xtrim(redisKeys.pastAlerts, 'MINID', Math.min(Number.parseInt(last, 10), Date.now() - TOLD_WITHIN_MS));
+}

@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { z } from 'zod';
+import { alertSchema } from '../../contracts/api/alerts.ts';
+import { newAccountSchema } from '../../contracts/operations/account.ts';
+import { newChannelSchema } from '../../contracts/operations/channels.ts';
+import { newRouteSchema } from '../../contracts/operations/routes.ts';
+import { addAccount } from '../../control/accounts/add-account.ts';
+import { loadCap } from '../../control/alerts/load-cap.ts';
+import { addChannel } from '../../control/channels/change-channels.ts';
+import { Contacts } from '../../control/devices/contacts.ts';
+import { addRoute } from '../../control/routes/change-routes.ts';
+import { createLogger } from '../../platform/log/logger.ts';
+import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { openRedis } from '../../platform/redis/open-redis.ts';
+import { runTelltale } from '../support/command-line.ts';
+import { ADMIN, valueOf } from '../support/control.ts';
+import { readTransitions, thresholdRule } from '../support/detecting.ts';
+import { eventually } from '../support/eventually.ts';
+import { HookReceiver, jsonOf } from '../support/hook-receiver.ts';
+import { headerOf, MailServer, partOf } from '../support/mail-server.ts';
+import { startPlatform } from '../support/platform.ts';
+import { send } from '../support/raw-http.ts';
+import { SignedDevice } from '../support/signed-device.ts';
+
+const RULES = [
+  thresholdRule({
+    ...{ id: 'too-cold', headline: 'Too cold', status: 'Actual', scope: { metrics: ['temperature'] }, unit: 'Cel' },
+    ...{ when: 'below', limit: 2, clear_limit: 3, duration_s: 900 },
+  }),
+  thresholdRule({
+    ...{ id: 'leak', headline: 'Leak', status: 'Actual', scope: { metrics: ['leak'] } },
+    ...{ limit: 0.5, clear_limit: 0.5 },
+  }),
+];
+const DIPS = 8;
+
+test('a backlog reaches people as one message and no machine, and a late leak reaches both', async () => {
+  await using platform = await startPlatform({ TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' });
+  await using mail = await new MailServer().start();
+  await using siren = await new HookReceiver().start();
+  const { databaseUrl, redisUrl } = platform.stores;
+  const log = createLogger('test', 'silent');
+  const database = openPostgres({ url: databaseUrl, name: 'test', maxConnections: 2 }, log);
+  const redis = openRedis({ url: redisUrl, name: 'test', manner: 'patient' }, log);
+  const telltale = async (...args: string[]): Promise<string> => {
+    const run = await runTelltale(args, { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl });
+    assert.equal(run.code, 0, run.stderr);
+    return run.stdout;
+  };
+  try {
+    const [fridge, cellar] = [new SignedDevice('fridge'), new SignedDevice('cellar')];
+    await platform.register((registry) => registry.applyRules(RULES));
+    await platform.register((registry) => registry.registerDevices([fridge.registration(), cellar.registration()]));
+    const stores = { database, keyRing: platform.keyRing };
+    const account = { handle: 'ana', email: 'ana@example.org', role: 'operator', zones: null };
+    valueOf(await addAccount(stores, ADMIN, newAccountSchema.parse(account)));
+    for (const channel of [
+      { kind: 'email', name: 'Mail', host: '127.0.0.1', port: mail.port, security: 'none', from: 'alerts@example.org' },
+      { kind: 'webhook', name: 'Siren', url: siren.url },
+    ]) {
+      valueOf(await addChannel(stores, ADMIN, newChannelSchema.parse(channel)));
+    }
+    const route = { id: 'all', channels: ['mail', 'siren'], every_channel: true, to: { people: ['ana'] } };
+    valueOf(await addRoute(stores, ADMIN, newRouteSchema.parse(route)));
+    await platform.start('notifier');
+    const post = async (device: SignedDevice, records: readonly object[]): Promise<void> =>
+      assert.equal((await send(Number(new URL(platform.ingestUrl).port), device.pack(records))).status, 202);
+
+    // A day in steps of five minutes, with a dip of 35 minutes every three hours; the live reading comes first.
+    const nowS = Math.floor(Date.now() / 1000);
+    const day = Array.from({ length: DIPS * 36 }, (_, step) => {
+      const phase = step % 36;
+      const v = phase === 15 ? 0.2 : phase >= 10 && phase < 17 ? 0.5 : 5;
+      return { n: 'temperature', u: 'Cel', t: nowS - 86_400 + step * 300, v };
+    });
+    await post(fridge, [{ n: 'temperature', u: 'Cel', t: nowS, v: 5 }]);
+    for (const part of [day.slice(0, 50), day.slice(50), day]) await post(fridge, part);
+    await post(cellar, [{ n: 'leak', t: nowS - 90, vb: true }]);
+
+    const subjects = (): readonly string[] => mail.mails.map((each) => headerOf(each, 'subject'));
+    await eventually(() => assert.equal(mail.mails.length, 2), 30_000);
+    assert.match(subjects().join('\n'), /Leak: cellar/);
+    const summary = mail.mails.find((each) => headerOf(each, 'subject').startsWith('Past alert: Too cold: fridge'));
+    assert.ok(summary, subjects().join('\n'));
+    assert.equal(partOf(summary, 'text/plain').match(/fridge measured 0\.2.°C, below 2/g)?.length, DIPS);
+
+    await post(cellar, [{ n: 'leak', t: nowS - 80, vb: false }]);
+    await eventually(() =>
+      assert.deepEqual(
+        siren.posts.map((each) => jsonOf(each)['type']),
+        ['alert.raised', 'alert.cleared'],
+      ),
+    );
+    const streamed = (await readTransitions(redis)).map(({ transition: { rule, kind } }) => `${rule} ${kind}`);
+    assert.deepEqual(streamed, ['leak raised', 'leak cleared']);
+
+    const history = await telltale('alerts', 'history', '--device', 'fridge', '--json');
+    const { alerts } = z.object({ alerts: z.array(alertSchema) }).parse(JSON.parse(history));
+    assert.deepEqual(
+      alerts.map(({ past, state, peak }) => [past, state, peak?.value]),
+      Array.from({ length: DIPS }, () => [true, 'cleared', 0.2]),
+    );
+    assert.match(await telltale('alerts', 'history'), /past +Severe +Too cold +fridge/);
+    const cap = await loadCap({ database, redis }, ADMIN, alerts[0]?.id ?? '', { sender: 'test' });
+    assert.match(cap.ok ? '' : cap.error.detail, /past alert/);
+
+    await eventually(async () =>
+      assert.match(await telltale('devices', 'show', 'fridge'), /too-cold +temperature +out_of_order/),
+    );
+    assert.match(await telltale('devices', 'show', 'cellar'), /interval +28800 s \(automatic\)/);
+    const cellarState = async () => (await new Contacts(redis).read()).stateOf({ id: 'cellar', disabled: false });
+    assert.equal(await cellarState(), 'late');
+    await telltale('devices', 'describe', 'cellar', '--report-interval', '1s');
+    await eventually(async () => assert.equal(await cellarState(), 'silent'), 20_000);
+  } finally {
+    redis.disconnect();
+    await endPostgres(database);
+  }
+});

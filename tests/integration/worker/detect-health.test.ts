@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { shardOf } from '../../../contracts/shard.ts';
+import { readSensorProblems, readSensorState } from '../../../control/devices/sensor-health.ts';
+import { ruleSchema } from '../../../core/detection/rule.ts';
+import { createIngestHeartbeat, readIngestUptime } from '../../../platform/redis/ingest-heartbeat.ts';
+import { encodePack, metricName, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
+import { createDetecting, projectDevice, projectRule, readTransitions, thresholdRule } from '../../support/detecting.ts';
+import { EVERY_SHARD } from '../../support/held.ts';
+import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
+
+/** As if it had been admitted at that time. */
+async function admit({ redis }: WorkerStores, atMs: number, pack: DevicePack): Promise<void> {
+  const stream = redisKeys.readings(shardOf(pack.device, SHARD_COUNT));
+  await redis.xadd(stream, `${atMs}-0`, ADMITTED_PACK_FIELD, encodePack({ ...pack, receivedUs: atMs * 1000 }));
+}
+
+/** A new worker evaluates the log from the checkpoint. */
+async function detect(stores: WorkerStores): Promise<void> {
+  await stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
+  const { loop } = createDetecting({ reader: stores.openRedis('test-detect'), redis: stores.redis });
+  await loop.pass(EVERY_SHARD);
+  await loop.checkpoint();
+}
+
+test('a stuck sensor is reported and is no listener, until its values change again', async () => {
+  await using stores = await openWorkerStores();
+  await projectRule(stores.redis, thresholdRule({ emits: 'trigger', scope: { metrics: ['acc_x'] } }));
+  await projectDevice(stores.redis, 'dev-1');
+  const startMs = Date.now() - 50_000;
+  const send = async (second: number, valueOf: (index: number) => number): Promise<void> => {
+    const atMs = startMs + second * 1000;
+    const readings = Array.from({ length: 20 }, (_, index) =>
+      numberReading('acc_x', (atMs - 950 + index * 50) * 1000, valueOf(index)),
+    );
+    await admit(stores, atMs, { device: 'dev-1', readings });
+  };
+  const listenedUntilS = async (): Promise<number> => {
+    const [json = '[]'] = await stores.redis.hvals(redisKeys.heard(shardOf('dev-1', SHARD_COUNT)));
+    return (Number((JSON.parse(json) as unknown[])[4]) / 1000 - startMs) / 1000;
+  };
+  for (let second = 1; second <= 48; second += 1) await send(second, () => 0.5);
+  await detect(stores);
+  const problems = await readSensorProblems(stores.redis);
+  assert.deepEqual([problems.get('dev-1')?.map(({ kind }) => kind), await listenedUntilS()], [['stuck'], 40]);
+  await send(49, (index) => 0.5 + index / 1000);
+  await detect(stores);
+  assert.deepEqual([(await readSensorProblems(stores.redis)).size, await listenedUntilS()], [0, 49]);
+});
+
+test('skipped readings are counted by rule and reason, once, across workers', async () => {
+  await using stores = await openWorkerStores();
+  await projectRule(stores.redis, thresholdRule({ unit: 'Cel', scope: { metrics: ['x', 'y', 'state'] } }));
+  await projectDevice(stores.redis, 'dev-1');
+  const nowMs = Date.now() - 1000;
+  const x = (beforeS: number) => numberReading('x', (nowMs - beforeS * 1000) * 1000, 1, 'Cel');
+  const text = { metric: metricName('state'), timeUs: nowMs * 1000, value: 'ON' };
+  await admit(stores, nowMs, { device: 'dev-1', readings: [x(0), numberReading('y', nowMs * 1000, 1, 'm'), text] });
+  await detect(stores);
+  await admit(stores, nowMs + 1, { device: 'dev-1', readings: [x(2), x(1), x(0)] });
+  await detect(stores);
+  const state = await readSensorState(stores.redis, 'dev-1');
+  assert.deepEqual(state?.skipped.map(({ reason, metric, count }) => `${reason} ${metric} ${count}`).sort(), [
+    'not_a_number state 1',
+    'out_of_order x 2',
+    'same_time x 1',
+    'wrong_unit y 1',
+  ]);
+  assert.deepEqual(
+    state.problems.map((problem) => problem.kind === 'skipped' && problem.reason),
+    ['wrong_unit', 'not_a_number'],
+  );
+});
+
+const silent = ruleSchema.parse({
+  ...{ kind: 'absence', id: 'silent', version: 1, severity: 'Minor', headline: 'Silent' },
+  ...{ absent_s: 30, scope: { metrics: ['x'] } },
+});
+
+/** A device that last sent 100 s ago. Returns the seconds after which it was reported as silent. */
+async function silentAfterS(stores: WorkerStores, stage: (sentMs: number) => Promise<unknown>): Promise<readonly number[]> {
+  await projectRule(stores.redis, silent);
+  await projectDevice(stores.redis, 'dev-1');
+  const sentMs = Date.now() - 100_000;
+  await admit(stores, sentMs, { device: 'dev-1', readings: [numberReading('x', sentMs * 1000, 1)] });
+  await stage(sentMs);
+  await detect(stores);
+  return (await readTransitions(stores.redis)).map(({ transition }) => (transition.at_us / 1000 - sentMs) / 1000);
+}
+
+test('no device is silent while ingest is down, nor when it has just come back', async () => {
+  await using stores = await openWorkerStores();
+  const stop = (sentMs: number) => stores.redis.hset(redisKeys.ingestHeartbeat, 'last', sentMs + 5000);
+  assert.deepEqual(await silentAfterS(stores, stop), []);
+  await createIngestHeartbeat(stores.redis)();
+  assert.equal((await readIngestUptime(stores.redis)).outages.length, 1);
+  await detect(stores);
+  assert.deepEqual(await readTransitions(stores.redis), []);
+});
+
+test('a device that stays silent after an outage is reported later by the length of the outage', async () => {
+  await using stores = await openWorkerStores();
+  const stage = (sentMs: number) =>
+    stores.redis.hset(redisKeys.ingestHeartbeat, { last: Date.now(), outages: `${sentMs + 5000}-${sentMs + 65_000},` });
+  assert.deepEqual(await silentAfterS(stores, stage), [90]);
+});
+
+test('an ingest of release 38b2dba, which writes no heartbeat, does not suspend absence rules', async () => {
+  await using stores = await openWorkerStores();
+  const stage = (sentMs: number) => stores.redis.hset(redisKeys.ingestHeartbeat, 'last', sentMs - 3_600_000);
+  assert.deepEqual(await silentAfterS(stores, stage), [30]);
+});
