@@ -2,28 +2,30 @@ import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { texts } from '../texts/texts.ts';
 
 interface Props {
-  /** Undefined for the default, III. */
   readonly value: number | undefined;
+  /** Offers no minimum as a choice of its own. Otherwise undefined is shown as III. */
+  readonly isOptional?: boolean;
   readonly disabled?: boolean;
   readonly change: (value: number | undefined) => void;
 }
 
-export function MinIntensitySelect({ value = WARNING_INTENSITY, disabled = false, change }: Props) {
-  const { levels, other } = texts.value.routes.minIntensity;
+export function MinIntensitySelect({ value, isOptional = false, disabled = false, change }: Props) {
+  const { any, levels, other } = texts.value.routes.minIntensity;
   const options = new Map(levels.map((label, index) => [WARNING_INTENSITY + index, label]));
   // The API accepts higher and fractional values.
-  if (!options.has(value)) options.set(value, other(value));
+  if (value !== undefined && !options.has(value)) options.set(value, other(value));
   return (
     <select
       class="select"
       name="min_intensity"
-      value={value}
+      value={value ?? (isOptional ? '' : WARNING_INTENSITY)}
       disabled={disabled}
       onChange={(event) => {
-        const chosen = Number(event.currentTarget.value);
-        change(chosen === WARNING_INTENSITY ? undefined : chosen);
+        const chosen = event.currentTarget.value;
+        change(chosen === '' ? undefined : Number(chosen));
       }}
     >
+      {isOptional && <option value="">{any}</option>}
       {[...options].map(([intensity, label]) => (
         <option key={intensity} value={intensity}>
           {label}

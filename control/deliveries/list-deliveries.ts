@@ -4,6 +4,7 @@ import type { deliveriesQuerySchema, Delivery } from '../../contracts/api/notifi
 import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import { isAlertSeenBy } from '../alerts/stored-alert.ts';
+import { IS_WARNED_ONLY } from '../alerts/warned-alert.ts';
 import { pageOfRows, parsePlace } from '../cursor.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
@@ -51,11 +52,13 @@ export const noSuchDelivery = (id: string): Outcome<never> => refuse('not-found'
 
 /**
  * $1 is the actor's zones, $2 its name. An alert may span zones, so route, channel and recipient must be visible too. Without a route
- * (deleted, or a public subscriber) the alert must lie within the zones.
+ * (deleted, or a public subscriber) the alert must lie within the zones. Of an earthquake that only warns the zones, the warnings of visible
+ * routes are shown: an escalation could name whoever acknowledged it.
  */
 const IS_SEEN = `CASE WHEN $1::text[] IS NULL THEN true
   WHEN a.id IS NULL THEN 'operator:' || p.handle = $2 OR (d.purpose = 'test' AND c.zones <@ $1)
-  ELSE ${isAlertSeenBy('$1')} AND ${isChannelSeenBy('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
+  ELSE (${isAlertSeenBy('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${IS_WARNED_ONLY}))
+    AND ${isChannelSeenBy('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
     AND coalesce((SELECT ${isRouteSeenBy('$1')} FROM routes r WHERE r.id = d.route_id), a.zones <@ $1) END`;
 
 interface RowChoice extends Omit<DeliveryChoice, 'after'> {

@@ -17,6 +17,7 @@ export function RouteIntensity({ route, disabled, change }: Props) {
       {texts.value.routes.minIntensity.ofRoute}{' '}
       <MinIntensitySelect
         value={value}
+        isOptional
         disabled={disabled}
         change={(chosen) => change(chosen === undefined ? rest : { ...rest, min_intensity: chosen })}
       />

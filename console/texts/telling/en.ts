@@ -150,6 +150,7 @@ export const telling = () => ({
     draft: 'New route',
     draftHint: 'Not saved yet. Once saved, it also applies to active alerts.',
     minIntensity: {
+      any: 'No minimum',
       ofRoute: 'Expected shaking, for earthquakes:',
       ofSubscription: 'Expected shaking in the area',
       levels: [

@@ -148,6 +148,7 @@ export const telling = (): ReturnType<typeof english> => ({
     draft: 'Ruta nueva',
     draftHint: 'Sin guardar. Al guardarla, también se aplica a las alertas activas.',
     minIntensity: {
+      any: 'Sin mínimo',
       ofRoute: 'Sacudida prevista, en terremotos:',
       ofSubscription: 'Sacudida prevista en la zona',
       levels: [

@@ -45,11 +45,15 @@ test('a new route is a draft until it is saved', async () => {
   await press(page, 'Add a route');
   await page.waitForSelector('.route select');
   await page.select('.route select', 'Extreme');
+  await page.select('.route [name=min_intensity]', '5');
   assert.deepEqual(await query('SELECT id FROM routes'), []);
   await press(page, 'Save');
   await page.waitForSelector('.route:not(.changed)');
   assert.equal(await page.evaluate(`document.querySelector('.route select').value`), 'Extreme');
-  assert.deepEqual(await query('SELECT all_clear, version FROM routes'), [{ all_clear: true, version: 1 }]);
+  assert.equal(await page.evaluate(`document.querySelector('.route [name=min_intensity]').value`), '5');
+  assert.deepEqual(await query('SELECT all_clear, min_intensity, version FROM routes'), [
+    { all_clear: true, min_intensity: 5, version: 1 },
+  ]);
 });
 
 /** Each route's sentence as displayed: a select contributes only its selected option. */

@@ -187,8 +187,11 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
   await says(page, 'no alerts warned this area');
   const email = await page.waitForSelector('.area input[type=email]');
   await email?.type('eva@example.org');
+  await page.select('.area [name=min_intensity]', '4');
   await press(page, 'Subscribe');
   await says(page, 'We have sent you an email');
+  const stored = await platform.stores.database.query('SELECT min_intensity FROM subscribers');
+  assert.deepEqual(stored.rows, [{ min_intensity: 4 }]);
 
   const confirming = await browser.open(linkIn(await mailTo('eva'), /https:\S+#confirm=\S+/));
   await press(confirming, 'Subscribe');

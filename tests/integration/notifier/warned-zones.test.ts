@@ -5,6 +5,7 @@ import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import { addChannel } from '../../../control/channels/change-channels.ts';
+import { listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
 import { addPlace } from '../../../control/places/change-places.ts';
 import { addRoute } from '../../../control/routes/change-routes.ts';
 import { findRoute } from '../../../control/routes/list-routes.ts';
@@ -71,6 +72,18 @@ test('a growing earthquake reaches a zone without sensors, its staff and its sub
   assert.doesNotMatch(body, DEVICE_DATA);
   assert.deepEqual([server.mails.length, receiver.posts.length], [0, 1]);
 
+  await platform.append('updated', estimate(8.1, 5.1));
+  assert.match(await takeMail('eva'), /Moderate shaking expected in Old town.*\r\nUpdate:/);
+  const delivered = async (actor: typeof ADMIN) =>
+    valueOf(await listDeliveries(platform.stores, actor, { limit: 20, state: 'delivered' })).items.flatMap(
+      ({ alert, route }) => (alert === null ? [] : [route ?? 'subscriber']),
+    );
+  const staffAndSiren = ['siren', 'siren', 'staff', 'staff', 'staff'];
+  await eventually(async () =>
+    assert.deepEqual((await delivered(ADMIN)).sort(), [...staffAndSiren, 'subscriber', 'subscriber']),
+  );
+  assert.deepEqual((await delivered(zoneAdmin)).sort(), staffAndSiren);
+
   // Release 38b2dba stops all notifications if a stored route has an unknown field.
   assert.equal((await database.query(`SELECT FROM routes WHERE definition ? 'min_intensity'`)).rowCount, 0);
   const listed = async () => {
@@ -78,8 +91,8 @@ test('a growing earthquake reaches a zone without sensors, its staff and its sub
     return [minIntensity, alerts];
   };
   await eventually(async () => assert.deepEqual(await listed(), [4, 1]));
-  await platform.changeRoute('siren', { min_intensity: 5 });
-  assert.deepEqual(await listed(), [5, 0]);
+  await platform.changeRoute('siren', { min_intensity: 6 });
+  assert.deepEqual(await listed(), [6, 0]);
   await platform.changeRoute('siren', { min_intensity: undefined });
   assert.deepEqual(await listed(), [undefined, 1]);
   const pointless = newRouteSchema.parse({ id: 'cold', kinds: ['threshold'], min_intensity: 4, channels: ['mail'] });
