@@ -9,6 +9,7 @@ export interface BenchOptions {
   readonly durable: boolean;
   readonly data?: string | undefined;
   readonly rules?: string | undefined;
+  readonly baseline?: string | undefined;
   readonly place?: readonly NamedPlace[] | undefined;
   readonly only?: string | undefined;
   readonly rows?: number | undefined;
@@ -21,6 +22,7 @@ const flagsSchema = z.object({
   durable: z.boolean(),
   data: z.string().optional(),
   rules: z.string().optional(),
+  baseline: z.string().optional(),
   place: z.array(namedPlaceSchema).optional(),
   only: z.string().optional(),
   rows: z.coerce.number().optional(),
@@ -40,6 +42,7 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
         'report the warning time of this place; repeatable (default: Mexico City, for recordings near it)',
       ).argParser(collectPlace),
     )
+    .addOption(new Option('--baseline <file>', 'compare alert times with this --json output of detection-real'))
     .addOption(
       new Option('--only <text>', 'run only the cases of detection-degraded or false-alerts whose name contains this'),
     )

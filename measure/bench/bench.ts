@@ -14,6 +14,8 @@ export interface BenchContext {
   readonly data?: string | undefined;
   /** A rules file to use instead of the shipped one, for the detection benches. */
   readonly rules?: string | undefined;
+  /** The JSON output of an earlier run of detection-real, to compare the alert times with. */
+  readonly baseline?: string | undefined;
   /** Places whose warning time is reported, for the benches over recordings. */
   readonly places?: readonly NamedPlace[] | undefined;
   /** Runs only the cases whose name contains this text, for the benches detection-degraded and false-alerts. */

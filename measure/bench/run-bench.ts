@@ -17,8 +17,20 @@ await runMain(async () => {
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   await settleDisk();
   try {
-    const { data, rules, place: places, only, rows, durable } = options;
-    const context = { guard, folder: folder.path, stop, say: console.error, data, rules, places, only, rows, durable };
+    const { data, rules, baseline, place: places, only, rows, durable } = options;
+    const context = {
+      guard,
+      folder: folder.path,
+      stop,
+      say: console.error,
+      data,
+      rules,
+      baseline,
+      places,
+      only,
+      rows,
+      durable,
+    };
     const { fields, lines, problems } = await bench.run(context);
     for (const problem of problems) console.error(`Problem: ${problem}.`);
     console.log(options.json ? JSON.stringify(fields) : lines.join('\n'));

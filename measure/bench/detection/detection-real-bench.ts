@@ -1,9 +1,10 @@
+import { z } from 'zod';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rule.ts';
 import { CommandFailure } from '../../../scripts/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { figure } from './figures.ts';
-import { readNetworkFolder } from './network-folder.ts';
+import { readJson, readNetworkFolder } from './network-folder.ts';
 import { placesFor } from './places.ts';
 import { reportRecordings, type ComparedScore } from './recordings-report.ts';
 import { loadRecording, replayRecording, SHIPPED_RULES } from './replay-recording.ts';
@@ -11,20 +12,27 @@ import { scoreRecording, summarize } from './score-recording.ts';
 
 const SPARSE_RULES = 'deploy/rules/earthquake-sparse.json';
 
-async function runDetectionReal({ data, rules: file, places, say, stop }: BenchContext): Promise<BenchReport> {
+const baselineSchema = z.object({
+  per_recording: z.array(z.object({ recording: z.string(), alert_s_after_origin: z.number().nullable() })),
+});
+
+async function runDetectionReal(context: BenchContext): Promise<BenchReport> {
+  const { data, rules: file, places, say, stop } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
   const { devices, quakes } = readNetworkFolder(data);
   const rules = readRules(file ?? SHIPPED_RULES);
   const referenceRules = readRules(SPARSE_RULES).map(withOnsetsOnly);
+  const baseline = context.baseline === undefined ? undefined : readJson(context.baseline, baselineSchema);
   const scores: ComparedScore[] = [];
   for (const quake of quakes) {
     stop.throwIfAborted();
     const recording = await loadRecording(quake);
     const score = scoreRecording(quake, replayRecording(recording, devices, rules), devices, placesFor(quake, places));
-    const referenceS = score.detected
-      ? scoreRecording(quake, replayRecording(recording, devices, referenceRules), devices).alert_s_after_origin
-      : null;
-    const delayS = figure((score.alert_s_after_origin ?? NaN) - (referenceS ?? NaN), 2);
+    const reference =
+      baseline === undefined && score.detected
+        ? scoreRecording(quake, replayRecording(recording, devices, referenceRules), devices)
+        : baseline?.per_recording.find((one) => one.recording === quake.recording);
+    const delayS = figure((score.alert_s_after_origin ?? NaN) - (reference?.alert_s_after_origin ?? NaN), 2);
     scores.push({ ...score, delay_s_against_sparse_rules: delayS });
     say(`${quake.recording}: ${summarize(score)}`);
   }

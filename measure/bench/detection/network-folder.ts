@@ -117,7 +117,7 @@ function readOptionalJson<T>(path: string, schema: z.ZodType<T>): T | undefined 
   return existsSync(path) ? readJson(path, schema) : undefined;
 }
 
-function readJson<T>(path: string, schema: z.ZodType<T>): T {
+export function readJson<T>(path: string, schema: z.ZodType<T>): T {
   let input: unknown;
   try {
     input = JSON.parse(readFileSync(path, 'utf8'));
