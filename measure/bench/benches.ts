@@ -9,6 +9,7 @@ import { detectionLiveBench } from './detection/detection-live-bench.ts';
 import { detectionRealBench } from './detection/detection-real-bench.ts';
 import { falseAlertsBench } from './false-alerts/false-alerts-bench.ts';
 import { fanOutBench } from './fan-out/fan-out-bench.ts';
+import { groundMotionBench } from './ground-motion/ground-motion-bench.ts';
 import { growthBench } from './growth/growth-bench.ts';
 import { ingestBench } from './ingest/ingest-bench.ts';
 import { mqttBench } from './mqtt/mqtt-bench.ts';
@@ -29,6 +30,7 @@ export const BENCHES: readonly Bench[] = [
   detectionDegradedBench,
   detectionLiveBench,
   falseAlertsBench,
+  groundMotionBench,
   alertLatencyBench,
   rulesBench,
   fanOutBench,

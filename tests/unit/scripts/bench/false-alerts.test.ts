@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readRules } from '../../../../cli/rules-file.ts';
+import { ruleSchema, type Rule } from '../../../../core/detection/rule.ts';
+import { listCases } from '../../../../measure/bench/false-alerts/cases.ts';
+import { sitesAt } from '../../../../measure/bench/false-alerts/networks.ts';
+import { countAlerts, runDisturbed } from '../../../../measure/bench/false-alerts/run-disturbed.ts';
+import { simulateDay } from '../../../../measure/bench/false-alerts/simulated-day.ts';
+
+const SHIPPED = readRules('deploy/rules/earthquake.json');
+/** Alerts whenever two devices trigger. */
+const NAIVE: readonly Rule[] = [
+  ...SHIPPED.filter(({ kind }) => kind !== 'quorum'),
+  ruleSchema.parse({
+    ...{ kind: 'quorum', id: 'naive', version: 1, severity: 'Severe', headline: 'Shaking', triggers: ['shaking'] },
+    ...{ k: 2, within_m: 150_000, window_s: 30, clear_after_s: 60 },
+  }),
+];
+
+for (const run of listCases().filter(({ name }) => name.endsWith(' 0.3 km apart, two-sensor network'))) {
+  test(`${run.name}: fools a naive rule, but not the shipped ones`, () => {
+    assert.ok(countAlerts(runDisturbed(run, NAIVE)) > 0);
+    assert.equal(countAlerts(runDisturbed(run, SHIPPED)), 0);
+  });
+}
+
+test('a sampled day extrapolates its alerts to the stretches that were left out', async () => {
+  const sites = sitesAt(Array.from({ length: 8 }, (_, index) => [index, 0]));
+  const whole = await simulateDay(sites, Infinity, NAIVE, () => Promise.resolve());
+  assert.ok(whole.alerts > 0);
+  assert.deepEqual([whole.simulated, whole.perDay], [whole.coincidences, whole.alerts]);
+  const sampled = await simulateDay(sites, 8, NAIVE, () => Promise.resolve());
+  assert.equal(sampled.simulated, 8);
+  assert.ok(sampled.perDay > sampled.alerts && Math.abs(Math.log2(sampled.perDay / whole.perDay)) < 1);
+});
