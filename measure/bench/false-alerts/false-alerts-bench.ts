@@ -12,7 +12,7 @@ const MAX_MAGNITUDE_SHIFT = 0.5;
 /** A coast with sensors 30 km apart, and a region with sensors 10 km apart; `budget` is in simulated stretches. */
 const DAYS = [
   { offsets: grid(15, 2, 30, 0.5), budget: 200 },
-  { offsets: grid(40, 25, 10, 0.5), budget: 400 },
+  { offsets: grid(40, 25, 10, 0.5), budget: 100 },
 ];
 
 interface CaseResult {

@@ -32,8 +32,6 @@ const LINGER_S = 10;
 const OBSERVE_S = 20;
 /** Sensors simulated around each of the two sites. */
 const NEIGHBOURS = 30;
-/** Undisturbed sensors sample at 10 Hz: they only witness that nothing happened. */
-const QUIET_SAMPLE_US = 100_000;
 
 /** `later` begins while `earlier` disturbs another site. */
 interface Coincidence {
@@ -128,9 +126,7 @@ function simulate(
     ({ index, atS, lengthS }) => atS < toS && atS + lengthS > fromS && present.some((site) => site.index === index),
   );
   const run = {
-    sites: present.map((site) =>
-      felt.some(({ index }) => index === site.index) ? site : { ...site, sampleUs: QUIET_SAMPLE_US },
-    ),
+    sites: present,
     durationS: toS - fromS,
     disturbances: felt.map((event) => disturbanceOf({ ...event, atS: event.atS - fromS })),
   };

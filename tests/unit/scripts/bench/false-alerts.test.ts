@@ -25,11 +25,14 @@ for (const run of listCases().filter(({ name }) => name.endsWith(' 0.3 km apart,
 }
 
 test('a sampled day extrapolates its alerts to the stretches that were left out', async () => {
+  // Gravity triggers every sensor at once, so each stretch raises exactly one alert.
+  const gravity = ruleSchema.parse({
+    ...{ kind: 'threshold', id: 'shaking', version: 1, severity: 'Unknown', headline: 'Gravity', emits: 'trigger' },
+    ...{ scope: { metrics: ['acc_z'] }, when: 'above', limit: -100, clear_limit: -100 },
+  });
   const sites = sitesAt(Array.from({ length: 8 }, (_, index) => [index, 0]));
-  const whole = await simulateDay(sites, Infinity, NAIVE, () => Promise.resolve());
-  assert.ok(whole.alerts > 0);
-  assert.deepEqual([whole.simulated, whole.perDay], [whole.coincidences, whole.alerts]);
-  const sampled = await simulateDay(sites, 8, NAIVE, () => Promise.resolve());
-  assert.equal(sampled.simulated, 8);
-  assert.ok(sampled.perDay > sampled.alerts && Math.abs(Math.log2(sampled.perDay / whole.perDay)) < 1);
+  const day = await simulateDay(sites, 4, [gravity, NAIVE.at(-1)!], () => Promise.resolve());
+  assert.deepEqual([day.simulated, day.alerts], [4, 4]);
+  assert.ok(day.coincidences > 10);
+  assert.equal(Math.round(day.perDay), day.coincidences);
 });
