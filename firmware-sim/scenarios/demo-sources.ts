@@ -2,7 +2,7 @@ import type { QuakeSource } from '../ground-motion/quake.ts';
 
 /** Just off the coast of the demo's stations, and large enough to be felt in the cities inland. */
 export const DEMO_SOURCES: readonly QuakeSource[] = [
-  { lat: 16.64, lon: -99.52, depthKm: 16, magnitude: 6.9 },
+  { lat: 16.62, lon: -99.3, depthKm: 14, magnitude: 7.1 },
   { lat: 16.97, lon: -100.38, depthKm: 18, magnitude: 5.6 },
   { lat: 16.52, lon: -99.05, depthKm: 15, magnitude: 6.7 },
   { lat: 17.07, lon: -100.7, depthKm: 20, magnitude: 7 },

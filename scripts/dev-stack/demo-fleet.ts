@@ -10,7 +10,7 @@ const DEMO_DEVICES = 50;
 /** Simulator options that select the demo's stations. */
 export const DEMO_FLEET_ARGS = ['--devices', String(DEMO_DEVICES), '--scenario', 'demo'];
 const FIRST_QUAKE_S = 15;
-/** The alert of the largest earthquake stays active for about 140 s, and has to end before the next. */
+/** The alert of the largest earthquake stays active for up to 170 s, and has to end before the next. */
 const QUAKE_EVERY_S = 180;
 const DRAIN_DEADLINE_MS = 30_000;
 
