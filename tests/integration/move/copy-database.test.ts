@@ -36,16 +36,20 @@ before(async () => {
   await source.exec(
     'CREATE TABLE schema_migrations (id serial PRIMARY KEY, name text, run_on timestamp DEFAULT now())',
   );
-  for (const file of (await readdir('sql/migrations')).filter((name) => name < UNRELEASED).sort()) {
-    await source.exec((await readFile(join('sql/migrations', file), 'utf8')).replace(/-- Down Migration[^]*/, ''));
-    await source.query('INSERT INTO schema_migrations (name) VALUES ($1)', [file.replace('.sql', '')]);
-  }
+  await migrateSource((name) => name < UNRELEASED);
   await source.exec(DATA);
 });
 after(async () => {
   await source.close();
   await rm(folder, { recursive: true });
 });
+
+async function migrateSource(isApplied: (name: string) => boolean): Promise<void> {
+  for (const file of (await readdir('sql/migrations')).filter(isApplied).sort()) {
+    await source.exec((await readFile(join('sql/migrations', file), 'utf8')).replace(/-- Down Migration[^]*/, ''));
+    await source.query('INSERT INTO schema_migrations (name) VALUES ($1)', [file.replace('.sql', '')]);
+  }
+}
 
 async function describeContent(database: Queryable): Promise<readonly unknown[]> {
   await database.query(`SET TimeZone = 'UTC'`);
@@ -80,3 +84,16 @@ for (const [what, change, refusal] of [
     await assert.rejects(copyDatabase(source, target), refusal).finally(() => source.exec('ROLLBACK'));
   });
 }
+
+test('rules are copied with their extensions, also a version that has dropped them', async () => {
+  await migrateSource((name) => name >= UNRELEASED);
+  await source.exec(`INSERT INTO rules (id, version, kind, definition, extensions, enabled, registry_version)
+    VALUES ('quake', 1, 'quorum', '{}', '{"adaptive": true}', true, 1), ('quake', 2, 'quorum', '{}', '{}', true, 2)`);
+  await using database = await createEmptyDatabase();
+  await using target = await openTargetDatabase(database.url);
+  await copyDatabase(source, target);
+  assert.deepEqual(await select(target, 'SELECT extensions FROM rules ORDER BY version'), [
+    { extensions: { adaptive: true } },
+    { extensions: {} },
+  ]);
+});
