@@ -1,4 +1,4 @@
-import { nowMs } from '../api/clock.ts';
+import { now, nowMs } from '../api/clock.ts';
 import { positionOf } from '../pieces/arrivals.ts';
 import { countdownOf, type ShakingPeriod } from '../pieces/earthquake.ts';
 import { BADGE_RADIUS, placeBadges } from './badges.ts';
@@ -19,6 +19,7 @@ interface Point {
 type Project = (lonLat: readonly [number, number]) => Point;
 
 const MARGIN = 10;
+const NARROW_PX = 520;
 /** Of what one drags an area by. */
 const GRIP_RADIUS = 8;
 /** The front is drawn at least this long, and until the last warned place has stopped shaking. */
@@ -99,7 +100,7 @@ export class Overlay {
     this.#front = wave !== null && this.isRunning ? new WaveFront(svg, wave, size) : undefined;
     if (this.#front !== undefined) taken.push(this.#front.draw(nowMs(), this.#project));
     // Marks go into layers, so that labels can be ranked in another order than marks are stacked.
-    const [deviceLayer, voteLayer] = [add(svg, 'g'), add(svg, 'g')];
+    const [deviceLayer, placeLayer, voteLayer] = [add(svg, 'g'), add(svg, 'g'), add(svg, 'g')];
     for (const alert of alerts) {
       const { x, y } = at(alert.position);
       if (x < -MARGIN || y < -MARGIN || x > size.width + MARGIN || y > size.height + MARGIN) continue;
@@ -109,12 +110,15 @@ export class Overlay {
     }
     const periods = new Map<string, ShakingPeriod | undefined>();
     const middle = area && at(area.position);
+    // A narrow map has room only for the places that matter in this earthquake.
+    const isCramped = size.width < NARROW_PX && intensity.length > 0;
     for (const place of places) {
+      if (isCramped && !place.isNamed && place.shaking === undefined) continue;
       const { x, y } = at(place.position);
       const isMiddle = middle !== undefined && Math.hypot(middle.x - x, middle.y - y) < GRIP_RADIUS;
       const half = place.isNamed ? 4 : 2.5;
       const square = { x: x - half, y: y - half, width: 2 * half, height: 2 * half };
-      add(svg, 'rect', { ...square, fill: `var(--${place.isNamed ? 'text' : 'place'})`, stroke: 'var(--land)' });
+      add(placeLayer, 'rect', { ...square, fill: `var(--${place.isNamed ? 'text' : 'place'})`, stroke: 'var(--land)' });
       taken.push({ x: x - 3, y: y - 3, w: 6, h: 6 });
       const id = `place ${place.id}`;
       const period = isSmall ? undefined : place.shaking;
@@ -139,10 +143,11 @@ export class Overlay {
       const spot = badges[index];
       if (spot === undefined) continue;
       drawBadge(voteLayer, vote, at(vote.position), spot, taken);
-      if (isSmall) continue;
+      if (isSmall || isCramped) continue;
       label(['felt', ''], { id: `vote ${vote.id}`, ...spot, radius: BADGE_RADIUS, lines: [vote.name, vote.value] });
     }
-    if (epicentre !== undefined) drawOrigin(svg, epicentre, taken);
+    const reserved = [...obstacles];
+    if (epicentre !== undefined) reserved.push(drawOrigin(svg, epicentre));
     for (const { id, position, name, note, state } of devices) {
       const { x, y } = at(position);
       if (x < -MARGIN || y < -MARGIN || x > size.width + MARGIN || y > size.height + MARGIN) continue;
@@ -152,8 +157,8 @@ export class Overlay {
       label(['', ''], { id: `device ${id}`, x, y, radius: 5, lines: note === undefined ? [name] : [name, note] });
     }
 
-    const placed = placeLabels(labels, taken, size, widthOf);
-    drawNumerals(svg, intensity, this.#project, size, [...taken, ...placed.map(({ box }) => box)]);
+    const placed = placeLabels(labels, taken, size, widthOf, reserved);
+    drawNumerals(svg, intensity, this.#project, size, [...taken, ...reserved, ...placed.map(({ box }) => box)]);
     const running: { node: SVGElement; period: ShakingPeriod }[] = [];
     for (const { label: item, lines, anchor, x, y } of placed) {
       const [first, second] = looks.get(item.id) ?? ['', ''];
@@ -167,7 +172,7 @@ export class Overlay {
   }
 }
 
-const countdown = (period: ShakingPeriod): string => countdownOf(period, nowMs(), texts.value);
+const countdown = (period: ShakingPeriod): string => countdownOf(period, now.peek(), texts.value);
 
 function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Project, taken: Box[]): void {
   const points = ringAround(position, radiusM).map(project);
@@ -183,12 +188,12 @@ function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Pr
   taken.push({ x: x - width / 2, y: top - 12, w: width, h: 16 });
 }
 
-function drawOrigin(svg: SVGElement, { x, y }: Point, taken: Box[]): void {
+function drawOrigin(svg: SVGElement, { x, y }: Point): Box {
   const cross = add(svg, 'g', { class: 'epicentre', transform: `translate(${x} ${y})` });
   const d = 'M-7-7 7 7M7-7-7 7';
   add(cross, 'path', { d, stroke: 'var(--land)', 'stroke-width': 6, 'stroke-linecap': 'round' });
   add(cross, 'path', { d, stroke: 'var(--severe)', 'stroke-width': 3, 'stroke-linecap': 'round' });
-  taken.push({ x: x - 9, y: y - 9, w: 18, h: 18 });
+  return { x: x - 9, y: y - 9, w: 18, h: 18 };
 }
 
 function drawAlert(svg: SVGElement, { icon, look }: SceneAlert, x: number, y: number): void {

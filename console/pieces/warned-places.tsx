@@ -21,7 +21,7 @@ export function WarnedPlaces({
       {places.map((place) => {
         const period = shakingPeriod(alert, place);
         return (
-          <li key={place.id} class={period && phaseOf(period, now.value)}>
+          <li key={place.id} class={period && `is-${phaseOf(period, now.value)}`}>
             <span class="name">{place.name}</span>
             <Intensity value={place.intensity} />
             {period !== undefined && <b>{countdownOf(period, now.value, t)}</b>}

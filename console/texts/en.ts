@@ -45,14 +45,14 @@ export const en = {
   state: {
     online: 'Online',
     late: 'Late',
-    silent: 'Silent',
+    silent: 'Offline',
     disabled: 'Disabled',
   } satisfies Record<DeviceState, string>,
 
   frame: {
     skip: 'Skip to the content',
     pages: 'Pages',
-    now: 'Now',
+    now: 'Overview',
     alerts: 'Alerts',
     devices: 'Devices',
     rules: 'Rules',
@@ -75,7 +75,7 @@ export const en = {
     noAccess: 'You do not have access to this page',
     noAccessHint: 'It needs a higher role or access to all zones. Ask a global admin.',
     lostHint: 'Check the address.',
-    toNow: 'Go to the first page',
+    toNow: 'Go to the overview',
   },
 
   problem: {
@@ -119,9 +119,9 @@ export const en = {
     broken: 'Broken',
     practice: 'Exercises',
     taken: 'Acknowledged',
-    calm: 'Nothing needs you',
-    calmAll: (devices: number) => many(devices, 'The only device is heard.', `All ${devices} devices are heard.`),
-    calmSome: (heard: number, devices: number) => `${heard} of ${devices} devices are heard.`,
+    calm: 'No active alerts',
+    calmAll: (devices: number) => many(devices, 'The only device is online.', `All ${devices} devices are online.`),
+    calmSome: (heard: number, devices: number) => `${heard} of ${devices} devices are online.`,
     deaf: 'Alerts may be missing here',
     deafSince: (clock: string) => `The console lost its connection at ${clock} and keeps trying.`,
     stale: 'The server cannot list alerts right now. New alerts still appear here, with fewer details.',
@@ -131,7 +131,7 @@ export const en = {
     proved: 'Proved from end to end',
     provedHint: 'From a signed reading to the channels that tell people.',
     noAlertYet: 'None since Telltale was started',
-    heard: (online: number, total: number) => `${online} of ${total} devices are heard`,
+    heard: (online: number, total: number) => `${online} of ${total} devices online`,
     noDevice: 'No device yet',
     noDeviceHint: 'Add your own: it takes two commands.',
     silent: (zone: string, silent: number, total: number) =>
@@ -146,7 +146,7 @@ export const en = {
     clocksRefused: (names: string) => `${names}: what they send is refused.`,
     clocksOff: (names: string) => `${names}: their readings do not count in a quorum.`,
     setClocks: 'Set the clocks',
-    silentFor: (time: string) => `silent for ${time}`,
+    silentFor: (time: string) => `offline for ${time}`,
     clockIs: (off: string) => `clock ${off}`,
     storingBehind: (time: string) => `Storing is ${time} behind`,
     storingHint: 'Readings wait to be stored. Alerts are on time.',
@@ -266,7 +266,7 @@ export const en = {
 
   devices: {
     title: 'Devices',
-    heard: (online: number, total: number) => `${online} of ${total} are heard`,
+    heard: (online: number, total: number) => `${online} of ${total} online`,
     add: 'Add a device',
     search: 'Search devices',
     searchHint: 'Name, id or tag',
@@ -279,7 +279,7 @@ export const en = {
     peak: (length: string) => `${length} peak`,
     clock: 'Clock',
     for: (time: string) => `for ${time}`,
-    never: 'never heard',
+    never: 'never seen',
     refused: (why: string) => `refused: ${why}`,
     lateBy: (time: string) => `${time} behind`,
     none: 'No device matches',

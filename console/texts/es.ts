@@ -50,14 +50,14 @@ export const es: Texts = {
   state: {
     online: 'En línea',
     late: 'Con retraso',
-    silent: 'En silencio',
+    silent: 'Sin conexión',
     disabled: 'Desactivado',
   } satisfies Record<DeviceState, string>,
 
   frame: {
     skip: 'Ir al contenido',
     pages: 'Páginas',
-    now: 'Ahora',
+    now: 'Resumen',
     alerts: 'Alertas',
     devices: 'Dispositivos',
     rules: 'Reglas',
@@ -80,7 +80,7 @@ export const es: Texts = {
     noAccess: 'Sin acceso a esta página',
     noAccessHint: 'Requiere un rol superior o acceso a todas las zonas. Un administrador global puede concederlo.',
     lostHint: 'Quizá sobra una letra en la dirección.',
-    toNow: 'Ir a la primera página',
+    toNow: 'Ir al resumen',
   },
 
   problem: {
@@ -124,9 +124,10 @@ export const es: Texts = {
     broken: 'Averías',
     practice: 'Simulacros',
     taken: 'Reconocidas',
-    calm: 'Nada le necesita',
-    calmAll: (devices) => many(devices, 'Se escucha el único dispositivo.', `Se escuchan los ${devices} dispositivos.`),
-    calmSome: (heard, devices) => `Se escuchan ${heard} de ${devices} dispositivos.`,
+    calm: 'No hay alertas activas',
+    calmAll: (devices) =>
+      many(devices, 'El único dispositivo está en línea.', `Los ${devices} dispositivos están en línea.`),
+    calmSome: (heard, devices) => `${heard} de ${devices} dispositivos están en línea.`,
     deaf: 'Aquí pueden faltar alertas',
     deafSince: (clock) => `La consola perdió la conexión a las ${clock} y sigue intentándolo.`,
     stale: 'El servidor no puede listar las alertas ahora. Las nuevas siguen apareciendo aquí, con menos detalles.',
@@ -136,7 +137,7 @@ export const es: Texts = {
     proved: 'Comprobado de principio a fin',
     provedHint: 'De una lectura firmada a los canales que avisan a la gente.',
     noAlertYet: 'Ninguna desde que se inició Telltale',
-    heard: (online, total) => `Se escuchan ${online} de ${total} dispositivos`,
+    heard: (online, total) => `${online} de ${total} dispositivos en línea`,
     noDevice: 'Todavía no hay dispositivos',
     noDeviceHint: 'Añada el suyo: bastan dos órdenes.',
     silent: (zone, silent, total) => `${zone}: ${silent} de ${total} en silencio`,
@@ -149,7 +150,7 @@ export const es: Texts = {
     clocksRefused: (names) => `${names}: se rechaza lo que envían.`,
     clocksOff: (names) => `${names}: sus lecturas no cuentan en un quórum.`,
     setClocks: 'Poner los relojes en hora',
-    silentFor: (time) => `en silencio hace ${time}`,
+    silentFor: (time) => `sin conexión hace ${time}`,
     clockIs: (off) => `reloj ${off}`,
     storingBehind: (time) => `El almacenamiento va ${time} atrasado`,
     storingHint: 'Las lecturas esperan en el registro, y las alertas llegan a tiempo.',
@@ -272,7 +273,7 @@ export const es: Texts = {
 
   devices: {
     title: 'Dispositivos',
-    heard: (online, total) => `Se escuchan ${online} de ${total}`,
+    heard: (online, total) => `${online} de ${total} en línea`,
     add: 'Añadir un dispositivo',
     search: 'Buscar dispositivos',
     searchHint: 'Nombre, id o etiqueta',

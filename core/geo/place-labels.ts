@@ -36,19 +36,22 @@ const GAP = 5;
  * @param labels the most important first
  * @param taken where none may be
  * @param widthOf of a text in pixels
+ * @param reserved where not even a required label may be
  */
 export function placeLabels(
   labels: readonly Label[],
   taken: readonly Box[],
   size: { readonly width: number; readonly height: number },
   widthOf: (text: string) => number,
+  reserved: readonly Box[] = [],
 ): readonly PlacedLabel[] {
-  const boxes = [...taken];
+  const boxes = [...taken, ...reserved];
   const placed: PlacedLabel[] = [];
   for (const label of labels) {
     // Its name alone is better than nothing.
     const attempts = [label.lines, label.lines.slice(0, 1)].map((lines) => ({ lines, avoid: boxes }));
-    if (label.isRequired === true) attempts.push({ lines: label.lines, avoid: placed.map(({ box }) => box) });
+    if (label.isRequired === true)
+      attempts.push({ lines: label.lines, avoid: [...reserved, ...placed.map(({ box }) => box)] });
     for (const { lines, avoid } of attempts) {
       const spot = findSpot(label, lines, avoid, size, widthOf);
       if (spot === undefined) continue;

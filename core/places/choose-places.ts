@@ -21,8 +21,9 @@ export interface PlaceCandidates {
   readonly towns: readonly Place[];
 }
 
-/** A town this close to the recipient's place or to a named one adds nothing. */
 const SAME_PLACE_M = 5000;
+/** In a large earthquake, a town this close to the recipient's place or to a named one adds nothing. */
+const SUBURB_M = 20_000;
 /** Towns are spread over the warned area, so that one city's suburbs do not fill the list. */
 const TOWN_SPACING = { shareOfRadius: 0.2, minM: 10_000, maxM: 80_000 };
 
@@ -52,10 +53,11 @@ export function choosePlaces(
   ].slice(0, limit);
 
   const spacingM = townSpacingM(shaking);
+  const suburbM = Math.min(SUBURB_M, spacingM / 2);
   const chosenTowns: ChosenPlace[] = [];
   for (const town of towns) {
     if (first.length + chosenTowns.length >= limit) break;
-    if (first.some((place) => place.name === town.name || isWithin(SAME_PLACE_M, place, town))) continue;
+    if (first.some((place) => place.name === town.name || isWithin(suburbM, place, town))) continue;
     if (chosenTowns.some((place) => isWithin(spacingM, place, town))) continue;
     chosenTowns.push(...estimate('town', town));
   }

@@ -45,11 +45,14 @@ async function take(page: Page, name: string, folder: string): Promise<void> {
   for (const { name: look, theme, width, height } of LOOKS) {
     await wear(page, theme);
     await page.setViewport({ width, height });
-    // A phone is one from the beginning.
-    if (look === 'phone') await page.reload();
+    // A map fits its view when it loads, so each size needs a load of its own.
+    if (theme === 'light') await page.reload();
     await untilLoaded(page);
+    // Not `fullPage`, which resizes the page while it is captured and leaves maps half drawn.
+    const pageHeight = Number(await page.evaluate('document.documentElement.scrollHeight'));
+    if (name !== 'now') await page.setViewport({ width, height: Math.max(height, pageHeight) });
     // For the tiles of a map. A live page may never come to rest.
     await page.waitForNetworkIdle({ idleTime: 300, concurrency: 1, timeout: 5000 }).catch(() => undefined);
-    await page.screenshot({ path: join(folder, `${name}-${look}.png`), fullPage: name !== 'now' });
+    await page.screenshot({ path: join(folder, `${name}-${look}.png`) });
   }
 }

@@ -46,9 +46,9 @@ after(async () => {
 
 test('the link signs in to a map with all devices, which the list beside it has too', async () => {
   page = await browser.open(link);
-  await says(page, `${DEVICES} of ${DEVICES} devices are heard`);
+  await says(page, `${DEVICES} of ${DEVICES} devices online`);
   assert.equal(await page.evaluate('location.hash'), '', 'the code stays in the address');
-  await says(page, 'Nothing needs you');
+  await says(page, 'No active alerts');
   await page.click('.foot summary');
   await page.waitForSelector('.on-map li');
   assert.equal(await page.$$eval('.on-map li', (items) => items.length), DEVICES);

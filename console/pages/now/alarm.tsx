@@ -8,6 +8,9 @@ import { takeAlert } from '../../pieces/take-alert.ts';
 import { reader, texts } from '../../texts/texts.ts';
 import { Told } from './told.tsx';
 
+/** More would push the buttons off a phone's screen. The alert's page has all. */
+const MAX_PLACES = 5;
+
 interface AlarmProps {
   readonly alert: Alert;
   /** Of a few: in a storm nobody asks for each. */
@@ -29,7 +32,7 @@ export function Alarm({ alert, isAlone, show }: AlarmProps) {
           <a href={`/alerts/${alert.id}`}>{titleOf(alert, t)}</a>
         </h2>
         {alert.shaking !== undefined && <p class="summary">{summaryOf(alert, now.value, t, locale)}</p>}
-        <WarnedPlaces alert={alert} places={alert.places ?? []} />
+        <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
         {proof.length > 0 && <p>{proof.join(' ')}</p>}
         <div class="do">
           <button class="btn main" onClick={() => void takeAlert(alert, undefined, show)}>

@@ -22,6 +22,14 @@ test('the own place comes first, then warned named places by arrival, then towns
   assert.equal(chosen.at(-1)?.name, 'Mexico City');
 });
 
+test('the districts of a named city are not listed beside it', () => {
+  const chosen = findWarnedPlaces(earthquake(PINOTEPA, 7.2), { named: [place('CDMX', 19.43, -99.13)] }, 8);
+  assert.deepEqual(
+    names(chosen).filter((name) => /CDMX|Mexico City|Iztapalapa/.test(name)),
+    ['CDMX'],
+  );
+});
+
 test('a small earthquake mentions no distant city, and the own place even if it is not warned', () => {
   const chosen = findWarnedPlaces(earthquake(PINOTEPA, 4.6), { own: place('Home', 19.43, -99.13), named: [] }, 8);
   assert.deepEqual(names(chosen), ['Home', 'Pinotepa Nacional']);
