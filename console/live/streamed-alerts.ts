@@ -89,5 +89,7 @@ function describeFrame(frame: AlertMessage, nameOf: (device: string) => string) 
     began_at: toMoment(frame.at_us),
     raised_at: toMoment(frame.decided_us),
     ...{ near: null, zones: [], ended_at: null, cause: null, wave: null },
+    // Only the public view repeats the id as its subject.
+    ...(subject === frame.alert_id && { warned_only: true }),
   } satisfies Partial<Alert>;
 }

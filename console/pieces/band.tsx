@@ -6,9 +6,10 @@ import { reader, texts, type Texts } from '../texts/texts.ts';
 import { Icon, severityIcon } from './icon.tsx';
 
 /** Who is on it, or that nobody is. */
-export function whoIsOnIt({ acknowledged, state }: Alert, t: Texts, read: Reader): string {
+export function whoIsOnIt({ acknowledged, state, warned_only: isWarnedOnly }: Alert, t: Texts, read: Reader): string {
   if (state === 'cancelled') return t.alert.cancelled;
   if (state === 'cleared') return t.alert.over;
+  if (isWarnedOnly) return t.alert.outsideZones;
   if (acknowledged === null) return t.alert.nobody;
   const { by, until } = acknowledged;
   const isMe = by === me.value?.handle;

@@ -91,6 +91,7 @@ export const en = {
     near: (headline: string, place: string) => `${headline} near ${place}`,
     at: (headline: string, device: string) => `${headline} at ${device}`,
     nobody: 'Unacknowledged',
+    outsideZones: 'Detected outside your zones',
     nobodyShort: 'Unacknowledged',
     onIt: (who: string) => `Acknowledged by ${who}`,
     onItUntil: (who: string, clock: string) => `Acknowledged by ${who} until ${clock}`,

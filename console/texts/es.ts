@@ -96,6 +96,7 @@ export const es: Texts = {
     near: (headline, place) => `${headline} cerca de ${place}`,
     at: (headline, device) => `${headline} en ${device}`,
     nobody: 'Sin reconocer',
+    outsideZones: 'Detectado fuera de sus zonas',
     nobodyShort: 'Sin reconocer',
     onIt: (who) => `Reconocida por ${who}`,
     onItUntil: (who, clock) => `Reconocida por ${who} hasta las ${clock}`,

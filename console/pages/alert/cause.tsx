@@ -18,7 +18,7 @@ export function Cause({ alert, show }: CauseProps) {
   const { id, cause } = alert;
   const [text, setText] = useState<string | undefined>(undefined);
   const known = cause?.text ?? '';
-  const mayWrite = me.value?.role !== 'viewer';
+  const mayWrite = me.value?.role !== 'viewer' && !alert.warned_only;
   if (!mayWrite && cause === null) return null;
   const save = async (): Promise<void> => {
     const said = (text ?? known).trim();

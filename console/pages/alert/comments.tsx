@@ -31,7 +31,7 @@ export function Comments({ alert, reload }: { readonly alert: AlertDetails; read
     const ms = Date.parse(at);
     return now.value - ms < DAY_MS ? formatClock(ms, reader.value) : formatMoment(ms, reader.value, now.value);
   };
-  const mayWrite = me.value?.role !== 'viewer';
+  const mayWrite = me.value?.role !== 'viewer' && !alert.warned_only;
   if (!mayWrite && alert.comments.length === 0) return null;
   return (
     <section class="panel" aria-labelledby="talk">

@@ -28,7 +28,7 @@ export function Lead({ alert, show }: LeadProps) {
   const summary = alert.state === 'active' ? summaryOf(alert, now.value, t, locale) : sizeOf(alert, t, locale);
   const [first, ...rest] = [summary, proof, warningOf(alert, t)].filter(Boolean);
   const isViewer = me.value?.role === 'viewer';
-  const mayAct = alert.state === 'active' && !isViewer;
+  const mayAct = alert.state === 'active' && !isViewer && !alert.warned_only;
   const wantsAcknowledge = isAcknowledgeLink() && alert.state === 'active' && alert.acknowledged === null;
   return (
     <header class="lead">

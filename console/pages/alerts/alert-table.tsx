@@ -73,7 +73,8 @@ function AlertLine({ alert }: { readonly alert: Alert }) {
   );
 }
 
-function takenOnBy({ acknowledged, raised_at: raisedAt, state }: Alert, t: Texts) {
+function takenOnBy({ acknowledged, raised_at: raisedAt, state, warned_only: isWarnedOnly }: Alert, t: Texts) {
+  if (isWarnedOnly) return <span class="quiet">{t.alert.outsideZones}</span>;
   if (acknowledged === null) return state === 'active' ? <b>{t.alert.nobodyShort}</b> : <span class="quiet">–</span>;
   const afterS = (Date.parse(acknowledged.at) - Date.parse(raisedAt)) / 1000;
   return t.alerts.by(acknowledged.by, t.span(spanOf(afterS)));

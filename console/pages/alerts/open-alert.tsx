@@ -17,9 +17,11 @@ export function OpenAlert({ alert, show }: { readonly alert: Alert; readonly sho
         </h2>
         <p>{proofOf(alert, t, reader.value.locale)}</p>
         <div class="do">
-          <button class="btn main" onClick={() => void takeAlert(alert, undefined, show)}>
-            {t.alert.take}
-          </button>
+          {!alert.warned_only && (
+            <button class="btn main" onClick={() => void takeAlert(alert, undefined, show)}>
+              {t.alert.take}
+            </button>
+          )}
           <a class="btn" href={`/alerts/${alert.id}`}>
             {t.alert.why}
           </a>

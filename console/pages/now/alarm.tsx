@@ -35,9 +35,11 @@ export function Alarm({ alert, isAlone, show }: AlarmProps) {
         <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
         {proof.length > 0 && <p>{proof.join(' ')}</p>}
         <div class="do">
-          <button class="btn main" onClick={() => void takeAlert(alert, undefined, show)}>
-            {t.alert.take}
-          </button>
+          {!alert.warned_only && (
+            <button class="btn main" onClick={() => void takeAlert(alert, undefined, show)}>
+              {t.alert.take}
+            </button>
+          )}
           <a class="btn" href={`/alerts/${alert.id}`}>
             {t.alert.why}
           </a>
