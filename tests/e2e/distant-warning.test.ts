@@ -23,6 +23,8 @@ const LARGE_AT = destination(CITY, 180, DISTANCE_KM * 1000);
 const SMALL_AT = destination(CITY, 0, DISTANCE_KM * 1000);
 const STATIONS = 6;
 const SAMPLE_US = 40_000;
+/** About that of an ADXL355, which resolves the P wave of the M5 at every station. */
+const NOISE_MS2 = 0.0005;
 const PACK_US = 1_000_000;
 /** Sent at once, for the trigger's baseline. */
 const HISTORY_US = 30_000_000;
@@ -53,7 +55,8 @@ async function sendMotion(port: number, station: Station, quake: Quake, fromUs: 
   const samples: Sample[] = [];
   for (let timeUs = fromUs; timeUs < toUs; timeUs += SAMPLE_US) {
     const sinceUs = timeUs - quake.originMs * 1000;
-    const [[x, y, z], [nx, ny, nz]] = [shakingAt(station, quake, timeUs), noiseAt(quake.seed, station.index, sinceUs)];
+    const [x, y, z] = shakingAt(station, quake, timeUs);
+    const [nx, ny, nz] = noiseAt(quake.seed, station.index, sinceUs, NOISE_MS2);
     samples.push({ timeUs, acceleration: [x + nx, y + ny, z + nz] });
   }
   const { device, apiKey } = station;
@@ -88,7 +91,7 @@ test('a phone and a zone without sensors are warned of an M7.5 at 300 km before 
   ];
   await platform.applyRules('deploy/rules/earthquake.json');
   using phone = new AlarmScreen(platform.alertsUrl, CITY);
-  await eventually(() => assert.ok(phone.isConnected));
+  await eventually(() => assert.ok(phone.isConnected, 'the phone is not connected'));
 
   const startMs = Math.floor(Date.now() / 1000) * 1000;
   const large: Quake = { ...LARGE_AT, originMs: startMs - 2000, depthKm: 15, magnitude: 7.5, seed: 1 };
@@ -105,7 +108,7 @@ test('a phone and a zone without sensors are warned of an M7.5 at 300 km before 
         ...north.map((station) => sendMotion(port, station, small, fromUs, sentUs)),
       ]);
     }
-    assert.ok(sentUs / 1000 >= small.originMs + SMALL_OBSERVED_MS);
+    assert.ok(sentUs / 1000 >= small.originMs + SMALL_OBSERVED_MS, 'the M5 is not over yet');
     assert.ok(phone.vibratedAtMs.length > 0, 'the phone was not warned');
     assert.ok(postedAtMs.length > 0, 'the zone was not warned');
   }, S_WAVE_MS);
