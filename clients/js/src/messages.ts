@@ -44,7 +44,7 @@ export interface Shaking {
   readonly warned: readonly Footprint[];
   readonly s_wave_m_s: number;
   /** Centre of the first estimate. It is the same in every version, so a title made from it does not change. */
-  readonly anchor?: { readonly lat: number; readonly lon: number };
+  readonly anchor?: { readonly lat: number; readonly lon: number } | undefined;
   /** Zones in which intensity III or more is expected. */
   readonly warned_zones?: readonly { readonly zone: string; readonly intensity: number }[] | undefined;
 }
