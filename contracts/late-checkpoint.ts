@@ -18,7 +18,6 @@ const untilUs = z.number();
 const catchUpSchema = z.object({
   untilUs,
   timeUs: z.number(),
-  ageUs: z.number(),
   arrivedUs: z.number(),
   liveFromUs: z.number().optional(),
   excursion,

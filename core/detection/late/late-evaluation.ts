@@ -180,14 +180,14 @@ export class LateEvaluation {
   }
 
   /** Only an upload that is catching up extends the wait: a device that is always late must not postpone its alert forever. */
-  #extendCatchUp({ timeUs, age }: ArrivedReading, arrivedUs: number): void {
+  #extendCatchUp({ timeUs }: ArrivedReading, arrivedUs: number): void {
     const before = this.#catchUp;
     if (before?.liveFromUs !== undefined) return;
     if (before !== undefined && timeUs - before.timeUs <= 2 * (arrivedUs - before.arrivedUs)) return;
-    const ageUs = age?.ageUs ?? 0;
-    const holdUs = Math.min(HOLD.maxUs, Math.max(HOLD.minUs, ageUs * HOLD.share));
+    // By the arrival, not the signing time, which a backtest does not know.
+    const holdUs = Math.min(HOLD.maxUs, Math.max(HOLD.minUs, (arrivedUs - timeUs) * HOLD.share));
     const untilUs = arrivedUs + Math.round(waitUsOf(this.#rule) + holdUs);
-    this.#catchUp = { untilUs, timeUs, ageUs, arrivedUs, excursion: before?.excursion };
+    this.#catchUp = { untilUs, timeUs, arrivedUs, excursion: before?.excursion };
   }
 
   #noteLive({ timeUs }: ArrivedReading, arrivedUs: number): void {
@@ -198,9 +198,9 @@ export class LateEvaluation {
   }
 
   /** The last readings were within the limits, and `clear_after_s` has passed since. */
-  #clearIfOver({ excursion, timeUs, ageUs }: CatchUp): void {
+  #clearIfOver({ excursion, arrivedUs }: CatchUp): void {
     if (excursion === undefined) return;
-    const passed = passGap(this.#rule, this.#device, this.state, timeUs + ageUs);
+    const passed = passGap(this.#rule, this.#device, this.state, arrivedUs);
     if (!passed.state.raised) this.apply(passed);
   }
 

@@ -5,9 +5,8 @@ import type { Excursion, Reported } from './excursions.ts';
 export interface CatchUp {
   /** When the upload counts as finished, by the clock of the log. */
   readonly untilUs: number;
-  /** The reading that last extended `untilUs`: its time, its age on arrival, and its arrival by the clock of the log. */
+  /** The reading that last extended `untilUs`: its time, and its arrival by the clock of the log. */
   readonly timeUs: number;
-  readonly ageUs: number;
   readonly arrivedUs: number;
   /** Time of the first live reading since. */
   readonly liveFromUs?: number | undefined;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { z } from 'zod';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
+import { parsePastAlert } from '../../../contracts/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { shardOf } from '../../../contracts/shard.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
@@ -169,7 +170,11 @@ test('what a back-test says of stored readings is what detection said when they 
     assert.equal(code, 0, lines);
     const backtest = resultSchema.parse(JSON.parse(result));
 
-    const live = (await readTransitions(stores.redis)).map(({ transition }) => transition);
+    const past = (await stores.redis.xrange(redisKeys.pastAlerts, '-', '+')).flatMap(
+      ([, fields]) => parsePastAlert(fields) ?? [],
+    );
+    assert.equal(past.length, 2);
+    const live = [...past, ...(await readTransitions(stores.redis)).map(({ transition }) => transition)];
     const describe = (
       kind: string,
       rule: string,
