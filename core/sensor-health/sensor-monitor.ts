@@ -60,6 +60,7 @@ export class SensorMonitor {
   #windowClockMs = Infinity;
   #stuckUs: number | undefined;
   #isDue = false;
+  #isVoter = false;
 
   constructor(state?: SensorState) {
     this.skips = new SkipCounter(state?.skipped);
@@ -95,11 +96,12 @@ export class SensorMonitor {
     return this.#stuckUs !== undefined;
   }
 
-  /** The learned reporting interval; undefined for an accelerometer until its second message. */
+  /** The learned reporting interval; undefined for an accelerometer or other voter until its second message. */
   get intervalUs(): number | undefined {
     if (this.#cadence === undefined) return undefined;
-    if (this.#axes === undefined) return learnedIntervalUs(this.#cadence, this.#hasSwitch);
-    return this.#cadence.gapsUs.length === 0 ? undefined : learnedIntervalUs(this.#cadence, false);
+    if (this.#hasSwitch && this.#axes === undefined) return learnedIntervalUs(this.#cadence, true);
+    const isStreaming = this.#axes !== undefined || this.#isVoter;
+    return isStreaming && this.#cadence.gapsUs.length === 0 ? undefined : learnedIntervalUs(this.#cadence, false);
   }
 
   /** The metrics of a message and the axes of the device, which may arrive in other messages. */
@@ -133,6 +135,7 @@ export class SensorMonitor {
 
   assess(role: SensorRole): void {
     this.#isDue = false;
+    this.#isVoter = role.clockToleranceS !== undefined;
     const facts = {
       motion: this.#motion,
       stuckUs: this.#stuckUs,
