@@ -109,6 +109,10 @@ export const redisKeys = {
   pastAlertsStored: 'tt:{alerts}:past-stored',
   /** The nonce of the last proof that detection has seen: see contracts/prover.ts. */
   proof: 'tt:{alerts}:proof',
+  /** The latest result of the end-to-end probe: see contracts/probe-record.ts. */
+  probe: 'tt:{alerts}:probe',
+  /** JSON: which health problems admins have been notified of. See core/health/notices.ts. */
+  healthNotices: 'tt:{alerts}:health-notices',
 
   /** Hash: which notifier process coordinates, until when, and the revision of its last write. */
   notifyLease: 'tt:{alerts}:notify:lease',

@@ -9,6 +9,7 @@ import { counted } from '../output/counted.ts';
 import { tellAside, tellLines, tellResult, type OutputOptions } from '../output/tell.ts';
 import { withStores } from '../stores/with-stores.ts';
 import { takeOutcome } from '../take-outcome.ts';
+import { tellFleetWarnings } from './warn-about-fleet.ts';
 
 const NEVER = new AbortController().signal;
 
@@ -34,6 +35,7 @@ export async function importDeviceFile(file: string, options: OutputOptions): Pr
   const rows = tokens.map(({ device, token }) => [device, token]);
   tellResult(options, imported, rows.length === 0 ? [] : formatCsv(['id', 'enrolment_token'], rows));
   if (options.json !== true) tellAside(`${counted(devices, 'device')}: ${added} new, ${changed} changed`);
+  await tellFleetWarnings();
 }
 
 export async function exportDeviceFile({ json }: OutputOptions): Promise<void> {

@@ -5,7 +5,8 @@ import type { OutputOptions } from '../output/tell.ts';
 export function addDoctorCommands(program: Command): void {
   addCommand(program, {
     usage: 'doctor',
-    description: 'check settings, files, Redis, database, clocks, workers and broker, and say how to fix what is wrong',
+    description:
+      'check settings, files, Redis, database, clocks, workers and broker, and whether each rule can fire and would notify anyone; say how to fix what is wrong',
     examples: ['doctor', 'doctor --json'],
   }).action(async (options: OutputOptions) => (await import('./run-doctor.ts')).runDoctor(options));
 }

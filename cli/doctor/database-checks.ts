@@ -6,7 +6,6 @@ import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres
 import { explainCertificate, explainFailure, reasonOf } from '../explain-failure.ts';
 import { checkChannels } from './channels-check.ts';
 import { judgeClock } from './clock-check.ts';
-import { checkDeviceClocks } from './device-clocks-check.ts';
 import { isProblem, ok, problem, warning, type Finding } from './finding.ts';
 import { checkRules } from './rules-check.ts';
 import { checkStorage } from './storage-check.ts';
@@ -21,6 +20,8 @@ export interface DatabaseLook {
   readonly readVersion: (() => Promise<string | undefined>) | undefined;
   /** Undefined likewise. @param redisUrl of a Redis that answers */
   readonly checkRules: ((redisUrl: string | undefined) => Promise<readonly Finding[]>) | undefined;
+  /** Undefined unless its tables are those of this version. */
+  readonly usable: Pool | undefined;
   readonly close: () => Promise<void>;
 }
 
@@ -47,11 +48,7 @@ export async function checkDatabase(
     const { findings, isMigrated } = await checkMigrations(database);
     const devices = findings.some(isProblem)
       ? []
-      : [
-          await checkStorage(database, url, await readingsDays),
-          await checkDeviceClocks(database),
-          ...(await checkChannels(database)),
-        ];
+      : [await checkStorage(database, url, await readingsDays), ...(await checkChannels(database))];
     return {
       findings: [answers, await checkClock(database), postgis, ...findings, ...devices],
       readVersion: isMigrated ? () => readVersion(database) : undefined,
@@ -60,6 +57,7 @@ export async function checkDatabase(
         isMigrated && !isProblem(postgis)
           ? async (redisUrl) => [...(await checkRules(database, redisUrl)), ...(await checkZones(database))]
           : undefined,
+      usable: findings.some(isProblem) ? undefined : database,
       close,
     };
   } catch (error) {
@@ -69,7 +67,13 @@ export async function checkDatabase(
 }
 
 function unreachable(finding: Finding): DatabaseLook {
-  return { findings: [finding], readVersion: undefined, checkRules: undefined, close: () => Promise.resolve() };
+  return {
+    findings: [finding],
+    readVersion: undefined,
+    checkRules: undefined,
+    usable: undefined,
+    close: () => Promise.resolve(),
+  };
 }
 
 function explainSilence(url: string, error: unknown): Finding {

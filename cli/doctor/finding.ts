@@ -20,6 +20,9 @@ export type CheckName =
   | 'rules'
   | 'zones'
   | 'channels'
+  | 'routes'
+  | 'devices'
+  | 'health'
   | 'exposure'
   | 'broker'
   | 'ingest';

@@ -13,15 +13,11 @@ import { findMissingRights } from '../../platform/redis/missing-rights.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import { judgeClock } from './clock-check.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
-import { countWaitingLetters, readBacklog } from './log-checks.ts';
+import { countWaitingLetters } from './dead-letters-check.ts';
 import { checkDetection } from './detection-check.ts';
-import { checkLeases } from './lease-check.ts';
 import { judgeDisk, judgeMemory } from './redis-capacity.ts';
-import { untilWell } from './until-well.ts';
 
 const ANSWER_WITHIN_MS = 4000;
-/** A lease that changes hands is taken within two seconds, or four when its worker died. */
-const HAND_OVER_MS = 5000;
 
 export interface RedisLook {
   readonly findings: readonly Finding[];
@@ -163,11 +159,5 @@ async function checkShards(
 
 async function checkWork(redis: Redis, shardCount: number): Promise<readonly Finding[]> {
   const shards = Array.from({ length: shardCount }, (_, shard) => shard);
-  const [leases, detection, backlog, letters] = await Promise.all([
-    untilWell(HAND_OVER_MS, () => checkLeases(redis, shards)),
-    checkDetection(redis, shards),
-    untilWell(HAND_OVER_MS, () => readBacklog(redis, shards)),
-    countWaitingLetters(redis, shards),
-  ]);
-  return [...leases, ...detection, ...backlog, letters];
+  return [...(await checkDetection(redis, shards)), await countWaitingLetters(redis, shards)];
 }

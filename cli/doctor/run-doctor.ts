@@ -10,6 +10,7 @@ import { checkBroker } from './broker-check.ts';
 import { checkDatabase } from './database-checks.ts';
 import { checkExposure } from './exposure-check.ts';
 import { isProblem, ok, problem, type Finding } from './finding.ts';
+import { checkHealth } from './health-check.ts';
 import { judgeProjection } from './projection-check.ts';
 import { checkRedis } from './redis-checks.ts';
 import { checkSettings } from './settings-check.ts';
@@ -57,7 +58,15 @@ async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promi
           });
     const answering = redis.projected === undefined ? undefined : redisUrl;
     const rules = (await database.checkRules?.(answering)) ?? [];
-    return [...redis.findings, ...database.findings, ...projection, ...rules, ...(await checkExposure(answering))];
+    const health = answering === undefined ? [] : await checkHealth(database.usable, answering);
+    return [
+      ...redis.findings,
+      ...database.findings,
+      ...projection,
+      ...rules,
+      ...health,
+      ...(await checkExposure(answering)),
+    ];
   } finally {
     await database.close();
   }

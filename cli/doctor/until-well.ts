@@ -7,11 +7,12 @@ const LOOK_EVERY_MS = 250;
 export async function untilWell(
   withinMs: number,
   look: () => Promise<readonly Finding[]>,
+  mayPass: (finding: Finding) => boolean = isProblem,
 ): Promise<readonly Finding[]> {
   const deadlineMs = performance.now() + withinMs;
   for (;;) {
     const findings = await look();
-    if (!findings.some(isProblem) || performance.now() > deadlineMs) return findings;
+    if (!findings.some(mayPass) || performance.now() > deadlineMs) return findings;
     await delay(LOOK_EVERY_MS);
   }
 }

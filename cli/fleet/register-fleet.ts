@@ -1,6 +1,7 @@
 import { createRegistration, parseManifestDevices } from '../../control/devices/fleet-manifest.ts';
 import { registerDevices, type DeviceRegistration } from '../../control/devices/register-devices.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
+import { tellFleetWarnings } from '../devices/warn-about-fleet.ts';
 import { localOperator } from '../operator.ts';
 import { openProgress } from '../output/progress.ts';
 import { counted } from '../output/counted.ts';
@@ -26,6 +27,7 @@ export async function registerFleet(file: string, options: OutputOptions): Promi
     { registered: devices.length, added, changed, unchanged: same },
     `${counted(devices.length, 'device')} registered: ${added} new, ${changed.length} changed, ${same} as before`,
   );
+  await tellFleetWarnings();
   if (options.json === true) return;
   for (const device of placed) tellAside(`${device} tells its position by itself, and stays where it is`);
 }

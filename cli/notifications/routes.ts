@@ -1,12 +1,13 @@
 import type { z } from 'zod';
 import { newRouteSchema, routeSchema } from '../../contracts/operations/routes.ts';
+import { warnAboutRoute } from '../../control/health/save-warnings.ts';
 import { parseInput } from '../../control/outcome.ts';
 import * as changes from '../../control/routes/change-routes.ts';
 import { listRoutes as list } from '../../control/routes/list-routes.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
 import { localOperator } from '../operator.ts';
 import { formatTable } from '../output/table.ts';
-import { tellDone, tellResult, type OutputOptions } from '../output/tell.ts';
+import { tellDone, tellResult, tellWarnings, type OutputOptions } from '../output/tell.ts';
 import { withStores } from '../stores/with-stores.ts';
 import { takeListed, takeOutcome } from '../take-outcome.ts';
 
@@ -27,12 +28,13 @@ export async function listRoutes(options: OutputOptions): Promise<void> {
 export async function addRoute(file: string, options: OutputOptions): Promise<void> {
   const route = read(newRouteSchema, file);
   await withStores(async (stores) => {
-    const { id } = takeListed(
+    const added = takeListed(
       await changes.addRoute(stores, localOperator(), route),
       `${file}: no route is added`,
       describe,
     );
-    tellDone(options, { route: id }, `${id} is added`);
+    tellDone(options, { route: added.id }, `${added.id} is added`);
+    tellWarnings(await warnAboutRoute(stores, localOperator(), added));
   });
 }
 
@@ -54,8 +56,13 @@ export async function removeRoute(id: string, options: OutputOptions): Promise<v
 
 async function apply(id: string, change: changes.RouteChange, options: OutputOptions, line: string): Promise<void> {
   await withStores(async (stores) => {
-    takeListed(await changes.changeRoute(stores, localOperator(), id, change), `${id} is not changed`, describe);
+    const changed = takeListed(
+      await changes.changeRoute(stores, localOperator(), id, change),
+      `${id} is not changed`,
+      describe,
+    );
     tellDone(options, { route: id }, line);
+    tellWarnings(await warnAboutRoute(stores, localOperator(), changed));
   });
 }
 

@@ -26,3 +26,7 @@ export function tellDone({ json }: OutputOptions, result: object, line: string):
 export function tellAside(line: string): void {
   terminal().stderr.write(`${printable(line)}\n`);
 }
+
+export function tellWarnings(warnings: readonly string[]): void {
+  for (const warning of warnings) tellAside(`warning: ${warning}`);
+}

@@ -20,5 +20,7 @@ export async function applyRules(file: string, options: OutputOptions): Promise<
     return result;
   });
   tellDone(options, { applied }, `${counted(rules.length, 'rule')} applied`);
-  for (const { rule, warning } of warnings) tellAside(`warning: rule ${rule}: ${warning}`);
+  // Health warnings name their rule themselves.
+  for (const { rule, warning } of warnings)
+    tellAside(`warning: ${warning.startsWith('rule ') ? '' : `rule ${rule}: `}${warning}`);
 }

@@ -1,10 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { me, signOut } from '../api/session.ts';
 import { now } from '../api/clock.ts';
-import { useResource } from '../api/use-resource.ts';
-import { formatClock, formatUtc, formatZone, spanOf } from '../format/times.ts';
-import { hearing } from '../live/live-alerts.ts';
-import { loadProof, proof } from '../live/proof.ts';
+import { formatClock, formatUtc, formatZone } from '../format/times.ts';
 import { canPush, enablePush, needsHomeScreen } from '../live/push.ts';
 import { Icon } from '../pieces/icon.tsx';
 import { PlaceCredit } from '../pieces/place-credit.tsx';
@@ -13,6 +10,7 @@ import { Flag } from './flag.tsx';
 import { findManual } from './manual.ts';
 import { findPage, mayOpen, openSections, PAGES, type Section } from './pages.tsx';
 import { address } from './router.ts';
+import { StatusIndicator } from './status-indicator.tsx';
 import { switchTheme } from './theme.ts';
 import { tell, tellFailure } from './toast.tsx';
 
@@ -38,7 +36,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
           ))}
         </nav>
         <div class="top-end">
-          <HearingSign />
+          <StatusIndicator />
           <Clock />
           <button class="btn bare square theme" aria-label={t.theme} onClick={switchTheme}>
             <Icon name="theme" />
@@ -71,55 +69,6 @@ function Beside({ section }: { readonly section: Section | undefined }) {
         </a>
       ))}
     </nav>
-  );
-}
-
-const PROOF_EVERY_MS = 10_000;
-
-function HearingSign() {
-  const isUnknown = useResource('proof', loadProof, PROOF_EVERY_MS).error.value !== undefined;
-  const t = texts.value.frame;
-  const heard = hearing.value;
-  const word =
-    heard.state === 'live'
-      ? t.hearing
-      : heard.state === 'connecting' || heard.since === null
-        ? t.connecting
-        : t.deafSince(formatClock(heard.since, reader.value, 'minute'));
-  if (isUnknown && heard.state === 'live') {
-    return (
-      <span class="hearing" data-state="unknown" role="status">
-        <Icon name="silent" />
-        <span>
-          <b>{t.statusUnknown}</b>
-        </span>
-      </span>
-    );
-  }
-  const broken = isUnknown ? null : (proof.value?.broken ?? null);
-  if (broken !== null) {
-    return (
-      <span class="hearing" data-state="deaf" role="status">
-        <Icon name="cross" />
-        <a href="/" title={broken.failure}>
-          <b>{texts.value.proof.broken[broken.link]}</b>
-        </a>
-      </span>
-    );
-  }
-  const provedAt = proof.value?.proved_at ?? null;
-  return (
-    <span class="hearing" data-state={heard.state} role="status">
-      <Icon name={heard.state === 'live' ? 'online' : 'silent'} />
-      <span>
-        <b>{word}</b>
-        {heard.state === 'live' && provedAt !== null && (
-          <span class="more">
-            {texts.value.proof.ago(texts.value.span(spanOf((now.value - Date.parse(provedAt)) / 1000)))}
-          </span>
-        )}
-      </span>
-    </span>
   );
 }
 

@@ -23,7 +23,10 @@ export const esManage: typeof enManage = {
       flood: ['Inundación', 'Medidores del nivel en metros: está alto, o sube medio metro por hora.'],
       fire: ['Incendio', 'Detectores de humo y termómetros: humo, o una sala que se calienta 8 °C por minuto.'],
       'cold-chain': ['Cadena de frío', 'Neveras: más de 8 °C o menos de 2 °C durante un cuarto de hora.'],
-      silence: ['Silencio', 'Cualquier dispositivo: no ha llegado nada en diez minutos.'],
+      silence: [
+        'Silencio',
+        'Un dispositivo no ha enviado temperatura en diez minutos. Cambia la métrica para vigilar otros.',
+      ],
     },
   },
 

@@ -52,6 +52,8 @@ export const importResultSchema = z.object({
   /** For devices that were not known: each brings its own key with one. */
   tokens: z.array(z.object({ device: z.string(), token: z.string() })),
   tokens_expire_at: momentSchema.nullable(),
+  /** Present if a quorum rule cannot fire with the devices as they are now. */
+  warnings: z.array(z.string()).optional(),
 });
 export type ImportResult = z.infer<typeof importResultSchema>;
 

@@ -103,6 +103,9 @@ export const listedRouteSchema = routeSchema.extend({
   /** Present when it is shared with zones that the caller does not hold. */
   read_only: z.literal(true).optional(),
 });
+/** Present if the route would reach nobody, or names a rule that does not exist. */
+const routeWarnings = { warnings: z.array(z.string()).optional() };
+export const savedRouteSchema = listedRouteSchema.extend(routeWarnings);
 export type ListedRoute = z.infer<typeof listedRouteSchema>;
 export const routesSchema = pageOf(listedRouteSchema);
 
@@ -110,7 +113,7 @@ export const routesSchema = pageOf(listedRouteSchema);
 export const changeRouteSchema = z.strictObject({ route: routeSchema.optional(), disabled: z.boolean().optional() });
 
 /** `POST /v1/routes/preview`: what a route would have told in the last 30 days. */
-export const routePreviewSchema = z.object({ alerts: z.int(), days: z.int() });
+export const routePreviewSchema = z.object({ alerts: z.int(), days: z.int(), ...routeWarnings });
 
 export const deliveryStateSchema = z.enum(['waiting', 'delivered', 'failed', 'skipped']);
 export const deliveryPurposeSchema = z.enum([

@@ -79,6 +79,15 @@ export const troubleSchema = z.discriminatedUnion('kind', [
     link: provedLinkSchema,
     failure: z.string(),
   }),
+  z.object({
+    /** Any other problem of `GET /v1/health`. */
+    kind: z.literal('other'),
+    ...trouble,
+    code: z.string(),
+    title: z.string(),
+    cause: z.string(),
+    fix: z.string(),
+  }),
 ]);
 export type Trouble = z.infer<typeof troubleSchema>;
 

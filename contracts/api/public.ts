@@ -34,6 +34,8 @@ export const publicPageSchema = z.object({
   alerts: z.array(publicAlertSchema),
   /** False while the database cannot be read: active earthquakes are current, but past ones may be missing. */
   history_complete: z.boolean(),
+  /** Whether a real earthquake would be detected now. Only `available` justifies "no earthquake". */
+  detection: z.enum(['available', 'unavailable', 'unknown']),
   /** Devices that are heard now. */
   online: z.int(),
   /** Named places, then the towns around the devices by population. */

@@ -3,6 +3,7 @@ import { accept } from '../../core/result.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { refuseBelow, type Actor } from '../actor.ts';
 import { changeRegistry, type Written } from '../change-registry.ts';
+import { warnAboutRules } from '../health/save-warnings.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { checkScope } from './check-scope.ts';
@@ -11,7 +12,7 @@ import { writeRules, type SeenVersions } from './write-rules.ts';
 
 export interface AppliedRules {
   readonly applied: readonly string[];
-  /** What rules look for and nobody has yet. */
+  /** What rules look for and nobody has yet, and why they could not fire or would notify nobody. */
   readonly warnings: readonly { readonly rule: string; readonly warning: string }[];
 }
 
@@ -38,7 +39,10 @@ export async function applyRules(
       misfits,
     );
   }
-  const warnings = found.flatMap(([rule, { doubts }]) => doubts.map((warning) => ({ rule, warning })));
+  const health = await warnAboutRules(stores, actor, rules);
+  const warnings = found.flatMap(([rule, { doubts }]) =>
+    [...doubts, ...(health.get(rule) ?? [])].map((warning) => ({ rule, warning })),
+  );
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
     for (const rule of rules) {
       const refusal = await checkScope(client, actor, rule);

@@ -2,6 +2,7 @@ import type { Rule } from '../../core/detection/rule.ts';
 import { accept } from '../../core/result.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { Actor } from '../actor.ts';
+import { warnAboutRules } from '../health/save-warnings.ts';
 import type { Outcome } from '../outcome.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { applyRules } from './apply-rules.ts';
@@ -37,7 +38,11 @@ export interface RuleCheck {
 export async function checkRule(stores: RuleStores, actor: Actor, rule: Rule): Promise<RuleCheck> {
   const { misfits = [], doubts = [] } = (await lookAtRules([rule], stores, actor.zones)).get(rule.id) ?? {};
   const scopeErrors = (await checkScope(stores.database, actor, rule))?.errors ?? [];
-  return { errors: [...scopeErrors, ...misfits.map((detail) => ofMisfit(rule, detail))], warnings: doubts };
+  const health = (await warnAboutRules(stores, actor, [rule])).get(rule.id) ?? [];
+  return {
+    errors: [...scopeErrors, ...misfits.map((detail) => ofMisfit(rule, detail))],
+    warnings: [...doubts, ...health],
+  };
 }
 
 /** Whatever does not fit the metrics that there are is the unit, or the triggers of a quorum. */

@@ -2,7 +2,6 @@ import type { PublicAlert, PublicPage } from '../../contracts/api/public.ts';
 import { waitAtMost } from '../../platform/lifecycle/wait-at-most.ts';
 import { PLATFORM } from '../actor.ts';
 import { Places } from '../places/list-places.ts';
-import { findProof } from '../proof/find-proof.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { listEarthquakes } from './stored-earthquakes.ts';
 
@@ -13,7 +12,7 @@ const REFRESH_AFTER_MS = 3000;
 /** How long the viewer who triggers a refresh waits for it. */
 const WAIT_MS = 200;
 
-interface History extends Pick<PublicPage, 'places' | 'proved_at'> {
+interface History extends Pick<PublicPage, 'places'> {
   readonly alerts: readonly PublicAlert[];
   /** False before the first refresh and after a failed one. */
   readonly isComplete: boolean;
@@ -24,7 +23,7 @@ export class PublicHistory {
   readonly #stores: DatabaseStore;
   readonly #onOutage: (error: unknown) => void;
   #places = new Places();
-  #history: History = { alerts: [], places: [], proved_at: null, isComplete: false };
+  #history: History = { alerts: [], places: [], isComplete: false };
   /** Monotonic time; infinite while a refresh is running. */
   #refreshAtMs = 0;
   #isFailing = false;
@@ -49,7 +48,7 @@ export class PublicHistory {
       const places = listed.ok ? [...listed.value.items] : [];
       // Do not cache an empty list: the first devices of a new installation should show up at once.
       if (places.every(({ named }) => named === true)) this.#places = new Places();
-      this.#history = { alerts, places, proved_at: (await findProof(this.#stores)).proved_at, isComplete: true };
+      this.#history = { alerts, places, isComplete: true };
     } catch (error) {
       if (!this.#isFailing) this.#onOutage(error);
       this.#history = { ...this.#history, isComplete: false };

@@ -2,9 +2,11 @@ import type { PublicAlert, PublicPage } from '../../contracts/api/public.ts';
 import { readNamedPlaces } from '../../platform/redis/read-projection.ts';
 import { toPoint } from '../alerts/wire.ts';
 import type { DeviceStores } from '../devices/contacts.ts';
+import { healthOf } from '../health/monitor.ts';
 import { findTownsAround } from '../places/gazetteer.ts';
 import { describeNamedPlace } from '../places/named-places.ts';
 import { readLiveEarthquakes } from './live-earthquakes.ts';
+import { PublicHealth } from './public-health.ts';
 import { HISTORY_MS, MAX_ALERTS, MAX_PLACES, type PublicHistory } from './public-history.ts';
 
 const AROUND_EPICENTRE_M = 150_000;
@@ -13,16 +15,22 @@ const AROUND_EPICENTRE_M = 150_000;
 export class PublicPages {
   readonly #stores: DeviceStores;
   readonly #history: PublicHistory;
+  readonly #health: PublicHealth;
   #shown: readonly PublicAlert[] = [];
 
   constructor(stores: DeviceStores, history: PublicHistory) {
     this.#stores = stores;
     this.#history = history;
+    this.#health = new PublicHealth(healthOf(stores));
   }
 
   /** Rejects if Redis is down: without it, "no earthquake" would be a guess. */
   async load(): Promise<PublicPage> {
-    const [history, named] = await Promise.all([this.#history.read(), readNamedPlaces(this.#stores.redis)]);
+    const [history, named, health] = await Promise.all([
+      this.#history.read(),
+      readNamedPlaces(this.#stores.redis),
+      this.#health.read(),
+    ]);
     const [live, { online }] = await Promise.all([
       readLiveEarthquakes(this.#stores.redis, named),
       this.#stores.contacts.read(),
@@ -44,7 +52,7 @@ export class PublicPages {
         ...named.map(describeNamedPlace),
         ...towns.filter((town) => !named.some(({ name }) => name === town.name)),
       ],
-      proved_at: history.proved_at,
+      ...health,
     };
   }
 }

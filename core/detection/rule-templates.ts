@@ -143,11 +143,11 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
   {
     id: 'silence',
     name: 'Silence',
-    about: 'Any device: nothing has come for ten minutes.',
+    about: 'A device has sent no temperature for ten minutes. Change the metric to watch other devices.',
     rules: [
       {
         ...{ kind: 'absence', id: 'silent', headline: 'A device is silent', scope: { metrics: ['temperature'] } },
-        ...{ severity: 'Minor', absent_s: 600, repeat_every_s: 86_400 },
+        ...{ severity: 'Moderate', absent_s: 600, repeat_every_s: 86_400 },
       },
     ],
   },

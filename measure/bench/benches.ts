@@ -11,6 +11,7 @@ import { falseAlertsBench } from './false-alerts/false-alerts-bench.ts';
 import { fanOutBench } from './fan-out/fan-out-bench.ts';
 import { groundMotionBench } from './ground-motion/ground-motion-bench.ts';
 import { growthBench } from './growth/growth-bench.ts';
+import { healthBench } from './health/health-bench.ts';
 import { ingestBench } from './ingest/ingest-bench.ts';
 import { mqttBench } from './mqtt/mqtt-bench.ts';
 import { limitsBench } from './limits/limits-bench.ts';
@@ -40,6 +41,7 @@ export const BENCHES: readonly Bench[] = [
   consoleBench,
   apiBench,
   requestsBench,
+  healthBench,
 ];
 
 export function findBench(name: string | undefined): Bench {

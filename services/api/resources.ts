@@ -1,5 +1,6 @@
 import { BlindSpotDesk } from '../../control/blind-spots/blind-spot-desk.ts';
 import { Contacts } from '../../control/devices/contacts.ts';
+import { healthOf } from '../../control/health/monitor.ts';
 import type { JobDesk } from '../../control/jobs/job-desk.ts';
 import { RulesInForce } from '../../control/rules/rules-in-force.ts';
 import type { Stores } from '../../control/stores.ts';
@@ -18,6 +19,7 @@ import { addJobRoutes } from './jobs/job-routes.ts';
 import { addPlaceRoutes } from './places/place-routes.ts';
 import type { AlertAccess } from './platform/alert-access.ts';
 import { addDemoRoutes } from './platform/demo-routes.ts';
+import { addHealthRoutes } from './platform/health-routes.ts';
 import { addPlatformRoutes } from './platform/platform-routes.ts';
 import { addBacktestRoutes } from './rules/backtest-routes.ts';
 import { addRuleChangeRoutes } from './rules/rule-changes.ts';
@@ -37,6 +39,7 @@ export function addResources(operations: Operations, given: ResourceStores, acce
   const { database, redis, keyRing, jobs } = given;
   const stores = { database, redis, contacts: new Contacts(redis), rules: new RulesInForce(database) };
   addPlatformRoutes(operations, stores, access);
+  addHealthRoutes(operations, healthOf(stores));
   addDemoRoutes(operations, stores);
   addDeviceFileRoutes(operations, stores, jobs);
   addDeviceRoutes(operations, stores);

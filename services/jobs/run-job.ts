@@ -4,6 +4,7 @@ import { joinRule, ruleFieldsSchema } from '../../contracts/rule-extensions.ts';
 import type { Actor } from '../../control/actor.ts';
 import { backtestRule } from '../../control/backtest/backtest-rule.ts';
 import { importDevices } from '../../control/device-files/import-devices.ts';
+import { warnAboutFleet } from '../../control/health/save-warnings.ts';
 import type { JobPapers } from '../../control/jobs/job-papers.ts';
 import type { JobWork } from '../../control/jobs/job-work.ts';
 import type { Outcome } from '../../control/outcome.ts';
@@ -40,10 +41,14 @@ const backtestSchema = z
 export const JOBS: Readonly<Record<JobKind, RunJob>> = {
   'rule-backtest': async ({ stores }, actor, { input }, work) =>
     await backtestRule(stores, actor, backtestSchema.parse(input), work),
-  'device-import': async ({ stores, papers }, actor, { id, input }, work) =>
-    await importDevices(stores, actor, Buffer.from(importSchema.parse(input).content, 'base64'), {
+  'device-import': async ({ stores, papers }, actor, { id, input }, work) => {
+    const imported = await importDevices(stores, actor, Buffer.from(importSchema.parse(input).content, 'base64'), {
       ...work,
       decided: planSchema.optional().parse(await papers.read('plan', id)),
       decide: async (plan) => await papers.write('plan', id, plan),
-    }),
+    });
+    if (imported?.ok !== true || imported.value.mistake_count > 0) return imported;
+    const warnings = await warnAboutFleet(stores, actor).catch(() => []);
+    return warnings.length === 0 ? imported : { ok: true, value: { ...imported.value, warnings } };
+  },
 };

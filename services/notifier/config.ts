@@ -61,6 +61,19 @@ export const notifierSettings = {
   TELLTALE_NOTIFIER_BROADCASTER_URL: httpUrl
     .optional()
     .describe('address of a broadcaster, which is asked whether the test reading has arrived'),
+  TELLTALE_NOTIFIER_HEARTBEAT_URL: httpUrl
+    .optional()
+    .describe(
+      'URL that gets a GET every 30 s while the pipeline works, such as a Healthchecks or Uptime Kuma push URL',
+    ),
+  TELLTALE_NOTIFIER_HEALTH_NOTICES: z
+    .stringbool()
+    .default(true)
+    .describe('notify global admins when health degrades and recovers'),
+  TELLTALE_NOTIFIER_STREAM_ONLY: z
+    .stringbool()
+    .default(false)
+    .describe('alerts are read from the alert stream, so a rule without a notification route is no health problem'),
   TELLTALE_NOTIFIER_DATABASE_CONNECTIONS: integer(1, 100)
     .default(6)
     .describe('database connections; 1 for the embedded database'),

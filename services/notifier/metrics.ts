@@ -18,6 +18,11 @@ export interface NotifierReadings {
   readonly historyLagSeconds: () => number;
 }
 
+export interface HealthReadings {
+  readonly status: () => Samples<'status'>;
+  readonly findings: () => Samples<'code' | 'level'>;
+}
+
 const HANDED_OVER_S = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600];
 
 export function createNotifierMetrics(registry: Registry): NotifierMetrics {
@@ -68,9 +73,26 @@ export function registerNotifierReadings(registry: Registry, readings: NotifierR
   );
 }
 
+export function registerHealthReadings(registry: Registry, readings: HealthReadings): void {
+  const metrics = new MetricSet(registry);
+  metrics.readings(
+    'notify_health_status',
+    '1 for the current health status (ok, warning, setup, unknown or problem), else 0.',
+    ['status'],
+    readings.status,
+  );
+  metrics.readings(
+    'notify_health_findings',
+    'Health findings, as `doctor` lists them.',
+    ['code', 'level'],
+    readings.findings,
+  );
+}
+
 /** Everything that the service measures, without values. docs/metrics.md is written from it. @public */
 export function registerUnread(registry: Registry): void {
   createNotifierMetrics(registry);
   registerNotifierReadings(registry, UNREAD);
+  registerHealthReadings(registry, UNREAD);
   new LoopMetrics(registry);
 }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICES } from '../../contracts/services.ts';
+import { HealthMonitor } from '../../control/health/monitor.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';
@@ -17,14 +18,19 @@ import type { NotifierConfig } from './config.ts';
 import { Directory } from './directory/directory.ts';
 import { RegistryView } from './directory/registry-view.ts';
 import { Coordinator } from './dispatch/coordinator.ts';
+import { AdminNotices } from './health/admin-notices.ts';
+import { HealthWatch } from './health/health-watch.ts';
+import { Heartbeat } from './health/heartbeat.ts';
 import { openMaps } from './map/open-maps.ts';
-import { createNotifierMetrics, registerNotifierReadings } from './metrics.ts';
+import { createNotifierMetrics, registerHealthReadings, registerNotifierReadings } from './metrics.ts';
 import { Prover } from './prove/prove-links.ts';
 import { JobRunner } from './send/job-runner.ts';
 import { SendQueue } from './send/send-queue.ts';
 import { NotifierStore } from './store/notifier-store.ts';
 
 export const PROVE_EVERY_MS = 10_000;
+export const CHECK_HEALTH_EVERY_MS = 10_000;
+const UNREADABLE_CHANNEL = 'it cannot open a channel: its TELLTALE_API_KEY_RING must be that of the API';
 const PATIENT_FOR_MS = 20_000;
 export const CHECK_CHANNELS_EVERY_MS = 20_000;
 /** Below the time between two scrapes. */
@@ -107,7 +113,23 @@ export async function startNotifier({
     trust: openServiceTrust({ config, log, resources }),
     askQueue: async () => await queue.ping(),
     patientForMs: PATIENT_FOR_MS,
+    findOwnFault: () => (shared.directory.hasUnreadableChannel ? UNREADABLE_CHANNEL : undefined),
+    isStreamOnly: config.TELLTALE_NOTIFIER_STREAM_ONLY,
   });
+  const heartbeatUrl = config.TELLTALE_NOTIFIER_HEARTBEAT_URL;
+  const heartbeat = heartbeatUrl === undefined ? undefined : new Heartbeat(heartbeatUrl, config, log);
+  resources.defer('heartbeat', () => heartbeat?.close());
+  const notices = config.TELLTALE_NOTIFIER_HEALTH_NOTICES
+    ? new AdminNotices({
+        ...shared,
+        sender,
+        keyRing,
+        publicUrl,
+        redis: looking,
+        isCoordinator: () => coordinator.isCoordinating,
+      })
+    : undefined;
+  const health = new HealthWatch(new HealthMonitor({ database, redis: looking }), notices, heartbeat);
   const backlog = new Backlog(stores, redis);
   const loops = (
     [
@@ -122,6 +144,7 @@ export async function startNotifier({
         },
       },
       { name: 'prove links', pauseMs: PROVE_EVERY_MS, pass: (signal) => prover.pass(signal) },
+      { name: 'check health', pauseMs: CHECK_HEALTH_EVERY_MS, pass: () => health.pass() },
       { name: 'measure deliveries', pauseMs: MEASURE_EVERY_MS, pass: () => backlog.look() },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>[]
   ).map(
@@ -129,6 +152,7 @@ export async function startNotifier({
       new RunLoop({ ...options, pauseMs: pausesMs?.[options.name] ?? options.pauseMs, log, metrics: loopMetrics }),
   );
   registerNotifierReadings(registry, backlog);
+  registerHealthReadings(registry, health);
   resources.defer('loops', async () => {
     await within(STOP_WITHIN_MS, Promise.all(loops.map((loop) => loop.close())));
   });

@@ -78,7 +78,7 @@ test('whoever uses the keyboard alone takes an earthquake on as it happens, whic
   await says(page, 'Exercise: Earthquake near');
   await browser.go(other, '/');
   await says(other, 'Exercise: Earthquake near');
-  await says(other, 'Hearing');
+  await other.waitForSelector('.hearing[data-state=live]');
   alert = String(await other.evaluate(`document.querySelector('.alarm h2 a').pathname`));
 
   // A hidden page does not poll, so only the alert stream can update it.

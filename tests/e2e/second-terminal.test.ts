@@ -26,9 +26,11 @@ test('commands in a second terminal describe the running installation', async (t
   assert.match((await runTelltale(['retention'], plain)).stdout, /^readings +2 days/m);
 
   for (const env of [plain, shell]) {
-    const { checks } = await diagnose(env);
+    const { ok, checks } = await diagnose(env);
+    assert.ok(ok, JSON.stringify(checks));
     const found = (name: string) => checks.flatMap((each) => (each.check === name ? each.found : [])).join('\n');
     assert.equal(found('settings'), 'the running services accepted their settings');
+    assert.match(found('health'), /^set-up step: no notification channel yet/m);
     assert.match(found('exposure'), /every alert needs a token/);
     assert.doesNotMatch(found('exposure'), /get every alert/);
   }

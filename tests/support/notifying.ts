@@ -66,7 +66,13 @@ export class Notifying implements AsyncDisposable {
     const resources = new ResourceStack(log);
     this.#services.push(resources);
     const adminPort = String(await findFreePort());
-    const config = loadNotifierConfig({ ...this.settings, TELLTALE_NOTIFIER_ADMIN_PORT: adminPort, ...settings });
+    const config = loadNotifierConfig({
+      ...this.settings,
+      TELLTALE_NOTIFIER_ADMIN_PORT: adminPort,
+      // No worker runs here, which admins would be notified of.
+      TELLTALE_NOTIFIER_HEALTH_NOTICES: 'false',
+      ...settings,
+    });
     await startNotifier({ config, log, resources, fail: () => undefined });
     return resources;
   }

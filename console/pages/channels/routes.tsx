@@ -6,9 +6,10 @@ import { ask } from '../../api/api.ts';
 import { me } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
+import { capitalise, health } from '../../live/health.ts';
 import { Icon } from '../../pieces/icon.tsx';
 import { Empty } from '../../pieces/loaded.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { language, reader, texts } from '../../texts/texts.ts';
 import { AllClear } from './all-clear.tsx';
 import type { Choices } from './choices.ts';
 import { RouteIntensity } from './route-intensity.tsx';
@@ -184,6 +185,14 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
       </p>
       <RouteIntensity route={route} disabled={!mayChange} change={setRoute} />
       <AllClear route={route} disabled={!mayChange} change={setRoute} />
+      {!isChanged &&
+        health.value?.findings
+          .filter(({ subject }) => subject?.type === 'route' && subject.id === id)
+          .map(({ code, title, cause, fix }) => (
+            <p key={code} class="route-warning">
+              {capitalise(title)}: {cause}; {fix}.
+            </p>
+          ))}
       {isShared && <p class="soft">{texts.value.channels.shared}</p>}
       {withoutMails.length > 0 && <p class="soft">{t.withoutMails(withoutMails.join(', '))}</p>}
       {isChanged && (
@@ -204,11 +213,18 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
 function Preview({ route, before }: { readonly route: Route; readonly before?: number }) {
   const t = texts.value.routes;
   const preview = useResource(JSON.stringify(route), (signal) =>
-    ask(routePreviewSchema, '/v1/routes/preview', { method: 'POST', body: route, signal }),
+    ask(routePreviewSchema, `/v1/routes/preview?language=${language.value}`, { method: 'POST', body: route, signal }),
   );
   const alerts = preview.data.value?.alerts;
   if (alerts === undefined) return <span />;
   return (
-    <span>{before === undefined ? t.would(alerts) : `${t.would(alerts)}, ${t.difference(alerts - before)}`}.</span>
+    <span>
+      {before === undefined ? t.would(alerts) : `${t.would(alerts)}, ${t.difference(alerts - before)}`}.
+      {preview.data.value?.warnings?.map((warning) => (
+        <strong key={warning} class="route-warning">
+          {capitalise(warning)}.
+        </strong>
+      ))}
+    </span>
   );
 }

@@ -4,6 +4,7 @@ import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
+import { capitalise } from '../../live/health.ts';
 import { EnrolmentLabels } from '../../pieces/enrolment-labels.tsx';
 import { saveFile } from '../../pieces/save-file.ts';
 import { WaitingPage } from '../../pieces/loaded.tsx';
@@ -73,6 +74,11 @@ function ImportReport({ result }: { readonly result: ImportResult }) {
           {ignored.length > 0 && <p>{t.ignored(ignored.join(', '))}</p>}
         </div>
       )}
+      {result.warnings?.map((warning) => (
+        <p key={warning} class="body" role="alert">
+          {capitalise(warning)}.
+        </p>
+      ))}
       {isPrinting && (
         <div class="body">
           <EnrolmentLabels labels={tokens} />

@@ -6,9 +6,10 @@ import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatMoment, spanOf } from '../../format/times.ts';
-import { proof } from '../../live/proof.ts';
+import { health } from '../../live/health.ts';
 import { titleOf } from '../../pieces/alert-words.ts';
 import { Icon, type IconName } from '../../pieces/icon.tsx';
+import { healthTexts } from '../../texts/health.ts';
 import { reader, texts } from '../../texts/texts.ts';
 
 interface CalmProps {
@@ -40,7 +41,7 @@ export function Calm({ platform, nextDrill }: CalmProps) {
         )}
       </div>
       <ul>
-        <Proved />
+        <Verified />
         <LastAlert />
         {nextDrill !== null && <NextDrill drill={nextDrill} />}
       </ul>
@@ -48,13 +49,18 @@ export function Calm({ platform, nextDrill }: CalmProps) {
   );
 }
 
-function Proved() {
+function Verified() {
   const t = texts.value;
-  const at = proof.value?.proved_at ?? null;
+  const at = health.value?.status === 'ok' ? health.value.probed_at : null;
   if (at === null) return null;
   return (
-    <Fact icon="check" title={t.now.proved} at={at} age={t.ago(spanOf((now.value - Date.parse(at)) / 1000))}>
-      {t.now.provedHint}
+    <Fact
+      icon="check"
+      title={healthTexts.value.verified}
+      at={at}
+      age={t.ago(spanOf((now.value - Date.parse(at)) / 1000))}
+    >
+      {healthTexts.value.verifiedHint}
     </Fact>
   );
 }

@@ -1,25 +1,27 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
-import type { Platform, Trouble } from '../../../contracts/api/platform.ts';
+import type { HealthFinding } from '../../../contracts/api/health.ts';
+import type { Platform } from '../../../contracts/api/platform.ts';
+import { health } from '../../live/health.ts';
 import { hearing } from '../../live/live-alerts.ts';
 import { needsSomebody } from '../../pieces/band.tsx';
 import { LoadFailure } from '../../pieces/trouble.tsx';
 import { useDrills } from '../../pieces/use-drills.ts';
+import { healthTexts } from '../../texts/health.ts';
 import { texts } from '../../texts/texts.ts';
 import { Alarm } from './alarm.tsx';
 import { AlertRow } from './alert-row.tsx';
 import { Deaf } from '../../pieces/deaf.tsx';
 import { Calm } from './calm.tsx';
 import { DemoRow } from './demo.tsx';
+import { FindingRow } from './finding-row.tsx';
 import { OnMap } from './on-map.tsx';
 import { DrillRow } from './drill-row.tsx';
 import { RemoveDemoRow } from './remove-demo.tsx';
-import { TroubleRow } from './trouble-row.tsx';
 
 interface NeedsProps {
   readonly alerts: readonly Alert[] | undefined;
   readonly platform: Platform | undefined;
-  readonly troubles: readonly Trouble[] | undefined;
   readonly devices: readonly MapDevice[] | undefined;
   readonly error: unknown;
   /** The API's list is out of date, and `alerts` includes what the stream has sent since. */
@@ -34,7 +36,7 @@ const MOST_LARGE = 3;
 const MOST_LINES = 50;
 
 /** What needs somebody comes first, then what is broken. What is well takes one line. */
-export function Needs({ alerts, platform, troubles = [], devices, error, isStale, reload, show }: NeedsProps) {
+export function Needs({ alerts, platform, devices, error, isStale, reload, show }: NeedsProps) {
   const t = texts.value.now;
   const known = alerts ?? [];
   const open = known.filter(needsSomebody).sort(byUrgency);
@@ -45,7 +47,7 @@ export function Needs({ alerts, platform, troubles = [], devices, error, isStale
   const taken = known.filter((alert) => !needsSomebody(alert));
   const { running = [], next = null } = useDrills() ?? {};
   const isDeaf = hearing.value.state === 'deaf';
-  const isCalm = alerts !== undefined && troubles.length === 0 && known.length === 0 && !isDeaf && !isStale;
+  const isCalm = alerts !== undefined && known.length === 0 && !isDeaf && !isStale;
   return (
     <>
       <div class="list">
@@ -59,15 +61,13 @@ export function Needs({ alerts, platform, troubles = [], devices, error, isStale
         {first.slice(0, MOST_LARGE).map((alert) => (
           <Alarm key={alert.id} alert={alert} isAlone={first.length <= MOST_LARGE} show={show} />
         ))}
-        {isCalm && <Calm platform={platform} nextDrill={next} />}
         <Group name={texts.value.alerts.title} count={first.length - MOST_LARGE}>
           <AlertRows alerts={first.slice(MOST_LARGE)} />
         </Group>
-        <Group name={t.broken} count={troubles.length}>
-          {troubles.map((trouble) => (
-            <TroubleRow key={JSON.stringify([trouble.kind, 'zone' in trouble && trouble.zone?.id])} trouble={trouble} />
-          ))}
-        </Group>
+        <Findings level="problem" />
+        {isCalm && <Calm platform={platform} nextDrill={next} />}
+        <Findings level="unknown" />
+        <Findings level="warning" />
         <Group name={t.taken} count={taken.length}>
           <AlertRows alerts={taken} />
         </Group>
@@ -77,11 +77,30 @@ export function Needs({ alerts, platform, troubles = [], devices, error, isStale
           ))}
           <AlertRows alerts={rest} />
         </Group>
+        <Findings level="setup" />
         {platform?.demo && <DemoRow demo={platform.demo} />}
         {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
       </div>
       {!isStale && <OnMap devices={devices} platform={platform} />}
     </>
+  );
+}
+
+function Findings({ level }: { readonly level: HealthFinding['level'] }) {
+  const { findings = [], finding_count: count = 0 } = health.value ?? {};
+  const shown = findings.filter((finding) => finding.level === level);
+  const unlisted = findings.at(-1)?.level === level ? count - findings.length : 0;
+  return (
+    <Group name={healthTexts.value.groups[level]} count={shown.length}>
+      {shown.map((finding) => (
+        <FindingRow key={`${finding.code} ${finding.title} ${finding.cause}`} finding={finding} />
+      ))}
+      {unlisted > 0 && (
+        <li class="row">
+          <p class="act">{healthTexts.value.more(unlisted)}</p>
+        </li>
+      )}
+    </Group>
   );
 }
 

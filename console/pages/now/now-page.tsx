@@ -1,13 +1,12 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
-import { troublesSchema } from '../../../contracts/api/platform.ts';
-import { ask } from '../../api/api.ts';
 import { minute } from '../../api/clock.ts';
 import { loadPlatform } from '../../api/load-platform.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { lazy } from '../../app/lazy.tsx';
 import { address } from '../../app/router.ts';
+import { health } from '../../live/health.ts';
 import { needsSomebody } from '../../pieces/band.tsx';
 import { CROWD } from '../../map/crowd.ts';
 import { areSame, loadMapDevices } from '../../map/load-devices.ts';
@@ -38,7 +37,6 @@ const loadAgainAfter = (devices: readonly MapDevice[] | undefined): number =>
 export function NowPage() {
   const t = texts.value.now;
   const platform = useResource('platform', loadPlatform, 5000);
-  const troubles = useResource('troubles', (signal) => ask(troublesSchema, '/v1/troubles', { signal }), 10_000);
   const places = useResource('places', loadPlaces);
   const [first, setFirst] = useState<readonly MapDevice[] | undefined>(undefined);
   const devices: Resource<readonly MapDevice[]> = useResource(
@@ -66,9 +64,9 @@ export function NowPage() {
   }, [open, t]);
 
   const all = texts.value;
-  const broken = troubles.data.value?.items;
+  const findings = health.value?.findings;
   // They say how long ago something was.
-  const notes = useMemo(() => notesOf(known ?? [], broken ?? [], all), [known, broken, all, minute.value]);
+  const notes = useMemo(() => notesOf(known ?? [], findings ?? [], all), [known, findings, all, minute.value]);
   return (
     <main id="main" class="now" tabIndex={-1}>
       <section class="needs" aria-labelledby="needs" data-open={sheet.value}>
@@ -79,7 +77,6 @@ export function NowPage() {
         <Needs
           alerts={alerts}
           platform={platform.data.value}
-          troubles={broken}
           devices={known}
           error={error}
           isStale={isStale}

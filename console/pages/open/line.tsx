@@ -10,7 +10,7 @@ import type { PublicStatus } from './public-status.ts';
 export function Line({ status: { network, earthquake } }: { readonly status: PublicStatus }) {
   const t = texts.value;
   if (earthquake === undefined) {
-    const isDown = network === 'unavailable' || network === 'offline';
+    const isDown = network !== 'loading' && network !== 'quiet';
     return (
       <a class={isDown ? 'line deaf' : 'line'} href="/public" target="_top">
         {network !== 'loading' && <Icon name={isDown ? 'silent' : 'online'} />}

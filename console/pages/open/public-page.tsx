@@ -44,6 +44,8 @@ export function PublicPage() {
     loading: '',
     unavailable: t.open.unavailableHint,
     offline: t.open.offlineHint,
+    impaired: t.open.offlineHint,
+    unverified: t.open.unverifiedHint,
     quiet: t.open.heard(known?.online ?? 0),
   }[network];
   const places = known?.places ?? [];

@@ -4,9 +4,11 @@ import { byImportance } from '../../pieces/earthquake.ts';
 /** Older data says nothing about the present: a request hangs, or the tab was in the background. */
 const STALE_AFTER_MS = 10_000;
 
+const BY_DETECTION = { available: 'quiet', unavailable: 'impaired', unknown: 'unverified' } as const;
+
 export interface PublicStatus {
   /** Only `quiet` may be shown as "no earthquake". */
-  readonly network: 'loading' | 'unavailable' | 'offline' | 'quiet';
+  readonly network: 'loading' | 'unavailable' | 'offline' | 'impaired' | 'unverified' | 'quiet';
   /** Shown whatever the state of the network: an earthquake can take the sensors or the server down. */
   readonly earthquake: PublicAlert | undefined;
 }
@@ -16,5 +18,5 @@ export function decideStatus(page: PublicPage | undefined, ageMs: number, hasFai
   const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(byImportance)[0];
   if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
   if (page === undefined) return { network: 'loading', earthquake };
-  return { network: page.online === 0 ? 'offline' : 'quiet', earthquake };
+  return { network: page.online === 0 ? 'offline' : BY_DETECTION[page.detection], earthquake };
 }

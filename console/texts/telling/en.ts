@@ -10,17 +10,6 @@ export const telling = () => ({
     homeScreen:
       'For notifications on an iPhone or iPad, tap Share, then Add to Home Screen, and open Telltale from there.',
   },
-  /** Whether an alert would reach people now. */
-  proof: {
-    ago: (time: string) => `, checked ${time} ago`,
-    broken: {
-      ingest: 'Readings do not come in',
-      worker: 'Nothing is detected',
-      broadcaster: 'Apps hear of no alerts',
-      notifier: 'People hear of no alerts',
-      channels: 'A channel fails',
-    },
-  },
   /** On the page of an alert. */
   told: {
     title: (arrived: number, all: number) => `${arrived} of ${all} ${many(all, 'message', 'messages')} arrived`,
@@ -290,6 +279,10 @@ export const telling = () => ({
     heard: (devices: number) => `${devices} ${many(devices, 'sensor', 'sensors')} online.`,
     loading: 'Checking for earthquakes…',
     offline: 'Sensor network offline',
+    impaired: 'Earthquake detection unavailable',
+    unverified: 'Detection status unknown',
+    unverifiedHint:
+      'We cannot confirm that earthquakes are being detected. If you feel shaking, do not wait for an alert.',
     offlineHint: 'New earthquakes cannot be detected. If you feel shaking, do not wait for an alert.',
     unavailable: 'Current status unavailable',
     unavailableHint: 'This page is not receiving updates. If you feel shaking, do not wait for an alert.',

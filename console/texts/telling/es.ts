@@ -11,16 +11,6 @@ export const telling = (): ReturnType<typeof english> => ({
     homeScreen:
       'Para recibir notificaciones en un iPhone o iPad, pulse Compartir, luego Añadir a pantalla de inicio, y abra Telltale desde allí.',
   },
-  proof: {
-    ago: (time) => `, comprobado hace ${time}`,
-    broken: {
-      ingest: 'No entran lecturas',
-      worker: 'No se detecta nada',
-      broadcaster: 'Las aplicaciones no reciben alertas',
-      notifier: 'No se avisa a nadie',
-      channels: 'Falla un canal',
-    },
-  },
   told: {
     title: (arrived, all) => `Llegaron ${arrived} de ${all} ${many(all, 'aviso', 'avisos')}`,
     halfOf: (time) => `, la mitad en ${time}`,
@@ -287,6 +277,9 @@ export const telling = (): ReturnType<typeof english> => ({
     heard: (devices) => `${devices} ${many(devices, 'sensor', 'sensores')} en línea.`,
     loading: 'Comprobando si hay terremotos…',
     offline: 'Red de sensores sin conexión',
+    impaired: 'Detección de terremotos no disponible',
+    unverified: 'Estado de la detección desconocido',
+    unverifiedHint: 'No podemos confirmar que se detecten terremotos. Si sientes un temblor, no esperes una alerta.',
     offlineHint: 'No se pueden detectar nuevos terremotos. Si sientes un temblor, no esperes una alerta.',
     unavailable: 'Estado actual no disponible',
     unavailableHint: 'Esta página no recibe actualizaciones. Si sientes un temblor, no esperes una alerta.',

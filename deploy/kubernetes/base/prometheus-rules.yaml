@@ -261,6 +261,14 @@ spec:
             summary: 'the notifier at {{ $labels.instance }} is {{ $value | humanizeDuration }} behind: people hear of no alerts'
             runbook: docs/runbooks.md#telltalenobodytold
 
+        - alert: TelltaleUnhealthy
+          expr: max by (code) (notify_health_findings{level=~"problem|unknown"}) > 0
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: 'the health check reports {{ $labels.code }}'
+            runbook: docs/runbooks.md#telltaleunhealthy
+
         - alert: TelltaleChannelFails
           expr: max by (channel) (notify_channel_failing) > 0
           for: 1m

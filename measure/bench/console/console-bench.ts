@@ -9,7 +9,7 @@ import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { makeWelcomeLink } from '../../../scripts/dev-stack/welcome-link.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
-import { openConsoleBrowser, says } from '../../../tests/support/console-browser.ts';
+import { openConsoleBrowser } from '../../../tests/support/console-browser.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
@@ -58,7 +58,7 @@ async function runConsole({ guard, folder, say, stop, durable }: BenchContext): 
   const paintMs = Math.round([...paints].sort((a, b) => a - b)[Math.floor(TIMES / 2)] ?? Infinity);
   say(`first useful paint after ${paints.map(Math.round).join(', ')} ms`);
 
-  await says(page, 'Hearing');
+  await page.waitForSelector('.hearing[data-state=live]');
   await page.evaluate(`(() => {
     window.frames_ms = [];
     let before = performance.now();

@@ -1,8 +1,8 @@
-import { request, type Agent } from 'undici';
+import { Agent, request } from 'undici';
 import { ProxyError, type OutboundProxy } from '../outbound-proxy.ts';
 import { failed, type Sent } from '../sent.ts';
 import { RefusedAddressError, type AddressGuard } from './address-guard.ts';
-import { ConnectError, createGuardedAgent } from './guarded-agent.ts';
+import { ConnectError, createGuardedConnector } from './guarded-connector.ts';
 import { judgeReply, type HttpReply } from './http-reply.ts';
 
 export interface Post {
@@ -60,12 +60,32 @@ export class GuardedPoster {
     return judge(reply);
   }
 
+  /** Opens a connection, with its TLS handshake, and closes it without a request: any request might set something off. */
+  async checkConnection(url: string, ca: Post['ca']): Promise<Sent> {
+    const { host, hostname, port, protocol } = new URL(url);
+    const connect = createGuardedConnector(this.#guard, this.#proxy, ca ?? undefined);
+    try {
+      this.#guard.checkHost(hostname);
+      await new Promise<void>((resolve, reject) => {
+        connect({ host, hostname: hostname.replace(/^\[|\]$/g, ''), port, protocol }, (...[error, socket]) => {
+          if (error !== null) return reject(error);
+          socket.destroy();
+          resolve();
+        });
+      });
+      return { ok: true };
+    } catch (error) {
+      const cause = error instanceof ConnectError ? error.cause : error;
+      return failed(explainConnectError(host, cause), 'channel', { isAtConnect: true });
+    }
+  }
+
   async close(): Promise<void> {
     await Promise.all([...this.#agents.values()].map((agent) => agent.destroy()));
   }
 
   #agentFor(ca: string | undefined): Agent {
-    const agent = this.#agents.get(ca) ?? createGuardedAgent(this.#guard, this.#proxy, ca);
+    const agent = this.#agents.get(ca) ?? new Agent({ connect: createGuardedConnector(this.#guard, this.#proxy, ca) });
     this.#agents.set(ca, agent);
     return agent;
   }

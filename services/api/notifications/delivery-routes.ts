@@ -6,13 +6,11 @@ import {
   deliverySchema,
   ownPushSchema,
 } from '../../../contracts/api/notifications.ts';
-import { proofSchema } from '../../../contracts/api/proof.ts';
 import { newPushTargetSchema } from '../../../contracts/operations/channels.ts';
 import { addPushTarget, listOwnPush, removePushTarget } from '../../../control/channels/push-subscriptions.ts';
 import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
 import { findDelivery, listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
 import { repeatDelivery } from '../../../control/deliveries/repeat-delivery.ts';
-import { findSeenProof } from '../../../control/proof/find-proof.ts';
 import type { Operations } from '../http/operation.ts';
 
 const TAG = 'Notifications';
@@ -57,17 +55,6 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
       const repeated = await repeatDelivery(stores, actor, id);
       return repeated.ok ? await findDelivery(stores, actor, id) : repeated;
     },
-  });
-
-  operations.add({
-    method: 'GET',
-    path: '/v1/proof',
-    summary: 'Check whether an alert would reach people now, or what is broken',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    reply: proofSchema,
-    handle: async ({ actor }) => ({ ok: true, value: await findSeenProof(stores, actor) }),
   });
 
   operations.add({

@@ -5,14 +5,20 @@ import {
   listedRouteSchema,
   routePreviewSchema,
   routesSchema,
+  savedRouteSchema,
   type ListedRoute,
 } from '../../../contracts/api/notifications.ts';
+import { healthQuerySchema } from '../../../contracts/api/health.ts';
 import { pageQuerySchema } from '../../../contracts/api/parts.ts';
 import { newRouteSchema, routeSchema } from '../../../contracts/operations/routes.ts';
+import type { Actor } from '../../../control/actor.ts';
+import { warnAboutRoute } from '../../../control/health/save-warnings.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { addRoute, changeRoute, removeRoute } from '../../../control/routes/change-routes.ts';
 import { findRoute, listRoutes, PREVIEW_DAYS, previewRoute } from '../../../control/routes/list-routes.ts';
+import type { StoredRoute } from '../../../control/routes/stored-route.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
+import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
 import type { Replays } from '../http/replays.ts';
 import { readVersion, tellVersion } from '../http/versions.ts';
@@ -22,6 +28,11 @@ const TAG = 'Notifications';
 
 /** Routes of messages: who is told of which alerts. */
 export function addRouteRoutes(operations: Operations, stores: DatabaseStore, replays: Replays): void {
+  const describeSaved = async (reply: FastifyReply, actor: Actor, saved: StoredRoute) => {
+    const found = tell(reply, await findRoute(stores, actor, saved.id));
+    return found.ok ? accept({ ...found.value, ...ifAny(await warnAboutRoute(stores, actor, saved)) }) : found;
+  };
+
   operations.add({
     method: 'GET',
     path: '/v1/routes',
@@ -42,14 +53,14 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
     needs: 'admin',
     scope: 'zone',
     body: newRouteSchema,
-    reply: listedRouteSchema,
+    reply: savedRouteSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) =>
       await replays.once(request, reply, actor, async () => {
         const added = await addRoute(stores, actor, body);
         if (!added.ok) return added;
         void reply.header('location', `/v1/routes/${added.value.id}`);
-        return tell(reply, await findRoute(stores, actor, added.value.id));
+        return await describeSaved(reply, actor, added.value);
       }),
   });
 
@@ -61,11 +72,13 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
     needs: 'operator',
     scope: 'zone',
     body: routeSchema,
+    query: healthQuerySchema,
     reply: routePreviewSchema,
-    handle: async ({ actor }, { body }) => ({
-      ok: true,
-      value: { alerts: await previewRoute(stores, actor, body), days: PREVIEW_DAYS },
-    }),
+    handle: async ({ actor }, { body, query }) => {
+      const draft = { id: '', route: { ...body, all_clear: true }, reach: actor.zones, disabled: false };
+      const warnings = await warnAboutRoute(stores, actor, draft, query.language);
+      return accept({ alerts: await previewRoute(stores, actor, body), days: PREVIEW_DAYS, ...ifAny(warnings) });
+    },
   });
 
   operations.add({
@@ -89,10 +102,10 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
     scope: 'zone',
     params: namedParams,
     body: changeRouteSchema,
-    reply: listedRouteSchema,
+    reply: savedRouteSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       const changed = await changeRoute(stores, actor, id, body, readVersion(request));
-      return changed.ok ? tell(reply, await findRoute(stores, actor, id)) : changed;
+      return changed.ok ? await describeSaved(reply, actor, changed.value) : changed;
     },
   });
 
@@ -109,6 +122,8 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
     handle: async ({ actor }, { params: { id } }) => await removeRoute(stores, actor, id),
   });
 }
+
+const ifAny = (warnings: string[]) => (warnings.length === 0 ? {} : { warnings });
 
 function tell(reply: FastifyReply, found: Outcome<ListedRoute>): Outcome<ListedRoute> {
   if (found.ok) tellVersion(reply, found.value.version);

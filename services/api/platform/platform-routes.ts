@@ -1,9 +1,8 @@
-import { platformSchema, troublesSchema } from '../../../contracts/api/platform.ts';
+import { platformSchema } from '../../../contracts/api/platform.ts';
 import type { DetailStores } from '../../../control/devices/describe-device.ts';
 import { countDevices } from '../../../control/platform/describe-platform.ts';
 import { loadDemoRecord } from '../../../control/demo/demo-manifest.ts';
 import { findDemo, nextDemoQuakeMs } from '../../../control/demo/demo.ts';
-import { Troubles } from '../../../control/troubles/list-troubles.ts';
 import type { Operations } from '../http/operation.ts';
 import type { AlertAccess } from './alert-access.ts';
 
@@ -45,17 +44,5 @@ export function addPlatformRoutes(
         },
       };
     },
-  });
-
-  const troubles = new Troubles(stores);
-  operations.add({
-    method: 'GET',
-    path: '/v1/troubles',
-    summary: 'List problems that need somebody, worst first',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    reply: troublesSchema,
-    handle: async ({ actor }) => ({ ok: true, value: { items: [...(await troubles.list(actor))] } }),
   });
 }

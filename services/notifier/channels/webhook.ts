@@ -54,6 +54,7 @@ export const webhook: TypeDefinition<'webhook'> = {
         // Paid ntfy plans have larger quotas, and need a login.
         return await (preset === ntfy && authorization === undefined ? quota.send(id, url, message, post) : post());
       },
+      check: async ({ configuration: { url, ca } }) => await poster.checkConnection(url, ca),
     };
   },
 };

@@ -20,6 +20,8 @@ export class Directory {
   revision: string | undefined;
   routes: ReadonlyMap<string, StoredRoute> = new Map();
   channels: ReadonlyMap<string, StoredChannel> = new Map();
+  /** Some enabled channel cannot be opened, usually because the key ring lacks its key. */
+  hasUnreadableChannel = false;
   /** Enabled accounts by id. */
   accounts: ReadonlyMap<string, AccountEntry> = new Map();
   stoppedMails: ReadonlySet<string> = new Set();
@@ -70,6 +72,7 @@ export class Directory {
       this.channels = this.#openEach(channels, ({ failing_since: since, ...row }) =>
         openChannel({ ...row, failing_since: since === null ? null : new Date(since) }, this.#keyRing),
       );
+      this.hasUnreadableChannel = channels.some(({ id, disabled }) => !disabled && !this.channels.has(id));
     }
     if (accounts) this.accounts = new Map(accounts.map((account) => [account.id, account]));
     if (stoppedMails) this.stoppedMails = new Set(stoppedMails.map(({ route, account }) => `${route}|${account}`));

@@ -30,6 +30,10 @@ export class Coordinator {
     this.#projector = new DirectoryProjector(context.database, context.redis);
   }
 
+  get isCoordinating(): boolean {
+    return this.#term !== undefined;
+  }
+
   /** Another process could take over. */
   get hasStandby(): boolean {
     return (this.#heartbeat?.liveProcesses.size ?? 0) > 1;

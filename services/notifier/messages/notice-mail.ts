@@ -25,7 +25,7 @@ export function writeNoticeMail(notice: Notice, { language, timeZone, sentMs, le
     rows: [
       ...(warning === undefined ? [] : [notRealBand(warning)]),
       html`<tr>
-        <td style="padding:20px 20px 0">${heading(subject)}${paragraph(text)}</td>
+        <td style="padding:20px 20px 0">${heading(subject)}${text.split('\n\n').map(paragraph)}</td>
       </tr>`,
       ...(action === undefined ? [] : [buttons([button(action.text, action.url, true)])]),
       footer([html`${sent}`, ...(leaveUrl === undefined ? [] : [link(texts.stop, leaveUrl)]), ...credit.html]),

@@ -1,13 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ProvedLink } from '../../../contracts/api/proof.ts';
 import { proofPath } from '../../../contracts/prover.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import type { AccountStores } from '../../../control/accounts/stored-account.ts';
-import { IS_FAILING } from '../../../control/channels/channel-scope.ts';
+import { openProver, type ProverIdentity } from '../../../control/proof/open-prover.ts';
 import { askService } from '../../../platform/http/request-service.ts';
 import { SERVICE_FIELD, signRequest } from '../../../platform/http/service-signature.ts';
 import type { ServiceTrust } from '../../../platform/lifecycle/open-service-trust.ts';
+import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { ProbeLog, type LinkResults } from './probe-log.ts';
 import { sendProof } from './send-proof.ts';
 
 const ANSWER_WITHIN_MS = 5000;
@@ -16,6 +17,7 @@ const SEEN_WITHIN_MS = 8000;
 const HEARD_WITHIN_MS = 2000;
 const LOOK_EVERY_MS = 50;
 const EARLY_EVERY_MS = 2000;
+const IDENTITY_WITHIN_MS = 2000;
 const LOST_AFTER = 12;
 
 export interface ProverOptions {
@@ -31,9 +33,10 @@ export interface ProverOptions {
   readonly askQueue: () => Promise<unknown>;
   /** Services that start together are not all there at once: for so long only is told what works. */
   readonly patientForMs: number;
+  /** Why this notifier could not send, whatever the other parts do. */
+  readonly findOwnFault?: () => string | undefined;
+  readonly isStreamOnly?: boolean;
 }
-
-type Findings = readonly (readonly [ProvedLink, string | null])[];
 
 /**
  * Sends something signed on the way that readings and their alerts go, and sees where it comes to, so that somebody hears of a broken part
@@ -41,8 +44,10 @@ type Findings = readonly (readonly [ProvedLink, string | null])[];
  */
 export class Prover {
   readonly #options: ProverOptions;
-  readonly #patientUntilMs: number;
-  #hasBegun = false;
+  #patientUntilMs: number;
+  readonly #log: ProbeLog;
+  /** The last one that PostgreSQL gave, so that the probe goes on without it. */
+  #identity: ProverIdentity | undefined;
   /** How often in a row ingest did not know us. */
   #unknown = 0;
   /** After so many times it gets another key; each time that this does not help it waits twice as long. */
@@ -50,50 +55,46 @@ export class Prover {
 
   constructor(options: ProverOptions) {
     this.#options = options;
+    this.#log = new ProbeLog(options.stores.database, options.redis, options.isStreamOnly ?? false);
     this.#patientUntilMs = performance.now() + options.patientForMs;
   }
 
   async pass(signal: AbortSignal): Promise<void> {
-    if (!this.#hasBegun) await this.#begin();
     for (;;) {
       const findings = await this.#look();
       const isWell = findings.every(([, failure]) => failure === null);
       if (signal.aborted) return;
-      if (isWell || performance.now() >= this.#patientUntilMs) return await this.#write(findings);
+      // Everything has started: from now on a failure is real.
+      if (isWell) this.#patientUntilMs = 0;
+      if (isWell || performance.now() >= this.#patientUntilMs) return await this.#log.write(findings);
       await delay(EARLY_EVERY_MS, undefined, { signal }).catch(() => undefined);
     }
   }
 
-  /** Nobody has looked while it was away, which is over: what was broken then is found anew. */
-  async #begin(): Promise<void> {
-    await this.#options.stores.database.query(
-      `UPDATE proofs SET looked_at = now(), failure = NULL WHERE looked_at < now() - interval '45 seconds'`,
-    );
-    this.#hasBegun = true;
-  }
-
-  async #look(): Promise<Findings> {
+  async #look(): Promise<LinkResults> {
     const { broadcasterUrl, ingestUrl } = this.#options;
-    const [way, notifier, channels] = await Promise.all([
-      (ingestUrl === undefined ? this.#lookAtParts() : this.#goTheWay(ingestUrl)).catch((): Findings => [
+    const [way, notifier] = await Promise.all([
+      (ingestUrl === undefined ? this.#lookAtParts() : this.#goTheWay(ingestUrl)).catch((): LinkResults => [
         ['ingest', 'the Redis of the platform does not answer'],
       ]),
       this.#options.askQueue().then(
         () => null,
         () => 'the Redis of its jobs does not answer',
       ),
-      this.#findFailingChannel(),
     ]);
     const known = way.filter(([link]) => link !== 'broadcaster' || broadcasterUrl !== undefined);
-    return [...known, ['notifier', notifier], ['channels', channels]];
+    return [...known, ['notifier', notifier ?? this.#options.findOwnFault?.() ?? null]];
   }
 
-  async #goTheWay(ingestUrl: string): Promise<Findings> {
+  async #goTheWay(ingestUrl: string): Promise<LinkResults> {
     const { stores, redis, broadcasterUrl } = this.#options;
     // A worker of an earlier version beside ours takes out of the projection what it does not know, and nobody puts it back.
     const isLost = this.#unknown >= this.#renewAfter;
     if (isLost) this.#renewAfter *= 2;
-    const sent = await sendProof({ stores, redis, ingestUrl, isLost });
+    const opening = openProver(stores, isLost).catch(() => undefined);
+    this.#identity = (await waitAtMost(IDENTITY_WITHIN_MS, opening)) ?? this.#identity;
+    if (this.#identity === undefined) return await this.#lookAtParts();
+    const sent = await sendProof({ identity: this.#identity, redis, ingestUrl });
     if ('isUnknown' in sent) this.#unknown += 1;
     else [this.#unknown, this.#renewAfter] = [0, LOST_AFTER];
     if ('failure' in sent) {
@@ -125,7 +126,7 @@ export class Prover {
   }
 
   /** Where nothing goes the way: whether they would do their work. */
-  async #lookAtParts(): Promise<Findings> {
+  async #lookAtParts(): Promise<LinkResults> {
     return [
       ['worker', await this.#findIdleWorker()],
       ['broadcaster', await this.#findSilentBroadcaster()],
@@ -154,24 +155,6 @@ export class Prover {
     const [seconds] = await redis.time();
     const until = Number((await redis.hget(redisKeys.lease(0), 'until')) ?? 0);
     return until > Number(seconds) * 1000 ? null : 'no worker is running: nothing is stored and no alert is raised';
-  }
-
-  async #findFailingChannel(): Promise<string | null> {
-    const { rows } = await this.#options.stores.database.query<{ name: string; failure: string }>(
-      `SELECT name, failure FROM channels c WHERE ${IS_FAILING} ORDER BY failing_since LIMIT 1`,
-    );
-    const [channel] = rows;
-    return channel === undefined ? null : `${channel.name}: ${channel.failure}`;
-  }
-
-  async #write(findings: Findings): Promise<void> {
-    await this.#options.stores.database.query(
-      `INSERT INTO proofs (link, proved_at, failure, looked_at)
-       SELECT link, CASE WHEN failure IS NULL THEN now() END, failure, now() FROM json_to_recordset($1) AS f (link text, failure text)
-       ON CONFLICT (link) DO UPDATE SET proved_at = coalesce(excluded.proved_at, proofs.proved_at), failure = excluded.failure,
-         looked_at = excluded.looked_at`,
-      [JSON.stringify(findings.map(([link, failure]) => ({ link, failure })))],
-    );
   }
 }
 

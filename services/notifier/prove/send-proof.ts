@@ -2,8 +2,7 @@ import { z } from 'zod';
 import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/http-signature.ts';
 import { PROOF_METRIC, PROOF_UNIT } from '../../../contracts/prover.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
-import type { AccountStores } from '../../../control/accounts/stored-account.ts';
-import { openProver } from '../../../control/proof/open-prover.ts';
+import type { ProverIdentity } from '../../../control/proof/open-prover.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -12,11 +11,9 @@ const ACCEPTED = 202;
 const problemSchema = z.object({ code: z.string() });
 
 export interface ProofWay {
-  readonly stores: AccountStores;
+  readonly identity: ProverIdentity;
   readonly redis: Redis;
   readonly ingestUrl: string;
-  /** The projection has lost the key of the platform, and it needs another one. */
-  readonly isLost: boolean;
 }
 
 export type SentProof =
@@ -26,8 +23,8 @@ export type SentProof =
   | { readonly failure: string; readonly isRefused: boolean; readonly isUnknown?: boolean };
 
 /** One reading, as any device sends it. */
-export async function sendProof({ stores, redis, ingestUrl, isLost }: ProofWay): Promise<SentProof> {
-  const { signer, apiKey, apiKeyId } = await openProver(stores, isLost);
+export async function sendProof({ identity, redis, ingestUrl }: ProofWay): Promise<SentProof> {
+  const { signer, apiKey, apiKeyId } = identity;
   const url = new URL(TELEMETRY_PATH, ingestUrl);
   // An API key that ingest does not know would count as an attempt to guess one.
   if ((await redis.hexists(redisKeys.apiKeys, apiKeyId)) === 0) {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { FIRST_CURSOR } from '../../../contracts/cursor.ts';
+import { channelHealthField, NOTIFY_CURSOR_FIELD } from '../../../contracts/probe-record.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
 import { fieldOf } from '../../../contracts/stream-fields.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -14,11 +15,11 @@ const REVOKED = 'revoked';
 
 /** Fields of the log hash. Values are JSON. */
 export const logFields = {
-  cursor: 'cursor',
+  cursor: NOTIFY_CURSOR_FIELD,
   alert: (id: string) => `alert|${id}`,
   progress: (alert: string) => `progress|${alert}`,
   delivery: (id: string) => `delivery|${id}`,
-  health: (channel: string) => `health|${channel}`,
+  health: channelHealthField,
   job: (id: string) => `job|${id}`,
   claim: (job: string) => `claim|${job}`,
 } as const;

@@ -81,6 +81,14 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
       },
     },
   },
+  'GET /v1/health': {
+    needs: 'viewer',
+    right: {
+      path: '/v1/health',
+      check: (body) => assert.match(JSON.stringify(body), /"code":"not-probed","level":"unknown"/),
+    },
+    bad: { path: '/v1/health?language=xx', pointer: '/language' },
+  },
   'GET /v1/troubles': {
     needs: 'viewer',
     right: { path: '/v1/troubles', check: (body) => assert.deepEqual(body, { items: [] }) },

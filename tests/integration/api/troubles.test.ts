@@ -33,6 +33,8 @@ test('a silent zone says what it costs: how much later an earthquake there is no
   const added = [0.1, 0.9].map((north) => deviceRegistration(`north-${north}`, { position: at(north) }));
   await new Registry(api.stores.database).registerDevices(added);
   await region.project();
+  // Its reporting interval is learned from two messages.
+  await region.send(pack('north-0.1', 610_000));
   await region.send(pack('north-1', 0), pack('north-0.9', 0), pack('nowhere-1', 0), pack('north-0.1', 600_000));
   await region.send(pack('south-1', 3_600_000));
 

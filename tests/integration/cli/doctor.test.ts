@@ -43,13 +43,18 @@ test('a platform to which nothing is wrong is well, one line a check, and the ex
     return diagnosis;
   });
   assert.ok(ok, JSON.stringify(checks));
+  // It has no notifier, channel or rule yet.
   assert.deepEqual(
-    checks.map(({ level }) => level),
-    checks.map(() => 'ok'),
+    checks.filter(({ level }) => level !== 'ok').map(({ level, found }) => `${level} ${found.split(':', 2).join(':')}`),
+    [
+      'warning unknown: the alert path is not checked',
+      'warning set-up step: no notification channel yet',
+      'warning set-up step: no rule for real alerts yet',
+    ],
   );
   const { code, stdout } = await runTelltale(['doctor'], healthy, {});
   assert.equal(code, 0);
-  for (const line of stdout.trimEnd().split('\n')) assert.match(line, /^ok {7}\S/);
+  for (const line of stdout.trimEnd().split('\n')) assert.match(line, /^(ok {7}|warning {2})\S/);
   assert.equal(stdout.trimEnd().split('\n').length, checks.length);
 });
 

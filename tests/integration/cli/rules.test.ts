@@ -116,7 +116,7 @@ test('what does not exist yet is applied with a warning, and doctor has it too',
     /rule cellar: pressure is sent in hPa, and without a unit the limits are in Pa: give it "unit": "hPa"/,
   ];
   for (const doubt of doubts) assert.match(stderr, doubt);
-  assert.doesNotMatch(stderr, /rule meant/);
+  assert.doesNotMatch(stderr, /rule meant:/);
   const doctor = await telltale('doctor');
   for (const doubt of doubts) assert.match(doctor.stdout, doubt);
 });
@@ -165,7 +165,7 @@ test('strong motion is refused for a quorum whose triggers are not over accelera
   const quorum = { ...RELEASED_QUORUM, id: 'over-pressure', triggers: ['pressure-jump'] };
   const trigger = { ...SHAKING, id: 'pressure-jump', scope: { metrics: ['pressure'] } };
   assert.equal((await apply([trigger, quorum])).code, 0);
-  assert.doesNotMatch((await telltale('doctor')).stdout, /rule over-pressure/);
+  assert.doesNotMatch((await telltale('doctor')).stdout, /rule over-pressure:/);
   const { code, stderr } = await apply({ ...quorum, strong_motion: {} });
   assert.notEqual(code, 0);
   assert.match(stderr, /pressure-jump watches pressure, which is sent in Pa: .* or remove strong_motion/);

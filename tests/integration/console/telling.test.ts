@@ -170,7 +170,7 @@ test('what is broken on the way fits a phone', async () => {
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const phone = await browser.open(`/drills#welcome=${code}`);
   await phone.setViewport(PHONE);
-  await says(phone, 'Readings do not come in');
+  await says(phone, 'Needs attention');
   assert.equal(await phone.evaluate('document.documentElement.scrollWidth'), PHONE.width);
   await phone.close();
 });

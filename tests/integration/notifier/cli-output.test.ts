@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { checkChannels } from '../../../cli/doctor/channels-check.ts';
+import { checkHealth } from '../../../cli/doctor/health-check.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
@@ -28,7 +28,7 @@ async function run(...args: string[]): Promise<string> {
 
 test('doctor counts the enabled channels', async () => {
   assert.match(
-    JSON.stringify(await checkChannels(platform.stores.database)),
+    JSON.stringify(await checkHealth(platform.stores.database, platform.stores.server.url, 0)),
     /1 channel is enabled, and none is failing/,
   );
 });

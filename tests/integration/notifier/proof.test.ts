@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { findProof } from '../../../control/proof/find-proof.ts';
+import { HealthMonitor } from '../../../control/health/monitor.ts';
+import { toProof } from '../../../control/health/present.ts';
 import { addRoute } from '../../../control/routes/change-routes.ts';
+import { WORKER_STREAMS } from '../../../core/health/finding.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { Prover, type ProverOptions } from '../../../services/notifier/prove/prove-links.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -27,12 +29,16 @@ const prover = (options: Partial<ProverOptions> = {}): Prover =>
     ...{ redis: stores.redis, ingestUrl: undefined, broadcasterUrl: undefined },
     ...{ askQueue: () => Promise.resolve(0), patientForMs: 0, ...options },
   });
-const work = async (ms: number): Promise<unknown> =>
-  await stores.redis.hset(redisKeys.lease(0), 'until', Date.now() + ms);
-const broken = async (): Promise<string | undefined> => (await findProof(stores)).broken?.link;
+/** As a worker holds them. */
+async function work(ms: number): Promise<void> {
+  for (const tag of [0, ...WORKER_STREAMS])
+    await stores.redis.hset(redisKeys.lease(tag), { owner: 'worker', until: Date.now() + ms });
+}
+const findProof = async () => toProof(await new HealthMonitor(stores).report());
+const broken = async (): Promise<string | undefined> => (await findProof()).broken?.link;
 
 test('the first part that does not do its work is named', async () => {
-  assert.deepEqual(await findProof(stores), { proved_at: null, broken: null });
+  assert.deepEqual(await findProof(), { proved_at: null, broken: null });
   await using broadcaster = await new HookReceiver().start();
   const options = { broadcasterUrl: broadcaster.url };
   await work(60_000);
@@ -48,19 +54,23 @@ test('the first part that does not do its work is named', async () => {
   assert.equal(await broken(), 'worker');
 });
 
-test('after a pause nothing is called broken because nobody has looked, nor because it begins beside us', async () => {
-  await work(-1000);
+test('a notifier that has stopped probing is named, and one that starts waits for the services that start with it', async () => {
+  await work(60_000);
   await prover().pass(go);
+  // A notifier of release 38b2dba reports only to PostgreSQL.
+  await stores.redis.del(redisKeys.probe);
+  assert.equal(await broken(), undefined);
   await stores.database.query(`UPDATE proofs SET looked_at = now() - interval '1 hour'`);
-  assert.equal(await broken(), 'notifier', 'nobody looks');
+  assert.equal(await broken(), 'notifier');
+  await work(-1000);
   // Each probe asks the queue. The worker comes up during the second one.
-  const seen: (string | undefined)[] = [];
+  const published: (string | null)[] = [];
   const askQueue = async (): Promise<void> => {
-    if (seen.push(await broken()) === 2) await work(60_000);
+    if (published.push(await stores.redis.get(redisKeys.probe)) === 2) await work(60_000);
   };
   await prover({ patientForMs: 60_000, askQueue }).pass(go);
-  assert.ok(seen.length >= 2);
-  assert.deepEqual(new Set(seen), new Set([undefined]));
+  assert.ok(published.length >= 2);
+  assert.deepEqual(new Set(published), new Set([null]));
   assert.equal(await broken(), undefined);
 });
 
@@ -87,5 +97,5 @@ test('a channel that its receiver disabled is reported for as long as a route us
   assert.equal(await broken(), undefined);
   valueOf(await addRoute(stores, ADMIN, newRouteSchema.parse({ channels: ['siren'] })));
   await prover().pass(go);
-  assert.deepEqual((await findProof(stores)).broken, { link: 'channels', failure: 'Siren: answers 410' });
+  assert.deepEqual((await findProof()).broken, { link: 'channels', failure: 'Siren: answers 410' });
 });

@@ -3,7 +3,14 @@ import { test } from 'node:test';
 import { decideStatus } from '../../../console/pages/open/public-status.ts';
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
 
-const page: PublicPage = { alerts: [], history_complete: true, online: 5, places: [], proved_at: null };
+const page: PublicPage = {
+  alerts: [],
+  history_complete: true,
+  detection: 'available',
+  online: 5,
+  places: [],
+  proved_at: null,
+};
 
 test('the public page says "no earthquake" only from fresh data with sensors online', () => {
   assert.equal(decideStatus(page, 2000, false).network, 'quiet');
@@ -12,6 +19,8 @@ test('the public page says "no earthquake" only from fresh data with sensors onl
   assert.equal(decideStatus(page, 11_000, false).network, 'unavailable');
   assert.equal(decideStatus(page, 2000, true).network, 'unavailable');
   assert.equal(decideStatus({ ...page, online: 0 }, 2000, false).network, 'offline');
+  assert.equal(decideStatus({ ...page, detection: 'unavailable' }, 2000, false).network, 'impaired');
+  assert.equal(decideStatus({ ...page, detection: 'unknown' }, 2000, false).network, 'unverified');
 });
 
 test('an earthquake stays on the page when it takes the sensors or the server down', () => {

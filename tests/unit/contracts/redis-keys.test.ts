@@ -85,6 +85,8 @@ test('what is stored is found under the same names by every release', () => {
     alertRecords: 'tt:{alerts}:records',
     alertFence: 'tt:{alerts}:fence',
     proof: 'tt:{alerts}:proof',
+    probe: 'tt:{alerts}:probe',
+    healthNotices: 'tt:{alerts}:health-notices',
     registryNamedVersion: 'tt:{registry}:named-version',
     notifyLease: 'tt:{alerts}:notify:lease',
     notifyProcesses: 'tt:{alerts}:notify:processes',

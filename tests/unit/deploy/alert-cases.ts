@@ -291,6 +291,14 @@ export const ALERT_CASES: readonly AlertCase[] = [
     silent: [{ 'notify_stream_lag_seconds{instance="n"}': '45x16 0 45x1 0x20' }],
   },
   {
+    alert: 'TelltaleUnhealthy',
+    at: '5m',
+    fires: { 'notify_health_findings{instance="n",code="shared-votes",level="problem"}': '1x40' },
+    labels: { code: 'shared-votes' },
+    summary: 'the health check reports shared-votes',
+    silent: [{ 'notify_health_findings{instance="n",code="no-channel",level="setup"}': '1x40' }],
+  },
+  {
     alert: 'TelltaleChannelFails',
     at: '5m',
     fires: { 'notify_channel_failing{instance="n",channel="mail"}': '1x40' },

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { z } from 'zod';
-import { checkChannels } from '../../../../cli/doctor/channels-check.ts';
+import { checkHealth } from '../../../../cli/doctor/health-check.ts';
 import { channelChangeSchema } from '../../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
 import { changeChannel, removeChannel } from '../../../../control/channels/change-channels.ts';
@@ -12,7 +12,8 @@ import { findChannel } from '../../../../control/channels/list-channels.ts';
 import { tryChannel } from '../../../../control/channels/try-channel.ts';
 import { findDelivery } from '../../../../control/deliveries/list-deliveries.ts';
 import { startDrill } from '../../../../control/drills/start-drill.ts';
-import { findFailingChannels } from '../../../../control/troubles/find-failing-channels.ts';
+import { HealthMonitor } from '../../../../control/health/monitor.ts';
+import { toTroubles } from '../../../../control/health/present.ts';
 import { PROVIDERS, startProvider } from '../../../support/channels/providers.ts';
 import { runTelltale } from '../../../support/command-line.ts';
 import { ADMIN, valueOf } from '../../../support/control.ts';
@@ -138,8 +139,9 @@ test('credentials do not follow a channel to another API, mail server or CA', as
 });
 
 test('names without Latin letters get free ids, and Home Assistant is marked as unconfirmed', async () => {
+  await using receiver = await new HookReceiver().start();
   const add = (name: string, preset: string) =>
-    platform.addChannel({ kind: 'webhook', name, preset, url: 'https://a.invalid/' });
+    platform.addChannel({ kind: 'webhook', name, preset, url: receiver.url });
   assert.deepEqual(
     [(await add('Σειρήνα', 'standard')).id, (await add('消防署', 'home-assistant')).id],
     ['webhook', 'webhook-2'],
@@ -175,10 +177,13 @@ test("a denied relay and a 410 are reported as problems, in the server's words",
   await platform.tell('raised');
   const { database } = platform.stores;
   await eventually(async () => {
-    const problems = JSON.stringify(await findFailingChannels(database, ADMIN));
+    const problems = JSON.stringify(toTroubles(await new HealthMonitor(platform.stores).report()));
     assert.match(problems, /554 5\.7\.1 Relay access denied/);
     assert.match(problems, /410: decommissioned/);
   });
   assert.equal((await find('siren')).state, 'disabled');
-  assert.match(JSON.stringify(await checkChannels(database)), /siren delivers nothing.+channels enable siren/);
+  assert.match(
+    JSON.stringify(await checkHealth(database, platform.stores.server.url, 0)),
+    /siren delivers nothing.+channels enable siren/,
+  );
 });

@@ -1,0 +1,50 @@
+import { now } from '../api/clock.ts';
+import { useResource } from '../api/use-resource.ts';
+import { formatClock, spanOf } from '../format/times.ts';
+import { capitalise, health, loadHealth } from '../live/health.ts';
+import { hearing } from '../live/live-alerts.ts';
+import { Icon } from '../pieces/icon.tsx';
+import { healthTexts } from '../texts/health.ts';
+import { language, reader, texts } from '../texts/texts.ts';
+
+const HEALTH_EVERY_MS = 10_000;
+const ICONS = { ok: 'online', warning: 'minor', setup: 'silent', unknown: 'silent', problem: 'cross' } as const;
+
+/** Green only while this console gets alerts, and an alert would be raised and delivered. */
+export function StatusIndicator() {
+  useResource(`health ${language.value}`, loadHealth, HEALTH_EVERY_MS);
+  const t = texts.value;
+  const stream = hearing.value;
+  const { status = 'unknown', findings: [worst] = [], probed_at: probedAt = null } = health.value ?? {};
+  if (stream.state !== 'live' && status !== 'problem') {
+    const since = stream.state === 'connecting' ? null : stream.since;
+    return (
+      <span class="hearing" data-state={stream.state} role="status">
+        <Icon name="silent" />
+        <span>
+          <b>{since === null ? t.frame.connecting : t.frame.deafSince(formatClock(since, reader.value, 'minute'))}</b>
+        </span>
+      </span>
+    );
+  }
+  const word = <b>{healthTexts.value.status[status]}</b>;
+  return (
+    <span class="hearing" data-state={stream.state} data-health={status} role="status">
+      <Icon name={ICONS[status]} />
+      {worst === undefined ? (
+        <span>
+          {word}
+          {probedAt !== null && (
+            <span class="more">
+              {healthTexts.value.checked(t.span(spanOf((now.value - Date.parse(probedAt)) / 1000)))}
+            </span>
+          )}
+        </span>
+      ) : (
+        <a href="/" title={capitalise(worst.title)}>
+          {word}
+        </a>
+      )}
+    </span>
+  );
+}

@@ -1,0 +1,44 @@
+import { computed } from '@preact/signals';
+import { language } from './texts.ts';
+
+const en = {
+  status: {
+    ok: 'Operational',
+    warning: 'Degraded',
+    setup: 'Set-up incomplete',
+    unknown: 'Status unknown',
+    problem: 'Needs attention',
+  },
+  groups: { problem: 'Problems', unknown: 'Not checked', setup: 'Set-up steps', warning: 'Warnings' },
+  checked: (time: string) => `, checked ${time} ago`,
+  verified: 'Alerts would be raised and delivered',
+  verifiedHint: 'A test reading passed the pipeline, and every rule for real alerts can fire and has a destination.',
+  fix: 'Fix',
+  more: (count: number) => `${count} more findings are not listed.`,
+  links: { rule: 'Open the rule', rules: 'Open rules', channels: 'Open channels and routes', devices: 'Open devices' },
+};
+
+const es: typeof en = {
+  status: {
+    ok: 'Operativo',
+    warning: 'Degradado',
+    setup: 'Falta configurar',
+    unknown: 'Estado desconocido',
+    problem: 'Requiere atención',
+  },
+  groups: { problem: 'Problemas', unknown: 'Sin comprobar', setup: 'Pasos de configuración', warning: 'Advertencias' },
+  checked: (time) => `, comprobado hace ${time}`,
+  verified: 'Las alertas se emitirían y se entregarían',
+  verifiedHint:
+    'Una lectura de prueba recorrió el sistema, y cada regla de alertas reales puede activarse y tiene destino.',
+  fix: 'Solución',
+  more: (count) => `Hay ${count} avisos más que no se muestran.`,
+  links: {
+    rule: 'Abrir la regla',
+    rules: 'Abrir las reglas',
+    channels: 'Abrir canales y rutas',
+    devices: 'Abrir los dispositivos',
+  },
+};
+
+export const healthTexts = computed(() => ({ en, es })[language.value]);

@@ -1,0 +1,98 @@
+import { isEarthquakeRule } from '../alerts/earthquake.ts';
+import type { Rule } from '../detection/rule.ts';
+import type { DeliveryCheck } from './delivery.ts';
+import type { DeviceStates } from './device-states.ts';
+import { LEVELS, type Finding, type Level } from './finding.ts';
+import { stoppedBy } from './pipeline.ts';
+import type { RuleModel } from './rule-model.ts';
+
+export type Answer = 'yes' | 'no' | 'unknown';
+
+export interface RuleHealth {
+  readonly rule: Rule;
+  readonly canFire: Answer;
+  /** `stream`: no route matches, in an installation that has declared itself stream-only. */
+  readonly notifies: Answer | 'stream';
+  readonly findings: readonly Finding[];
+}
+
+export interface RuleContext {
+  readonly model: RuleModel;
+  /** Undefined while it is unknown. */
+  readonly states: DeviceStates | undefined;
+  /** Undefined while the routing is unknown. */
+  readonly delivery: DeliveryCheck | undefined;
+  readonly hasChannels: boolean;
+  readonly isStreamOnly: boolean;
+  /** Findings about the platform. */
+  readonly platform: readonly Finding[];
+  readonly nowMs: number;
+}
+
+/** Can the rule fire, and would anyone be notified? */
+export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
+  const { model, states, delivery, platform, isStreamOnly, nowMs } = context;
+  const stopped = new Set(platform.map(stoppedBy));
+  const isUnprobed = platform.some(({ code }) => code === 'not-probed' || code === 'probe-partial');
+  const detection = model.check(rule, states, nowMs);
+  const isStopped = stopped.has('rules') || (rule.kind === 'quorum' && stopped.has('quorums'));
+  const isBlocked = detection.some(
+    ({ level, code }) => level === 'problem' || level === 'setup' || code === 'rule-muted',
+  );
+  const isUncertain = isUnprobed || states === undefined || detection.some(({ level }) => level === 'unknown');
+  const places = model.placesOf(rule);
+  const undelivered = delivery?.checkRule(rule, places);
+  const usesStream = isStreamOnly && undelivered?.code === 'no-route';
+  const notifies = usesStream
+    ? stopped.has('streams')
+      ? 'no'
+      : 'stream'
+    : undelivered !== undefined || stopped.has('notifications') || (delivery !== undefined && !context.hasChannels)
+      ? 'no'
+      : delivery === undefined || places.length === 0 || isUnprobed
+        ? 'unknown'
+        : 'yes';
+  // Nobody has to be notified of an exercise, and `no-channel` is reported once for all rules.
+  const isReported = undelivered !== undefined && !usesStream && rule.status === 'Actual' && context.hasChannels;
+  return {
+    rule,
+    canFire: isStopped || isBlocked ? 'no' : isUncertain ? 'unknown' : 'yes',
+    notifies,
+    findings: [...detection, ...(isReported ? [undelivered] : [])].map((finding) => ({
+      ...finding,
+      ...(rule.status !== 'Actual' && { level: 'warning', isTotal: finding.level !== 'warning' }),
+      subject: { type: 'rule', id: rule.id },
+    })),
+  };
+}
+
+/** What a new installation still lacks. A missing channel is a problem once a real alert can be raised. */
+export function checkSetup(rules: readonly RuleHealth[], context: RuleContext): readonly Finding[] {
+  const actual = rules.filter(({ rule }) => rule.status === 'Actual');
+  const findings: Finding[] = [];
+  if (context.delivery !== undefined && !context.hasChannels && !context.isStreamOnly) {
+    const isLive = actual.some(
+      ({ rule, findings: own }) =>
+        context.model.placesOf(rule).length > 0 && own.every(({ level }) => level !== 'setup'),
+    );
+    findings.push({ code: 'no-channel', level: isLive ? 'problem' : 'setup', facts: {} });
+  }
+  if (actual.length === 0) findings.push({ code: 'no-rule', level: 'setup', facts: {} });
+  return findings;
+}
+
+/** Whether a real earthquake would be detected, for the public page. */
+export function canDetectEarthquakes(rules: readonly RuleHealth[]): Answer {
+  const answers = rules
+    .filter(({ rule }) => rule.status === 'Actual' && isEarthquakeRule(rule))
+    .map(({ canFire }) => canFire);
+  return answers.includes('yes') ? 'yes' : answers.includes('unknown') ? 'unknown' : 'no';
+}
+
+/** The worst level; `ok` without findings. */
+export const statusOf = (findings: readonly Finding[]): Level | 'ok' =>
+  LEVELS.find((level) => findings.some((finding) => finding.level === level)) ?? 'ok';
+
+/** Stable, so that the platform comes before rules within a level. */
+export const worstFirst = (findings: readonly Finding[]): readonly Finding[] =>
+  findings.toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));

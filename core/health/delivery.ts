@@ -1,0 +1,138 @@
+import type { ZonedAlert } from '../alerts/warned-area.ts';
+import { isOpen } from '../detection/in-force.ts';
+import type { Rule } from '../detection/rule.ts';
+import { isAtLeast, passesFilters } from '../notifications/route-match.ts';
+import { accountIdOf, findChains, type Hop, type Routing, type RoutingRoute } from '../notifications/routing.ts';
+import { closestWord } from '../text/closest-word.ts';
+import type { Finding } from './finding.ts';
+
+/** Routing, and what only the senders find out otherwise. */
+export interface Recipients extends Routing {
+  /** Whether the channel has an address for the account: an email address or a push subscription. */
+  readonly hasAddress: (hop: Hop, account: string) => boolean;
+}
+
+/** Best first. */
+const OUTCOMES = [
+  'delivered',
+  'summary-only',
+  'routes-closed',
+  'channels-failing',
+  'no-recipient',
+  'no-route',
+] as const;
+type Outcome = (typeof OUTCOMES)[number];
+
+type Reach = 'delivered' | 'channels-failing' | 'no-recipient';
+
+/** Where an alert of a rule can lie. */
+export type AlertPlace = ZonedAlert;
+
+/** Follows hypothetical alerts through the notifier's route matching and recipient resolution. Valid for one routing. */
+export class DeliveryCheck {
+  readonly #routing: Recipients;
+  readonly #routes: readonly RoutingRoute[];
+  readonly #namedRules: ReadonlySet<string>;
+  readonly #closed: ReadonlySet<RoutingRoute>;
+  readonly #outcomes = new Map<string, WeakMap<AlertPlace, Outcome>>();
+  readonly #reaches = new WeakMap<AlertPlace, Map<RoutingRoute, Reach>>();
+
+  constructor(routing: Recipients, closed: readonly RoutingRoute[]) {
+    this.#routing = routing;
+    this.#routes = routing.routes.filter(({ disabled }) => !disabled);
+    this.#namedRules = new Set(this.#routes.flatMap(({ route }) => route.rules ?? []));
+    this.#closed = new Set(closed);
+  }
+
+  /** Why nobody would be notified of a rule's alerts in some of these places; undefined if somebody would in all. */
+  checkRule(rule: Rule, places: readonly AlertPlace[]): Finding | undefined {
+    const severity = highestSeverity(rule);
+    const key = JSON.stringify([this.#namedRules.has(rule.id) && rule.id, rule.kind, rule.status, severity]);
+    const known = this.#outcomes.get(key) ?? new WeakMap<AlertPlace, Outcome>();
+    this.#outcomes.set(key, known);
+    const outcomes = places.map((place) => {
+      const outcome = known.get(place) ?? this.#follow(rule, severity, place);
+      known.set(place, outcome);
+      return outcome;
+    });
+    const code = OUTCOMES.findLast((outcome) => outcomes.includes(outcome));
+    if (code === undefined || code === 'delivered') return undefined;
+    if (code === 'routes-closed') return { code, level: 'warning', facts: {} };
+    if (code === 'summary-only') return rule.kind === 'quorum' ? { code, level: 'problem', facts: {} } : undefined;
+    const affected = places.filter((_, index) => outcomes[index] === code);
+    const zones = affected.length === places.length ? null : [...new Set(affected.flatMap((place) => place.zones))];
+    if (code !== 'no-route') return { code, level: 'problem', facts: { zones } };
+    // Leaving minor alerts to the console is a common choice.
+    return { code, level: isAtLeast(severity, 'Moderate') ? 'problem' : 'warning', facts: { severity, zones } };
+  }
+
+  /** Why a route can notify nobody, whatever the alert. @param allZones ids of the zones that exist */
+  checkRoute(stored: RoutingRoute, rules: ReadonlySet<string>, allZones: readonly string[]): readonly Finding[] {
+    const { route, reach } = stored;
+    const unknown = (route.rules ?? []).filter((id) => !rules.has(id));
+    const findings: Finding[] = [];
+    if (unknown[0] !== undefined) {
+      const level = unknown.length === route.rules?.length ? 'problem' : 'warning';
+      findings.push({
+        code: 'route-unknown-rules',
+        level,
+        facts: { rules: unknown, suggestion: closestWord(unknown[0], rules) },
+      });
+    }
+    const zones = (route.zones ?? allZones).filter((zone) => reach === null || reach.includes(zone));
+    if (this.#reach(stored, { zones }) !== 'no-recipient') return findings;
+    const hasChannel = route.channels.some((id) => this.#routing.channels.has(id));
+    const hasAudience = route.to.people.length + route.to.roles.length > 0;
+    const code = hasChannel ? (hasAudience ? 'route-unreachable' : 'route-no-audience') : 'route-no-channel';
+    return [...findings, { code, level: 'problem', facts: {} }];
+  }
+
+  #follow(rule: Rule, severity: Rule['severity'], place: AlertPlace): Outcome {
+    const alert = { ...place, rule: rule.id, rule_kind: rule.kind, status: rule.status, severity };
+    const outcomes = new Set<Outcome>();
+    for (const route of this.#routes) {
+      if (!passesFilters(route.route, route.reach, alert)) continue;
+      const reach = this.#reach(route, place);
+      if (reach !== 'delivered') outcomes.add(reach);
+      else if (route.route.summary_at !== undefined) outcomes.add('summary-only');
+      else if (this.#closed.has(route)) outcomes.add('routes-closed');
+      else return 'delivered';
+    }
+    return OUTCOMES.find((outcome) => outcomes.has(outcome)) ?? 'no-route';
+  }
+
+  #reach(route: RoutingRoute, place: AlertPlace): Reach {
+    const known = this.#reaches.get(place) ?? new Map<RoutingRoute, Reach>();
+    this.#reaches.set(place, known);
+    let reach = known.get(route);
+    if (reach === undefined) {
+      const hops = findChains(this.#routing, route, route.route, place)
+        .flat()
+        .filter((hop) => {
+          const account = accountIdOf(hop.recipient);
+          return account === undefined || this.#routing.hasAddress(hop, account);
+        });
+      reach =
+        hops.length === 0
+          ? 'no-recipient'
+          : hops.some(({ channel }) => !channel.isFailing)
+            ? 'delivered'
+            : 'channels-failing';
+      known.set(route, reach);
+    }
+    return reach;
+  }
+}
+
+/** Routes whose schedule is closed at this time. */
+export const findClosedRoutes = ({ routes }: Routing, nowMs: number): readonly RoutingRoute[] =>
+  routes.filter(({ route }) => route.schedule !== undefined && !isOpen(route.schedule, nowMs));
+
+/** A route for only the higher levels of a rule is a choice, not a fault. */
+function highestSeverity(rule: Rule): Rule['severity'] {
+  const levels = [
+    ...('levels' in rule ? rule.levels : []),
+    ...(rule.kind === 'quorum' ? (rule.intensity_levels ?? []) : []),
+  ];
+  return levels.reduce((highest, { severity }) => (isAtLeast(severity, highest) ? severity : highest), rule.severity);
+}

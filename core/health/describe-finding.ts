@@ -1,0 +1,22 @@
+import type { FindingCode, FindingOf } from './finding.ts';
+import { en } from './texts/en.ts';
+import { es } from './texts/es.ts';
+
+const CATALOGUES = { en, es };
+export type HealthLanguage = keyof typeof CATALOGUES;
+
+export interface FindingText {
+  /** The consequence. */
+  readonly title: string;
+  readonly cause: string;
+  readonly fix: string;
+}
+
+export function describeFinding<Code extends FindingCode>(
+  finding: FindingOf<Code>,
+  language: HealthLanguage = 'en',
+): FindingText {
+  const context = { subject: finding.subject?.id ?? '', isTotal: finding.isTotal ?? finding.level !== 'warning' };
+  const [title, cause, fix] = CATALOGUES[language][finding.code](finding.facts, context);
+  return { title, cause, fix };
+}

@@ -1,0 +1,60 @@
+import { leastSerious, type CapStatus } from '../alerts/alert.ts';
+import { unitOf } from '../detection/rule-unit.ts';
+import type { DeviceRule } from '../detection/rule.ts';
+import type { RuleDevices } from './coverage.ts';
+import type { DeviceStates } from './device-states.ts';
+import { sampleOf, type Finding, type FleetDevice } from './finding.ts';
+
+/** Whether the device can raise an alert of this status: a simulated one raises only exercises. */
+export const canRaise = (status: CapStatus, device: FleetDevice): boolean =>
+  leastSerious(status, device.status) === status;
+
+export interface DeviceRuleInput extends RuleDevices {
+  /** Those of `usable` that can raise an alert of the rule's status. */
+  readonly eligible: readonly FleetDevice[];
+  /** Undefined while it is unknown, which leaves only the configuration to check. */
+  readonly states: DeviceStates | undefined;
+  readonly hasZone: (zone: string) => boolean;
+  /** No device that could raise such an alert has sent anything yet. */
+  readonly isNewInstallation: boolean;
+}
+
+/** Why a rule about single devices cannot fire, or not for all of them. */
+export function checkDeviceRule(rule: DeviceRule, input: DeviceRuleInput): readonly Finding[] {
+  const { usable, eligible, wrongUnit, states } = input;
+  if (rule.kind === 'geofence' && !input.hasZone(rule.zone)) {
+    return [{ code: 'zone-missing', level: 'problem', facts: { zone: rule.zone } }];
+  }
+  const level = eligible.length === 0 ? 'problem' : 'warning';
+  const misfits: readonly Finding[] =
+    wrongUnit.length === 0
+      ? []
+      : [{ code: 'unit-mismatch', level, facts: { ...sampleOf(wrongUnit), unit: unitOf(rule) ?? '' } }];
+  if (eligible.length === 0) {
+    if (misfits.length > 0) return misfits;
+    const missing = input.isNewInstallation ? 'setup' : 'problem';
+    const metrics = rule.kind === 'geofence' ? ['lat', 'lon'] : rule.scope.metrics;
+    return [
+      usable.length > 0
+        ? { code: 'only-simulated', level: missing, facts: {} }
+        : { code: 'no-devices', level: missing, facts: { metrics } },
+    ];
+  }
+  // Offline devices are what an absence rule is for.
+  return states === undefined || rule.kind === 'absence'
+    ? misfits
+    : [...checkReadings(rule, eligible, states), ...misfits];
+}
+
+function checkReadings(rule: DeviceRule, devices: readonly FleetDevice[], states: DeviceStates): readonly Finding[] {
+  const isSending = ({ id }: FleetDevice): boolean => states.connection(id) !== 'offline';
+  if (!devices.some(isSending)) return [{ code: 'devices-offline', level: 'problem', facts: sampleOf(devices) }];
+  const skips = states.skipped.get(rule.id);
+  if (skips === undefined) return [];
+  const reasons = new Map(skips.map(({ device, reason }) => [device, reason]));
+  const skipped = devices.filter((device) => reasons.has(device.id) && isSending(device));
+  const reason = reasons.get(skipped[0]?.id ?? '');
+  if (reason === undefined) return [];
+  const level = skipped.length === devices.filter(isSending).length ? 'problem' : 'warning';
+  return [{ code: 'readings-skipped', level, facts: { ...sampleOf(skipped), reason } }];
+}

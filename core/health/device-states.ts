@@ -1,0 +1,17 @@
+import type { QuorumRule } from '../detection/rule.ts';
+import type { SkipReason } from '../sensor-health/skipped-readings.ts';
+
+/** The live state of devices, by id. */
+export interface DeviceStates {
+  /** `late`: it sends, but its readings are over a minute old. */
+  connection(device: string): 'online' | 'late' | 'offline';
+  /** Unix milliseconds; undefined if it has never sent anything. */
+  lastSeenMs(device: string): number | undefined;
+  /** How far its clock is behind the platform's; undefined if that is not known. */
+  clockOffsetMs(device: string): number | undefined;
+  /** Its sensor cannot measure ground motion, for example because it is stuck. */
+  isFaulty(device: string): boolean;
+  isQuarantined(rule: QuorumRule, device: string): boolean;
+  /** By rule: the devices whose readings it keeps skipping. */
+  readonly skipped: ReadonlyMap<string, readonly { readonly device: string; readonly reason: SkipReason }[]>;
+}

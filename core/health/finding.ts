@@ -1,0 +1,150 @@
+import type { CapStatus } from '../alerts/alert.ts';
+import type { Position } from '../geo/position.ts';
+import type { SkipReason } from '../sensor-health/skipped-readings.ts';
+
+/**
+ * Worst first. `problem`: an alert would be missed, late or lost. `unknown`: it cannot be checked. `setup`: a step that a new
+ * installation has not taken yet. `warning`: alerts get through, with less coverage or reserve.
+ */
+export const LEVELS = ['problem', 'unknown', 'setup', 'warning'] as const;
+export type Level = (typeof LEVELS)[number];
+
+export const PIPELINE_LINKS = ['ingest', 'worker', 'broadcaster', 'notifier'] as const;
+export type PipelineLink = (typeof PIPELINE_LINKS)[number];
+
+export const WORKER_STREAMS = ['triggers', 'alerts', 'registry', 'security'] as const;
+export type WorkerStream = (typeof WORKER_STREAMS)[number];
+
+export interface Named {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** Some of `total` devices, by name. */
+export interface DeviceSample {
+  readonly names: readonly string[];
+  readonly total: number;
+}
+
+export interface Votes {
+  readonly votes: number;
+  readonly needed: number;
+}
+
+type NoFacts = Readonly<Record<string, never>>;
+
+export interface PlatformFacts {
+  'redis-down': NoFacts;
+  'database-down': NoFacts;
+  'database-unwritable': { readonly reason: string };
+  'link-broken': { readonly link: PipelineLink; readonly failure: string };
+  'not-probed': NoFacts;
+  'probe-partial': NoFacts;
+  'no-worker': NoFacts;
+  'shards-unowned': { readonly shards: readonly number[] };
+  'stream-unowned': { readonly stream: WorkerStream };
+  'detection-behind': { readonly ageS: number };
+  'storing-behind': { readonly ageS: number; readonly entries: number };
+  'alerts-unstored': { readonly ageS: number };
+  'notifier-behind': { readonly ageS: number };
+  'deliveries-stuck': { readonly count: number };
+  'routing-unknown': NoFacts;
+}
+
+export interface DetectionFacts {
+  'no-rule': NoFacts;
+  'rule-unreadable': NoFacts;
+  'rule-muted': { readonly until: string };
+  'zone-missing': { readonly zone: string };
+  'no-devices': { readonly metrics: readonly string[] };
+  'only-simulated': NoFacts;
+  'unit-mismatch': DeviceSample & { readonly unit: string };
+  'readings-skipped': DeviceSample & { readonly reason: SkipReason };
+  'devices-offline': DeviceSample;
+  'trigger-missing': { readonly triggers: readonly string[] };
+  'too-few-sensors': Votes & { readonly unplaced: number };
+  'shared-votes': Votes & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };
+  'too-far-apart': Votes & { readonly withinKm: number };
+  'voters-offline': Votes & DeviceSample;
+  'voters-faulty': Votes & DeviceSample;
+  'voters-quarantined': Votes & DeviceSample;
+  'voter-clocks': DeviceSample & { readonly toleranceS: number };
+  'clocks-unknown': NoFacts;
+  /** Replaces the findings of a quorum for zone-limited users, as its voters are in all zones. */
+  'quorum-impaired': NoFacts;
+  'zone-offline': {
+    readonly zone: Named | null;
+    readonly devices: readonly Named[];
+    readonly offline: number;
+    readonly total: number;
+    readonly delayS: number | null;
+    readonly isUndetected: boolean;
+  };
+  'clocks-off': {
+    readonly devices: readonly (Named & { readonly behindMs: number })[];
+    readonly total: number;
+    readonly isRejected: boolean;
+  };
+}
+
+export interface DeliveryFacts {
+  'no-channel': NoFacts;
+  'no-route': { readonly severity: string; readonly zones: readonly string[] | null };
+  'no-recipient': { readonly zones: readonly string[] | null };
+  'channels-failing': { readonly zones: readonly string[] | null };
+  'routes-closed': NoFacts;
+  'summary-only': NoFacts;
+  'route-unreadable': NoFacts;
+  'route-no-channel': NoFacts;
+  'route-no-audience': NoFacts;
+  'route-unreachable': NoFacts;
+  'route-unknown-rules': { readonly rules: readonly string[]; readonly suggestion: string | undefined };
+  'channel-failing': { readonly name: string; readonly failure: string; readonly isDisabled: boolean };
+}
+
+export type Facts = PlatformFacts & DetectionFacts & DeliveryFacts;
+export type FindingCode = keyof Facts;
+
+export interface Subject {
+  readonly type: 'rule' | 'route' | 'channel' | 'zone';
+  readonly id: string;
+}
+
+export interface FindingOf<Code extends FindingCode> {
+  readonly code: Code;
+  readonly level: Level;
+  readonly facts: Facts[Code];
+  /** Set where `level` was lowered, for an exercise rule: whether it keeps the rule from working at all. */
+  readonly isTotal?: boolean | undefined;
+  /** Absent if it concerns the whole installation. */
+  readonly subject?: Subject | undefined;
+  /** Unix milliseconds, where the start is known. */
+  readonly sinceMs?: number | undefined;
+}
+
+export type Finding = { [Code in FindingCode]: FindingOf<Code> }[FindingCode];
+
+/** Identifies a finding across checks. */
+export const keyOf = ({ code, subject, facts }: Finding): string =>
+  [code, subject?.id, 'link' in facts && facts.link, 'stream' in facts && facts.stream].filter(Boolean).join('|');
+
+/** An enabled device, as the registry in Redis has it. */
+export interface FleetDevice {
+  readonly id: string;
+  readonly name?: string | undefined;
+  readonly site: string | null;
+  readonly owner: string | null;
+  readonly position: Position | null;
+  readonly zones: readonly string[];
+  readonly tags: readonly string[];
+  readonly status: CapStatus;
+  /** Metric name to its unit. */
+  readonly metrics: ReadonlyMap<string, string | null>;
+}
+
+const NAMED_DEVICES = 3;
+
+export const sampleOf = (devices: readonly FleetDevice[]): DeviceSample => ({
+  names: devices.slice(0, NAMED_DEVICES).map(({ id, name }) => name ?? id),
+  total: devices.length,
+});

@@ -1,0 +1,95 @@
+import { noticeTimeS } from '../detection/quorum/notice-time.ts';
+import type { QuorumRule } from '../detection/rule.ts';
+import { distanceM, type Position } from '../geo/position.ts';
+import type { DeviceStates } from './device-states.ts';
+import type { Finding, FleetDevice } from './finding.ts';
+import { centreOf, type Station } from './quorum-rule.ts';
+
+const MAX_ZONES = 20;
+const MAX_NAMED = 5;
+/** The nearest stations decide how soon an event is detected. */
+const NEAREST_STATIONS = 300;
+
+export interface OfflineInput {
+  readonly devices: readonly FleetDevice[];
+  /** The zones to report; null for all, and for devices outside any. */
+  readonly zones: readonly string[] | null;
+  readonly nameOfZone: (zone: string) => string;
+  readonly quorums: readonly { readonly rule: QuorumRule; readonly stations: readonly Station[] }[];
+  readonly states: DeviceStates;
+}
+
+/** Where devices are offline, and how much later an earthquake there is detected. Worst first. */
+export function findOfflineZones({ devices, zones, nameOfZone, quorums, states }: OfflineInput): readonly Finding[] {
+  const groups = new Map<string | null, { total: number; offline: FleetDevice[] }>();
+  for (const device of devices) {
+    const isOffline = states.connection(device.id) === 'offline';
+    for (const zone of device.zones.length === 0 ? [null] : device.zones) {
+      const group = groups.get(zone) ?? { total: 0, offline: [] };
+      groups.set(zone, group);
+      group.total += 1;
+      if (isOffline) group.offline.push(device);
+    }
+  }
+  return [...groups]
+    .filter(([zone, { offline }]) => offline.length > 0 && (zones === null || zones.includes(zone ?? '')))
+    .sort(([, a], [, b]) => b.offline.length - a.offline.length)
+    .slice(0, MAX_ZONES)
+    .map(([zone, { total, offline }]) => {
+      const placed = offline.flatMap(({ position }) => (position === null ? [] : [{ position }]));
+      const times =
+        placed.length === 0 || quorums.length === 0 ? undefined : detectionTimes(centreOf(placed), quorums, states);
+      const sinceMs = offline.reduce((least, { id }) => Math.min(least, states.lastSeenMs(id) ?? Infinity), Infinity);
+      const facts = {
+        zone: zone === null ? null : { id: zone, name: nameOfZone(zone) },
+        devices: offline.slice(0, MAX_NAMED).map(({ id, name = id }) => ({ id, name })),
+        offline: offline.length,
+        total,
+        delayS: times !== undefined && times.nowS < Infinity ? Math.max(0, times.nowS - times.withAllS) : null,
+        isUndetected: times?.nowS === Infinity,
+      };
+      // A place that was never covered has lost nothing.
+      const isCoverageLost = facts.isUndetected && times?.withAllS !== Infinity;
+      return {
+        code: 'zone-offline' as const,
+        level:
+          isCoverageLost && offline.some(({ status }) => status === 'Actual')
+            ? ('problem' as const)
+            : ('warning' as const),
+        subject: zone === null ? undefined : { type: 'zone' as const, id: zone },
+        sinceMs: sinceMs === Infinity ? undefined : sinceMs,
+        facts,
+      };
+    })
+    .sort((a, b) => weightOf(b.facts) - weightOf(a.facts));
+}
+
+const weightOf = (facts: { isUndetected: boolean; delayS: number | null; offline: number; total: number }): number =>
+  facts.isUndetected ? Number.MAX_SAFE_INTEGER : (facts.delayS ?? 0) + facts.offline / facts.total;
+
+/** Seconds until the first quorum, with all stations and with those that are online; Infinity for never. */
+function detectionTimes(
+  place: Position,
+  quorums: OfflineInput['quorums'],
+  states: DeviceStates,
+): { readonly withAllS: number; readonly nowS: number } {
+  let [withAllS, nowS] = [Infinity, Infinity];
+  for (const { rule, stations } of quorums) {
+    const all = nearestFirst(stations, place, rule.within_m);
+    const timeOf = (some: readonly Station[]): number =>
+      noticeTimeS(rule, place, some.slice(0, NEAREST_STATIONS)) ?? noticeTimeS(rule, place, some) ?? Infinity;
+    withAllS = Math.min(withAllS, timeOf(all));
+    nowS = Math.min(nowS, timeOf(all.filter(({ device }) => states.connection(device) !== 'offline')));
+  }
+  return { withAllS, nowS };
+}
+
+function nearestFirst(stations: readonly Station[], place: Position, radiusM: number): readonly Station[] {
+  const degrees = radiusM / 110_000;
+  return stations
+    .filter(({ position }) => Math.abs(position.lat - place.lat) <= degrees)
+    .map((station) => ({ station, awayM: distanceM(place, station.position) }))
+    .filter(({ awayM }) => awayM <= radiusM)
+    .sort((a, b) => a.awayM - b.awayM)
+    .map(({ station }) => station);
+}

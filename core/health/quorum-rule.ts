@@ -1,0 +1,215 @@
+import { ADAPT_WITHIN_M, effectiveQuorum } from '../detection/quorum/adapt.ts';
+import { noticeTimeS, type PossibleVoter } from '../detection/quorum/notice-time.ts';
+import { toleranceS } from '../detection/quorum/quorum-event.ts';
+import { votersAmong } from '../detection/quorum/trigger.ts';
+import { unitOf } from '../detection/rule-unit.ts';
+import type { DeviceRule, QuorumRule } from '../detection/rule.ts';
+import { distanceM, type Position } from '../geo/position.ts';
+import { SpatialIndex } from '../geo/spatial-index.ts';
+import type { Coverage } from './coverage.ts';
+import { canRaise } from './device-rule.ts';
+import type { DeviceStates } from './device-states.ts';
+import { sampleOf, type Finding, type FleetDevice } from './finding.ts';
+
+const METRES_PER_DEGREE = 111_195;
+/** Offsets include network delay and up to a second of rounding, so smaller differences say nothing about the clocks. */
+const CLOCK_RESOLUTION_MS = 600;
+
+export interface Station extends PossibleVoter {
+  readonly record: FleetDevice;
+}
+
+/** What the registry alone says about a quorum. */
+export interface QuorumNetwork {
+  /** Devices that can vote, including those that have not sent anything yet. */
+  readonly stations: readonly Station[];
+  readonly findings: readonly Finding[];
+  readonly canAgree: boolean;
+}
+
+/** @param isNewInstallation no device that could raise such an alert has sent anything yet */
+export function checkNetwork(rule: QuorumRule, coverage: Coverage, isNewInstallation: boolean): QuorumNetwork {
+  const triggers = rule.triggers
+    .flatMap((id) => coverage.rules.get(id) ?? [])
+    .filter((each): each is DeviceRule => each.kind !== 'quorum' && each.enabled && each.emits === 'trigger');
+  const missing = rule.triggers.filter((id) => !triggers.some((each) => each.id === id));
+  const level = triggers.length === 0 ? 'problem' : 'warning';
+  const findings: Finding[] =
+    missing.length === 0 ? [] : [{ code: 'trigger-missing', level, facts: { triggers: missing } }];
+  if (triggers.length === 0) return { stations: [], findings, canAgree: false };
+  const inScope = new Set(
+    triggers.flatMap((trigger) => [...coverage.of(trigger.id).usable, ...coverage.awaitedBy(trigger)]),
+  );
+  const eligible = [...inScope].filter((device) => canRaise(rule.status, device));
+  const stations = eligible.flatMap((record) => {
+    const { id: device, site, owner, position } = record;
+    return position === null ? [] : [{ device, site, owner, position, record }];
+  });
+  const obstacle =
+    stations.length < rule.k
+      ? explainTooFew(rule, coverage, triggers, {
+          ...{ inScope: inScope.size, eligible: eligible.length, placed: stations.length },
+          level: isNewInstallation ? 'setup' : 'problem',
+        })
+      : explainLayout(rule, stations);
+  return { stations, findings: obstacle ? [obstacle, ...findings] : findings, canAgree: obstacle === undefined };
+}
+
+interface Counts {
+  readonly inScope: number;
+  readonly eligible: number;
+  readonly placed: number;
+  readonly level: 'setup' | 'problem';
+}
+
+function explainTooFew(
+  { k }: QuorumRule,
+  coverage: Coverage,
+  triggers: readonly DeviceRule[],
+  { inScope, eligible, placed, level }: Counts,
+): Finding {
+  for (const trigger of triggers) {
+    const { wrongUnit } = coverage.of(trigger.id);
+    if (wrongUnit.length === 0) continue;
+    return { code: 'unit-mismatch', level: 'problem', facts: { ...sampleOf(wrongUnit), unit: unitOf(trigger) ?? '' } };
+  }
+  if (eligible > 0)
+    return { code: 'too-few-sensors', level, facts: { votes: placed, needed: k, unplaced: eligible - placed } };
+  if (inScope > 0) return { code: 'only-simulated', level, facts: {} };
+  const metrics = triggers.flatMap((trigger) => (trigger.kind === 'geofence' ? ['lat', 'lon'] : trigger.scope.metrics));
+  return { code: 'no-devices', level, facts: { metrics: [...new Set(metrics)] } };
+}
+
+function explainLayout(rule: QuorumRule, stations: readonly Station[]): Finding | undefined {
+  const needed = rule.k;
+  const independent = votersAmong(stations).length;
+  if (independent < needed) {
+    const isEnoughWithout = (field: 'owner' | 'site'): boolean =>
+      votersAmong(stations.map((station) => ({ ...station, [field]: null }))).length >= needed;
+    const shared = isEnoughWithout('owner') ? 'owner' : isEnoughWithout('site') ? 'site' : 'both';
+    return {
+      code: 'shared-votes',
+      level: 'problem',
+      facts: { votes: independent, needed, devices: stations.length, shared },
+    };
+  }
+  const votes = mostVotes(rule, stations);
+  if (votes >= needed) return undefined;
+  return { code: 'too-far-apart', level: 'problem', facts: { votes, needed, withinKm: rule.within_m / 1000 } };
+}
+
+/** Why the stations of a sound network cannot agree right now: the first stage that leaves too few votes. */
+export function checkStations(
+  rule: QuorumRule,
+  stations: readonly Station[],
+  states: DeviceStates,
+): readonly Finding[] {
+  const skipped = new Set(rule.triggers.flatMap((id) => states.skipped.get(id) ?? []).map(({ device }) => device));
+  const stages = [
+    ['voters-offline', ({ device }: Station) => states.connection(device) !== 'online'],
+    ['voters-faulty', ({ device }: Station) => states.isFaulty(device) || skipped.has(device)],
+    ['voters-quarantined', ({ device }: Station) => states.isQuarantined(rule, device)],
+  ] as const;
+  let left = stations;
+  for (const [code, isLost] of stages) {
+    const lost = left.filter(isLost);
+    if (lost.length === 0) continue;
+    left = left.filter((station) => !isLost(station));
+    const votes = mostVotes(rule, left);
+    if (votes < rule.k)
+      return [{ code, level: 'problem', facts: { ...sampleOfStations(lost), votes, needed: rule.k } }];
+  }
+  return checkClocks(adaptTo(rule, left), left, states);
+}
+
+/** An adaptive quorum asks for another vote only where it has stations to spare, so only its timing can become a fault. */
+function adaptTo(rule: QuorumRule, stations: readonly Station[]): QuorumRule {
+  const around = stations[0]?.position;
+  if (rule.adaptive !== true || around === undefined) return rule;
+  return effectiveQuorum(
+    rule,
+    around,
+    stations.filter(({ position }) => distanceM(around, position) <= ADAPT_WITHIN_M),
+  );
+}
+
+const sampleOfStations = (stations: readonly Station[]) => sampleOf(stations.map(({ record }) => record));
+
+/** Only differences between clocks matter. A station that is out of step cannot vote, and also counts against `fraction`. */
+function checkClocks(rule: QuorumRule, stations: readonly Station[], states: DeviceStates): readonly Finding[] {
+  const toleranceMs = Math.max(CLOCK_RESOLUTION_MS, toleranceS(rule) * 1000);
+  const measured = stations.flatMap((station) => {
+    const offsetMs = states.clockOffsetMs(station.device);
+    return offsetMs === undefined ? [] : [{ station, offsetMs }];
+  });
+  const referenceMs = densestCentre(
+    measured.map(({ offsetMs }) => offsetMs),
+    2 * toleranceMs,
+  );
+  const isInStep = ({ offsetMs }: { readonly offsetMs: number }): boolean =>
+    Math.abs(offsetMs - referenceMs) <= toleranceMs;
+  const good = measured.filter(isInStep).map(({ station }) => station);
+  const bad = new Set(measured.filter((each) => !isInStep(each)).map(({ station }) => station));
+  const facts = { ...sampleOfStations([...bad]), toleranceS: toleranceS(rule) };
+  if (bad.size > 0) {
+    const others = stations.filter((station) => !bad.has(station));
+    const share = votersAmong(others).length / votersAmong(stations).length;
+    if (share < rule.fraction || mostVotes(rule, others) < rule.k)
+      return [{ code: 'voter-clocks', level: 'problem', facts }];
+  }
+  if (measured.length < stations.length && mostVotes(rule, good) < rule.k) {
+    return [{ code: 'clocks-unknown', level: 'unknown', facts: {} }];
+  }
+  return bad.size === 0 ? [] : [{ code: 'voter-clocks', level: 'warning', facts }];
+}
+
+/** The centre of the interval of this width that holds the most values. */
+function densestCentre(values: readonly number[], width: number): number {
+  const sorted = Float64Array.from(values).sort();
+  let best = { count: 0, centre: 0 };
+  let from = 0;
+  for (const [to, highest] of sorted.entries()) {
+    while (highest - (sorted[from] ?? 0) > width) from += 1;
+    if (to - from + 1 > best.count) best = { count: to - from + 1, centre: (highest + (sorted[from] ?? 0)) / 2 };
+  }
+  return best.centre;
+}
+
+/** The most independent votes that one event can get anywhere, up to `k`. */
+function mostVotes(rule: QuorumRule, stations: readonly Station[]): number {
+  const [first] = stations;
+  if (first === undefined) return 0;
+  // Fast path for large networks, where a few stations usually suffice.
+  if (noticeTimeS(rule, first.position, stations.slice(0, 50 * rule.k)) !== undefined) return rule.k;
+  const limit = Math.min(rule.k, votersAmong(stations).length);
+  const index = new SpatialIndex(
+    stations.map((station) => [station.position, station] as const),
+    rule.within_m,
+  );
+  const votesAt = (place: Position): number => votersAmong([...index.within(place, rule.within_m)]).length;
+  const cellDegrees = rule.within_m / 4 / METRES_PER_DEGREE;
+  const tried = new Set<string>();
+  let most = 0;
+  for (const { position } of stations) {
+    const cell = `${Math.round(position.lat / cellDegrees)}|${Math.round(position.lon / cellDegrees)}`;
+    if (tried.has(cell)) continue;
+    tried.add(cell);
+    most = Math.max(most, votesAt(position));
+    // With a wave, distances count from the epicentre, which may lie between the stations.
+    if (most < limit && rule.wave)
+      most = Math.max(most, votesAt(centreOf([...index.within(position, 2 * rule.within_m)])));
+    if (most >= limit) return limit;
+  }
+  return most;
+}
+
+export function centreOf(placed: readonly { readonly position: Position }[]): Position {
+  const origin = placed[0]?.position ?? { lat: 0, lon: 0 };
+  let [lat, east] = [0, 0];
+  for (const { position } of placed) {
+    lat += position.lat;
+    // Relative to the first, so that a network across 180° has its centre there.
+    east += ((position.lon - origin.lon + 540) % 360) - 180;
+  }
+  return { lat: lat / placed.length, lon: ((origin.lon + east / placed.length + 540) % 360) - 180 };
+}

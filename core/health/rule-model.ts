@@ -1,0 +1,123 @@
+import type { CapStatus } from '../alerts/alert.ts';
+import { isEarthquakeRule } from '../alerts/earthquake.ts';
+import { mutesAt } from '../detection/in-force.ts';
+import type { DeviceRule, QuorumRule, Rule } from '../detection/rule.ts';
+import { Coverage, type RuleDevices } from './coverage.ts';
+import type { AlertPlace } from './delivery.ts';
+import { canRaise, checkDeviceRule } from './device-rule.ts';
+import type { DeviceStates } from './device-states.ts';
+import type { Finding, FleetDevice } from './finding.ts';
+import { checkNetwork, checkStations, type QuorumNetwork } from './quorum-rule.ts';
+import { shakingAround } from './strong-earthquake.ts';
+
+export interface Registry {
+  /** Including disabled ones. */
+  readonly rules: readonly Rule[];
+  /** Ids of enabled rules that this release cannot parse. */
+  readonly unreadableRules: readonly string[];
+  readonly devices: readonly FleetDevice[];
+  readonly zones: ReadonlyMap<string, { readonly name: string; readonly area: unknown }>;
+}
+
+interface Input {
+  readonly eligible: readonly FleetDevice[];
+  readonly places: readonly AlertPlace[];
+}
+
+/** Answers "can it fire?" and "where?" for the rules of one registry version. It caches what only the registry decides. */
+export class RuleModel {
+  readonly registry: Registry;
+  /** The enabled rules that raise alerts, by id. Trigger rules are checked through their quorums. */
+  readonly alerting: readonly Rule[];
+  readonly #coverage: Coverage;
+  readonly #networks = new Map<QuorumRule, QuorumNetwork & Pick<Input, 'places'>>();
+  readonly #inputs = new Map<RuleDevices, Input>();
+  readonly #places = new Map<string, AlertPlace>();
+  readonly #isNew = new Map<CapStatus, boolean>();
+
+  constructor(registry: Registry) {
+    this.registry = registry;
+    this.#coverage = new Coverage(registry.rules, registry.devices);
+    this.alerting = registry.rules
+      .filter((rule) => rule.enabled && (rule.kind === 'quorum' || rule.emits === 'alert'))
+      .sort((a, b) => a.id.localeCompare(b.id));
+  }
+
+  /** @param states undefined to check only the configuration */
+  check(rule: Rule, states: DeviceStates | undefined, nowMs: number): readonly Finding[] {
+    const findings = rule.kind === 'quorum' ? this.#checkQuorum(rule, states) : this.#checkDevices(rule, states);
+    const [mute] = mutesAt(rule.mutes, undefined, nowMs);
+    return mute === undefined
+      ? findings
+      : [...findings, { code: 'rule-muted', level: 'warning', facts: { until: mute.until } }];
+  }
+
+  /** The distinct zone sets that its alerts can have. Empty while no device feeds the rule. */
+  placesOf(rule: Rule): readonly AlertPlace[] {
+    return (rule.kind === 'quorum' ? this.networkOf(rule) : this.#inputOf(rule)).places;
+  }
+
+  /** Whether any device of this registry sends what the rule reads. */
+  hasDevices(rule: DeviceRule): boolean {
+    const { usable, wrongUnit } = this.#coverage.of(rule.id);
+    return usable.length + wrongUnit.length > 0;
+  }
+
+  networkOf(rule: QuorumRule): QuorumNetwork & Pick<Input, 'places'> {
+    let network = this.#networks.get(rule);
+    if (network === undefined) {
+      const checked = checkNetwork(rule, this.#coverage, this.#isNewFor(rule.status));
+      const zones = [...new Set(checked.stations.flatMap(({ record }) => record.zones))];
+      const shaking = isEarthquakeRule(rule) ? shakingAround(checked.stations, this.registry.zones) : undefined;
+      network = { ...checked, places: checked.stations.length === 0 ? [] : [{ zones, shaking }] };
+      this.#networks.set(rule, network);
+    }
+    return network;
+  }
+
+  #checkQuorum(rule: QuorumRule, states: DeviceStates | undefined): readonly Finding[] {
+    const { stations, findings, canAgree } = this.networkOf(rule);
+    if (!canAgree || states === undefined) return findings;
+    const isNew = this.#isNewFor(rule.status);
+    const live = checkStations(rule, stations, states).map((each): Finding =>
+      isNew ? { ...each, level: 'setup' } : each,
+    );
+    return [...live, ...findings];
+  }
+
+  #checkDevices(rule: DeviceRule, states: DeviceStates | undefined): readonly Finding[] {
+    return checkDeviceRule(rule, {
+      ...this.#coverage.of(rule.id),
+      eligible: this.#inputOf(rule).eligible,
+      states,
+      hasZone: (zone) => this.registry.zones.has(zone),
+      isNewInstallation: this.#isNewFor(rule.status),
+    });
+  }
+
+  #inputOf(rule: DeviceRule): Input {
+    const devices = this.#coverage.of(rule.id);
+    let input = this.#inputs.get(devices);
+    if (input === undefined) {
+      const eligible = devices.usable.filter((device) => canRaise(rule.status, device));
+      input = { eligible, places: [...new Set(eligible.map(({ zones }) => this.#placeOf(zones)))] };
+      this.#inputs.set(devices, input);
+    }
+    return input;
+  }
+
+  #placeOf(zones: readonly string[]): AlertPlace {
+    const key = zones.join();
+    const place = this.#places.get(key) ?? { zones };
+    this.#places.set(key, place);
+    return place;
+  }
+
+  #isNewFor(status: CapStatus): boolean {
+    const isNew =
+      this.#isNew.get(status) ??
+      !this.registry.devices.some((device) => device.metrics.size > 0 && canRaise(status, device));
+    this.#isNew.set(status, isNew);
+    return isNew;
+  }
+}

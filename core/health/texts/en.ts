@@ -1,0 +1,298 @@
+import { CLOCK_OFF_MS } from '../../telemetry/clock-offset.ts';
+import type { DeviceSample, Votes } from '../finding.ts';
+import { listOf, type Catalogue, type TextContext } from './catalogue.ts';
+
+const list = (items: readonly (string | number)[], total?: number): string =>
+  listOf(items, (count) => `and ${count} more`, total);
+const names = ({ names: some, total }: DeviceSample): string => list(some, total);
+const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
+const votesOf = ({ votes, needed }: Votes): string => `${count(votes, 'vote')} of the ${needed} needed`;
+const where = (zones: readonly string[] | null): string =>
+  zones === null ? '' : zones.length === 0 ? ' outside all zones' : ` in ${list(zones)}`;
+
+const fires = ({ subject, isTotal }: TextContext): string =>
+  `rule ${subject} ${isTotal ? 'cannot fire' : 'is impaired'}`;
+const agrees = ({ subject, isTotal }: TextContext): string =>
+  `rule ${subject} ${isTotal ? 'cannot reach its quorum' : 'is impaired'}`;
+const notifies = ({ subject }: TextContext): string => `rule ${subject} would notify nobody`;
+/** A draft has no id. */
+const routeOf = (id: string): string => (id === '' ? 'this route' : `route ${id}`);
+const reaches = ({ subject }: TextContext): string => `${routeOf(subject)} reaches nobody`;
+
+const START_WORKER = 'start a worker: node dist/services/worker/main.js, or "npm start" for all of it';
+const SEE_WORKERS = `look at the logs of the workers, or ${START_WORKER}`;
+const CHECK_DEVICES = 'check their power and network; the page of each device lists its rejected messages';
+
+const LINKS = {
+  ingest: ['readings are not accepted', 'start ingest, or correct TELLTALE_NOTIFIER_INGEST_URL'],
+  worker: ['nothing is detected', SEE_WORKERS],
+  broadcaster: ['apps get no alerts', 'start the broadcaster, or correct TELLTALE_NOTIFIER_BROADCASTER_URL'],
+  notifier: [
+    'nobody is notified',
+    'start or restart the notifier (node dist/services/notifier/main.js), and read its log',
+  ],
+} as const;
+
+const STREAMS = {
+  triggers: 'no worker evaluates quorum rules: earthquakes are not detected',
+  alerts: 'no worker stores alerts',
+  registry: 'no worker processes enrolments and key rotations',
+  security: 'no worker stores security events',
+} as const;
+
+const SKIPS = {
+  late: 'they arrive too late',
+  out_of_order: 'they arrive after newer ones',
+  same_time: 'they repeat the time of an earlier one',
+  wrong_unit: 'their unit does not fit',
+  not_a_number: 'they are neither numbers nor booleans',
+  missing_axis: 'one of its metrics is missing',
+} as const;
+
+export const en: Catalogue = {
+  'redis-down': () => [
+    'Redis is down',
+    'Redis does not answer: no reading is accepted and no alert is raised',
+    'start it, or correct REDIS_URL',
+  ],
+  'database-down': () => [
+    'the database is down',
+    'PostgreSQL does not answer: alerts and notifications go on, and readings wait in Redis until it is full',
+    'start it, or correct DATABASE_URL',
+  ],
+  'database-unwritable': ({ reason }) => [
+    'the database stores nothing',
+    `PostgreSQL refuses to write: ${reason}`,
+    'free disk space or make it writable; until then readings and history wait in Redis',
+  ],
+  'link-broken': ({ link, failure }) => [
+    LINKS[link][0],
+    `the test reading stops at ${link}: ${failure}`,
+    LINKS[link][1],
+  ],
+  'not-probed': () => [
+    'the alert path is not checked',
+    'no notifier has sent a test reading yet',
+    'start the notifier (node dist/services/notifier/main.js), or wait for its first check',
+  ],
+  'probe-partial': () => [
+    'the alert path is not checked',
+    'the notifier sends no test reading: it has no ingest URL, or cannot load its key from PostgreSQL',
+    'set TELLTALE_NOTIFIER_INGEST_URL, and give every notifier the same TELLTALE_API_KEY_RING',
+  ],
+  'no-worker': () => [
+    'nothing is detected',
+    'no worker is running: nothing is stored and no alert is raised',
+    START_WORKER,
+  ],
+  'shards-unowned': ({ shards }) => [
+    'some devices are not evaluated',
+    `no worker owns shards ${shards.join(', ')}`,
+    SEE_WORKERS,
+  ],
+  'stream-unowned': ({ stream }) => ['a worker task is not running', STREAMS[stream], SEE_WORKERS],
+  'detection-behind': ({ ageS }) => [
+    'alerts are late',
+    `rules are ${Math.round(ageS)} s behind the readings`,
+    'start another worker, have devices send less, or look for expensive rules',
+  ],
+  'storing-behind': ({ ageS, entries }) => [
+    'storage is behind',
+    `${count(entries, 'message is', 'messages are')} waiting to be stored, the oldest for ${Math.round(ageS)} s`,
+    'start a worker if none runs, and see in its log why the database does not take them; nothing is lost until Redis is',
+  ],
+  'alerts-unstored': ({ ageS }) => [
+    'the alert history is behind',
+    `an alert has been waiting to be stored for ${Math.round(ageS)} s`,
+    "check the database's disk space, and read the worker's log",
+  ],
+  'notifier-behind': ({ ageS }) => [
+    'notifications are stuck',
+    `an alert has been waiting for the notifier for ${Math.round(ageS)} s`,
+    LINKS.notifier[1],
+  ],
+  'deliveries-stuck': ({ count: waiting }) => [
+    'notifications are stuck',
+    `${count(waiting, 'message waits', 'messages wait')} for a notifier`,
+    LINKS.notifier[1],
+  ],
+  'routing-unknown': () => ['notifications are not checked', 'routes and channels cannot be read', 'start PostgreSQL'],
+
+  'no-rule': () => [
+    'no rule for real alerts yet',
+    'no enabled rule has the status Actual',
+    'add one under Rules, or with "telltale rules apply"',
+  ],
+  'rule-unreadable': (_, context) => [
+    fires(context),
+    'this version cannot read it, and does not evaluate it',
+    'correct it and run "telltale rules apply"',
+  ],
+  'rule-muted': ({ until }, { subject }) => [
+    `rule ${subject} is muted`,
+    `it raises no alert until ${until}`,
+    'unmute it if that is not intended',
+  ],
+  'zone-missing': ({ zone }, context) => [
+    fires(context),
+    `its zone ${zone} does not exist`,
+    'import the zone, or correct the rule',
+  ],
+  'no-devices': ({ metrics }, context) => [
+    fires(context),
+    `no enabled device in its scope has sent ${list(metrics)}`,
+    "add a device that sends it, correct the rule's metrics or scope, or disable the rule",
+  ],
+  'only-simulated': (_, context) => [
+    fires(context),
+    'only exercise or test devices feed it, and they raise no real alert',
+    'add real devices, or give these the status Actual',
+  ],
+  'unit-mismatch': (facts, context) => [
+    fires(context),
+    `readings of ${names(facts)} cannot be converted to ${facts.unit}, and are ignored`,
+    'correct the unit of the rule, or that of the metric with "telltale devices correct-unit"',
+  ],
+  'readings-skipped': (facts, context) => [
+    fires(context),
+    `it skips the readings of ${names(facts)}: ${SKIPS[facts.reason]}`,
+    'the page of each device shows what is skipped; correct what it sends, or the rule',
+  ],
+  'devices-offline': (facts, context) => [
+    fires(context),
+    `all its devices are offline: ${names(facts)}`,
+    CHECK_DEVICES,
+  ],
+  'trigger-missing': ({ triggers }, context) => [
+    fires(context),
+    `its trigger rule ${list(triggers)} is missing, disabled or emits no triggers`,
+    'create or enable that rule with "emits": "trigger", or correct "triggers"',
+  ],
+  'too-few-sensors': (facts, context) => [
+    agrees(context),
+    `too few sensors: ${votesOf(facts)}${facts.unplaced > 0 ? `, and ${count(facts.unplaced, 'device has', 'devices have')} no position` : ''}`,
+    facts.unplaced > 0 ? 'give each sensor a position' : 'add sensors, or lower k',
+  ],
+  'shared-votes': (facts, context) => [
+    agrees(context),
+    `${facts.devices} devices share ${facts.shared === 'both' ? 'owners and sites' : facts.votes === 1 ? `one ${facts.shared}` : `${facts.votes} ${facts.shared}s`}: ${votesOf(facts)}`,
+    'each owner and each site has one vote: leave the field empty for sensors that you trust to be independent',
+  ],
+  'too-far-apart': (facts, context) => [
+    agrees(context),
+    `its sensors are too far apart: ${votesOf(facts)} within ${facts.withinKm} km`,
+    'raise within_m, as in the template for sparse networks, or add sensors between them',
+  ],
+  'voters-offline': (facts, context) => [
+    agrees(context),
+    `${votesOf(facts)}; offline or sending late: ${names(facts)}`,
+    CHECK_DEVICES,
+  ],
+  'voters-faulty': (facts, context) => [
+    agrees(context),
+    `${votesOf(facts)}; faulty or sending unusable readings: ${names(facts)}`,
+    'the page of each device shows the fault; repair or replace the sensor',
+  ],
+  'voters-quarantined': (facts, context) => [
+    agrees(context),
+    `${votesOf(facts)}; in quarantine after false triggers: ${names(facts)}`,
+    'mount them away from vibration; the quarantine ends once they stay quiet',
+  ],
+  'voter-clocks': (facts, { subject, isTotal }) => [
+    `rule ${subject} ${isTotal ? 'would miss events' : 'is impaired'}`,
+    `clocks differ from the others by more than the ${Number(facts.toleranceS.toFixed(2))} s that it allows: ${names(facts)}`,
+    'set them by NTP; "telltale devices clocks" lists the offsets',
+  ],
+  'clocks-unknown': (_, { subject }) => [
+    `rule ${subject} is not checked`,
+    'the clocks of its sensors have not been measured',
+    'wait for their next readings to be stored',
+  ],
+  'quorum-impaired': (_, context) => [
+    agrees(context),
+    'its sensor network has a fault',
+    'ask a global admin, who sees the cause',
+  ],
+  'zone-offline': ({ zone, devices, offline, total, delayS, isUndetected }) => [
+    `${zone?.name ?? 'outside all zones'}: ${offline} of ${count(total, 'device')} offline`,
+    `nothing comes from ${list(
+      devices.map(({ name }) => name),
+      offline,
+    )}${isUndetected ? '; an earthquake there would not be detected' : (delayS ?? 0) >= 1 ? `; an earthquake there is detected up to ${Math.round(delayS ?? 0)} s later` : ''}`,
+    CHECK_DEVICES,
+  ],
+  'clocks-off': ({ devices, total, isRejected }) => [
+    isRejected ? 'messages are rejected for their clocks' : 'device clocks are wrong',
+    `clocks of devices are more than ${CLOCK_OFF_MS / 1000} s off: ${list(
+      devices.map(
+        ({ name, behindMs }) =>
+          `${name} ${Math.round(Math.abs(behindMs) / 1000)} s ${behindMs > 0 ? 'behind' : 'ahead'}`,
+      ),
+      total,
+    )}`,
+    'set them by NTP, or by the server_time that ingest answers; "telltale devices clocks" has all of them',
+  ],
+
+  'no-channel': () => [
+    'no notification channel yet',
+    'nobody would be notified of an alert',
+    'add a channel and a route under Settings, or set TELLTALE_NOTIFIER_STREAM_ONLY=true if only apps and programs read the alert stream',
+  ],
+  'no-route': ({ severity, zones }, context) => [
+    notifies(context),
+    `no enabled route matches its ${severity} alerts${where(zones)}`,
+    'add a route, or widen the severity, zones, rules or status of one',
+  ],
+  'no-recipient': ({ zones }, context) => [
+    notifies(context),
+    `the routes for its alerts${where(zones)} reach no recipient`,
+    'route them to an enabled account that has an address and access to the zone, or to a channel with a fixed destination',
+  ],
+  'channels-failing': ({ zones }, context) => [
+    notifies(context),
+    `every channel for its alerts${where(zones)} is failing`,
+    'repair the channel, and add a second one to the route as a fallback',
+  ],
+  'routes-closed': (_, { subject }) => [
+    `rule ${subject} would notify nobody right now`,
+    'its routes are outside their hours',
+    'add a route for the remaining hours, unless its alerts can wait',
+  ],
+  'summary-only': (_, { subject }) => [
+    `rule ${subject} would warn nobody in time`,
+    'its routes send only a daily summary',
+    'add a route that notifies at once',
+  ],
+  'route-unreadable': (_, context) => [
+    reaches(context),
+    'this version cannot read it',
+    'replace it with "telltale routes set"',
+  ],
+  'route-no-channel': (_, context) => [
+    reaches(context),
+    'all its channels are disabled',
+    'enable one, or choose another channel',
+  ],
+  'route-no-audience': (_, context) => [
+    reaches(context),
+    'it names no recipients, and its channels have no fixed destination',
+    'add people or roles to it',
+  ],
+  'route-unreachable': (_, context) => [
+    reaches(context),
+    'each of its recipients is disabled, has unsubscribed, has no access to its zones, or has no address for its channels',
+    'give them zones and an email address or push subscription under Settings, People',
+  ],
+  'route-unknown-rules': ({ rules, suggestion }, context) => [
+    context.isTotal ? reaches(context) : `${routeOf(context.subject)} names an unknown rule`,
+    `there is no rule ${list(rules)}${suggestion === undefined ? '' : `; is ${suggestion} meant?`}`,
+    'correct the rules of the route',
+  ],
+  'channel-failing': ({ name, failure, isDisabled }, { subject }) => [
+    `channel ${name} is failing`,
+    `the channel ${subject} delivers nothing: ${failure}`,
+    isDisabled
+      ? `fix the receiver, then run "telltale channels enable ${subject}"`
+      : `fix the receiver, or correct the channel under Settings or with "telltale channels set ${subject} <file>"`,
+  ],
+};

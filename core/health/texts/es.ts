@@ -1,0 +1,304 @@
+import { CLOCK_OFF_MS } from '../../telemetry/clock-offset.ts';
+import type { DeviceSample, Votes } from '../finding.ts';
+import { listOf, type Catalogue, type TextContext } from './catalogue.ts';
+
+const list = (items: readonly (string | number)[], total?: number): string =>
+  listOf(items, (count) => `y ${count} más`, total);
+const names = ({ names: some, total }: DeviceSample): string => list(some, total);
+const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
+const votesOf = ({ votes, needed }: Votes): string => `${count(votes, 'voto')} de los ${needed} necesarios`;
+const where = (zones: readonly string[] | null): string =>
+  zones === null ? '' : zones.length === 0 ? ' fuera de toda zona' : ` en ${list(zones)}`;
+
+const fires = ({ subject, isTotal }: TextContext): string =>
+  `la regla ${subject} ${isTotal ? 'no puede activarse' : 'está limitada'}`;
+const agrees = ({ subject, isTotal }: TextContext): string =>
+  `la regla ${subject} ${isTotal ? 'no puede alcanzar su quórum' : 'está limitada'}`;
+const notifies = ({ subject }: TextContext): string => `la regla ${subject} no notificaría a nadie`;
+/** A draft has no id. */
+const routeOf = (id: string): string => (id === '' ? 'esta ruta' : `la ruta ${id}`);
+const reaches = ({ subject }: TextContext): string => `${routeOf(subject)} no llega a nadie`;
+
+const START_WORKER = 'inicia un worker: node dist/services/worker/main.js, o "npm start" para todo';
+const SEE_WORKERS = `revisa los registros de los workers, o ${START_WORKER}`;
+const CHECK_DEVICES = 'revisa su alimentación y su red; la página de cada dispositivo muestra sus mensajes rechazados';
+
+const LINKS = {
+  ingest: ['no se aceptan lecturas', 'inicia ingest o corrige TELLTALE_NOTIFIER_INGEST_URL'],
+  worker: ['no se detecta nada', SEE_WORKERS],
+  broadcaster: ['las apps no reciben alertas', 'inicia el broadcaster o corrige TELLTALE_NOTIFIER_BROADCASTER_URL'],
+  notifier: [
+    'no se notifica a nadie',
+    'inicia o reinicia el notifier (node dist/services/notifier/main.js) y revisa su registro',
+  ],
+} as const;
+
+const STREAMS = {
+  triggers: 'ningún worker evalúa las reglas de quórum: no se detectan sismos',
+  alerts: 'ningún worker guarda las alertas',
+  registry: 'ningún worker procesa altas ni rotaciones de claves',
+  security: 'ningún worker guarda los eventos de seguridad',
+} as const;
+
+const SHARED = { owner: 'propietario', site: 'sitio' } as const;
+
+const SKIPS = {
+  late: 'llegan demasiado tarde',
+  out_of_order: 'llegan después de otras más recientes',
+  same_time: 'repiten la hora de una anterior',
+  wrong_unit: 'su unidad no corresponde',
+  not_a_number: 'no son números ni booleanos',
+  missing_axis: 'falta una de sus métricas',
+} as const;
+
+export const es: Catalogue = {
+  'redis-down': () => [
+    'Redis está caído',
+    'Redis no responde: no se aceptan lecturas ni se emiten alertas',
+    'inícialo o corrige REDIS_URL',
+  ],
+  'database-down': () => [
+    'la base de datos está caída',
+    'PostgreSQL no responde: las alertas y notificaciones continúan, y las lecturas esperan en Redis hasta que se llene',
+    'iníciala o corrige DATABASE_URL',
+  ],
+  'database-unwritable': ({ reason }) => [
+    'la base de datos no guarda nada',
+    `PostgreSQL rechaza la escritura: ${reason}`,
+    'libera espacio en disco o permite la escritura; mientras tanto, las lecturas y el historial esperan en Redis',
+  ],
+  'link-broken': ({ link, failure }) => [
+    LINKS[link][0],
+    `la lectura de prueba se detiene en ${link}: ${failure}`,
+    LINKS[link][1],
+  ],
+  'not-probed': () => [
+    'el trayecto de las alertas no se ha comprobado',
+    'ningún notifier ha enviado aún una lectura de prueba',
+    'inicia el notifier (node dist/services/notifier/main.js) o espera su primera comprobación',
+  ],
+  'probe-partial': () => [
+    'el trayecto de las alertas no se ha comprobado',
+    'el notifier no envía su lectura de prueba: no tiene la URL de ingest o no puede cargar su clave de PostgreSQL',
+    'define TELLTALE_NOTIFIER_INGEST_URL y da a todos los notifiers el mismo TELLTALE_API_KEY_RING',
+  ],
+  'no-worker': () => [
+    'no se detecta nada',
+    'no hay ningún worker en marcha: no se guarda nada ni se emiten alertas',
+    START_WORKER,
+  ],
+  'shards-unowned': ({ shards }) => [
+    'algunos dispositivos no se evalúan',
+    `ningún worker atiende los shards ${shards.join(', ')}`,
+    SEE_WORKERS,
+  ],
+  'stream-unowned': ({ stream }) => ['una tarea del worker está detenida', STREAMS[stream], SEE_WORKERS],
+  'detection-behind': ({ ageS }) => [
+    'las alertas se retrasan',
+    `las reglas van ${Math.round(ageS)} s por detrás de las lecturas`,
+    'inicia otro worker, reduce lo que envían los dispositivos o busca reglas costosas',
+  ],
+  'storing-behind': ({ ageS, entries }) => [
+    'el almacenamiento va retrasado',
+    `${count(entries, 'mensaje')} sin guardar, el más antiguo desde hace ${Math.round(ageS)} s`,
+    'inicia un worker si no hay ninguno y mira en su registro por qué la base de datos no los acepta; nada se pierde mientras Redis los conserve',
+  ],
+  'alerts-unstored': ({ ageS }) => [
+    'el historial de alertas va retrasado',
+    `una alerta lleva ${Math.round(ageS)} s sin guardarse`,
+    'revisa el espacio en disco de la base de datos y el registro del worker',
+  ],
+  'notifier-behind': ({ ageS }) => [
+    'las notificaciones están atascadas',
+    `una alerta lleva ${Math.round(ageS)} s esperando al notifier`,
+    LINKS.notifier[1],
+  ],
+  'deliveries-stuck': ({ count: waiting }) => [
+    'las notificaciones están atascadas',
+    `${count(waiting, 'mensaje espera', 'mensajes esperan')} a un notifier`,
+    LINKS.notifier[1],
+  ],
+  'routing-unknown': () => [
+    'las notificaciones no se han comprobado',
+    'no se pueden leer las rutas ni los canales',
+    'inicia PostgreSQL',
+  ],
+
+  'no-rule': () => [
+    'aún no hay reglas para alertas reales',
+    'ninguna regla activa tiene el estado Actual',
+    'añade una en Reglas o con "telltale rules apply"',
+  ],
+  'rule-unreadable': (_, context) => [
+    fires(context),
+    'esta versión no puede leerla y no la evalúa',
+    'corrígela y ejecuta "telltale rules apply"',
+  ],
+  'rule-muted': ({ until }, { subject }) => [
+    `la regla ${subject} está silenciada`,
+    `no emite alertas hasta ${until}`,
+    'quita el silencio si no es intencionado',
+  ],
+  'zone-missing': ({ zone }, context) => [
+    fires(context),
+    `su zona ${zone} no existe`,
+    'importa la zona o corrige la regla',
+  ],
+  'no-devices': ({ metrics }, context) => [
+    fires(context),
+    `ningún dispositivo activo de su ámbito ha enviado ${list(metrics)}`,
+    'añade un dispositivo que lo envíe, corrige las métricas o el ámbito de la regla, o desactívala',
+  ],
+  'only-simulated': (_, context) => [
+    fires(context),
+    'solo la alimentan dispositivos de simulacro o de prueba, que no emiten alertas reales',
+    'añade dispositivos reales o da a estos el estado Actual',
+  ],
+  'unit-mismatch': (facts, context) => [
+    fires(context),
+    `las lecturas de ${names(facts)} no se pueden convertir a ${facts.unit} y se ignoran`,
+    'corrige la unidad de la regla, o la de la métrica con "telltale devices correct-unit"',
+  ],
+  'readings-skipped': (facts, context) => [
+    fires(context),
+    `omite las lecturas de ${names(facts)}: ${SKIPS[facts.reason]}`,
+    'la página de cada dispositivo muestra lo omitido; corrige lo que envía o la regla',
+  ],
+  'devices-offline': (facts, context) => [
+    fires(context),
+    `todos sus dispositivos están desconectados: ${names(facts)}`,
+    CHECK_DEVICES,
+  ],
+  'trigger-missing': ({ triggers }, context) => [
+    fires(context),
+    `su regla de disparo ${list(triggers)} no existe, está desactivada o no emite disparos`,
+    'crea o activa esa regla con "emits": "trigger", o corrige "triggers"',
+  ],
+  'too-few-sensors': (facts, context) => [
+    agrees(context),
+    `faltan sensores: ${votesOf(facts)}${facts.unplaced > 0 ? `, y ${count(facts.unplaced, 'dispositivo')} sin ubicación` : ''}`,
+    facts.unplaced > 0 ? 'asigna una ubicación a cada sensor' : 'añade sensores o reduce k',
+  ],
+  'shared-votes': (facts, context) => [
+    agrees(context),
+    `${facts.devices} dispositivos comparten ${facts.shared === 'both' ? 'propietarios y sitios' : count(facts.votes, SHARED[facts.shared])}: ${votesOf(facts)}`,
+    'cada propietario y cada sitio tiene un voto: deja el campo vacío en los sensores que consideres independientes',
+  ],
+  'too-far-apart': (facts, context) => [
+    agrees(context),
+    `sus sensores están demasiado separados: ${votesOf(facts)} en ${facts.withinKm} km`,
+    'aumenta within_m, como en la plantilla para redes dispersas, o añade sensores intermedios',
+  ],
+  'voters-offline': (facts, context) => [
+    agrees(context),
+    `${votesOf(facts)}; desconectados o con retraso: ${names(facts)}`,
+    CHECK_DEVICES,
+  ],
+  'voters-faulty': (facts, context) => [
+    agrees(context),
+    `${votesOf(facts)}; averiados o con lecturas inservibles: ${names(facts)}`,
+    'la página de cada dispositivo muestra la avería; repara o sustituye el sensor',
+  ],
+  'voters-quarantined': (facts, context) => [
+    agrees(context),
+    `${votesOf(facts)}; en cuarentena por falsos disparos: ${names(facts)}`,
+    'instálalos lejos de vibraciones; la cuarentena termina cuando dejan de dispararse',
+  ],
+  'voter-clocks': (facts, { subject, isTotal }) => [
+    `la regla ${subject} ${isTotal ? 'pasaría por alto eventos' : 'está limitada'}`,
+    `hay relojes que difieren de los demás más de los ${Number(facts.toleranceS.toFixed(2))} s que admite: ${names(facts)}`,
+    'ajústalos por NTP; "telltale devices clocks" muestra los desfases',
+  ],
+  'clocks-unknown': (_, { subject }) => [
+    `la regla ${subject} no se ha comprobado`,
+    'no se han medido los relojes de sus sensores',
+    'espera a que se guarden sus próximas lecturas',
+  ],
+  'quorum-impaired': (_, context) => [
+    agrees(context),
+    'su red de sensores tiene un fallo',
+    'consulta a un administrador global, que ve la causa',
+  ],
+  'zone-offline': ({ zone, devices, offline, total, delayS, isUndetected }) => [
+    `${zone?.name ?? 'fuera de toda zona'}: ${offline} de ${count(total, 'dispositivo')} sin conexión`,
+    `no llega nada de ${list(
+      devices.map(({ name }) => name),
+      offline,
+    )}${isUndetected ? '; un sismo allí no se detectaría' : (delayS ?? 0) >= 1 ? `; un sismo allí se detecta hasta ${Math.round(delayS ?? 0)} s más tarde` : ''}`,
+    CHECK_DEVICES,
+  ],
+  'clocks-off': ({ devices, total, isRejected }) => [
+    isRejected ? 'se rechazan mensajes por su reloj' : 'hay relojes desajustados',
+    `hay relojes con más de ${CLOCK_OFF_MS / 1000} s de desfase: ${list(
+      devices.map(
+        ({ name, behindMs }) =>
+          `${name} ${Math.round(Math.abs(behindMs) / 1000)} s ${behindMs > 0 ? 'atrasado' : 'adelantado'}`,
+      ),
+      total,
+    )}`,
+    'ajústalos por NTP o con el server_time que responde ingest; "telltale devices clocks" los muestra todos',
+  ],
+
+  'no-channel': () => [
+    'aún no hay ningún canal de notificación',
+    'no se notificaría a nadie de una alerta',
+    'añade un canal y una ruta en Ajustes, o define TELLTALE_NOTIFIER_STREAM_ONLY=true si solo apps y programas leen el flujo de alertas',
+  ],
+  'no-route': ({ severity, zones }, context) => [
+    notifies(context),
+    `ninguna ruta activa coincide con sus alertas de gravedad ${severity}${where(zones)}`,
+    'añade una ruta, o amplía la gravedad, las zonas, las reglas o el estado de una',
+  ],
+  'no-recipient': ({ zones }, context) => [
+    notifies(context),
+    `las rutas de sus alertas${where(zones)} no llegan a ningún destinatario`,
+    'dirígelas a una cuenta activa con dirección y acceso a la zona, o a un canal con destino fijo',
+  ],
+  'channels-failing': ({ zones }, context) => [
+    notifies(context),
+    `fallan todos los canales de sus alertas${where(zones)}`,
+    'repara el canal y añade a la ruta otro de respaldo',
+  ],
+  'routes-closed': (_, { subject }) => [
+    `la regla ${subject} no notificaría a nadie ahora`,
+    'sus rutas están fuera de horario',
+    'añade una ruta para las horas restantes, salvo que sus alertas puedan esperar',
+  ],
+  'summary-only': (_, { subject }) => [
+    `la regla ${subject} no avisaría a nadie a tiempo`,
+    'sus rutas solo envían un resumen diario',
+    'añade una ruta que notifique de inmediato',
+  ],
+  'route-unreadable': (_, context) => [
+    reaches(context),
+    'esta versión no puede leerla',
+    'sustitúyela con "telltale routes set"',
+  ],
+  'route-no-channel': (_, context) => [
+    reaches(context),
+    'todos sus canales están desactivados',
+    'activa uno o elige otro canal',
+  ],
+  'route-no-audience': (_, context) => [
+    reaches(context),
+    'no indica destinatarios y sus canales no tienen destino fijo',
+    'añádele personas o roles',
+  ],
+  'route-unreachable': (_, context) => [
+    reaches(context),
+    'cada destinatario está desactivado, se dio de baja, no tiene acceso a sus zonas o no tiene dirección para sus canales',
+    'asígnales zonas y un correo o una suscripción push en Ajustes, Personas',
+  ],
+  'route-unknown-rules': ({ rules, suggestion }, context) => [
+    context.isTotal ? reaches(context) : `${routeOf(context.subject)} nombra una regla desconocida`,
+    `no existe la regla ${list(rules)}${suggestion === undefined ? '' : `; ¿quisiste decir ${suggestion}?`}`,
+    'corrige las reglas de la ruta',
+  ],
+  'channel-failing': ({ name, failure, isDisabled }, { subject }) => [
+    `el canal ${name} está fallando`,
+    `el canal ${subject} no entrega nada: ${failure}`,
+    isDisabled
+      ? `repara el receptor y ejecuta "telltale channels enable ${subject}"`
+      : `repara el receptor, o corrige el canal en Ajustes o con "telltale channels set ${subject} <file>"`,
+  ],
+};

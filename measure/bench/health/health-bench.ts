@@ -1,0 +1,97 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Pool } from 'pg';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { HealthMonitor } from '../../../control/health/monitor.ts';
+import { toHealth } from '../../../control/health/present.ts';
+import { createLogger } from '../../../platform/log/logger.ts';
+import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { CHECK_HEALTH_EVERY_MS } from '../../../services/notifier/service.ts';
+import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
+import { openPrivateRedis } from '../private-redis.ts';
+import { readCpuMs } from '../process-cost.ts';
+import { createInstallation, DEVICES, refreshLiveState, RULES } from './large-installation.ts';
+
+const CHECKS = 15;
+const MAX_PERCENT = 2;
+
+interface Stores {
+  readonly database: Pool;
+  readonly redis: Redis;
+}
+
+/** Processor time so far of this process, Redis and the database's one backend. */
+async function readCostMs({ database, redis }: Stores): Promise<number> {
+  const { rows } = await database.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
+  const redisS = [...(await redis.info('cpu')).matchAll(/^used_cpu_(?:sys|user):([\d.]+)/gm)].map(([, seconds]) =>
+    Number(seconds),
+  );
+  const { user, system } = process.cpuUsage();
+  return (
+    (user + system) / 1000 + 1000 * redisS.reduce((sum, seconds) => sum + seconds, 0) + readCpuMs(rows[0]?.pid ?? 0)
+  );
+}
+
+async function runHealthBench(context: BenchContext): Promise<BenchReport> {
+  const folder = join(context.folder, 'redis');
+  await mkdir(folder);
+  await using server = await openPrivateRedis(folder, 'everysec', context.guard);
+  await using cluster = await openBenchCluster(context);
+  const url = await createBenchDatabase(cluster, 'health');
+  const database = openPostgres({ url, name: 'bench', maxConnections: 1 }, createLogger('bench', 'silent'));
+  const stores = { database, redis: server.client };
+  try {
+    await createInstallation(stores);
+    const monitor = new HealthMonitor(stores);
+    let working = 0;
+    const measure = async (checks: number, isChanging: boolean): Promise<number> => {
+      let costMs = 0;
+      for (let check = 0; check < checks; check += 1) {
+        context.stop.throwIfAborted();
+        await refreshLiveState(stores.redis);
+        if (isChanging) await stores.redis.incr(redisKeys.registryVersion);
+        const beforeMs = await readCostMs(stores);
+        const { rules } = toHealth(await monitor.invalidate().report(), 'en');
+        costMs += (await readCostMs(stores)) - beforeMs;
+        working = rules.filter((rule) => rule.can_fire === 'yes' && rule.notifies === 'yes').length;
+      }
+      return Math.round(costMs / checks);
+    };
+    const [firstMs, steadyMs, changedMs] = [
+      await measure(1, false),
+      await measure(CHECKS, false),
+      await measure(CHECKS, true),
+    ];
+    const percent = (100 * steadyMs) / CHECK_HEALTH_EVERY_MS;
+    return {
+      fields: {
+        devices: DEVICES,
+        rules: RULES,
+        first_ms: firstMs,
+        check_ms: steadyMs,
+        after_change_ms: changedMs,
+        percent,
+      },
+      lines: [
+        `${DEVICES} devices, ${RULES} rules: a check costs ${steadyMs} ms of processor time, ${percent.toFixed(2)} % of a core`,
+        `after a change of the registry ${changedMs} ms; the first check ${firstMs} ms`,
+      ],
+      problems: [
+        ...(percent < MAX_PERCENT ? [] : [`health costs ${MAX_PERCENT} % of a core or more`]),
+        // One rule only emits triggers.
+        ...(working === RULES - 1 ? [] : [`only ${working} rules were found to work`]),
+      ],
+    };
+  } finally {
+    await endPostgres(database);
+  }
+}
+
+export const healthBench: Bench = {
+  name: 'health',
+  description:
+    'processor time of the health model with 10,000 devices and 1,000 rules, in the service, Redis and PostgreSQL',
+  run: runHealthBench,
+};

@@ -1,0 +1,65 @@
+import { z } from 'zod';
+import { redisKeys } from '../../../contracts/redis-keys.ts';
+import type { HealthReport } from '../../../control/health/report.ts';
+import { keyOf } from '../../../core/health/finding.ts';
+import { NO_NOTICES, stepNotices, type NoticeState } from '../../../core/health/notices.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { sendToAdmins, type AdminSenderContext } from './admin-sender.ts';
+
+const stateSchema = z.object({
+  pending: z.record(z.string(), z.int()),
+  reported: z.array(z.string()),
+  clearChecks: z.int(),
+  checksSinceNotice: z.int().nullable(),
+  isRelapse: z.boolean(),
+});
+
+export interface NoticeContext extends AdminSenderContext {
+  /** Fails fast. */
+  readonly redis: Redis;
+  readonly log: Logger;
+  readonly isCoordinator: () => boolean;
+}
+
+/** Notifies admins when health degrades and recovers. The coordinator does it, and goes on while Redis is down. */
+export class AdminNotices {
+  readonly #context: NoticeContext;
+  /** Undefined while another process is responsible. Redis has a copy for the next one. */
+  #state: NoticeState | undefined;
+  #isUnreachable = false;
+
+  constructor(context: NoticeContext) {
+    this.#context = context;
+  }
+
+  async follow({ findings, snapshot }: HealthReport): Promise<void> {
+    const { redis, log, isCoordinator } = this.#context;
+    const isRedisUp = snapshot.pipeline !== undefined;
+    if (isRedisUp && !isCoordinator()) {
+      // After an outage nobody coordinates for a moment, and the next one must know what was sent meanwhile.
+      if (this.#state !== undefined) await this.#save(this.#state);
+      this.#state = undefined;
+      return;
+    }
+    if (isRedisUp)
+      this.#state ??=
+        stateSchema.safeParse(JSON.parse((await redis.get(redisKeys.healthNotices)) ?? 'null')).data ?? NO_NOTICES;
+    if (this.#state === undefined) return;
+    const problems = findings.filter(({ level }) => level === 'problem');
+    const isCertain = !findings.some(({ level, code }) => level === 'unknown' && code !== 'probe-partial');
+    const { state, notice } = stepNotices(this.#state, problems.map(keyOf), isCertain);
+    const isSent = notice !== undefined && (await sendToAdmins(this.#context, problems));
+    if (isSent) log.info({ problems: problems.map(keyOf) }, `admins were notified: health has ${notice.kind}`);
+    else if (notice !== undefined && !this.#isUnreachable)
+      log.warn({ problems: problems.map(keyOf) }, 'no admin can be notified about health');
+    this.#isUnreachable = notice !== undefined && !isSent;
+    this.#state = isSent ? notice.state : state;
+    if (isRedisUp) await this.#save(this.#state);
+  }
+
+  async #save(state: NoticeState): Promise<void> {
+    // A Redis that is full must not stop the notices about it.
+    await this.#context.redis.set(redisKeys.healthNotices, JSON.stringify(state)).catch(() => undefined);
+  }
+}

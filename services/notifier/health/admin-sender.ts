@@ -1,0 +1,68 @@
+import { randomUUID } from 'node:crypto';
+import { placeOfEmail } from '../../../control/accounts/stored-account.ts';
+import { openPushTarget } from '../../../control/channels/push-subscriptions.ts';
+import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
+import type { Finding } from '../../../core/health/finding.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import { traitsOf, type ChannelSender } from '../channels/channel-type.ts';
+import type { Directory } from '../directory/directory.ts';
+import type { AccountEntry } from '../directory/parts.ts';
+import { writeHealthNotice } from './notice-text.ts';
+
+export interface AdminSenderContext {
+  readonly directory: Directory;
+  readonly sender: ChannelSender;
+  readonly keyRing: KeyRing;
+  readonly publicUrl: string;
+}
+
+/**
+ * Sends a health notice to each global admin, and to the chats of routes for admins. It goes by the directory in memory, past
+ * the queue and both stores, since any of them may be what is broken. Machines get none: a notice must not switch a siren.
+ *
+ * @param problems empty for a recovery
+ * @returns whether anybody got it
+ */
+export async function sendToAdmins(context: AdminSenderContext, problems: readonly Finding[]): Promise<boolean> {
+  const { accounts, channels, routes } = context.directory;
+  const shared = [...channels.values()]
+    .filter(({ disabled, zones, configuration }) => !disabled && zones === null && !traitsOf(configuration).isMachine)
+    .sort((a, b) => Number(a.failing_since !== null) - Number(b.failing_since !== null));
+  const personal = shared.filter(
+    ({ configuration, needs_review }) => !traitsOf(configuration).hasRecipients && !needs_review,
+  );
+  const forAdmins = new Set(
+    [...routes.values()]
+      .filter(({ route: { to }, reach, disabled }) => !disabled && reach === null && to.roles.join() === 'admin')
+      .flatMap(({ route }) => route.channels),
+  );
+  const sendFirst = async (chain: readonly StoredChannel[], account?: AccountEntry): Promise<boolean> => {
+    for (const channel of chain) if (await send(context, problems, channel, account).catch(() => false)) return true;
+    return false;
+  };
+  const sent = await Promise.all([
+    ...[...accounts.values()]
+      .filter(({ role, zones }) => role === 'admin' && zones === null)
+      .map((admin) => sendFirst(personal, admin)),
+    ...shared
+      .filter(({ id, configuration }) => forAdmins.has(id) && traitsOf(configuration).hasRecipients)
+      .map((chat) => sendFirst([chat])),
+  ]);
+  return sent.includes(true);
+}
+
+async function send(
+  { sender, keyRing, publicUrl }: AdminSenderContext,
+  problems: readonly Finding[],
+  channel: StoredChannel,
+  account: AccountEntry | undefined,
+): Promise<boolean> {
+  const language = account?.language ?? 'en';
+  const sent = await sender.send(channel, {
+    ...{ id: randomUUID(), purpose: 'test', dueMs: Date.now(), language, timeZone: 'UTC', routeName: null, news: [] },
+    email: account?.email_sealed ? keyRing.open(account.email_sealed, placeOfEmail(account.id)) : null,
+    pushTargets: (account?.push ?? []).map((row) => openPushTarget(row, keyRing)),
+    notice: writeHealthNotice(problems, language, publicUrl),
+  });
+  return sent.ok;
+}

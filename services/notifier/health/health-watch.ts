@@ -1,0 +1,41 @@
+import type { HealthMonitor } from '../../../control/health/monitor.ts';
+import type { HealthReport } from '../../../control/health/report.ts';
+import { LEVELS } from '../../../core/health/finding.ts';
+import type { Samples } from '../../../platform/metrics/metric-set.ts';
+import type { HealthReadings } from '../metrics.ts';
+import type { AdminNotices } from './admin-notices.ts';
+import type { Heartbeat } from './heartbeat.ts';
+
+/** Checks health periodically, for the metrics, the heartbeat and the admins. */
+export class HealthWatch implements HealthReadings {
+  readonly #monitor: HealthMonitor;
+  readonly #notices: AdminNotices | undefined;
+  readonly #heartbeat: Heartbeat | undefined;
+  #report: HealthReport | undefined;
+
+  constructor(monitor: HealthMonitor, notices: AdminNotices | undefined, heartbeat: Heartbeat | undefined) {
+    this.#monitor = monitor;
+    this.#notices = notices;
+    this.#heartbeat = heartbeat;
+  }
+
+  async pass(): Promise<void> {
+    const report = await this.#monitor.invalidate().report();
+    this.#report = report;
+    await Promise.all([this.#heartbeat?.beat(report), this.#notices?.follow(report)]);
+  }
+
+  readonly status = (): Samples<'status'> => {
+    const current = this.#report?.status ?? 'unknown';
+    return [...LEVELS, 'ok'].map((status) => [{ status }, Number(status === current)]);
+  };
+
+  readonly findings = (): Samples<'code' | 'level'> => {
+    const samples = new Map<string, readonly [Record<'code' | 'level', string>, number]>();
+    for (const { code, level } of this.#report?.findings ?? []) {
+      const key = `${code} ${level}`;
+      samples.set(key, [{ code, level }, (samples.get(key)?.[1] ?? 0) + 1]);
+    }
+    return samples.values();
+  };
+}

@@ -1,0 +1,57 @@
+import { EnvHttpProxyAgent, request } from 'undici';
+import type { HealthReport } from '../../../control/health/report.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { NotifierConfig } from '../config.ts';
+
+/** Healthchecks.io rejects more than five pings a minute. */
+const CHECKS_PER_CALL = 3;
+const TIMEOUT_MS = 5000;
+
+/** The probe has passed, nothing is stuck, and no rule depends on failing channels, by which admins could not be notified either. */
+export const isPipelineWorking = ({ snapshot, findings }: HealthReport): boolean =>
+  snapshot.platform.every(({ level }) => level === 'warning') &&
+  !findings.some(({ code }) => code === 'channels-failing');
+
+/** A dead man's switch: the receiver raises the alarm when the calls stop. */
+export class Heartbeat {
+  readonly #url: string;
+  readonly #log: Logger;
+  /** The URL is a setting of whoever runs the server, so unlike a webhook it may be on a private network. */
+  readonly #agent: EnvHttpProxyAgent;
+  #checksUntilCall = 0;
+  #isFailing = false;
+
+  constructor(url: string, config: NotifierConfig, log: Logger) {
+    const { TELLTALE_NOTIFIER_HTTP_PROXY: proxy = '', TELLTALE_NOTIFIER_NO_PROXY: noProxy = '' } = config;
+    this.#url = url;
+    this.#log = log;
+    this.#agent = new EnvHttpProxyAgent({ httpProxy: proxy, httpsProxy: proxy, noProxy });
+  }
+
+  async beat(report: HealthReport): Promise<void> {
+    this.#checksUntilCall -= 1;
+    if (this.#checksUntilCall > 0 || !isPipelineWorking(report)) return;
+    const failure = await this.#call();
+    // The URL is a secret.
+    if (failure !== undefined && !this.#isFailing) this.#log.warn({ failure }, 'the heartbeat URL cannot be called');
+    this.#isFailing = failure !== undefined;
+    if (failure === undefined) this.#checksUntilCall = CHECKS_PER_CALL;
+  }
+
+  async close(): Promise<void> {
+    await this.#agent.destroy();
+  }
+
+  async #call(): Promise<string | undefined> {
+    try {
+      const { statusCode, body } = await request(this.#url, {
+        dispatcher: this.#agent,
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+      });
+      await body.dump();
+      return statusCode < 300 ? undefined : `status ${statusCode}`;
+    } catch (error) {
+      return (error as { readonly code?: string }).code ?? 'no reply';
+    }
+  }
+}

@@ -1,0 +1,330 @@
+/** The status is green only when an alert would be raised and delivered. The tests share one platform, and build on each other. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Health } from '../../contracts/api/health.ts';
+import type { PublicPage } from '../../contracts/api/public.ts';
+import { newAccountSchema } from '../../contracts/operations/account.ts';
+import { newChannelSchema } from '../../contracts/operations/channels.ts';
+import { redisKeys } from '../../contracts/redis-keys.ts';
+import { addAccount } from '../../control/accounts/add-account.ts';
+import { addChannel } from '../../control/channels/change-channels.ts';
+import { HealthMonitor } from '../../control/health/monitor.ts';
+import { toHealth } from '../../control/health/present.ts';
+import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
+import { createLogger } from '../../platform/log/logger.ts';
+import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { openRedis } from '../../platform/redis/open-redis.ts';
+import { findFreePort } from '../../scripts/process/free-port.ts';
+import { loadApiConfig } from '../../services/api/config.ts';
+import { startApi } from '../../services/api/service.ts';
+import { loadNotifierConfig } from '../../services/notifier/config.ts';
+import { startNotifier } from '../../services/notifier/service.ts';
+import { ApiClient } from '../support/compat/api-client.ts';
+import { ADMIN, valueOf } from '../support/control.ts';
+import { assertFinds, diagnose } from '../support/doctor.ts';
+import { eventually } from '../support/eventually.ts';
+import { BROKEN, HEALTHY, type SetUp } from '../support/health/set-ups.ts';
+import { rulesOf, Stage } from '../support/health/stage.ts';
+import { HookReceiver } from '../support/hook-receiver.ts';
+import { MailServer, partOf } from '../support/mail-server.ts';
+import { startPlatform, type TestPlatform } from '../support/platform.ts';
+import { startPostgres, type RestartablePostgres } from '../support/restartable-postgres.ts';
+
+/** The product's are 10 s and 20 s. */
+const PAUSES_MS = { 'prove links': 300, 'check channels': 500, 'check health': 250 };
+const SHOWN_WITHIN_MS = 60_000;
+/** Healthy set-ups whose event comes during a fault of the platform. */
+const FROZEN: SetUp = { id: 'frozen-worker', kind: 'fridge' };
+const NO_DATABASE: SetUp = { id: 'no-database', kind: 'fridge' };
+const NO_NOTIFIER: SetUp = { id: 'no-notifier', kind: 'fridge' };
+const ALL_HEALTHY = [...HEALTHY, FROZEN, NO_DATABASE, NO_NOTIFIER];
+
+const log = createLogger('test', 'silent');
+const resources = new ResourceStack(log);
+let postgres: RestartablePostgres;
+let platform: TestPlatform;
+let stores: { database: ReturnType<typeof openPostgres>; redis: ReturnType<typeof openRedis> };
+let stage: Stage;
+let monitor: HealthMonitor;
+let api: ApiClient;
+let notifier: ResourceStack;
+let metricsUrl: string;
+const [mail, hook, heartbeat] = [new MailServer(), new HookReceiver(), new HookReceiver()];
+
+async function openNotifier(settings: Readonly<Record<string, string>> = {}): Promise<void> {
+  const port = await findFreePort();
+  const config = loadNotifierConfig({
+    ...platform.settingsOf('notifier'),
+    TELLTALE_NOTIFIER_ADMIN_PORT: String(port),
+    TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1',
+    TELLTALE_NOTIFIER_HEARTBEAT_URL: `${heartbeat.url}/ping`,
+    ...settings,
+  });
+  metricsUrl = `http://127.0.0.1:${port}/metrics`;
+  notifier = new ResourceStack(log);
+  await startNotifier({ config, log, resources: notifier, fail: () => undefined, pausesMs: PAUSES_MS });
+}
+
+before(async () => {
+  const own = <T extends AsyncDisposable>(name: string, resource: T): T => {
+    resources.defer(name, async () => await resource[Symbol.asyncDispose]());
+    return resource;
+  };
+  for (const server of [mail, hook, heartbeat]) await own('receiver', server).start();
+  postgres = own('PostgreSQL', await startPostgres());
+  const database = { url: postgres.url, wipe: () => Promise.resolve(), [Symbol.asyncDispose]: () => Promise.resolve() };
+  platform = own('platform', await startPlatform({}, undefined, { database }));
+  stores = {
+    database: openPostgres({ url: postgres.url, name: 'test', maxConnections: 2 }, log),
+    redis: openRedis({ url: platform.stores.redisUrl, name: 'test', manner: 'patient' }, log),
+  };
+  resources.defer('database', () => endPostgres(stores.database));
+  resources.defer('Redis', () => stores.redis.disconnect());
+  monitor = new HealthMonitor(stores);
+  stage = own('devices', new Stage(platform, stores));
+  const apiSettings = { TELLTALE_API_ADMIN_PORT: String(await findFreePort()), TELLTALE_API_PUBLIC_PAGE: 'true' };
+  await startApi({
+    config: loadApiConfig({ ...platform.settingsOf('api'), ...apiSettings }),
+    log,
+    resources,
+    fail: () => undefined,
+  });
+  api = await new ApiClient(platform.consoleUrl).signInByLink(await platform.createWelcomeLink());
+  resources.defer('notifier', async () => await notifier.close());
+  await openNotifier();
+});
+after(async () => await resources.close());
+
+/** Without the API, which needs PostgreSQL to authenticate and limits polling. */
+const readHealth = async (): Promise<Health> => toHealth(await monitor.report(), 'en');
+const codesOf = ({ findings }: Health, id?: string): string[] =>
+  findings.filter(({ subject }) => subject?.id === id).map(({ code }) => code);
+const doctor = () => diagnose({ REDIS_URL: platform.stores.redisUrl, DATABASE_URL: postgres.url });
+const mailsTo = (handle: string) => mail.mails.filter(({ recipients }) => recipients.includes(`${handle}@example.org`));
+const isNotified = ({ id }: SetUp): boolean =>
+  mailsTo(id).length > 0 || hook.posts.some(({ body }) => body.includes(`"${id}-0"`));
+const isRaised = async ({ id }: SetUp): Promise<boolean> =>
+  (await stores.redis.hkeys(redisKeys.alertState)).some((field) => field.startsWith(`${id}|`));
+
+const untilHealth = (holds: (health: Health) => boolean): Promise<Health> =>
+  eventually(async () => {
+    const health = await readHealth();
+    assert.ok(holds(health), JSON.stringify(health.findings, null, 1));
+    return health;
+  }, SHOWN_WITHIN_MS);
+
+const untilDetection = (expected: PublicPage['detection']): Promise<void> =>
+  eventually(async () => assert.equal((await api.call<PublicPage>('GET', '/public')).detection, expected));
+
+const untilAdminReads = (text: RegExp): Promise<void> =>
+  eventually(() =>
+    assert.match(
+      mailsTo('root')
+        .map((each) => partOf(each, 'text/plain'))
+        .at(-1) ?? '',
+      text,
+    ),
+  );
+
+async function addChannels(...channels: object[]): Promise<void> {
+  for (const channel of channels)
+    valueOf(await addChannel({ ...stores, keyRing: platform.keyRing }, ADMIN, newChannelSchema.parse(channel)));
+}
+
+const mailServer = (id: string, port: number) => ({
+  kind: 'email',
+  id,
+  name: id,
+  host: '127.0.0.1',
+  port,
+  security: 'none',
+  from: 'alerts@example.org',
+});
+
+test('a new installation has set-up steps and no problem', async () => {
+  const health = await untilHealth(({ status }) => status === 'setup');
+  assert.deepEqual(codesOf(health), ['no-channel', 'no-rule']);
+  const diagnosis = await doctor();
+  assert.ok(diagnosis.ok, JSON.stringify(diagnosis));
+  assertFinds(diagnosis, 'health', 'warning', {
+    found: /^set-up step: no notification channel yet/,
+    fix: /add a channel/,
+  });
+  await untilDetection('unavailable');
+});
+
+test('without a channel, rules that can fire are a problem', async () => {
+  await stage.build(ALL_HEALTHY);
+  await untilHealth(({ findings }) => findings.some(({ code, level }) => code === 'no-channel' && level === 'problem'));
+});
+
+test('healthy set-ups are green everywhere', async () => {
+  await addChannels(mailServer('mail', mail.port), { kind: 'webhook', id: 'hook', name: 'Hook', url: hook.url });
+  await stage.route(ALL_HEALTHY);
+  await untilHealth(({ status }) => status === 'ok');
+  const { rules } = await eventually(async () => {
+    const health = await api.call<Health>('GET', '/health');
+    assert.equal(health.status, 'ok');
+    return health;
+  });
+  assert.deepEqual(
+    rules,
+    ALL_HEALTHY.map(({ id }) => id)
+      .sort()
+      .map((id) => ({ id, can_fire: 'yes', notifies: 'yes' })),
+  );
+  assert.deepEqual(await api.call('GET', '/troubles'), { items: [] });
+  assert.equal((await api.call('GET', '/proof'))['broken'], null);
+  await untilDetection('available');
+  await eventually(async () =>
+    assert.match(await (await fetch(metricsUrl)).text(), /notify_health_status\{status="ok"[^}]*\} 1/),
+  );
+  assert.ok(heartbeat.posts.some(({ path }) => path === '/ping'));
+});
+
+test('a frozen worker stops the heartbeat, and admins are notified of it and of the recovery, once each', async () => {
+  const admin = newAccountSchema.parse({ handle: 'root', email: 'root@example.org', role: 'admin', zones: null });
+  valueOf(await addAccount({ ...stores, keyRing: platform.keyRing }, ADMIN, admin));
+  const { running } = platform.service('worker');
+  running.kill('SIGSTOP');
+  try {
+    stage.causeEvents([FROZEN]);
+    await untilAdminReads(/Telltale needs attention: .*no worker.*Fix: /s);
+    const beats = heartbeat.posts.length;
+    assert.ok((await readHealth()).rules.every(({ can_fire: canFire }) => canFire === 'no'));
+    await untilDetection('unavailable');
+    assert.equal(heartbeat.posts.length, beats);
+    assert.equal(isNotified(FROZEN), false);
+  } finally {
+    running.kill('SIGCONT');
+  }
+  const beats = heartbeat.posts.length;
+  await untilAdminReads(/Telltale has recovered/);
+  assert.equal(mailsTo('root').filter((each) => partOf(each, 'text/plain').includes('recovered')).length, 1);
+  assert.ok(heartbeat.posts.length > beats && isNotified(FROZEN));
+});
+
+test('side by side, the status of each set-up foretells whether its event notifies anybody', async (t) => {
+  const deadPort = await findFreePort();
+  await addChannels(mailServer('dead-mail', deadPort), {
+    kind: 'webhook',
+    id: 'dead-hook',
+    name: 'Dead',
+    url: `http://127.0.0.1:${deadPort}/`,
+  });
+  await stage.build(BROKEN);
+  await stage.route(BROKEN);
+  const isExplained = (health: Health, { id, finding = '' }: SetUp): boolean => codesOf(health, id).includes(finding);
+  await untilHealth((health) => BROKEN.every((setUp) => isExplained(health, setUp))).catch(() => undefined);
+  const health = await readHealth();
+
+  stage.causeEvents(BROKEN);
+  // The events of healthy set-ups come later, so by their notifications those of broken ones would have arrived.
+  const routable = BROKEN.filter(({ finding = '' }) => /route|recipient|channels/.test(finding));
+  await eventually(async () =>
+    assert.ok((await Promise.all(routable.map(isRaised))).every(Boolean), 'an alert is not raised'),
+  );
+  stage.causeEvents(HEALTHY);
+  await eventually(() => assert.ok(HEALTHY.every(isNotified), 'a healthy set-up notified nobody')).catch(
+    () => undefined,
+  );
+
+  for (const setUp of [...HEALTHY, ...BROKEN]) {
+    await t.test(`${setUp.id}: ${setUp.finding ?? 'healthy'}`, () => {
+      const rule = health.rules.find(({ id }) => id === setUp.id);
+      const isGreen = rule?.can_fire === 'yes' && rule.notifies === 'yes';
+      const isHealthy = setUp.finding === undefined;
+      assert.deepEqual({ isGreen, isNotified: isNotified(setUp) }, { isGreen: isHealthy, isNotified: isHealthy });
+      const codes = codesOf(health, setUp.id);
+      assert.ok(isHealthy ? codes.length === 0 : isExplained(health, setUp), codes.join());
+    });
+  }
+});
+
+test('doctor, the released routes and saving say the same, with cause and fix', async () => {
+  const oneOwner = /rule one-owner cannot reach its quorum: 6 devices share one owner: 1 vote of the 4 needed/;
+  const diagnosis = await doctor();
+  assertFinds(diagnosis, 'health', 'problem', { found: oneOwner, fix: /each owner and each site has one vote/ });
+  assertFinds(diagnosis, 'routes', 'problem', {
+    found: /route misspelt reaches nobody: there is no rule mispelt; is misspelt meant/,
+    fix: /correct/,
+  });
+  assertFinds(diagnosis, 'channels', 'problem', { found: /dead-hook delivers nothing/, fix: /channels set dead-hook/ });
+  assert.match(JSON.stringify(await api.call('GET', '/troubles')), /route nobody reaches nobody/);
+  assert.notEqual((await api.call('GET', '/proof'))['broken'], null);
+  assert.match(JSON.stringify(await api.call('GET', '/health?language=es')), /6 dispositivos comparten 1 propietario/);
+
+  const [, quorum] = rulesOf({ id: 'one-owner', kind: 'earthquake' });
+  assert.match(JSON.stringify(await api.call('POST', '/rules/checks', quorum)), oneOwner);
+  assert.match(JSON.stringify(await api.call('PUT', '/rules/one-owner', quorum)), oneOwner);
+  const route = { id: 'typo', rules: ['qauke'], channels: ['mail'] };
+  const { warnings } = await api.call<{ warnings: string[] }>('POST', '/routes', route);
+  assert.match(warnings.join('\n'), /there is no rule qauke.*\n.*names no recipients/);
+});
+
+test('users of one zone see its health, and nothing of other zones', async () => {
+  const viewOf = async (zone: string) => toHealth(await monitor.report({ role: 'admin', zones: [zone] }), 'en');
+  const text = JSON.stringify((await viewOf('own-zone')).findings.filter(({ code }) => code !== 'quorum-impaired'));
+  for (const { id, kind } of BROKEN)
+    assert.doesNotMatch(text, kind === 'fridge' ? new RegExp(`\\b${id}\\b`) : new RegExp(`${id}-\\d`));
+  assert.deepEqual(codesOf(await viewOf('own-zone'), 'one-owner'), ['quorum-impaired']);
+  assert.ok(codesOf(await viewOf('dead-fridge'), 'dead-fridge').includes('devices-offline'));
+});
+
+test('a database that stores nothing or is down is a problem, while alerts are still delivered', async () => {
+  const setReadOnly = async (value: string): Promise<void> => {
+    await stores.database.query(`ALTER SYSTEM SET default_transaction_read_only = ${value}`);
+    await stores.database.query('SELECT pg_reload_conf()');
+  };
+  await setReadOnly('on');
+  await untilHealth((health) => codesOf(health).includes('database-unwritable'));
+  await setReadOnly('off');
+  await postgres.stop();
+  try {
+    const mails = mailsTo('root').length;
+    monitor = new HealthMonitor(stores);
+    const health = await untilHealth((each) => codesOf(each).includes('database-down'));
+    assert.ok(!codesOf(health).includes('link-broken'));
+    const answers = (id: string) => health.rules.find((rule) => rule.id === id);
+    assert.deepEqual(answers(NO_DATABASE.id), { id: NO_DATABASE.id, can_fire: 'yes', notifies: 'yes' });
+    assert.equal(answers('no-address')?.notifies, 'no');
+    stage.causeEvents([NO_DATABASE]);
+    await eventually(() => assert.ok(isNotified(NO_DATABASE), 'nobody is notified'));
+    await eventually(() => assert.ok(mailsTo('root').length > mails, 'admins are not notified'));
+    await untilAdminReads(/PostgreSQL does not answer/);
+  } finally {
+    await postgres.restart();
+  }
+});
+
+test('without a notifier nobody is notified; a stream-only installation needs no route', async () => {
+  await notifier.close();
+  stage.causeEvents([NO_NOTIFIER]);
+  await eventually(async () => assert.ok(await isRaised(NO_NOTIFIER), 'the alert is not raised'));
+  // Forty seconds pass.
+  const record = JSON.parse((await stores.redis.get(redisKeys.probe)) ?? '') as { checked_ms: number };
+  await stores.redis.set(redisKeys.probe, JSON.stringify({ ...record, checked_ms: record.checked_ms - 40_000 }));
+  await stores.database.query(`UPDATE proofs SET looked_at = looked_at - interval '40 seconds'`);
+  await untilHealth(({ rules }) => rules.every(({ notifies }) => notifies === 'no'));
+  assert.equal(isNotified(NO_NOTIFIER), false);
+
+  await openNotifier({ TELLTALE_NOTIFIER_STREAM_ONLY: 'true' });
+  const health = await untilHealth(({ rules }) =>
+    rules.some(({ id, notifies }) => id === 'no-route' && notifies === 'stream'),
+  );
+  assert.deepEqual(codesOf(health, 'no-route'), []);
+  assert.ok(codesOf(health, 'no-address').includes('no-recipient'));
+});
+
+test('a stopped broadcaster or ingest is named', async () => {
+  for (const link of ['broadcaster', 'ingest'] as const) {
+    await platform.kill9(link);
+    await untilHealth(({ findings }) =>
+      findings.some(({ details }) => details?.kind === 'way-broken' && details.link === link),
+    );
+  }
+  const { rows } = await stores.database.query(
+    `SELECT FROM devices WHERE id LIKE 'telltale:%' UNION ALL SELECT FROM metrics WHERE name = 'proof'`,
+  );
+  assert.equal(rows.length, 0, 'the test reading is neither a device nor stored');
+});

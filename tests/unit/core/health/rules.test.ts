@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { routeSchema } from '../../../../contracts/operations/routes.ts';
+import { toRouting } from '../../../../control/health/read-routing.ts';
+import { formatDefinition } from '../../../../control/routes/stored-route.ts';
+import { RULE_TEMPLATES } from '../../../../core/detection/rule-templates.ts';
+import { ruleSchema, type Rule } from '../../../../core/detection/rule.ts';
+import { DeliveryCheck } from '../../../../core/health/delivery.ts';
+import type { DeviceStates } from '../../../../core/health/device-states.ts';
+import type { FleetDevice } from '../../../../core/health/finding.ts';
+import { RuleModel } from '../../../../core/health/rule-model.ts';
+
+const rulesOf = (template: string): Rule[] =>
+  (RULE_TEMPLATES.find(({ id }) => id === template)?.rules ?? []).map((rule) =>
+    ruleSchema.parse({ ...rule, version: 1 }),
+  );
+
+const square = (lon: number) => ({
+  name: '',
+  area: {
+    type: 'MultiPolygon',
+    coordinates: [
+      [
+        [
+          [lon, -1],
+          [lon + 1, -1],
+          [lon + 1, 1],
+          [lon, 1],
+          [lon, -1],
+        ],
+      ],
+    ],
+  },
+});
+
+/** Ten sensors 2 km apart, a zone without sensors 100 km away, and one on another continent. */
+function townWith(rules: readonly Rule[]): RuleModel {
+  const metrics = new Map(['acc_x', 'acc_y', 'acc_z', 'temperature', 'level', 'smoke'].map((name) => [name, null]));
+  const devices = Array.from({ length: 10 }, (_, index): FleetDevice => ({
+    ...{ id: String(index), site: null, owner: null, zones: [], tags: [], status: 'Actual', metrics },
+    position: { lat: 0, lon: 0.018 * index },
+  }));
+  return new RuleModel({
+    rules,
+    unreadableRules: [],
+    devices,
+    zones: new Map([
+      ['near', square(1)],
+      ['far', square(60)],
+    ]),
+  });
+}
+
+function codesOf(changes: Partial<DeviceStates>): string[] {
+  const model = townWith(rulesOf('earthquake-dense'));
+  const states: DeviceStates = {
+    ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 100 },
+    ...{ isFaulty: () => false, isQuarantined: () => false, skipped: new Map(), ...changes },
+  };
+  return model.alerting.flatMap((rule) => model.check(rule, states, 0)).map(({ code, level }) => `${code} ${level}`);
+}
+
+function undelivered(rules: readonly Rule[], route: object): string[] {
+  const definition: unknown = JSON.parse(formatDefinition(routeSchema.parse({ channels: ['hook'], ...route })));
+  const hook = { id: 'hook', kind: 'webhook', name: '', version: 1, disabled: false, zones: null, settings: {} };
+  const routing = toRouting({
+    routes: [
+      { id: 'route', definition, all_clear: true, min_intensity: null, reach: null, disabled: false, version: 1 },
+    ],
+    ...{ channels: [{ ...hook, failing_since: null, failure: null }], accounts: [], stoppedMails: [] },
+  });
+  const [model, check] = [townWith(rules), new DeliveryCheck(routing, [])];
+  assert.ok(model.alerting.every((rule) => model.placesOf(rule).length > 0));
+  return model.alerting.flatMap((rule) => check.checkRule(rule, model.placesOf(rule))?.code ?? []);
+}
+
+test('clocks are judged by their differences, and unmeasured ones are unknown', () => {
+  assert.deepEqual(codesOf({}), []);
+  assert.deepEqual(codesOf({ clockOffsetMs: () => 5000 }), []);
+  assert.deepEqual(codesOf({ clockOffsetMs: (device) => (device === '0' ? 5000 : 0) }), ['voter-clocks warning']);
+  const aheadS = [0, 1.5, 2, 3, 4.5, 5, 6, 7.5, 8, 9];
+  assert.deepEqual(codesOf({ clockOffsetMs: (device) => -1000 * (aheadS[Number(device)] ?? 0) }), [
+    'voter-clocks problem',
+  ]);
+  assert.deepEqual(codesOf({ clockOffsetMs: () => undefined }), ['clocks-unknown unknown']);
+});
+
+test('quarantined and late sensors have no vote', () => {
+  assert.deepEqual(codesOf({ isQuarantined: (_, device) => Number(device) > 1 }), ['voters-quarantined problem']);
+  assert.deepEqual(codesOf({ connection: (device) => (Number(device) > 1 ? 'late' : 'online') }), [
+    'voters-offline problem',
+  ]);
+});
+
+test('a route for a zone without sensors counts if an earthquake in the network would shake it', () => {
+  assert.deepEqual(undelivered(rulesOf('earthquake-dense'), { zones: ['near'] }), []);
+  assert.deepEqual(undelivered(rulesOf('earthquake-dense'), { zones: ['far'] }), ['no-route']);
+});
+
+test("the console's default route, from Moderate up, matches every template", () => {
+  for (const { id } of RULE_TEMPLATES) assert.deepEqual(undelivered(rulesOf(id), { min_severity: 'Moderate' }), [], id);
+});
