@@ -92,20 +92,20 @@ export async function adoptDemo(
 
 /**
  * Records the stored rules that equal these as the demo's, and returns how many. Recorded rules are matched again after a
- * rollback, which rewrites them without their scope. Such a rewrite keeps the recorded extensions.
+ * rollback, which rewrites them without their scope. Such a rewrite may keep the recorded extensions.
  */
 async function recordUnscopedRules(client: PoolClient, rules: readonly Rule[], isFirst: boolean): Promise<number> {
   const { rows } = await client.query(
     `INSERT INTO demo_rules
-       SELECT id, shipped.definition FROM json_to_recordset($1) AS given (id text, definition jsonb)
+       SELECT DISTINCT ON (given.id) given.id, shipped.definition
+       FROM json_to_recordset($1) AS given (id text, definition jsonb)
        LEFT JOIN demo_rules recorded ON recorded.rule_id = given.id
        CROSS JOIN LATERAL (
-         SELECT ${withExtensions('given.definition', 'recorded.definition')} || given.definition AS definition) shipped
-       WHERE EXISTS (
-         SELECT FROM (SELECT * FROM ${WHOLE_RULES}) r
-         WHERE r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
-           AND ($2 OR r.version = (SELECT max(version) FROM rules WHERE id = r.id)))
-         AND ($2 OR id IN (SELECT rule_id FROM demo_rules))
+         VALUES (given.definition), (${withExtensions('given.definition', 'recorded.definition')} || given.definition)
+       ) shipped (definition)
+       JOIN (SELECT * FROM ${WHOLE_RULES}) r ON r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
+       WHERE $2 OR (recorded.rule_id IS NOT NULL AND r.version = (SELECT max(version) FROM rules WHERE id = r.id))
+       ORDER BY given.id, r.version DESC
        ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition WHERE demo_rules.definition <> excluded.definition
        RETURNING rule_id`,
     [formatDefinitions(rules), isFirst],
