@@ -332,3 +332,16 @@ test('devices are retired and enabled in bulk, by ids, tag or prefix', async () 
   assert.deepEqual(await json('devices', 'enable', '--tag', 'bulk', '--retired'), { devices: ids, disabled: false });
   assert.deepEqual(await json('devices', 'retire', 'bulk-1'), { device: 'bulk-1', retired: true });
 });
+
+test('a place is named, moved, listed and deleted, and the services know each change', async () => {
+  const norcia = { place: 'norcia', name: 'Norcia', lat: 42.792, lon: 13.093 };
+  assert.deepEqual(await json('places', 'add', 'Norcia', '--lat', '42.792', '--lon', '13.093'), norcia);
+  await assertRefused(1, /already exists/, 'places', 'add', 'norcia', '--lat', '1', '--lon', '1');
+  await assertRefused(2, /--lat 98 is not on the globe/, 'places', 'add', 'Preci', '--lat', '98', '--lon', '1');
+  await json('places', 'change', 'norcia', '--lat', '42.8', '--lon', '13.1');
+  assert.deepEqual(await json('places', 'list'), { places: [{ ...norcia, lat: 42.8, lon: 13.1 }] });
+  assert.match((await stores.redis.hget(redisKeys.places, 'norcia')) ?? '', /"lat":42.8,/);
+  await json('places', 'delete', 'norcia');
+  assert.equal(await stores.redis.exists(redisKeys.places), 0);
+  await assertRefused(1, /no named place has the id norcia/, 'places', 'change', 'norcia', '--name', 'Nursia');
+});
