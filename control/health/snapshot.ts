@@ -21,6 +21,8 @@ import {
 
 /** A store that takes longer counts as down. */
 const STORE_TIMEOUT_MS = 5000;
+/** Stored offsets change slowly, so those of a large fleet are loaded only every few reads. */
+const CLOCKS_PER_READ = 2500;
 const EMPTY = new RuleModel({ rules: [], unreadableRules: [], devices: [], zones: new Map() });
 
 export interface HealthStores {
@@ -47,6 +49,7 @@ export class SnapshotReader {
   readonly #readBacklog: BacklogReader;
   /** At most one, so that a database that hangs does not collect queries. */
   #query: Promise<DatabaseState | undefined> | undefined;
+  #reads = 0;
   #model = EMPTY;
   #clockOffsetsMs: ReadonlyMap<string, number> = new Map();
   #routing: { readonly json: string; readonly routing: HealthRouting } | undefined;
@@ -88,7 +91,9 @@ export class SnapshotReader {
   async #readDatabase(): Promise<DatabaseState | undefined> {
     const { database } = this.#stores;
     if (database === undefined) return undefined;
-    this.#query ??= loadDatabaseState(database)
+    this.#reads += 1;
+    const withClocks = this.#reads % Math.max(1, Math.ceil(this.#clockOffsetsMs.size / CLOCKS_PER_READ)) === 0;
+    this.#query ??= loadDatabaseState(database, withClocks)
       .catch(() => undefined)
       .finally(() => (this.#query = undefined));
     return await this.#query;

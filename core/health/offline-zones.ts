@@ -7,8 +7,9 @@ import { centreOf, type Station } from './quorum-rule.ts';
 
 const MAX_ZONES = 20;
 const MAX_NAMED = 5;
-/** The nearest stations decide how soon an event is detected. */
-const NEAREST_STATIONS = 300;
+/** Per vote: the nearest stations usually decide how soon an event is detected. */
+const NEAREST_PER_VOTE = 4;
+const MAX_CACHED_PLACES = 100;
 
 export interface OfflineInput {
   readonly devices: readonly FleetDevice[];
@@ -77,19 +78,30 @@ function detectionTimes(
   for (const { rule, stations } of quorums) {
     const all = nearestFirst(stations, place, rule.within_m);
     const timeOf = (some: readonly Station[]): number =>
-      noticeTimeS(rule, place, some.slice(0, NEAREST_STATIONS)) ?? noticeTimeS(rule, place, some) ?? Infinity;
+      noticeTimeS(rule, place, some.slice(0, NEAREST_PER_VOTE * rule.k)) ?? noticeTimeS(rule, place, some) ?? Infinity;
     withAllS = Math.min(withAllS, timeOf(all));
     nowS = Math.min(nowS, timeOf(all.filter(({ device }) => states.connection(device) !== 'offline')));
   }
   return { withAllS, nowS };
 }
 
+/** By network and place. The same devices are usually offline from one check to the next. */
+const neighbourhoods = new WeakMap<readonly Station[], Map<string, readonly Station[]>>();
+
 function nearestFirst(stations: readonly Station[], place: Position, radiusM: number): readonly Station[] {
+  const known = neighbourhoods.get(stations) ?? new Map<string, readonly Station[]>();
+  neighbourhoods.set(stations, known);
+  const key = `${place.lat}|${place.lon}`;
   const degrees = radiusM / 110_000;
-  return stations
-    .filter(({ position }) => Math.abs(position.lat - place.lat) <= degrees)
-    .map((station) => ({ station, awayM: distanceM(place, station.position) }))
-    .filter(({ awayM }) => awayM <= radiusM)
-    .sort((a, b) => a.awayM - b.awayM)
-    .map(({ station }) => station);
+  const nearest =
+    known.get(key) ??
+    stations
+      .filter(({ position }) => Math.abs(position.lat - place.lat) <= degrees)
+      .map((station) => ({ station, awayM: distanceM(place, station.position) }))
+      .filter(({ awayM }) => awayM <= radiusM)
+      .sort((a, b) => a.awayM - b.awayM)
+      .map(({ station }) => station);
+  if (known.size >= MAX_CACHED_PLACES) known.clear();
+  known.set(key, nearest);
+  return nearest;
 }

@@ -119,7 +119,19 @@ export function checkStations(
     if (votes < rule.k)
       return [{ code, level: 'problem', facts: { ...sampleOfStations(lost), votes, needed: rule.k } }];
   }
-  return checkClocks(adaptTo(rule, left), left, states);
+  return areClocksAlike(left, states) ? [] : checkClocks(adaptTo(rule, left), left, states);
+}
+
+/** Fast path: every clock is measured, and none differs measurably. */
+function areClocksAlike(stations: readonly Station[], states: DeviceStates): boolean {
+  let [lowestMs, highestMs] = [Infinity, -Infinity];
+  for (const { device } of stations) {
+    const offsetMs = states.clockOffsetMs(device);
+    if (offsetMs === undefined) return false;
+    lowestMs = Math.min(lowestMs, offsetMs);
+    highestMs = Math.max(highestMs, offsetMs);
+  }
+  return highestMs - lowestMs <= 2 * CLOCK_RESOLUTION_MS;
 }
 
 /** An adaptive quorum asks for another vote only where it has stations to spare, so only its timing can become a fault. */

@@ -180,8 +180,8 @@ test("a denied relay and a 410 are reported as problems, in the server's words",
     const problems = JSON.stringify(toTroubles(await new HealthMonitor(platform.stores).report()));
     assert.match(problems, /554 5\.7\.1 Relay access denied/);
     assert.match(problems, /410: decommissioned/);
+    assert.equal((await find('siren')).state, 'disabled');
   });
-  assert.equal((await find('siren')).state, 'disabled');
   assert.match(
     JSON.stringify(await checkHealth(database, platform.stores.server.url, 0)),
     /siren delivers nothing.+channels enable siren/,
