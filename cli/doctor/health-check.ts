@@ -26,9 +26,6 @@ const CHECK_OF: Partial<Record<FindingCode, CheckName>> = {
   'deliveries-stuck': 'channels',
 };
 
-/** Doctor's own checks of the stores say more. */
-const OMITTED: ReadonlySet<FindingCode> = new Set(['database-down', 'redis-down']);
-
 /** The health model's findings, and a line for each part that has none. @param database undefined if it cannot be used */
 export async function checkHealth(
   database: Pool | undefined,
@@ -48,7 +45,8 @@ export async function checkHealth(
 }
 
 function toFindings(report: HealthReport, hasDatabase: boolean): readonly Finding[] {
-  const all = report.findings.filter(({ code }) => !OMITTED.has(code) || (code === 'database-down' && hasDatabase));
+  // The check of the database has already said why it cannot be used.
+  const all = report.findings.filter(({ code }) => hasDatabase || code !== 'database-down');
   const found = all.slice(0, MAX_FINDINGS).map(toFinding);
   const more = all.length - found.length;
   return [

@@ -111,7 +111,11 @@ for (let turn = 0; turn < turns; turn += 1) {
     const { databaseUrl: DATABASE_URL, redisUrl: REDIS_URL } = platform.stores;
     const { checks } = await diagnose({ DATABASE_URL, REDIS_URL, TELLTALE_BROADCASTER_PUBLIC: 'true' });
     assert.deepEqual(
-      checks.filter(({ level }) => level === 'problem'),
+      // The fleet has stopped, and there is no channel.
+      checks.filter(
+        ({ level, found }) =>
+          level === 'problem' && !/^(no notification channel|rule \S+ cannot fire: all its)/.test(found),
+      ),
       [],
     );
   });

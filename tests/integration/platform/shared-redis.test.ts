@@ -69,7 +69,8 @@ test('a user with the rights that the documentation names runs workers and jobs'
   const settings = { REDIS_URL: url, DATABASE_URL: stores.databaseUrl, TELLTALE_SHARDS: String(SHARD_COUNT) };
   const { checks } = await diagnose({ ...settings, TELLTALE_BROADCASTER_PUBLIC: 'true' });
   assert.deepEqual(
-    checks.filter(({ level }) => level !== 'ok'),
+    // It has no notifier, channel or rule, which health warns of.
+    checks.filter(({ check, level }) => level === 'problem' || (level === 'warning' && check !== 'health')),
     [],
   );
   const server = { url, name: 'test' };
