@@ -13,7 +13,10 @@ const arrivalFields = {
   whole: arrivalSchema,
   isPick: z.boolean(),
   recent: peaksSchema,
-  strong: z.object({ sinceUs: z.int(), intensity: z.number(), hasGrown: z.boolean() }).optional(),
+  intensity: z.number(),
+  strong: z
+    .object({ sinceUs: z.int(), intensity: z.number(), peakIntensity: z.number(), hasGrown: z.boolean() })
+    .optional(),
   fault: z.enum(['knock', 'tilt']).optional(),
 };
 
@@ -37,7 +40,14 @@ export const monitorSchema = z.object({
   frames: z.array(z.object({ index: n, ...peakFields, energy: n, shift: n })),
   tracker: z
     .object({
-      ...{ startedUs: n, untilUs: n, shortEnergy: n, riseUs: n.optional(), tiltedUs: n.optional() },
+      ...{
+        disturbedUs: n,
+        untilUs: n,
+        shortEnergy: n,
+        isArmed: z.boolean(),
+        riseUs: n.optional(),
+        tiltedUs: n.optional(),
+      },
       current: z.object({ ...peakFields, energy: n, logEnergy: n, shift: n, frames: n }),
       seconds: z.array(z.object({ ...peakFields, energy: n, continuity: n })),
       noise: z.object({ ...peakFields, energy: n }).optional(),

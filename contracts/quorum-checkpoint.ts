@@ -38,6 +38,7 @@ const measurementSchema = triggerSchema
     untilUs: z.int(),
     peak: peaksSchema,
     background: peaksSchema,
+    intensity: z.number(),
     isStrong: z.boolean(),
   });
 

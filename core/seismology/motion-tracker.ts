@@ -16,13 +16,13 @@ import {
   type Peaks,
   type StrongMotion,
 } from './motion.ts';
-import { sustainedIntensity } from './strong-motion.ts';
+import { continuousIntensity, sustainedIntensity } from './strong-motion.ts';
 
 /** Taken from the trigger rule. */
 export interface PickerSettings {
   /** m/s². */
   readonly noiseFloor: number;
-  /** After a start the rule cannot fire for this long. */
+  /** After a start or a burst the rule is insensitive for this long. */
   readonly warmUpS: number;
   /** A rule with a fixed threshold decides alone what a trigger is. */
   readonly canPick: boolean;
@@ -30,9 +30,11 @@ export interface PickerSettings {
 
 /** Mutated in place. Times are Unix microseconds. */
 export interface TrackerState {
-  startedUs: number;
+  /** Of the start, or of the end of the last burst with a sharp onset. The rule's long window needs time after either. */
+  disturbedUs: number;
   untilUs: number;
   shortEnergy: number;
+  isArmed: boolean;
   /** Since when the energy has been rising above the background. */
   riseUs?: number | undefined;
   /** The unfinished second, with sums in place of the means. */
@@ -50,6 +52,7 @@ interface Burst extends Arrival {
   firstVelocity: number;
   isPick: boolean;
   recent: Peaks;
+  intensity: number;
   reportedUs: number;
   strong?: StrongMotion | undefined;
   fault?: MotionReport['fault'];
@@ -89,7 +92,7 @@ const REPORT_US = 900_000;
 const EARLY_REPORT_US = 200_000;
 
 export function startTracker(timeUs: number): TrackerState {
-  return { startedUs: timeUs, untilUs: timeUs, shortEnergy: 0, current: emptySecond(), seconds: [] };
+  return { disturbedUs: timeUs, untilUs: timeUs, shortEnergy: 0, isArmed: false, current: emptySecond(), seconds: [] };
 }
 
 const emptySecond = (): TrackerState['current'] => ({
@@ -139,10 +142,11 @@ export function noteTrigger(state: TrackerState, onsetUs: number): void {
 export function takeReport(state: TrackerState, isForced: boolean): MotionReport | undefined {
   const { burst, untilUs } = state;
   if (burst === undefined) return undefined;
-  const { onsetUs, isSharp, isPick, recent, peak, background, whole, strong, fault, isOver } = burst;
+  const { onsetUs, isSharp, isPick, recent, peak, background, whole, intensity, strong, fault, isOver } = burst;
   const intervalUs = untilUs - onsetUs < FIRST_MOTION_US ? EARLY_REPORT_US : REPORT_US;
   if (!isForced && !isPick && !isOver && untilUs - burst.reportedUs < intervalUs) return undefined;
-  state.burst = isOver ? undefined : { ...burst, isPick: false, recent: noPeaks(), reportedUs: untilUs };
+  if (isOver && isSharp) state.disturbedUs = untilUs;
+  state.burst = isOver ? undefined : { ...burst, isPick: false, recent: noPeaks(), intensity: 0, reportedUs: untilUs };
   return {
     untilUs,
     onsetUs,
@@ -152,6 +156,7 @@ export function takeReport(state: TrackerState, isForced: boolean): MotionReport
     peak: { ...peak },
     background,
     whole: { ...whole, peak: { ...whole.peak } },
+    intensity,
     strong,
     fault,
   };
@@ -164,9 +169,11 @@ function pick(state: TrackerState, timeUs: number, { noiseFloor, warmUpS, canPic
   for (let i = 0; i < KEPT_SECONDS - 1; i += 1) background += (seconds[i]?.energy ?? 0) / (KEPT_SECONDS - 1);
   const ratio = shortEnergy / Math.max(background, noiseFloor ** 2);
   state.riseUs = ratio < RISE_RATIO ? undefined : (state.riseUs ?? timeUs);
-  if (ratio < PICK_RATIO || state.riseUs === undefined) return;
+  // Motion that was already rising when the picker started has no onset.
+  state.isArmed ||= state.riseUs === undefined;
+  if (ratio < PICK_RATIO || state.riseUs === undefined || !state.isArmed) return;
   if (burst?.isSharp === true && state.riseUs - burst.onsetUs < PICK_HOLD_OFF_US) return;
-  const isRuleBlind = burst?.isSharp === true || timeUs - state.startedUs < warmUpS * SECOND_US;
+  const isRuleBlind = burst?.isSharp === true || timeUs - state.disturbedUs < warmUpS * SECOND_US;
   beginArrival(state, state.riseUs, true).isPick = canPick && isRuleBlind && !isTilted(state);
 }
 
@@ -181,6 +188,7 @@ function beginArrival(state: TrackerState, onsetUs: number, isSharp: boolean): B
     firstVelocity: before?.firstVelocity ?? 0,
     isPick: false,
     recent: before?.recent ?? noPeaks(),
+    intensity: before?.intensity ?? 0,
     reportedUs: 0,
     strong: before?.strong,
     fault: isTilted(state) ? 'tilt' : undefined,
@@ -213,12 +221,14 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
   if (state.burst === undefined && intensity === undefined && overNoise(Math.min) < BURST_RATIO) return;
   const burst = state.burst ?? beginArrival(state, state.untilUs - FIRST_MOTION_US, false);
   const sinceOnsetUs = state.untilUs - burst.onsetUs;
+  burst.intensity = Math.max(burst.intensity, continuousIntensity(second));
   burst.strong =
     intensity === undefined
       ? undefined
       : {
           sinceUs: burst.strong?.sinceUs ?? state.untilUs,
           intensity,
+          peakIntensity: Math.max(intensity, burst.strong?.peakIntensity ?? 0),
           hasGrown: velocity > GROWTH * burst.firstVelocity && burst.firstVelocity > 0,
         };
   const isQuiet = energy < QUIET_RATIO * Math.max(noise.energy, noiseFloor ** 2);

@@ -18,6 +18,8 @@ export interface StrongMotion {
   sinceUs: number;
   /** Reached in each of the last seconds (MMI). */
   intensity: number;
+  /** The highest since then. */
+  peakIntensity: number;
   /** It is much stronger than when the motion began, as an S wave is after its P wave. */
   hasGrown: boolean;
 }
@@ -42,10 +44,15 @@ export interface MotionReport extends Readonly<Arrival> {
   readonly recent: Peaks;
   /** The whole stretch of motion, of which the latest arrival is the last part. */
   readonly whole: Arrival;
+  /** The highest in any second of continuous motion since the previous report (MMI). A blow does not raise it. */
+  readonly intensity: number;
   readonly strong?: StrongMotion | undefined;
   /** The motion since the onset was not the ground's: the sensor was knocked or has tilted. */
   readonly fault?: 'knock' | 'tilt' | undefined;
 }
+
+export const predominantFrequencyHz = ({ acceleration, velocity }: Peaks): number =>
+  acceleration / (2 * Math.PI * velocity);
 
 export const noPeaks = (): Peaks => ({ acceleration: 0, velocity: 0, displacement: 0 });
 

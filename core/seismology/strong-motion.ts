@@ -1,6 +1,6 @@
 /** Whether one station measures strong motion of the kind that earthquakes cause. It needs no onset and no baseline. */
 import { intensityOfMotion, WARNING_INTENSITY } from './intensity.ts';
-import type { MotionSecond, Peaks } from './motion.ts';
+import { predominantFrequencyHz, type MotionSecond, type Peaks } from './motion.ts';
 
 /** Longer than a knock or a slammed door rings. */
 export const SUSTAINED_S = 3;
@@ -8,10 +8,10 @@ export const SUSTAINED_S = 3;
 export const STRONG_SITES = 2;
 
 /** Peak acceleration over peak velocity, as a frequency. Traffic, machines and thunder lie above this band. */
-const MAX_FREQUENCY_HZ = 10;
+const MAX_FREQUENCY_HZ = 6;
 const MIN_FREQUENCY_HZ = 0.2;
-/** Displacement over velocity. Earthquakes that are felt at separate sites radiate well below 5 Hz. */
-const MIN_DISPLACEMENT_RATIO_S = 1 / (2 * Math.PI * 5);
+/** Displacement over velocity. Earthquakes that are felt at separate sites radiate well below 3.5 Hz. */
+const MIN_DISPLACEMENT_RATIO_S = 1 / (2 * Math.PI * 3.5);
 /** Continuous random motion has about 0.8; a pile driver or footsteps have pauses between blows. */
 const MIN_CONTINUITY = 0.45;
 const MIN_SIGNAL_TO_NOISE = 2;
@@ -34,8 +34,14 @@ export function sustainedIntensity(seconds: readonly MotionSecond[], noise: Peak
   return lowest >= WARNING_INTENSITY ? lowest : undefined;
 }
 
-function isEarthquakeLike({ acceleration, velocity, displacement, continuity }: MotionSecond): boolean {
-  const frequencyHz = acceleration / (2 * Math.PI * velocity);
+/** 0 for a second that holds a blow or an abrupt onset. */
+export function continuousIntensity({ acceleration, velocity, continuity }: MotionSecond): number {
+  return continuity >= MIN_CONTINUITY ? intensityOfMotion(acceleration, velocity) : 0;
+}
+
+function isEarthquakeLike(second: MotionSecond): boolean {
+  const { velocity, displacement, continuity } = second;
+  const frequencyHz = predominantFrequencyHz(second);
   return (
     frequencyHz >= MIN_FREQUENCY_HZ &&
     frequencyHz <= MAX_FREQUENCY_HZ &&

@@ -12,6 +12,7 @@
  */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rule.ts';
+import { quorumAround } from './adapt.ts';
 import { expectsAftershocks, withAftershocksOf } from './earthquake/aftershock-areas.ts';
 import { passedUs } from './earthquake/estimate.ts';
 import { followMotion } from './earthquake/follow-motion.ts';
@@ -81,7 +82,11 @@ function takeVote(
   }
   const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
   const state = { ...before, open: withOpen(rule, before.open, trigger), falseTriggers };
-  const joined = join(rule, state, healthy) ?? { state, transitions: [] };
+  const joined = join(
+    { ...rule, window_s: quorumAround(rule, trigger.position, healthy).window_s },
+    state,
+    healthy,
+  ) ?? { state, transitions: [] };
   // Those that have joined may all be older ones.
   const newest = joined.state.open.findLast(
     ({ device, onsetUs }) => device === trigger.device && onsetUs === trigger.onsetUs,

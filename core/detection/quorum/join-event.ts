@@ -1,7 +1,7 @@
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rule.ts';
-import { isPassing, isPhaseOf, isSinceFirstWave } from './earthquake/wavefield.ts';
+import { isPassing, isPhaseOf, isSinceFirstWave, isTooStrongFor } from './earthquake/wavefield.ts';
 import { publishChange } from './publish-event.ts';
 import { withoutNewest } from './quarantine.ts';
 import { centreOf, delaysS, toleranceS, type QuorumEvent, type QuorumTransition } from './quorum-event.ts';
@@ -76,6 +76,7 @@ function offFrom(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): number
   const isEarthquake = isEarthquakeRule(rule);
   const awayM = distanceM(centreOf(event), trigger.position);
   if (awayM > Math.max(rule.within_m, isEarthquake ? EARTHQUAKE_REACH_M : 0)) return undefined;
+  if (isEarthquake && isTooStrongFor(rule, event, trigger)) return undefined;
   const isMember = members.some(({ device }) => device === trigger.device);
   if (origin === undefined) {
     const lastUs = Math.max(...members.map(({ onsetUs }) => onsetUs));

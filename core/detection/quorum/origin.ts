@@ -95,11 +95,11 @@ export function estimateOrigin(
   };
 }
 
-/** A robust standard deviation, enlarged for the four parameters that were fitted. */
+/** The standard deviation by the upper quartile, enlarged for the four parameters that were fitted. */
 function errorOf(residualsS: readonly number[]): number {
   const count = residualsS.length;
-  const medianS = residualsS.toSorted((a, b) => a - b)[count >> 1] ?? Infinity;
-  return Math.max(MIN_ARRIVAL_ERROR_S, 1.5 * medianS * Math.sqrt(count / (count - 4)));
+  const quartileS = residualsS.toSorted((a, b) => a - b)[Math.floor(0.75 * count)] ?? Infinity;
+  return Math.max(MIN_ARRIVAL_ERROR_S, 0.87 * quartileS * Math.sqrt(count / (count - 4)));
 }
 
 /** With stations on one side only, an error in the wave speeds moves the origin without spoiling the fit. */

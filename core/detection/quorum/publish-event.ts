@@ -44,7 +44,7 @@ export function publishRaised(
         isMember(event, device) ||
         (isSinceFirstWave(rule, event, position, station.onsetUs) && isPassing(rule, event, position, station.untilUs))
       ) {
-        event = withMotion(rule, event, station);
+        event = withMotion(rule, event, before.events, station);
       }
     }
     if (event.origin === undefined) event = relocate(rule, event, network);

@@ -54,6 +54,8 @@ export interface Measurement extends Pick<Trigger, 'device' | 'site' | 'owner' |
   readonly untilUs: number;
   readonly peak: Peaks;
   readonly background: Peaks;
+  /** The highest of a second of continuous motion (MMI). */
+  readonly intensity: number;
   /** It has measured sustained strong motion. */
   readonly isStrong: boolean;
 }
@@ -85,6 +87,7 @@ const TO_TRIGGER_S = 1;
 const ONSET_ERROR_S = 0.4;
 /** How far beyond the outermost votes an origin is looked for. */
 const REACH_FACTOR = 1.5;
+const MAX_FIT_ERROR_M = 10_000;
 const MOST_EVIDENCE = 64;
 /** Of the voters, by distance. */
 const MOST_VOTERS = 0.8;
@@ -138,6 +141,11 @@ function silentAround(
 export function toleranceS(rule: QuorumRule, origin?: Origin): number {
   const errorS = origin === undefined || rule.wave === undefined ? 0 : origin.errorM / rule.wave.fast_m_s;
   return rule.window_s + rule.clock_uncertainty_s + errorS;
+}
+
+/** For tests of fit: an origin that is known badly would otherwise explain anything. */
+export function withBoundedError(origin: Origin): Origin {
+  return { ...origin, errorM: Math.min(origin.errorM, MAX_FIT_ERROR_M) };
 }
 
 /** Seconds after the fast and the slow wave. */

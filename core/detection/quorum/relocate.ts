@@ -3,7 +3,7 @@ import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rule.ts';
 import { isPhaseOf } from './earthquake/wavefield.ts';
 import type { Arrival, Origin } from './origin.ts';
-import { delaysS, isOnTime, locate, toleranceS, type QuorumEvent } from './quorum-event.ts';
+import { delaysS, isOnTime, locate, toleranceS, withBoundedError, type QuorumEvent } from './quorum-event.ts';
 import { inOrder, votersAmong, type Network, type Trigger } from './trigger.ts';
 
 /** An origin is estimated anew for each arrival up to so many, and then when there are so many times as many. */
@@ -14,6 +14,8 @@ const SITES_TO_LOCATE = 3;
 const SHARP_TO_LOCATE = 2;
 /** So many of the earliest and of the strongest stations anchor an origin. */
 const ANCHORS = 2;
+/** More onsets can show that an origin is less certain than it seemed, but not by more than this: those are another event's. */
+const MAX_ERROR_GROWTH = { factor: 2, plusM: 20_000 };
 
 /** The same object while there is too little news for it. */
 export function relocate(rule: QuorumRule, event: QuorumEvent, network: Network): QuorumEvent {
@@ -72,7 +74,13 @@ function explainsAnchors(rule: QuorumRule, { members, origin: before }: QuorumEv
   const voters = votersAmong(members);
   const strongest = voters.toSorted((a, b) => b.peak - a.peak);
   const anchors = [...new Set([...voters.slice(0, ANCHORS), ...strongest.slice(0, ANCHORS)])];
-  const explained = (by: Origin): number =>
-    anchors.filter((anchor) => (anchor.isEmergent ? isWithinWave : isOnTime)(rule, by, anchor)).length;
-  return explained(origin) >= (before === undefined ? Math.min(ANCHORS, anchors.length) : explained(before));
+  const explained = (by: Origin, isOfWave: typeof isOnTime): number =>
+    anchors.filter((anchor) => (anchor.isEmergent ? isWithinWave : isOfWave)(rule, withBoundedError(by), anchor))
+      .length;
+  if (before === undefined) return explained(origin, isWithinWave) >= anchors.length / 2;
+  const decisive = voters.slice(0, ANCHORS).filter((voter) => strongest.indexOf(voter) < ANCHORS);
+  const fits = (by: Origin) => (voter: Trigger) => isWithinWave(rule, withBoundedError(by), voter);
+  if (!decisive.filter(fits(before)).every(fits(origin))) return false;
+  if (origin.errorM > MAX_ERROR_GROWTH.factor * before.errorM + MAX_ERROR_GROWTH.plusM) return false;
+  return explained(origin, isOnTime) >= explained(before, isOnTime);
 }

@@ -1,7 +1,7 @@
 /** The magnitude and expected shaking of an earthquake, from what its stations have measured so far. */
 import { leastSerious } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
-import { intensityClass, intensityOfMotion } from '../../../seismology/intensity.ts';
+import { intensityClass } from '../../../seismology/intensity.ts';
 import { estimateMagnitude, MIN_SIGNAL_TO_NOISE } from '../../../seismology/magnitude.ts';
 import type { Shaking } from '../../../seismology/shaking.ts';
 import { estimateShaking, farthestWarnedM, peakIntensity } from '../../../seismology/warned-area.ts';
@@ -11,6 +11,7 @@ import { votersAmong } from '../trigger.ts';
 
 /** Shaking goes on for a while after the S wave has arrived. */
 const AFTER_S_WAVE_S = 10;
+const TRUSTED_ERROR_M = 30_000;
 /** Growth that is published at once, without waiting for the next second. */
 const URGENT_GROWTH = 0.5;
 
@@ -18,18 +19,18 @@ const URGENT_GROWTH = 0.5;
 export function estimate(rule: QuorumRule, event: QuorumEvent): Shaking | undefined {
   const { origin, shaking: before } = event;
   const stations = trustedStations(rule, event).filter(hasSignal);
+  // An S wave taken for a P wave adds a whole magnitude, so with a poor origin the S wave is assumed early.
+  const doubtS = Math.max(0, (origin?.errorM ?? 0) - TRUSTED_ERROR_M) / (rule.wave?.slow_m_s ?? Infinity);
   const magnitude =
     origin &&
     estimateMagnitude(
       stations.map(({ position, untilUs, onset, peak, background }) => {
         const { fastS, slowS } = delaysS(rule, origin, { position, onsetUs: untilUs });
         const afterPS = Math.min(Math.max(fastS, 0), (untilUs - (onset?.timeUs ?? -Infinity)) / 1e6);
-        return { distanceM: distanceM(origin.position, position), peak, background, afterPS, afterSS: slowS };
+        return { distanceM: distanceM(origin.position, position), peak, background, afterPS, afterSS: slowS + doubtS };
       }),
     );
-  const measured = stations
-    .filter(({ isFixed }) => isFixed)
-    .map(({ position, peak }) => ({ position, intensity: intensityOfMotion(peak.acceleration, peak.velocity) }));
+  const measured = stations.filter(({ isFixed }) => isFixed);
   const source = origin && magnitude !== undefined ? { position: origin.position, magnitude } : undefined;
   const shaking = estimateShaking({ source, measured, sWaveMS: rule.wave?.slow_m_s ?? Infinity }, before);
   return source === undefined && shaking.warned.length === 0 ? before : shaking;

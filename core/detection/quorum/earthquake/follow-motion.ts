@@ -31,7 +31,7 @@ export function followMotion(
   const transitions: QuorumTransition[] = [];
   // By the station's clock, so that a replay publishes the same versions.
   const atUs = Math.min(station.untilUs, nowUs);
-  const measured = withMotion(rule, known, station);
+  const measured = withMotion(rule, known, state.events.slice(0, state.events.indexOf(known)), station);
   const shaken: QuorumEvent = station.strong ? { ...measured, shookUs: Math.max(known.shookUs, atUs) } : measured;
   const after = publishChange(rule, relocate(rule, shaken, network), network, transitions, atUs);
   return { state: { ...state, events: state.events.map((event) => (event === known ? after : event)) }, transitions };

@@ -4,7 +4,7 @@ import { largestPeaks } from '../../../seismology/motion.ts';
 import type { QuorumRule } from '../../rule.ts';
 import { centreOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
 import type { MovingStation } from '../trigger.ts';
-import { expectedAt, isPassing, isPhaseOf, isSinceFirstWave } from './wavefield.ts';
+import { expectedAt, isPassing, isPhaseOf, isSinceFirstWave, isTooStrongFor, couldCauseOnset } from './wavefield.ts';
 
 /** The nearest decide the magnitude; the limit bounds the state in a network of thousands. */
 const MAX_MEASUREMENTS = 100;
@@ -15,18 +15,28 @@ const MIN_ONSET_GAIN = 2;
 export function eventOfMotion(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
-  { trigger: { position }, untilUs }: MovingStation,
+  { trigger: { position }, untilUs, recent }: MovingStation,
 ): QuorumEvent | undefined {
-  const passing = events.filter((event) => isPassing(rule, event, position, untilUs));
+  const passing = events.filter(
+    (event) =>
+      isPassing(rule, event, position, untilUs) &&
+      !isTooStrongFor(rule, event, { position, onsetUs: untilUs, peak: recent.acceleration }),
+  );
   return passing.length < 2 ? passing[0] : passing.sort((a, b) => expectedAt(b, position) - expectedAt(a, position))[0];
 }
 
-export function withMotion(rule: QuorumRule, event: QuorumEvent, station: MovingStation): QuorumEvent {
+/** @param earlier the active events that were raised before this one */
+export function withMotion(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  earlier: readonly QuorumEvent[],
+  station: MovingStation,
+): QuorumEvent {
   const { measurements = [] } = event;
   const known = measurements.find(({ device }) => device === station.trigger.device);
   const others = measurements.filter((measurement) => measurement !== known);
   if (station.fault !== undefined) return known === undefined ? event : { ...event, measurements: others };
-  const all = [...others, measure(rule, event, known, station)];
+  const all = [...others, measure(rule, event, earlier, known, station)];
   if (all.length <= MAX_MEASUREMENTS) return { ...event, measurements: all };
   const awayM = ({ position }: Measurement): number => distanceM(centreOf(event), position);
   const farthest = all.reduce((most, measurement) => (awayM(measurement) > awayM(most) ? measurement : most));
@@ -36,15 +46,20 @@ export function withMotion(rule: QuorumRule, event: QuorumEvent, station: Moving
 function measure(
   rule: QuorumRule,
   event: QuorumEvent,
+  earlier: readonly QuorumEvent[],
   known: Measurement | undefined,
   station: MovingStation,
 ): Measurement {
   const { trigger, isFixed, untilUs, recent, whole, strong } = station;
   const { device, site, owner, position, status } = trigger;
-  // A station that was already moving has an onset of this earthquake only if it fits one of its waves.
-  const isOwnWhole = isSinceFirstWave(rule, event, position, whole.onsetUs);
-  const isOwnLatest =
-    isOwnWhole || (isSinceFirstWave(rule, event, position, station.onsetUs) && isPhaseOf(rule, event, trigger));
+  // An onset that an earlier earthquake may have caused is this one's only if it fits one of its waves.
+  const fits = (timeUs: number): boolean =>
+    event.origin !== undefined && isPhaseOf(rule, event, { ...trigger, onsetUs: timeUs, isInCoda: true });
+  const isOwn = (timeUs: number): boolean =>
+    isSinceFirstWave(rule, event, position, timeUs) &&
+    (fits(timeUs) || !earlier.some((other) => couldCauseOnset(rule, other, position, timeUs)));
+  const isOwnWhole = isOwn(whole.onsetUs);
+  const isOwnLatest = isOwnWhole || (isOwn(station.onsetUs) && isPhaseOf(rule, event, trigger));
   const first = isOwnWhole ? whole : isOwnLatest ? station : undefined;
   const hasOnset =
     first !== undefined && (first.isSharp || first.peak.acceleration >= MIN_ONSET_GAIN * first.background.acceleration);
@@ -55,6 +70,7 @@ function measure(
     laterOnsetUs: known?.laterOnsetUs ?? (isLater ? station.onsetUs : undefined),
     peak: largestPeaks([first?.peak ?? recent, known?.peak ?? recent]),
     background: known?.background ?? first?.background ?? recent,
+    intensity: Math.max(station.intensity, known?.intensity ?? 0),
     isStrong: known?.isStrong === true || strong !== undefined,
   };
 }

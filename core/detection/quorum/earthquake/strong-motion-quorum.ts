@@ -7,7 +7,7 @@
  */
 import { leastSerious, statusOfMany } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
-import { intensityOfMotion } from '../../../seismology/intensity.ts';
+import { predominantFrequencyHz } from '../../../seismology/motion.ts';
 import { STRONG_SITES, SUSTAINED_S } from '../../../seismology/strong-motion.ts';
 import { isInForce } from '../../in-force.ts';
 import type { QuorumRule } from '../../rule.ts';
@@ -26,9 +26,22 @@ const NEIGHBOURS = 4;
 const FRESH_US = 5e6;
 /** An onset longer before the strong motion is of something else. */
 const MAX_LEAD_US = 30e6;
-/** Intensity above what a known earthquake explains: its estimate while its waves pass, its measured peak afterwards. */
-const OVER_ESTIMATE = 2;
-const OVER_PEAK = 1;
+/**
+ * During a known earthquake, both sites must exceed what it explains, and one by three standard deviations of the model.
+ */
+const MIN_EXCESS = 0.3;
+const CLEAR_EXCESS = 2;
+/** Noise peaks above this mean that a sensor reports in the wrong unit. It cannot overrule a known earthquake. */
+const MAX_NOISE_M_S2 = 0.08;
+/** Below this, late strong motion may be the known earthquake's surface waves, amplified in a basin. */
+const BASIN_HZ = 1.5;
+/** Strong motion that begins this soon after such an alert is the same earthquake's. */
+const COVERED_US = 15e6;
+/** How much weaker than a strong site its neighbour may be (MMI), and the distance that allows one unit more. */
+const NEIGHBOUR_DEFICIT = 2.5;
+const DEFICIT_PER_M = 1 / 40_000;
+/** A neighbour's motion above this frequency is traffic or weather. */
+const MAX_NEIGHBOUR_HZ = 7;
 
 /** The new event, without measurements; undefined if this report and the others make none. */
 export function findStrongMotion(
@@ -37,12 +50,20 @@ export function findStrongMotion(
   newest: MovingStation,
   network: Network,
 ): Pick<QuorumEvent, 'subject' | 'members' | 'strongMotion'> | undefined {
+  const leastExcess = (station: MovingStation, over: keyof Excess): number =>
+    Math.min(...events.map((event) => excessOver(rule, event, station)[over]));
+  const isClear = (station: MovingStation): boolean => {
+    const excess = leastExcess(station, 'overEstimate');
+    const isCredible =
+      station.whole.background.acceleration <= MAX_NOISE_M_S2 && predominantFrequencyHz(station.recent) >= BASIN_HZ;
+    return excess === Infinity || (excess >= CLEAR_EXCESS && isCredible);
+  };
   const isCandidate = (station: MovingStation): boolean =>
     station.isFixed &&
     network.isExcluded?.(station.trigger.device) !== true &&
     (station.strong?.intensity ?? 0) >= (rule.strong_motion?.intensity ?? Infinity) &&
     Math.abs(station.untilUs - newest.untilUs) <= FRESH_US &&
-    !events.some((event) => explains(rule, event, station));
+    leastExcess(station, 'overPeak') >= MIN_EXCESS;
   if (!isCandidate(newest) || !isInForce(rule, undefined, newest.untilUs)) return undefined;
   const partners = [...(network.moving?.values() ?? [])]
     .filter(
@@ -50,12 +71,13 @@ export function findStrongMotion(
     )
     .sort((a, b) => apartM(a, newest) - apartM(b, newest));
   for (const partner of partners.slice(0, NEIGHBOURS)) {
-    if (!isConfirmed(rule, [newest, partner], network)) continue;
+    const pair = [newest, partner] as const;
+    if (!pair.some(isClear) || !areAlike(newest, partner) || !isConfirmed(rule, pair, network)) continue;
     const statuses = [newest.trigger.status, partner.trigger.status];
     return {
       // The same entry may carry a vote that becomes the subject of another event.
       subject: `${newest.trigger.id}-m`,
-      members: inOrder([newest, partner].map(voteOf)),
+      members: inOrder(pair.map((station) => voteOf(station, events.length === 0))),
       strongMotion: statusOfMany(statuses, STRONG_SITES),
     };
   }
@@ -68,17 +90,41 @@ export function isConfirmedByMotion({ strongMotion, measurements = [] }: QuorumE
   return strongMotion !== undefined || votersAmong(strong).length >= STRONG_SITES;
 }
 
-function explains(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, strong }: MovingStation): boolean {
-  const status = statusOf(rule, event);
-  if (status !== leastSerious(rule.status, trigger.status) && leastSerious(status, trigger.status) === status)
-    return false;
-  if (!isSinceFirstWave(rule, event, trigger.position, untilUs)) return false;
-  if (event.origin === undefined) return true;
-  const expected = expectedAt(event, trigger.position);
+/**
+ * By how much the site's sustained intensity exceeds the event's estimate there, and once its waves have passed, the peak
+ * that the site measured of it. Infinite if the event has no part in the motion.
+ */
+function excessOver(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, strong }: MovingStation): Excess {
+  const [ofEvent, ofStation] = [statusOf(rule, event), leastSerious(rule.status, trigger.status)];
+  // An exercise does not explain the shaking of an Actual device.
+  if (leastSerious(ofEvent, ofStation) !== ofStation) return { overEstimate: Infinity, overPeak: Infinity };
+  // However badly it is located, an alert that strong motion raised covers that motion: no second one may follow at once.
+  const isCovered =
+    event.strongMotion !== undefined &&
+    (strong?.sinceUs ?? 0) - event.raisedUs < COVERED_US &&
+    event.members.some(({ position }) => distanceM(position, trigger.position) <= MAX_PAIR_M);
+  if (isCovered) return { overEstimate: 0, overPeak: 0 };
+  if (!isSinceFirstWave(rule, event, trigger.position, untilUs)) return { overEstimate: Infinity, overPeak: Infinity };
+  if (event.origin === undefined) return { overEstimate: 0, overPeak: 0 };
   const intensity = strong?.intensity ?? 0;
-  if (isPassing(rule, event, trigger.position, untilUs)) return intensity < expected + OVER_ESTIMATE;
-  const peak = event.measurements?.find(({ device }) => device === trigger.device)?.peak;
-  return intensity < Math.max(expected, peak ? intensityOfMotion(peak.acceleration, peak.velocity) : 0) + OVER_PEAK;
+  const expected = expectedAt(event, trigger.position);
+  const measured = event.measurements?.find(({ device }) => device === trigger.device)?.intensity;
+  const isPast = measured !== undefined && !isPassing(rule, event, trigger.position, untilUs);
+  return {
+    overEstimate: (strong?.peakIntensity ?? 0) - expected,
+    overPeak: intensity - (isPast ? measured : expected),
+  };
+}
+
+interface Excess {
+  readonly overEstimate: number;
+  readonly overPeak: number;
+}
+
+/** One earthquake cannot shake two sites too differently. */
+function areAlike(a: MovingStation, b: MovingStation): boolean {
+  const difference = Math.abs((a.strong?.intensity ?? 0) - (b.strong?.intensity ?? 0));
+  return difference <= NEIGHBOUR_DEFICIT + DEFICIT_PER_M * apartM(a, b);
 }
 
 function isConfirmed(rule: QuorumRule, pair: readonly [MovingStation, MovingStation], network: Network): boolean {
@@ -90,6 +136,7 @@ function isConfirmed(rule: QuorumRule, pair: readonly [MovingStation, MovingStat
     return (
       station?.isFixed === true &&
       station.fault === undefined &&
+      predominantFrequencyHz(station.recent) <= MAX_NEIGHBOUR_HZ &&
       leastSerious(station.trigger.status, status) === status &&
       Math.abs(station.untilUs - a.untilUs) <= FRESH_US
     );
@@ -120,10 +167,14 @@ function neighboursOf({ trigger }: MovingStation, pair: readonly MovingStation[]
     .slice(0, NEIGHBOURS);
 }
 
-function voteOf({ trigger, isSharp, strong }: MovingStation): Trigger {
+/** @param isFirst no other earthquake can have begun the station's motion */
+function voteOf(station: MovingStation, isFirst: boolean): Trigger {
+  const { trigger, whole, strong } = station;
   const beganUs = (strong?.sinceUs ?? trigger.onsetUs) - SUSTAINED_S * 1e6;
-  if (beganUs - trigger.onsetUs > MAX_LEAD_US) return { ...trigger, onsetUs: beganUs, isEmergent: true };
-  return isSharp ? trigger : { ...trigger, isEmergent: true };
+  const arrival = (isFirst ? [whole, station] : [station]).find(({ onsetUs }) => beganUs - onsetUs <= MAX_LEAD_US);
+  const { isInCoda, ...vote } = { ...trigger, onsetUs: arrival?.onsetUs ?? beganUs };
+  if (arrival?.isSharp !== true) return { ...vote, isEmergent: true };
+  return arrival === whole ? vote : { ...vote, isInCoda };
 }
 
 const apartM = (a: MovingStation, b: MovingStation): number => distanceM(a.trigger.position, b.trigger.position);

@@ -1,7 +1,7 @@
 /** What a known earthquake explains: where its waves are at a given time, and how strong they should be there. */
 import { distanceM, type Position } from '../../../geo/position.ts';
 import { peakAccelerationMS2 } from '../../../seismology/attenuation.ts';
-import { expectedIntensity } from '../../../seismology/intensity.ts';
+import { expectedIntensity, MIN_INTENSITY } from '../../../seismology/intensity.ts';
 import { ruptureDurationS, shakingDurationS } from '../../../seismology/magnitude.ts';
 import type { QuorumRule } from '../../rule.ts';
 import { centreOf, delaysS, toleranceS, type QuorumEvent } from '../quorum-event.ts';
@@ -16,6 +16,8 @@ const UNLOCATED_REACH_M = 400_000;
 const MAX_LATE_S = 3;
 /** Sites amplify: motion up to this multiple of the expected acceleration needs no other explanation. */
 const SITE_AMPLIFICATION = 3;
+/** Over two and a half standard deviations of the model. */
+const TOO_STRONG = 6;
 
 export const magnitudeOf = ({ shaking }: QuorumEvent): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
 
@@ -54,6 +56,32 @@ export function isPhaseOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger
     (fastS <= lateS && (fastS >= -lateS || !trigger.isInCoda)) ||
     (slowS >= -lateS && slowS <= lateS + Math.min(lateS, ruptureDurationS(magnitudeOf(event))))
   );
+}
+
+/**
+ * Whether motion is far stronger than the earthquake can be there. Never while its first station may still be seeing the
+ * rupture grow: a large earthquake begins like a small one.
+ */
+export function isTooStrongFor(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  { position, onsetUs, peak }: Pick<Trigger, 'position' | 'onsetUs' | 'peak'>,
+): boolean {
+  const magnitude = event.shaking?.magnitude;
+  const [first] = event.members;
+  if (
+    magnitude === undefined ||
+    first === undefined ||
+    onsetUs < first.onsetUs ||
+    isPassing(rule, event, first.position, onsetUs)
+  )
+    return false;
+  return peak > TOO_STRONG * peakAccelerationMS2(magnitude, distanceM(centreOf(event), position));
+}
+
+/** Whether the earthquake's waves were passing at that time, strongly enough to be seen. */
+export function couldCauseOnset(rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): boolean {
+  return isPassing(rule, event, position, timeUs) && expectedAt(event, position) > MIN_INTENSITY;
 }
 
 /** Whether the trigger came while the earthquake's waves were passing, and is no stronger than they may be. */

@@ -1,0 +1,35 @@
+/** Reasons to doubt that a group of triggers which fits one origin is a new, local earthquake. */
+import { distanceM } from '../../../geo/position.ts';
+import { ruptureDurationS } from '../../../seismology/magnitude.ts';
+import { predominantFrequencyHz } from '../../../seismology/motion.ts';
+import type { Origin } from '../origin.ts';
+import type { QuorumEvent } from '../quorum-event.ts';
+import type { Network, Trigger } from '../trigger.ts';
+import { magnitudeOf } from './wavefield.ts';
+
+/** Origins this near in time and place, plus the extent of the rupture, are one earthquake. */
+const SAME_RUPTURE_S = 3;
+const SAME_RUPTURE_M = 20_000;
+const RUPTURE_SPEED_M_S = 3000;
+/** Thousands of kilometres of rock leave only low frequencies, too weak to be felt. */
+const TELESEISM_HZ = 1.5;
+const TELESEISM_M_S2 = 0.02;
+
+/** A large rupture sends out stronger waves for many seconds, which make stations trigger again. */
+export function isSameRupture(events: readonly QuorumEvent[], origin: Origin): boolean {
+  return events.some((event) => {
+    const durationS = ruptureDurationS(magnitudeOf(event));
+    return (
+      event.origin !== undefined &&
+      Math.abs(origin.timeUs - event.origin.timeUs) / 1e6 <= SAME_RUPTURE_S + durationS &&
+      distanceM(origin.position, event.origin.position) <= SAME_RUPTURE_M + RUPTURE_SPEED_M_S * durationS
+    );
+  });
+}
+
+/** The P wave of a great earthquake on another continent rises steeply under a dense network, like a local one's. */
+export function isTeleseism(voters: readonly Trigger[], { moving }: Network): boolean {
+  const peaks = voters.flatMap(({ device }) => moving?.get(device)?.peak ?? []);
+  const low = peaks.filter((peak) => predominantFrequencyHz(peak) < TELESEISM_HZ);
+  return low.length >= voters.length / 2 && peaks.every(({ acceleration }) => acceleration < TELESEISM_M_S2);
+}
