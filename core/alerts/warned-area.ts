@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { Position } from '../geo/position.ts';
 import { MAX_INTENSITY, MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { intensityAtDistance, intensityBy, type Footprint, type Shaking } from '../seismology/shaking.ts';
+import { extendWarned } from '../seismology/warned-area.ts';
 import type { Evidence } from './alert.ts';
 
 const INTENSITY_RANGE = `must be a Modified Mercalli intensity from ${WARNING_INTENSITY} (weak) to ${MAX_INTENSITY}, as a number`;
@@ -90,13 +91,23 @@ export function mergeWarnedZones(lists: readonly WarnedZones[]): WarnedZones {
   return [...highest.values()].sort((a, b) => b.intensity - a.intensity || (a.zone < b.zone ? -1 : 1));
 }
 
-/** A zone stays warned to the alert's end, even if it is redrawn or a new worker has not loaded its shape yet. */
-export function retainWarnedZones(evidence: Evidence, before: Evidence | undefined): Evidence {
-  const [shaking, earlier] = [evidence.shaking, before?.shaking?.warned_zones];
-  if (shaking === undefined || earlier === undefined) return evidence;
+/**
+ * What was warned stays warned to the alert's end, even if a zone is redrawn, or a worker that takes over has not loaded
+ * the zones yet or estimates less than the one before it had published.
+ */
+export function retainWarned(evidence: Evidence, before: Evidence | undefined): Evidence {
+  const earlier = before?.shaking;
+  if (earlier === undefined) return evidence;
+  const shaking = evidence.shaking ?? earlier;
+  const zones = earlier.warned_zones && mergeWarnedZones([earlier.warned_zones, shaking.warned_zones ?? []]);
   return {
     ...evidence,
-    shaking: { ...shaking, warned_zones: mergeWarnedZones([earlier, shaking.warned_zones ?? []]) },
+    shaking: {
+      ...shaking,
+      warned: extendWarned(shaking.warned, earlier.warned),
+      ...(earlier.anchor && { anchor: earlier.anchor }),
+      ...(zones && { warned_zones: zones }),
+    },
   };
 }
 

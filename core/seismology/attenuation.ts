@@ -4,8 +4,8 @@
  * They were fitted to shallow earthquakes in California and Japan. Beyond about 300 km or M7.3 they are extrapolations.
  */
 
-/** Every source is taken to be this deep: a few stations cannot resolve depth. */
-const DEPTH_KM = 20;
+/** Unless the depth is known: a few stations cannot resolve it. */
+const DEFAULT_DEPTH_M = 20_000;
 const M_PER_CM = 0.01;
 
 /** `log10 Y = a·M − b·X − d·log10 X + e`, with `X = R + c1·exp(c2·(M − 5))·(atan(M − 5) + 1.4)`, in cm and km. */
@@ -16,14 +16,14 @@ const P_DISPLACEMENT_ROCK: Coefficients = [0.95, 1.7e-7, 2.16, 1.08, 1.27, -4.96
 const S_DISPLACEMENT_ROCK: Coefficients = [1.03, 1.01e-7, 1.09, 1.13, 1.43, -4.34];
 const S_VELOCITY_SOIL: Coefficients = [0.88649, 8.4e-4, 1.39, 0.95, 1.4729, -2.2498];
 
-export const pWaveDisplacementM = (magnitude: number, distanceM: number): number =>
-  cuaHeaton(P_DISPLACEMENT_ROCK, magnitude, distanceM);
+export const pWaveDisplacementM = (magnitude: number, distanceM: number, depthM?: number): number =>
+  cuaHeaton(P_DISPLACEMENT_ROCK, magnitude, slantKm(distanceM, depthM));
 
-export const sWaveDisplacementM = (magnitude: number, distanceM: number): number =>
-  cuaHeaton(S_DISPLACEMENT_ROCK, magnitude, distanceM);
+export const sWaveDisplacementM = (magnitude: number, distanceM: number, depthM?: number): number =>
+  cuaHeaton(S_DISPLACEMENT_ROCK, magnitude, slantKm(distanceM, depthM));
 
 export const peakVelocityMS = (magnitude: number, distanceM: number): number =>
-  cuaHeaton(S_VELOCITY_SOIL, magnitude, distanceM);
+  cuaHeaton(S_VELOCITY_SOIL, magnitude, slantKm(distanceM));
 
 /** Zhao et al. (2006), on rock. */
 export function peakAccelerationMS2(magnitude: number, distanceM: number): number {
@@ -32,11 +32,11 @@ export function peakAccelerationMS2(magnitude: number, distanceM: number): numbe
   return M_PER_CM * Math.exp(1.101 * magnitude - 0.00564 * km - Math.log(km + nearSourceKm) + 1.182);
 }
 
-function cuaHeaton([a, b, c1, c2, d, e]: Coefficients, magnitude: number, distanceM: number): number {
-  const km = slantKm(distanceM) + c1 * Math.exp(c2 * (magnitude - 5)) * (Math.atan(magnitude - 5) + 1.4);
+function cuaHeaton([a, b, c1, c2, d, e]: Coefficients, magnitude: number, slantDistanceKm: number): number {
+  const km = slantDistanceKm + c1 * Math.exp(c2 * (magnitude - 5)) * (Math.atan(magnitude - 5) + 1.4);
   return M_PER_CM * 10 ** (a * magnitude - b * km - d * Math.log10(km) + e);
 }
 
-function slantKm(distanceM: number): number {
-  return Math.sqrt((distanceM / 1000) ** 2 + DEPTH_KM ** 2);
+function slantKm(distanceM: number, depthM = DEFAULT_DEPTH_M): number {
+  return Math.sqrt(distanceM ** 2 + depthM ** 2) / 1000;
 }

@@ -4,6 +4,7 @@ import type { Peaks } from './motion.ts';
 
 export interface StationAmplitude {
   readonly distanceM: number;
+  readonly depthM?: number | undefined;
   readonly peak: Peaks;
   readonly background: Peaks;
   /** Seconds of data since the P wave and since the S wave; negative before them. */
@@ -52,11 +53,11 @@ export function estimateMagnitude(stations: readonly StationAmplitude[]): number
   return sum / weights;
 }
 
-export function stationMagnitude({ distanceM, peak, background, afterSS }: StationAmplitude): number {
+function stationMagnitude({ distanceM, depthM, peak, background, afterSS }: StationAmplitude): number {
   const sShare = Math.min(1, Math.max(0, afterSS / S_TRANSITION_S));
   const byDisplacement = smallestMagnitude(peak.displacement, (magnitude) => {
-    const p = sShare < 1 ? pWaveDisplacementM(magnitude, distanceM) : 1;
-    return p ** (1 - sShare) * (sShare > 0 ? sWaveDisplacementM(magnitude, distanceM) ** sShare : 1);
+    const p = sShare < 1 ? pWaveDisplacementM(magnitude, distanceM, depthM) : 1;
+    return p ** (1 - sShare) * (sShare > 0 ? sWaveDisplacementM(magnitude, distanceM, depthM) ** sShare : 1);
   });
   if (peak.displacement > MIN_SIGNAL_TO_NOISE * background.displacement) return byDisplacement;
   // Displacement hidden in noise or in an earlier coda is an upper bound. Acceleration saturates, and is a lower one.

@@ -9,6 +9,7 @@ import { FRAME_US, type Frame } from './axis-filter.ts';
 import {
   largestPeaks,
   noPeaks,
+  predominantFrequencyHz,
   raisePeaks,
   type Arrival,
   type MotionReport,
@@ -80,6 +81,8 @@ const MAX_BURST_US = 180e6;
 /** A knock has died away within this time, to this part of its energy. An earthquake's P wave lasts until the S wave. */
 const KNOCK_US = 4e6;
 const KNOCK_DECAY = 1 / 200;
+/** After a blow the high-pass filters ring below this. */
+const FILTER_RINGING_HZ = 0.8;
 /** About 0.6°, and more than the shaking: ground motion has no static part. */
 const TILT_M_S2 = 0.1;
 const TILT_OVER_SHAKING = 2;
@@ -232,7 +235,8 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
           hasGrown: velocity > GROWTH * burst.firstVelocity && burst.firstVelocity > 0,
         };
   const isQuiet = energy < QUIET_RATIO * Math.max(noise.energy, noiseFloor ** 2);
-  if (isQuiet && sinceOnsetUs < KNOCK_US && energy < KNOCK_DECAY * burst.peak.acceleration ** 2) {
+  const hasStopped = isQuiet || predominantFrequencyHz(second) < FILTER_RINGING_HZ;
+  if (hasStopped && sinceOnsetUs < KNOCK_US && energy < KNOCK_DECAY * burst.peak.acceleration ** 2) {
     burst.fault ??= 'knock';
     burst.isOver = true;
   }

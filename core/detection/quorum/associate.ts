@@ -53,32 +53,37 @@ export function associate(
     result = { state, transitions: [...result.transitions, ...transitions] };
   };
   if (kind === 'updated') apply(strengthen(rule, result.state, trigger, network));
-  if (kind === 'raised') apply(takeVote(rule, result.state, trigger, network, nowUs));
+  if (kind === 'raised') apply(takeVote(rule, result.state, { trigger, isPick: false }, network, nowUs));
   if (station === undefined || isQuarantined(rule.quarantine, result.state.falseTriggers, trigger.device, nowUs))
     return result;
-  if (station.isPick) apply(takeVote(rule, result.state, station.trigger, network, nowUs));
+  if (station.isPick) apply(takeVote(rule, result.state, station, network, nowUs));
   const healthy = withoutQuarantined(rule, network, result.state.falseTriggers, nowUs);
   apply(followMotion(rule, result.state, station, healthy, nowUs));
   return result;
 }
 
+/** Picks of the motion monitor largely repeat the rule's triggers, so only those count towards quarantine. */
 function takeVote(
   rule: QuorumRule,
   before: QuorumState,
-  trigger: Trigger,
+  { trigger, isPick }: { readonly trigger: Trigger; readonly isPick: boolean },
   network: Network,
   nowUs: number,
 ): Association {
   // Nothing is raised for the past, as after an hour without an associator.
   const isPast = nowUs - trigger.onsetUs > longestWindowS(rule) * 1e6;
-  if (isPast || isKnown(network, before, trigger)) return { state: before, transitions: [] };
-  const isExcused = isEarthquakeRule(rule) && expectsAftershocks(before, trigger.position);
+  if (isPast || isKnown(before, trigger, 0)) return { state: before, transitions: [] };
+  const isExcused = isPick || (isEarthquakeRule(rule) && expectsAftershocks(before, trigger.position));
   const falseTriggers = isExcused
     ? before.falseTriggers
     : withTrigger(rule.quarantine, before.falseTriggers, trigger.device, nowUs);
   if (isQuarantined(rule.quarantine, falseTriggers, trigger.device, nowUs)) {
     const open = before.open.filter(({ device }) => device !== trigger.device);
     return { state: { ...before, open, falseTriggers }, transitions: [] };
+  }
+  // The rule and the motion monitor may each pick the same arrival.
+  if (network.moving?.has(trigger.device) === true && isKnown(before, trigger, SAME_ARRIVAL_US)) {
+    return { state: { ...before, falseTriggers }, transitions: [] };
   }
   const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
   const state = { ...before, open: withOpen(rule, before.open, trigger), falseTriggers };
@@ -149,9 +154,7 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
   return { state: isSame ? before : state, transitions };
 }
 
-function isKnown(network: Network, { open, events }: QuorumState, { device, onsetUs }: Trigger): boolean {
-  // The rule and the motion monitor may each pick the same arrival.
-  const sameUs = network.moving?.has(device) === true ? SAME_ARRIVAL_US : 0;
+function isKnown({ open, events }: QuorumState, { device, onsetUs }: Trigger, sameUs: number): boolean {
   const isIt = (known: Trigger): boolean => known.device === device && known.onsetUs >= onsetUs - sameUs;
   return open.some(isIt) || events.some(({ members }) => members.some(isIt));
 }

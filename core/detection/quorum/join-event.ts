@@ -41,13 +41,15 @@ export function strengthen(
  */
 export function join(rule: QuorumRule, before: QuorumState, network: Network): Association | undefined {
   const joining = new Map<QuorumEvent, Trigger[]>();
+  const latest = before.events.at(-1)?.subject;
   const open = before.open.flatMap((trigger) => {
+    if (latest === undefined || trigger.codaOf === latest) return [trigger];
     const event = bestEvent(rule, before.events, trigger);
     if (event === undefined) return [trigger];
     const isCoda = isEarthquakeRule(rule) && !isPhaseOf(rule, event, trigger);
     if (isCoda && (trigger.isInCoda === true || trigger.codaOf !== undefined)) return [trigger];
     joining.set(event, [...(joining.get(event) ?? []), trigger]);
-    return isCoda ? [{ ...trigger, codaOf: event.subject }] : [];
+    return isCoda ? [{ ...trigger, codaOf: latest }] : [];
   });
   if (joining.size === 0) return undefined;
   const transitions: QuorumTransition[] = [];

@@ -54,7 +54,7 @@ const MOST_SILENCES = 24;
 const ARRIVALS_TO_MEASURE_ERROR = 8;
 const MIN_ARRIVAL_ERROR_S = 0.25;
 /** Part of the distance to the nearest station, for an azimuthal gap of 270° or more; none up to 90°. */
-const EXTRAPOLATION_ERROR = 0.35;
+const EXTRAPOLATION_ERROR = 0.5;
 
 type FittedCell = Cell & Fit;
 
@@ -86,12 +86,13 @@ export function estimateOrigin(
   const prior = solve(options.arrivalErrorS);
   const measuredS =
     used.length < ARRIVALS_TO_MEASURE_ERROR ? Infinity : errorOf(prior.likelihood.residualsS(prior.mean));
-  const { likelihood, mean } = measuredS < options.arrivalErrorS ? solve(measuredS) : prior;
+  const isVerified = measuredS < options.arrivalErrorS;
+  const { likelihood, mean } = isVerified ? solve(measuredS) : prior;
   return {
     position: plane.toPosition(mean),
     timeUs: Math.round(first.timeUs + likelihood.originTimeS(mean) * 1e6),
     depthM: mean.depthM,
-    errorM: Math.hypot(mean.errorM, extrapolationErrorM(mean, used)),
+    errorM: isVerified ? mean.errorM : Math.hypot(mean.errorM, extrapolationErrorM(mean, used)),
   };
 }
 
@@ -102,7 +103,7 @@ function errorOf(residualsS: readonly number[]): number {
   return Math.max(MIN_ARRIVAL_ERROR_S, 0.87 * quartileS * Math.sqrt(count / (count - 4)));
 }
 
-/** With stations on one side only, an error in the wave speeds moves the origin without spoiling the fit. */
+/** With few stations on one side only, wrong wave speeds or a mistaken wave move the origin without spoiling the fit. */
 function extrapolationErrorM(source: Point, stations: readonly Point[]): number {
   const bearings = stations.map(({ x, y }) => Math.atan2(y - source.y, x - source.x)).sort((a, b) => a - b);
   const gap = Math.max(

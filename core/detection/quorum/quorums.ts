@@ -24,7 +24,7 @@ const MOVING_FOR_US = 30e6;
 export class Quorums {
   readonly #states: Map<string, QuorumState>;
   readonly #changed = new Set<string>();
-  /** By rule and device. Not checkpointed: each moving station reports again within a second. */
+  /** By rule and device. Not checkpointed: `recall` restores it from the trigger stream. */
   readonly #moving = new Map<string, Map<string, MovingStation>>();
   #indexes = new Map<string, HeardIndex>();
   #heard: HeardByRule = new Map();
@@ -53,6 +53,11 @@ export class Quorums {
         const live = this.#noteMotion(rule, news, nowUs);
         return this.#keep(rule, (before) => associate(rule, before, live, this.#network(rule, nowUs), nowUs));
       });
+  }
+
+  /** Restores the motion of a trigger that was taken before the states were saved. */
+  recall(rules: readonly QuorumRule[], news: TriggerNews, nowUs: number): void {
+    for (const rule of rules) if (rule.triggers.includes(news.trigger.rule)) this.#noteMotion(rule, news, nowUs);
   }
 
   /** What only time changes, and what is taken back because its rule is switched off. */

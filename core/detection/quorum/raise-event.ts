@@ -39,8 +39,9 @@ export function raise(
   const isEarthquake = isEarthquakeRule(rule);
   const isMasked = (trigger: Trigger): boolean =>
     isEarthquake && before.events.some((event) => isMaskedBy(rule, event, trigger));
+  if (isMasked(newest)) return undefined;
   const candidates = before.open.filter((trigger) => isCompatible(rule, trigger, newest) && !isMasked(trigger));
-  if (candidates.length < rule.k || !candidates.includes(newest)) return undefined;
+  if (candidates.length < rule.k) return undefined;
   const local = quorumAround(rule, newest.position, network);
   const isInCoda = isEarthquake && isDisturbed(rule, before.events, newest);
   // A coda deafens stations, so their silence gets no extra weight in a dense network.

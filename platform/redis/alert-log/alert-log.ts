@@ -9,7 +9,7 @@ import {
   type Cause,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
-import { retainWarnedZones } from '../../../core/alerts/warned-area.ts';
+import { retainWarned } from '../../../core/alerts/warned-area.ts';
 import { isAtLeast } from '../../../core/notifications/route-match.ts';
 import { channelIn } from '../channel-in.ts';
 import { defineScript, type Script } from '../script.ts';
@@ -168,9 +168,11 @@ export class AlertLog {
       // A higher severity needs a new acknowledgement.
       const isWorse = transition.kind === 'updated' && !isAtLeast(before?.severity ?? 'Extreme', transition.severity);
       const last = isWorse ? undefined : before;
-      const evidence = retainWarnedZones(transition.evidence, before?.evidence);
+      const evidence = retainWarned(transition.evidence, before?.evidence);
+      const keepsSeverity = before?.evidence.shaking !== undefined && isAtLeast(before.severity, transition.severity);
+      const severity = keepsSeverity ? before.severity : transition.severity;
       const acknowledgement = takenOn(last?.acknowledged_by, last?.acknowledged_until_us);
-      return next && { next, transition: { ...transition, evidence, ...acknowledgement } };
+      return next && { next, transition: { ...transition, severity, evidence, ...acknowledgement } };
     };
     return await this.#write(field, fence, decide, { guess: this.#remembered.get(field) ?? NEVER_RAISED });
   }

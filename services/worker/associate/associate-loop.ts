@@ -4,6 +4,7 @@ import {
   parseQuorumCheckpoint,
 } from '../../../contracts/quorum-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { fieldOf } from '../../../contracts/stream-fields.ts';
 import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/trigger.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
 import { Quorums, type QuorumDecision } from '../../../core/detection/quorum/quorums.ts';
@@ -30,6 +31,8 @@ const LISTEN_EVERY_MS = 250;
 const TRIGGERS_SHARE = 0.75;
 /** Retention of consumed entries, for debugging. Each moving station adds one a second. */
 const KEEP_TRIGGERS_MS = 600_000;
+/** Each moving station reports several times within this. */
+const RECALL_MS = 5000;
 /** Of what time alone has decided, behind all that the trigger at the position can have caused. */
 const BY_TIME = 1_000_000;
 
@@ -144,8 +147,22 @@ export class AssociateLoop {
     for (const rule of unreadable) log.error({ rule }, 'what this quorum rule knew cannot be read; it begins anew');
     this.#heardDueMs = 0;
     this.#caughtUpAtMs = performance.now();
-    this.#association = { token, quorums: new Quorums(states), position, losses: alerts.losses, isSettled: false };
+    const quorums = new Quorums(states);
+    await this.#recallMotion(quorums, position);
+    this.#association = { token, quorums, position, losses: alerts.losses, isSettled: false };
     return this.#association;
+  }
+
+  /** Without the reports just before the checkpoint, a replay would raise a strong-motion alert again under another subject. */
+  async #recallMotion(quorums: Quorums, position: string): Promise<void> {
+    const { redis, registry } = this.#options;
+    const sinceMs = Math.max(0, causeAt(position, 0).entryMs - RECALL_MS);
+    const entries = await redis.xrange(redisKeys.triggers, String(sinceMs), position);
+    const rules = entries.length === 0 ? [] : (await registry.rules()).quorums;
+    for (const [id, fields] of entries) {
+      const logged = parseTrigger(id, fieldOf(fields, TRIGGER_FIELD) ?? '');
+      if (logged !== undefined) quorums.recall(rules, logged.news, Date.now() * 1000);
+    }
   }
 
   async #listen({ quorums }: Association): Promise<void> {

@@ -2,16 +2,19 @@
 import { leastSerious } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { intensityClass } from '../../../seismology/intensity.ts';
-import { estimateMagnitude, MIN_SIGNAL_TO_NOISE } from '../../../seismology/magnitude.ts';
+import { estimateMagnitude, MIN_SIGNAL_TO_NOISE, type StationAmplitude } from '../../../seismology/magnitude.ts';
 import type { Shaking } from '../../../seismology/shaking.ts';
 import { estimateShaking, farthestWarnedM, peakIntensity } from '../../../seismology/warned-area.ts';
 import type { QuorumRule } from '../../rule.ts';
+import type { Origin } from '../origin.ts';
 import { delaysS, statusOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
 import { votersAmong } from '../trigger.ts';
 
 /** Shaking goes on for a while after the S wave has arrived. */
 const AFTER_S_WAVE_S = 10;
+/** Errors of the epicentre up to which the time of the S wave is trusted, and the depth is. */
 const TRUSTED_ERROR_M = 30_000;
+const RESOLVED_DEPTH_ERROR_M = 10_000;
 /** Growth that is published at once, without waiting for the next second. */
 const URGENT_GROWTH = 0.5;
 
@@ -19,21 +22,29 @@ const URGENT_GROWTH = 0.5;
 export function estimate(rule: QuorumRule, event: QuorumEvent): Shaking | undefined {
   const { origin, shaking: before } = event;
   const stations = trustedStations(rule, event).filter(hasSignal);
-  // An S wave taken for a P wave adds a whole magnitude, so with a poor origin the S wave is assumed early.
-  const doubtS = Math.max(0, (origin?.errorM ?? 0) - TRUSTED_ERROR_M) / (rule.wave?.slow_m_s ?? Infinity);
-  const magnitude =
-    origin &&
-    estimateMagnitude(
-      stations.map(({ position, untilUs, onset, peak, background }) => {
-        const { fastS, slowS } = delaysS(rule, origin, { position, onsetUs: untilUs });
-        const afterPS = Math.min(Math.max(fastS, 0), (untilUs - (onset?.timeUs ?? -Infinity)) / 1e6);
-        return { distanceM: distanceM(origin.position, position), peak, background, afterPS, afterSS: slowS + doubtS };
-      }),
-    );
+  const magnitude = origin && estimateMagnitude(stations.map((station) => amplitudeOf(rule, origin, station)));
   const measured = stations.filter(({ isFixed }) => isFixed);
   const source = origin && magnitude !== undefined ? { position: origin.position, magnitude } : undefined;
   const shaking = estimateShaking({ source, measured, sWaveMS: rule.wave?.slow_m_s ?? Infinity }, before);
   return source === undefined && shaking.warned.length === 0 ? before : shaking;
+}
+
+/** An S wave taken for a P wave adds a whole magnitude, so any doubt is resolved towards the S wave. */
+function amplitudeOf(rule: QuorumRule, origin: Origin, station: Measurement): StationAmplitude {
+  const { position, untilUs, onset, laterOnsetUs, peak, background } = station;
+  const { fastS, slowS } = delaysS(rule, origin, { position, onsetUs: untilUs });
+  const agoS = (timeUs = -Infinity): number => (untilUs - timeUs) / 1e6;
+  const doubtS = Math.max(0, origin.errorM - TRUSTED_ERROR_M) / (rule.wave?.slow_m_s ?? Infinity);
+  const sharpOnsets = [onset?.isSharp === true ? onset.timeUs : undefined, laterOnsetUs];
+  const hasPickedS = sharpOnsets.some((timeUs) => agoS(timeUs) < (fastS + slowS) / 2);
+  return {
+    distanceM: distanceM(origin.position, position),
+    depthM: origin.errorM <= RESOLVED_DEPTH_ERROR_M ? origin.depthM : undefined,
+    peak,
+    background,
+    afterPS: Math.min(Math.max(fastS, 0), agoS(onset?.timeUs)),
+    afterSS: hasPickedS ? Infinity : slowS + doubtS,
+  };
 }
 
 /** One for each site and owner. Exercise devices never influence an Actual alert. */

@@ -33,6 +33,19 @@ export function followMotion(
   const atUs = Math.min(station.untilUs, nowUs);
   const measured = withMotion(rule, known, state.events.slice(0, state.events.indexOf(known)), station);
   const shaken: QuorumEvent = station.strong ? { ...measured, shookUs: Math.max(known.shookUs, atUs) } : measured;
-  const after = publishChange(rule, relocate(rule, shaken, network), network, transitions, atUs);
+  const after = publishChange(
+    rule,
+    hasNewOnset(known, shaken, station) ? relocate(rule, shaken, network) : shaken,
+    network,
+    transitions,
+    atUs,
+  );
   return { state: { ...state, events: state.events.map((event) => (event === known ? after : event)) }, transitions };
+}
+
+function hasNewOnset(before: QuorumEvent, after: QuorumEvent, { trigger }: MovingStation): boolean {
+  const [was, is] = [before, after].map(({ measurements }) =>
+    measurements?.find(({ device }) => device === trigger.device),
+  );
+  return is?.onset !== was?.onset || is?.laterOnsetUs !== was?.laterOnsetUs;
 }

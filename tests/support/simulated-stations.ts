@@ -1,0 +1,96 @@
+/** Small simulated networks at 25 Hz, for running the earthquake rules in virtual time. */
+import { readRules } from '../../cli/rules-file.ts';
+import { DetectionRun, type RunDevice, type RunPack } from '../../core/detection/detection-run.ts';
+import type { QuorumTransition } from '../../core/detection/quorum/quorum-event.ts';
+import type { Rule } from '../../core/detection/rule.ts';
+import { LocalPlane } from '../../core/geo/local-plane.ts';
+import type { Position } from '../../core/geo/position.ts';
+import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
+import { shakingAt } from '../../firmware-sim/ground-motion/shaking.ts';
+import type { Vector } from '../../firmware-sim/pack.ts';
+import { sumOf } from '../../firmware-sim/scenarios/field/disturbance.ts';
+
+export const START_US = 1_700_000_000e6;
+const SAMPLE_US = 40_000;
+const AXES = ['acc_x', 'acc_y', 'acc_z'];
+const PLANE = new LocalPlane({ lat: 16.5, lon: -99 });
+
+export const atKm = (east: number, north: number): Position => PLANE.toPosition({ x: east * 1000, y: north * 1000 });
+
+export const earthquakeRules = (): readonly Rule[] => readRules('deploy/rules/earthquake.json');
+
+export type Station = RunDevice & { readonly position: Position; readonly index: number };
+
+/** Acceleration at a station, seconds after the start. */
+export type Motion = (station: Station, elapsedS: number) => Vector;
+
+export function stationsAt(places: readonly (readonly [eastKm: number, northKm: number])[]): Station[] {
+  return places.map(([east, north], index) => {
+    const identity = { device: `dev-${index}`, site: null, owner: null, zones: [], tags: [] };
+    return { ...identity, index, position: atKm(east, north), status: 'Actual' };
+  });
+}
+
+export const SPARSE_NETWORK = stationsAt([
+  [0, 20],
+  [25, 5],
+  [-30, 10],
+  [10, 50],
+  [60, 30],
+  [-55, 45],
+]);
+
+export function quakeAt(position: Position, magnitude: number, atS: number, startUs = START_US): Motion {
+  const quake = { ...position, depthKm: 15, magnitude, originMs: startUs / 1000 + atS * 1000, seed: 7 };
+  const sites = new Map<number, Parameters<typeof shakingAt>[0]>();
+  return ({ index, position: at }, elapsedS) => {
+    const site = sites.get(index) ?? { index, position: at, sampleUs: SAMPLE_US };
+    sites.set(index, site);
+    return shakingAt(site, quake, startUs + Math.round(elapsedS * 1e6));
+  };
+}
+
+export interface Recording {
+  readonly stations: readonly Station[];
+  readonly motions: readonly Motion[];
+  readonly untilS: number;
+  readonly fromS?: number;
+  readonly startUs?: number;
+  /** Multiplies what a station sends. */
+  readonly gainOf?: (station: Station) => number;
+}
+
+/** One message a second from each station, with gravity and the noise of a good MEMS sensor. */
+export function packsOf({ stations, motions, fromS = 0, untilS, startUs = START_US, gainOf }: Recording): RunPack[] {
+  const packs: RunPack[] = [];
+  for (let second = fromS; second < untilS; second += 1) {
+    for (const station of stations) {
+      const firstUs = second * 1e6 + Math.floor((25 * station.index) / stations.length) * SAMPLE_US;
+      const readings = Array.from({ length: 25 }, (_, sample) => firstUs + sample * SAMPLE_US).flatMap((elapsedUs) => {
+        const parts = motions.map((motion) => motion(station, elapsedUs / 1e6));
+        const vector = sumOf([[0, 0, 9.81], noiseAt(1, station.index, elapsedUs, 0.0005), ...parts]);
+        return AXES.map((metric, axis) => {
+          const value = (vector[axis] ?? 0) * (gainOf?.(station) ?? 1);
+          return { device: station.device, metric, timeUs: startUs + elapsedUs, value };
+        });
+      });
+      packs.push({ device: station.device, arrivedUs: startUs + firstUs + 1.05e6, readings });
+    }
+  }
+  return packs;
+}
+
+export type Version = QuorumTransition & { readonly publishedS: number };
+
+/** The versions of each alert, up to its end. */
+export function alertsOf(recording: Recording, rules = earthquakeRules(), packs = packsOf(recording)): Version[][] {
+  const run = new DetectionRun(rules, recording.stations);
+  const startUs = recording.startUs ?? START_US;
+  const alerts = new Map<string, Version[]>();
+  for (const decided of [...packs.flatMap((pack) => run.receive(pack)), ...run.advanceTo(startUs + 900e6)]) {
+    if (decided.of !== 'quorum') continue;
+    const version = { ...decided.transition, publishedS: (decided.nowUs - startUs) / 1e6 };
+    alerts.set(version.subject, [...(alerts.get(version.subject) ?? []), version]);
+  }
+  return [...alerts.values()];
+}
