@@ -26,7 +26,8 @@ export function needsSomebody({ state, acknowledged }: Alert): boolean {
 export function Band({ alert, says = false }: { readonly alert: Alert; readonly says?: boolean }) {
   const t = texts.value;
   const read = reader.value;
-  const raisedMs = Date.parse(alert.raised_at);
+  const raisedAt = alert.past === true ? alert.began_at : alert.raised_at;
+  const raisedMs = Date.parse(raisedAt);
   const isOpen = needsSomebody(alert);
   const look = alert.status === 'Actual' ? alert.severity.toLowerCase() : alert.status.toLowerCase();
   const isOld = now.value - raisedMs > 86_400_000;
@@ -40,7 +41,7 @@ export function Band({ alert, says = false }: { readonly alert: Alert; readonly 
       {(says || !isOpen) && (
         <span class={alert.state === 'active' ? 'on' : 'outcome'}>{whoIsOnIt(alert, t, read)}</span>
       )}
-      <time dateTime={alert.raised_at}>
+      <time dateTime={raisedAt}>
         {clock}, {t.ago(spanOf((now.value - raisedMs) / 1000))}
       </time>
     </div>

@@ -34,7 +34,7 @@ export const newDeviceSchema = z
   .refine(hasWholePosition, HALF_POSITION);
 export type NewDevice = z.output<typeof newDeviceSchema>;
 
-const INTERVAL = 'whole seconds from 1 to 2592000 (30 days)';
+const INTERVAL = 'must be whole seconds, from 1 to 2592000 (30 days)';
 /** How often a device is expected to report. Null: learned from its messages. */
 export const reportIntervalSchema = z.int(INTERVAL).min(1, INTERVAL).max(2_592_000, INTERVAL).nullable();
 

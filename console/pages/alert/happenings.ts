@@ -53,8 +53,10 @@ export function happeningsOf({ alert, halfToldMs }: Known, t: Texts, locale: str
       ? t.one.upTo(formatMeasure(strongest, unit ?? alert.strongest?.unit ?? null, locale))
       : undefined;
     const foreign = index === 0 && foreignVotes > 0 ? t.one.foreignVotes(foreignVotes) : undefined;
-    if (text !== '') tell(transition.decided_at, text, isKey, transition.note ?? more ?? foreign);
+    const at = alert.past === true ? transition.at : transition.decided_at;
+    if (text !== '') tell(at, text, isKey, transition.note ?? more ?? foreign);
   });
+  if (alert.past === true) tell(alert.raised_at, t.sensorHealth.pastAlertFound);
   if (halfToldMs !== undefined) tell(halfToldMs, t.told.halfTold);
   for (const { decided_at: at, text } of revisionsOf(transitions, t, locale)) tell(at, text);
   const places = alert.state === 'cancelled' ? [] : (alert.places ?? []);

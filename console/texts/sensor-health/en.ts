@@ -86,5 +86,6 @@ export const sensorHealth = {
   intervalField: 'Reporting interval (seconds)',
   intervalHint: 'The device is offline after three intervals. If empty, it is learned from its messages.',
   pastAlert: 'Past alert',
+  pastAlertFound: 'Found in late readings',
   pastAlertHint: 'The readings arrived after it was over. It was not sent to alert streams, CAP or machine webhooks.',
 };

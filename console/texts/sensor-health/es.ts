@@ -77,5 +77,6 @@ export const sensorHealth: typeof en = {
   intervalField: 'Intervalo de envío (segundos)',
   intervalHint: 'El dispositivo queda sin conexión tras tres intervalos. Si está vacío, se aprende de sus mensajes.',
   pastAlert: 'Alerta pasada',
+  pastAlertFound: 'Detectada en lecturas atrasadas',
   pastAlertHint: 'Las lecturas llegaron cuando ya había terminado. No se envió a flujos de alertas, CAP ni webhooks de máquinas.',
 };
