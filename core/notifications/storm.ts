@@ -1,5 +1,4 @@
 import { nextTimeOfDay } from '../time/next-time-of-day.ts';
-import { nextPastSummaryMs } from './past-alerts.ts';
 import type { RoutingRoute } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -11,6 +10,10 @@ export interface StormWindow {
 
 /** By route and severity. */
 export type StormWindows = ReadonlyMap<string, StormWindow>;
+
+/** The rest of an upload arrives within this time. */
+const PAST_GATHER_MS = 5000;
+const PAST_SPACING_MS = 60_000;
 
 /** Counts one message. Returns when its summary is due, or null to send it at once. */
 export function countMessage(
@@ -31,4 +34,18 @@ export function countMessage(
     known !== undefined && nowMs < known.fromMs + lengthMs ? known : { fromMs: nowMs, count: 0 };
   windows.set(key, { fromMs, count: count + 1 });
   return count >= route.storm.after ? fromMs + lengthMs : null;
+}
+
+/** When the next summary of a route's past alerts is due: soon after the first, then once per storm window at most. */
+function nextPastSummaryMs(
+  windows: Parameters<typeof countMessage>[0],
+  { id, route }: RoutingRoute,
+  nowMs: number,
+): number {
+  const key = `${id}|past`;
+  const lastMs = windows.get(key)?.fromMs ?? -Infinity;
+  if (lastMs > nowMs) return lastMs;
+  const dueMs = Math.max(nowMs + PAST_GATHER_MS, lastMs + Math.max(PAST_SPACING_MS, route.storm.within_s * 1000));
+  windows.set(key, { fromMs: dueMs, count: 1 });
+  return dueMs;
 }

@@ -42,7 +42,8 @@ const problems: Readonly<Record<MeasuredProblem['kind'], ProblemTexts>> = {
   },
   clipping: {
     label: 'Clipping',
-    cause: (value) => `The signal was cut off at ${value} m/s² in the last 24 hours, so strong shaking is underestimated.`,
+    cause: (value) =>
+      `The signal was cut off at ${value} m/s² in the last 24 hours, so strong shaking is underestimated.`,
     fix: 'Set the sensor to a wider range, at least ±2 g.',
   },
   tilt: {
@@ -54,7 +55,10 @@ const problems: Readonly<Record<MeasuredProblem['kind'], ProblemTexts>> = {
 
 const skips: Readonly<Record<SkipReason, readonly [cause: string, fix: string]>> = {
   late: ['Arrived too late', 'Send readings within a minute of measuring them, and check the clock of the device.'],
-  out_of_order: ['Arrived after newer readings', 'Send readings in order and only once, or set lateness_s on the rule.'],
+  out_of_order: [
+    'Arrived after newer readings',
+    'Send readings in order and only once, or set lateness_s on the rule.',
+  ],
   same_time: ['Same time as an earlier reading', 'Give each reading its own time, with fractions of a second.'],
   wrong_unit: [
     'Unit does not match the rule',

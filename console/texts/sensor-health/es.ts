@@ -27,7 +27,8 @@ export const sensorHealth: typeof en = {
     },
     noisy: {
       label: 'Ruido alto',
-      cause: (value, limit) => `El ruido en reposo es de ${value} m/s², más de ${limit} m/s²: no detecta sacudidas débiles.`,
+      cause: (value, limit) =>
+        `El ruido en reposo es de ${value} m/s², más de ${limit} m/s²: no detecta sacudidas débiles.`,
       fix: 'Fija el sensor a una pared o al suelo, lejos de máquinas, y comprueba que los valores estén en m/s².',
     },
     gaps: {
@@ -78,5 +79,6 @@ export const sensorHealth: typeof en = {
   intervalHint: 'El dispositivo queda sin conexión tras tres intervalos. Si está vacío, se aprende de sus mensajes.',
   pastAlert: 'Alerta pasada',
   pastAlertFound: 'Detectada en lecturas atrasadas',
-  pastAlertHint: 'Las lecturas llegaron cuando ya había terminado. No se envió a flujos de alertas, CAP ni webhooks de máquinas.',
+  pastAlertHint:
+    'Las lecturas llegaron cuando ya había terminado. No se envió a flujos de alertas, CAP ni webhooks de máquinas.',
 };

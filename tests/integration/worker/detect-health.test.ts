@@ -7,7 +7,13 @@ import { readSensorProblems, readSensorState } from '../../../control/devices/se
 import { ruleSchema } from '../../../core/detection/rule.ts';
 import { createIngestHeartbeat, readIngestUptime } from '../../../platform/redis/ingest-heartbeat.ts';
 import { encodePack, metricName, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
-import { createDetecting, projectDevice, projectRule, readTransitions, thresholdRule } from '../../support/detecting.ts';
+import {
+  createDetecting,
+  projectDevice,
+  projectRule,
+  readTransitions,
+  thresholdRule,
+} from '../../support/detecting.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
@@ -80,7 +86,10 @@ const silent = ruleSchema.parse({
 });
 
 /** A device that last sent 100 s ago. Returns the seconds after which it was reported as silent. */
-async function silentAfterS(stores: WorkerStores, stage: (sentMs: number) => Promise<unknown>): Promise<readonly number[]> {
+async function silentAfterS(
+  stores: WorkerStores,
+  stage: (sentMs: number) => Promise<unknown>,
+): Promise<readonly number[]> {
   await projectRule(stores.redis, silent);
   await projectDevice(stores.redis, 'dev-1');
   const sentMs = Date.now() - 100_000;
