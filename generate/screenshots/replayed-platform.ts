@@ -41,6 +41,7 @@ export async function replayOnPlatform(
       ...(await findPlatformPorts()),
       TELLTALE_DEV_DIR: folder,
       TELLTALE_API_PUBLIC_PAGE: 'true',
+      TELLTALE_NOTIFIER_STREAM_ONLY: 'true',
       DATABASE_URL: await createBenchDatabase(cluster, 'screenshots'),
     };
     const program = { command: process.execPath, env };
