@@ -1,10 +1,10 @@
-import { ADAPT_WITHIN_M, effectiveQuorum } from '../detection/quorum/adapt.ts';
+import { effectiveQuorum } from '../detection/quorum/adapt.ts';
 import { noticeTimeS, type PossibleVoter } from '../detection/quorum/notice-time.ts';
 import { toleranceS } from '../detection/quorum/quorum-event.ts';
 import { votersAmong } from '../detection/quorum/trigger.ts';
 import { unitOf } from '../detection/rule-unit.ts';
 import type { DeviceRule, QuorumRule } from '../detection/rule.ts';
-import { distanceM, type Position } from '../geo/position.ts';
+import { type Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
 import type { Coverage } from './coverage.ts';
 import { canRaise } from './device-rule.ts';
@@ -138,11 +138,7 @@ function areClocksAlike(stations: readonly Station[], states: DeviceStates): boo
 function adaptTo(rule: QuorumRule, stations: readonly Station[]): QuorumRule {
   const around = stations[0]?.position;
   if (rule.adaptive !== true || around === undefined) return rule;
-  return effectiveQuorum(
-    rule,
-    around,
-    stations.filter(({ position }) => distanceM(around, position) <= ADAPT_WITHIN_M),
-  );
+  return effectiveQuorum(rule, around, stations);
 }
 
 const sampleOfStations = (stations: readonly Station[]) => sampleOf(stations.map(({ record }) => record));
