@@ -4,7 +4,7 @@ import { toleranceS } from '../detection/quorum/quorum-event.ts';
 import { votersAmong } from '../detection/quorum/trigger.ts';
 import { unitOf } from '../detection/rule-unit.ts';
 import type { DeviceRule, QuorumRule } from '../detection/rule.ts';
-import { type Position } from '../geo/position.ts';
+import type { Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
 import type { Coverage } from './coverage.ts';
 import { canRaise } from './device-rule.ts';
