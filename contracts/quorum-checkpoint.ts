@@ -52,6 +52,7 @@ const originSchema = z.object({
 const eventSchema = z.object({
   subject: z.string(),
   members: z.array(triggerSchema).min(1),
+  waiting: z.array(triggerSchema).optional(),
   origin: originSchema.optional(),
   locatedFrom: z.int(),
   raisedUs: z.int(),

@@ -54,7 +54,9 @@ export function monitorSamples(
   const { tiltedUs } = tracker;
   for (const frame of frames) if (frame.index * FRAME_US >= tracker.untilUs) trackFrame(tracker, frame, settings);
   if (triggerUs !== undefined) noteTrigger(tracker, triggerUs);
-  if (tracker.tiltedUs !== tiltedUs) for (const axis of state.axes) restartAxis(axis);
+  // The filters would ring for seconds, which looks like a large, slow displacement.
+  if (tracker.tiltedUs !== tiltedUs || tracker.burst?.fault === 'knock')
+    for (const axis of state.axes) restartAxis(axis);
   return takeReport(tracker, triggerUs !== undefined);
 }
 

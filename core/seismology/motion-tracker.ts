@@ -82,7 +82,7 @@ const MAX_BURST_US = 180e6;
 const KNOCK_US = 4e6;
 const KNOCK_DECAY = 1 / 200;
 /** After a blow the high-pass filters ring below this. */
-const FILTER_RINGING_HZ = 0.8;
+const FILTER_RINGING_HZ = 1;
 /** About 0.6°, and more than the shaking: ground motion has no static part. */
 const TILT_M_S2 = 0.1;
 const TILT_OVER_SHAKING = 2;

@@ -17,7 +17,7 @@ import { expectsAftershocks, withAftershocksOf } from './earthquake/aftershock-a
 import { passedUs } from './earthquake/estimate.ts';
 import { followMotion } from './earthquake/follow-motion.ts';
 import { isConfirmedByMotion } from './earthquake/strong-motion-quorum.ts';
-import { join, strengthen } from './join-event.ts';
+import { join, mergeWaiting, strengthen } from './join-event.ts';
 import { forgetOld, isQuarantined, withTrigger, type FalseTriggers } from './quarantine.ts';
 import { centreOf, describe, heardBy, type QuorumTransition } from './quorum-event.ts';
 import type { Association, QuorumState } from './quorum-state.ts';
@@ -121,7 +121,10 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
   let aftershockAreas = areas.some(({ untilUs }) => untilUs < nowUs)
     ? areas.filter(({ untilUs }) => untilUs >= nowUs)
     : areas;
-  const events = before.events.filter((event) => {
+  const merged = before.events.map((event) =>
+    event.waiting ? mergeWaiting(rule, event, healthy, transitions) : event,
+  );
+  const events = merged.filter((event) => {
     const voters = votersAmong(event.members);
     const isOver =
       nowUs - Math.max(event.raisedUs, event.shookUs) >= rule.clear_after_s * 1e6 && nowUs >= passedUs(event);
@@ -131,10 +134,7 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
     if (isOver && event.shaking !== undefined) aftershockAreas = withAftershocksOf(aftershockAreas, event);
     if (
       !isOver &&
-      !expectsAftershocks(
-        { events: before.events.filter((other) => other !== event), aftershockAreas },
-        centreOf(event),
-      )
+      !expectsAftershocks({ events: merged.filter((other) => other !== event), aftershockAreas }, centreOf(event))
     ) {
       // What convinced nobody else was false after all.
       for (const { device } of event.members) {
@@ -148,6 +148,7 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
   const isSame =
     open.length === before.open.length &&
     transitions.length === 0 &&
+    events.every((event, index) => event === before.events[index]) &&
     falseTriggers === before.falseTriggers &&
     aftershockAreas === areas;
   const state = { open, events, falseTriggers, ...(aftershockAreas.length > 0 && { aftershockAreas }) };
@@ -156,7 +157,7 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
 
 function isKnown({ open, events }: QuorumState, { device, onsetUs }: Trigger, sameUs: number): boolean {
   const isIt = (known: Trigger): boolean => known.device === device && known.onsetUs >= onsetUs - sameUs;
-  return open.some(isIt) || events.some(({ members }) => members.some(isIt));
+  return open.some(isIt) || events.some(({ members, waiting = [] }) => members.some(isIt) || waiting.some(isIt));
 }
 
 function withoutQuarantined(rule: QuorumRule, network: Network, known: FalseTriggers, nowUs: number): Network {

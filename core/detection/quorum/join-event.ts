@@ -14,6 +14,9 @@ import { windowS } from './window.ts';
 const CODA_S = 15;
 /** An earthquake explains triggers beyond the distance within which they could have raised it. */
 const EARTHQUAKE_REACH_M = 1_000_000;
+/** Each merge costs as much as the members are many. Beyond this many, it waits for a batch or for the next second. */
+const MANY_MEMBERS = 100;
+const BATCH_SHARE = 0.2;
 
 /** A trigger that is known has become stronger. */
 export function strengthen(
@@ -30,7 +33,9 @@ export function strengthen(
   const transitions: QuorumTransition[] = [];
   const events = before.events.map((event) => {
     const members = grow(event.members);
-    return members === event.members ? event : publishChange(rule, { ...event, members }, network, transitions);
+    if (members === event.members) return event;
+    const isEarly = members.slice(0, MANY_MEMBERS).some((member) => member.device === device);
+    return isEarly ? publishChange(rule, { ...event, members }, network, transitions) : { ...event, members };
   });
   return { state: { ...before, open: grow(before.open), events }, transitions };
 }
@@ -56,11 +61,23 @@ export function join(rule: QuorumRule, before: QuorumState, network: Network): A
   const events = before.events.map((event) => {
     const joined = joining.get(event);
     if (joined === undefined) return event;
-    return publishChange(rule, withMembers(rule, event, joined, network), network, transitions);
+    const waiting = [...(event.waiting ?? []), ...joined];
+    const isBatchFull = event.members.length < MANY_MEMBERS || waiting.length >= event.members.length * BATCH_SHARE;
+    return isBatchFull ? mergeWaiting(rule, { ...event, waiting }, network, transitions) : { ...event, waiting };
   });
   const explained = [...joining.values()].flat().filter(({ codaOf }) => codaOf === undefined);
   const falseTriggers = withoutNewest(before.falseTriggers, new Set(explained.map(({ device }) => device)));
   return { state: { ...before, open, events, falseTriggers }, transitions };
+}
+
+/** Appends an update to `transitions` if the new members are news. */
+export function mergeWaiting(
+  rule: QuorumRule,
+  { waiting = [], ...event }: QuorumEvent,
+  network: Network,
+  transitions: QuorumTransition[],
+): QuorumEvent {
+  return publishChange(rule, withMembers(rule, event, waiting, network), network, transitions);
 }
 
 function bestEvent(rule: QuorumRule, events: readonly QuorumEvent[], trigger: Trigger): QuorumEvent | undefined {

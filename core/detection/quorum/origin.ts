@@ -86,13 +86,13 @@ export function estimateOrigin(
   const prior = solve(options.arrivalErrorS);
   const measuredS =
     used.length < ARRIVALS_TO_MEASURE_ERROR ? Infinity : errorOf(prior.likelihood.residualsS(prior.mean));
-  const isVerified = measuredS < options.arrivalErrorS;
-  const { likelihood, mean } = isVerified ? solve(measuredS) : prior;
+  const { likelihood, mean } = measuredS < options.arrivalErrorS ? solve(measuredS) : prior;
   return {
     position: plane.toPosition(mean),
     timeUs: Math.round(first.timeUs + likelihood.originTimeS(mean) * 1e6),
     depthM: mean.depthM,
-    errorM: isVerified ? mean.errorM : Math.hypot(mean.errorM, extrapolationErrorM(mean, used)),
+    errorM:
+      used.length >= ARRIVALS_TO_MEASURE_ERROR ? mean.errorM : Math.hypot(mean.errorM, extrapolationErrorM(mean, used)),
   };
 }
 

@@ -22,9 +22,11 @@ export function withTrigger(rule: QuarantineRule, known: FalseTriggers, device: 
 
 /** What became part of an alert was not false: the newest trigger of each of these devices. */
 export function withoutNewest(known: FalseTriggers, devices: ReadonlySet<string>): FalseTriggers {
-  return Object.fromEntries(
-    Object.entries(known).map(([device, times]) => [device, devices.has(device) ? times.slice(0, -1) : times]),
+  if (![...devices].some((device) => Object.hasOwn(known, device))) return known;
+  const entries = Object.entries(known).map(
+    ([device, times]) => [device, devices.has(device) ? times.slice(0, -1) : times] as const,
   );
+  return Object.fromEntries(entries.filter(([, times]) => times.length > 0));
 }
 
 export function forgetOld(rule: QuarantineRule, known: FalseTriggers, nowUs: number): FalseTriggers {

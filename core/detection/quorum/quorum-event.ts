@@ -23,6 +23,8 @@ export interface QuorumEvent {
   readonly subject: string;
   /** One of each device, by onset; without an origin, the one that was first when it was raised stays first. */
   readonly members: readonly Trigger[];
+  /** Have joined an event of many members, and are merged into them in batches. */
+  readonly waiting?: readonly Trigger[] | undefined;
   readonly origin?: Origin | undefined;
   /** Arrivals that the origin was estimated from. */
   readonly locatedFrom: number;

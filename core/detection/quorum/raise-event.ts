@@ -19,7 +19,7 @@ const SAME_WAVE = 0.8;
 /** Of the votes that it takes, where another event is going on. */
 const SECOND_NEEDS = 1.5;
 /** Public warning systems start here. Smaller aftershocks add nothing to the alert that is active. */
-const MIN_MAGNITUDE_IN_CODA = 4.5;
+const MIN_AFTERSHOCK_MAGNITUDE = 4.5;
 
 interface Quorum extends Group {
   /** Votes that it took. */
@@ -68,7 +68,9 @@ export function raise(
   const open = before.open.filter((trigger) => !found.members.includes(trigger) && !passedOver.includes(trigger));
   const raised = publishRaised(rule, { ...before, open }, event, network, fraction);
   const magnitude = raised.state.events.at(-1)?.shaking?.magnitude ?? Infinity;
-  return isInCoda && magnitude < MIN_MAGNITUDE_IN_CODA ? undefined : raised;
+  const isAftershock =
+    isEarthquake && before.events.some((known) => isSinceFirstWave(rule, known, newest.position, newest.onsetUs));
+  return isAftershock && magnitude < MIN_AFTERSHOCK_MAGNITUDE ? undefined : raised;
 }
 
 function quorum(

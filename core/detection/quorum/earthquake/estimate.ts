@@ -15,6 +15,8 @@ const AFTER_S_WAVE_S = 10;
 /** Errors of the epicentre up to which the time of the S wave is trusted, and the depth is. */
 const TRUSTED_ERROR_M = 30_000;
 const RESOLVED_DEPTH_ERROR_M = 10_000;
+/** An onset that is less late than this is a P wave that was picked or located badly. */
+const MIN_S_AFTER_P_S = 1.5;
 /** Growth that is published at once, without waiting for the next second. */
 const URGENT_GROWTH = 0.5;
 
@@ -36,7 +38,9 @@ function amplitudeOf(rule: QuorumRule, origin: Origin, station: Measurement): St
   const agoS = (timeUs = -Infinity): number => (untilUs - timeUs) / 1e6;
   const doubtS = Math.max(0, origin.errorM - TRUSTED_ERROR_M) / (rule.wave?.slow_m_s ?? Infinity);
   const sharpOnsets = [onset?.isSharp === true ? onset.timeUs : undefined, laterOnsetUs];
-  const hasPickedS = sharpOnsets.some((timeUs) => agoS(timeUs) < (fastS + slowS) / 2);
+  const hasPickedS = sharpOnsets.some(
+    (timeUs) => agoS(timeUs) < Math.min((fastS + slowS) / 2, fastS - MIN_S_AFTER_P_S),
+  );
   return {
     distanceM: distanceM(origin.position, position),
     depthM: origin.errorM <= RESOLVED_DEPTH_ERROR_M ? origin.depthM : undefined,

@@ -13,7 +13,7 @@ import { isInForce } from '../../in-force.ts';
 import type { QuorumRule } from '../../rule.ts';
 import { statusOf, type QuorumEvent } from '../quorum-event.ts';
 import { inOrder, Votes, votersAmong, type MovingStation, type Network, type Trigger } from '../trigger.ts';
-import { expectedAt, isPassing, isSinceFirstWave } from './wavefield.ts';
+import { expectedAt, isPassing, isSinceFirstWave, mayStillGrow } from './wavefield.ts';
 
 /** Farther apart, two strong sites are taken for a coincidence. */
 const MAX_PAIR_M = 200_000;
@@ -31,6 +31,7 @@ const MAX_LEAD_US = 30e6;
  */
 const MIN_EXCESS = 0.3;
 const CLEAR_EXCESS = 2;
+const WELL_WARNED = 5;
 /** Noise peaks above this mean that a sensor reports in the wrong unit. It cannot overrule a known earthquake. */
 const MAX_NOISE_M_S2 = 0.08;
 /** Below this, late strong motion may be the known earthquake's surface waves, amplified in a basin. */
@@ -95,7 +96,7 @@ export function isConfirmedByMotion({ strongMotion, measurements = [] }: QuorumE
  * that the site measured of it. Infinite if the event has no part in the motion.
  */
 function excessOver(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, strong }: MovingStation): Excess {
-  const [ofEvent, ofStation] = [statusOf(rule, event), leastSerious(rule.status, trigger.status)];
+  const [ofEvent, ofStation] = [event.told.status ?? statusOf(rule, event), leastSerious(rule.status, trigger.status)];
   // An exercise does not explain the shaking of an Actual device.
   if (leastSerious(ofEvent, ofStation) !== ofStation) return { overEstimate: Infinity, overPeak: Infinity };
   // However badly it is located, an alert that strong motion raised covers that motion: no second one may follow at once.
@@ -108,8 +109,12 @@ function excessOver(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, st
   if (event.origin === undefined) return { overEstimate: 0, overPeak: 0 };
   const intensity = strong?.intensity ?? 0;
   const expected = expectedAt(event, trigger.position);
+  const isInWaves = isPassing(rule, event, trigger.position, untilUs);
+  // Near a large rupture the model is least reliable, and people are already warned.
+  if (isInWaves && (expected >= WELL_WARNED || mayStillGrow(rule, event, untilUs)))
+    return { overEstimate: 0, overPeak: 0 };
   const measured = event.measurements?.find(({ device }) => device === trigger.device)?.intensity;
-  const isPast = measured !== undefined && !isPassing(rule, event, trigger.position, untilUs);
+  const isPast = measured !== undefined && !isInWaves;
   return {
     overEstimate: (strong?.peakIntensity ?? 0) - expected,
     overPeak: intensity - (isPast ? measured : expected),

@@ -58,24 +58,20 @@ export function isPhaseOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger
   );
 }
 
-/**
- * Whether motion is far stronger than the earthquake can be there. Never while its first station may still be seeing the
- * rupture grow: a large earthquake begins like a small one.
- */
+/** Whether its first station may still be seeing the rupture grow: a large earthquake begins like a small one. */
+export function mayStillGrow(rule: QuorumRule, event: QuorumEvent, timeUs: number): boolean {
+  const [first] = event.members;
+  return first === undefined || timeUs < first.onsetUs || isPassing(rule, event, first.position, timeUs);
+}
+
+/** Whether motion is far stronger than the earthquake can be there. */
 export function isTooStrongFor(
   rule: QuorumRule,
   event: QuorumEvent,
   { position, onsetUs, peak }: Pick<Trigger, 'position' | 'onsetUs' | 'peak'>,
 ): boolean {
   const magnitude = event.shaking?.magnitude;
-  const [first] = event.members;
-  if (
-    magnitude === undefined ||
-    first === undefined ||
-    onsetUs < first.onsetUs ||
-    isPassing(rule, event, first.position, onsetUs)
-  )
-    return false;
+  if (magnitude === undefined || mayStillGrow(rule, event, onsetUs)) return false;
   return peak > TOO_STRONG * peakAccelerationMS2(magnitude, distanceM(centreOf(event), position));
 }
 

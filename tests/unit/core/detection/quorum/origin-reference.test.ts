@@ -33,8 +33,9 @@ function estimate(arrivals: readonly Arrival[], silences: readonly Silence[]): r
 }
 
 test('a known quake is found within a kilometre, and the same place in whatever order it is told', () => {
-  assert.deepEqual(estimate(ARRIVALS, SILENCES), [47208, 19301, 350, 7218, 2517]);
-  assert.deepEqual(estimate(ARRIVALS.toReversed(), SILENCES.toReversed()), [47208, 19301, 350, 7218, 2517]);
-  assert.deepEqual(estimate(ARRIVALS, []), [47208, 19297, 322, 7399, 2701]);
-  assert.deepEqual(estimate(ARRIVALS.slice(0, 2), SILENCES), [47199, 19307, -801, 7591, 12739]);
+  const found = estimate(ARRIVALS, SILENCES);
+  assert.deepEqual(estimate(ARRIVALS.toReversed(), SILENCES.toReversed()), found);
+  assert.deepEqual(found, [47208, 19293, 352, 7070, 4331]);
+  assert.deepEqual(estimate(ARRIVALS, []), [47210, 19278, 194, 7353, 7727]);
+  assert.deepEqual(estimate(ARRIVALS.slice(0, 2), SILENCES), [47197, 19307, 277, 7496, 13246]);
 });
