@@ -17,7 +17,7 @@ import { expectsAftershocks, withAftershocksOf } from './earthquake/aftershock-a
 import { passedUs } from './earthquake/estimate.ts';
 import { followMotion } from './earthquake/follow-motion.ts';
 import { isConfirmedByMotion } from './earthquake/strong-motion-quorum.ts';
-import { join, mergeWaiting, strengthen } from './join-event.ts';
+import { join, MANY_MEMBERS, mergeWaiting, strengthen } from './join-event.ts';
 import { forgetOld, isQuarantined, withTrigger, type FalseTriggers } from './quarantine.ts';
 import { centreOf, describe, heardBy, type QuorumTransition } from './quorum-event.ts';
 import type { Association, QuorumState } from './quorum-state.ts';
@@ -87,11 +87,10 @@ function takeVote(
   }
   const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
   const state = { ...before, open: withOpen(rule, before.open, trigger), falseTriggers };
-  const joined = join(
-    { ...rule, window_s: quorumAround(rule, trigger.position, healthy).window_s },
-    state,
-    healthy,
-  ) ?? { state, transitions: [] };
+  // The local tolerance tells a young event from a second one beside it. A large one does not need the costly look-up.
+  const isYoung = state.events.some(({ members }) => members.length < MANY_MEMBERS);
+  const { window_s: windowS } = isYoung ? quorumAround(rule, trigger.position, healthy) : rule;
+  const joined = join({ ...rule, window_s: windowS }, state, healthy) ?? { state, transitions: [] };
   // Those that have joined may all be older ones.
   const newest = joined.state.open.findLast(
     ({ device, onsetUs }) => device === trigger.device && onsetUs === trigger.onsetUs,

@@ -15,7 +15,7 @@ const CODA_S = 15;
 /** An earthquake explains triggers beyond the distance within which they could have raised it. */
 const EARTHQUAKE_REACH_M = 1_000_000;
 /** Each merge costs as much as the members are many. Beyond this many, it waits for a batch or for the next second. */
-const MANY_MEMBERS = 100;
+export const MANY_MEMBERS = 100;
 const BATCH_SHARE = 0.2;
 
 /** A trigger that is known has become stronger. */

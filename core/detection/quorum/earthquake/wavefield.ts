@@ -14,6 +14,9 @@ const DEFAULT_MAGNITUDE = 5;
 const UNLOCATED_REACH_M = 400_000;
 /** How much later than its wave an onset may be because the origin is uncertain. More would swallow the next earthquake. */
 const MAX_LATE_S = 3;
+/** Beyond this distance a wave through the mantle, at 8 km/s, overtakes the one through the crust. */
+const CROSSOVER_M = 150_000;
+const MANTLE_LEAD_S_PER_M = 1 / 6000 - 1 / 8000;
 /** Sites amplify: motion up to this multiple of the expected acceleration needs no other explanation. */
 const SITE_AMPLIFICATION = 3;
 /** Over two and a half standard deviations of the model. */
@@ -29,8 +32,10 @@ export function expectedAt(event: QuorumEvent, position: Position): number {
 /** Whether the P wave can have reached the place by then. */
 export function isSinceFirstWave(rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): boolean {
   const { origin, members } = event;
-  if (origin !== undefined)
-    return delaysS(rule, origin, { position, onsetUs: timeUs }).fastS >= -toleranceS(rule, origin);
+  if (origin !== undefined) {
+    const mantleLeadS = Math.max(0, distanceM(origin.position, position) - CROSSOVER_M) * MANTLE_LEAD_S_PER_M;
+    return delaysS(rule, origin, { position, onsetUs: timeUs }).fastS >= -toleranceS(rule, origin) - mantleLeadS;
+  }
   const [first] = members;
   if (first === undefined) return false;
   const apartM = distanceM(first.position, position);
