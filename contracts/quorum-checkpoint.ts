@@ -52,7 +52,7 @@ const originSchema = z.object({
 const eventSchema = z.object({
   subject: z.string(),
   members: z.array(triggerSchema).min(1),
-  waiting: z.array(triggerSchema).optional(),
+  pendingMembers: z.array(triggerSchema).optional(),
   origin: originSchema.optional(),
   locatedFrom: z.int(),
   raisedUs: z.int(),
@@ -64,7 +64,7 @@ const eventSchema = z.object({
     position: positionSchema,
   }),
   required: z.int().optional(),
-  strongMotion: capStatusSchema.optional(),
+  strongMotionStatus: capStatusSchema.optional(),
   measurements: z.array(measurementSchema).optional(),
   shaking: shakingSchema.optional(),
   estimatedUs: z.number().optional(),

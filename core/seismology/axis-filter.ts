@@ -71,9 +71,9 @@ export function startAxis(timeUs: number, values: Float64Array): AxisState {
   };
 }
 
-/** Discards what has been integrated, and takes the present static acceleration as the offset. */
-export function restartAxis(axis: AxisState): void {
-  axis.offset = axis.integrators[1];
+/** Discards what has been integrated. After a tilt, the present static acceleration becomes the offset. */
+export function restartAxis(axis: AxisState, hasTilted = false): void {
+  if (hasTilted) axis.offset = axis.integrators[1];
   axis.integrators = [0, axis.offset, 0, 0, 0, 0];
   axis.partial = [0, 0, 0, 0, 0];
   axis.settledUs = axis.timeUs + SETTLE_US;

@@ -31,7 +31,7 @@ const MIN_WEIGHT_S = 0.2;
 const CLAMP = 0.7;
 const OUTLIER = 1.5;
 
-/** Undefined from fewer than two stations. No single station can move it by more than a few tenths. */
+/** Undefined unless two stations roughly agree. No single station can raise it by more than a few tenths. */
 export function estimateMagnitude(stations: readonly StationAmplitude[]): number | undefined {
   const byDistance = [...stations].sort((a, b) => a.distanceM - b.distanceM);
   const values = byDistance
@@ -41,12 +41,12 @@ export function estimateMagnitude(stations: readonly StationAmplitude[]): number
       weight: Math.min(FULL_WEIGHT_S, Math.max(MIN_WEIGHT_S, station.afterPS)),
     }))
     .sort((a, b) => a.magnitude - b.magnitude);
-  if (values.length < 2) return undefined;
   // Of two middle values the lower: a faulty sensor reads too high more often than too low.
   const median = values[(values.length - 1) >> 1]?.magnitude ?? NaN;
+  const agreeing = values.filter(({ magnitude }) => Math.abs(magnitude - median) <= OUTLIER);
+  if (agreeing.length < 2) return undefined;
   let [sum, weights] = [0, 0];
-  for (const { magnitude, weight } of values) {
-    if (Math.abs(magnitude - median) > OUTLIER) continue;
+  for (const { magnitude, weight } of agreeing) {
     sum += weight * Math.min(median + CLAMP, Math.max(median - CLAMP, magnitude));
     weights += weight;
   }

@@ -55,8 +55,8 @@ export function monitorSamples(
   for (const frame of frames) if (frame.index * FRAME_US >= tracker.untilUs) trackFrame(tracker, frame, settings);
   if (triggerUs !== undefined) noteTrigger(tracker, triggerUs);
   // The filters would ring for seconds, which looks like a large, slow displacement.
-  if (tracker.tiltedUs !== tiltedUs || tracker.burst?.fault === 'knock')
-    for (const axis of state.axes) restartAxis(axis);
+  const hasTilted = tracker.tiltedUs !== tiltedUs;
+  if (hasTilted || tracker.burst?.fault === 'knock') for (const axis of state.axes) restartAxis(axis, hasTilted);
   return takeReport(tracker, triggerUs !== undefined);
 }
 

@@ -221,7 +221,9 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
   const overNoise = (choose: typeof Math.min): number =>
     choose(energy, previous.energy) / Math.max(noise.energy, noiseFloor ** 2);
   const intensity = isTilted(state) ? undefined : sustainedIntensity(state.seconds, noise);
-  if (state.burst === undefined && intensity === undefined && overNoise(Math.min) < BURST_RATIO) return;
+  // The seconds just after a burst still hold its tail.
+  const hasEmerged = overNoise(Math.min) >= BURST_RATIO && state.untilUs - state.disturbedUs > FIRST_MOTION_US;
+  if (state.burst === undefined && intensity === undefined && !hasEmerged) return;
   const burst = state.burst ?? beginArrival(state, state.untilUs - FIRST_MOTION_US, false);
   const sinceOnsetUs = state.untilUs - burst.onsetUs;
   burst.intensity = Math.max(burst.intensity, continuousIntensity(second));

@@ -35,7 +35,7 @@ export interface Arrival {
   background: Peaks;
 }
 
-/** What a station reports about once a second while it moves: its latest arrival, and more. Times are by its clock. */
+/** What a station reports about once a second while it moves. The inherited fields describe its latest arrival. Times are by its clock. */
 export interface MotionReport extends Readonly<Arrival> {
   readonly untilUs: number;
   /** The onset is new and sharp, and came while the trigger rule could not fire: it is a trigger of its own. */

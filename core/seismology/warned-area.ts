@@ -27,6 +27,7 @@ export interface ShakingInput {
 const SITE_RADIUS_M = 30_000;
 /** Three standard deviations of the model. A site that exceeds the estimate by more is limited to that. */
 const MAX_OVER_ESTIMATE = 2;
+const NEIGHBOUR_M = 100_000;
 const MAX_SITES = 16;
 /** Bounds the size of an alert. Beyond it, footprints are replaced by larger ones that cover them. */
 const MAX_WARNED = 24;
@@ -77,8 +78,13 @@ function siteFootprints(measured: readonly MeasuredIntensity[], source: Footprin
   const corroborated = strongestFirst[1]?.intensity ?? 0;
   const footprints: Footprint[] = [];
   for (const { position, intensity: own } of strongestFirst) {
-    const limit = source === undefined ? Infinity : intensityAt([source], position) + MAX_OVER_ESTIMATE;
-    const intensity = Math.floor(Math.min(own, corroborated, limit) * 10) / 10;
+    const expected = source === undefined ? Infinity : intensityAt([source], position);
+    const isNeighbour = (other: MeasuredIntensity): boolean =>
+      other.position !== position && distanceM(other.position, position) <= NEIGHBOUR_M;
+    // Far outside the estimate, only a neighbour's measurement makes one credible.
+    const support =
+      expected < WARNING_INTENSITY - 1 ? (strongestFirst.find(isNeighbour)?.intensity ?? 0) : corroborated;
+    const intensity = Math.floor(Math.min(own, support, expected + MAX_OVER_ESTIMATE) * 10) / 10;
     const footprint = { ...coarsenDevicePosition(position), rings: [{ intensity, radius_m: SITE_RADIUS_M }] };
     const known = source === undefined ? footprints : [source, ...footprints];
     if (intensity >= WARNING_INTENSITY && !known.some((other) => covers(other, footprint))) footprints.push(footprint);

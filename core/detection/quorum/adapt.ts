@@ -16,7 +16,7 @@ const DENSE_M = 10_000;
 const DENSE_WINDOW_SHARE = 0.25;
 const DENSE_FRACTION = 0.7;
 /** The P wave reaches one more station within about half a second. */
-const FREE_VOTE_M = 3000;
+const EXTRA_VOTE_RADIUS_M = 3000;
 /** Numbers of disturbed neighbours, each of which asks for one more vote. */
 const DISTURBED_NEIGHBOURS = [1, 4];
 /** Thunder and traffic lie above this. So does some of a near earthquake's P wave, but seldom at every station. */
@@ -35,7 +35,7 @@ export function effectiveQuorum(rule: QuorumRule, around: Position, stations: It
   const density = Math.min(1, Math.max(0, (SPARSE_M - spacingM) / (SPARSE_M - DENSE_M)));
   return {
     ...rule,
-    k: (nearest[rule.k + 1]?.awayM ?? Infinity) <= FREE_VOTE_M ? rule.k + 1 : rule.k,
+    k: (nearest[rule.k + 1]?.awayM ?? Infinity) <= EXTRA_VOTE_RADIUS_M ? rule.k + 1 : rule.k,
     window_s: rule.window_s * (1 - density * (1 - DENSE_WINDOW_SHARE)),
     fraction: rule.fraction + density * Math.max(0, DENSE_FRACTION - rule.fraction),
   };
@@ -45,7 +45,7 @@ export function effectiveQuorum(rule: QuorumRule, around: Position, stations: It
 export function quorumAround(rule: QuorumRule, around: Position, network: Network): QuorumRule {
   if (rule.adaptive !== true) return rule;
   // Small circles first: in a dense network the large one holds thousands.
-  for (const radiusM of [FREE_VOTE_M, DENSE_M]) {
+  for (const radiusM of [EXTRA_VOTE_RADIUS_M, DENSE_M]) {
     const stations = [...network.listeners(around, radiusM)];
     if (votersAmong(stations).length > rule.k + 1) return effectiveQuorum(rule, around, stations);
   }

@@ -17,7 +17,7 @@ import { expectsAftershocks, withAftershocksOf } from './earthquake/aftershock-a
 import { passedUs } from './earthquake/estimate.ts';
 import { followMotion } from './earthquake/follow-motion.ts';
 import { isConfirmedByMotion } from './earthquake/strong-motion-quorum.ts';
-import { join, MANY_MEMBERS, mergeWaiting, strengthen } from './join-event.ts';
+import { join, MANY_MEMBERS, mergePending, strengthen } from './join-event.ts';
 import { forgetOld, isQuarantined, withTrigger, type FalseTriggers } from './quarantine.ts';
 import { centreOf, describe, heardBy, type QuorumTransition } from './quorum-event.ts';
 import type { Association, QuorumState } from './quorum-state.ts';
@@ -32,7 +32,7 @@ const MOST_OPEN_OF_OWNER = 8;
 const CANCELLED_BELOW = 0.5;
 
 /** Of one device: an earthquake's P and S wave, and what came before them. Other quorums keep the newest only. */
-const MOST_OPEN_OF_STATION = 3;
+const MAX_OPEN_OF_STATION = 3;
 const SAME_ARRIVAL_US = 1.5e6;
 
 /**
@@ -52,7 +52,21 @@ export function associate(
   const apply = ({ state, transitions }: Association): void => {
     result = { state, transitions: [...result.transitions, ...transitions] };
   };
-  if (kind === 'updated') apply(strengthen(rule, result.state, trigger, network));
+  if (kind === 'updated') {
+    apply(strengthen(rule, result.state, trigger, network));
+    // A trigger that a known earthquake explained at first may have outgrown it.
+    const grown =
+      station &&
+      result.state.events.length > 0 &&
+      result.state.open.findLast(({ device }) => device === trigger.device);
+    if (grown)
+      apply(
+        raise(rule, result.state, grown, withoutQuarantined(rule, network, before.falseTriggers, nowUs), nowUs) ?? {
+          state: result.state,
+          transitions: [],
+        },
+      );
+  }
   if (kind === 'raised') apply(takeVote(rule, result.state, { trigger, isPick: false }, network, nowUs));
   if (station === undefined || isQuarantined(rule.quarantine, result.state.falseTriggers, trigger.device, nowUs))
     return result;
@@ -62,7 +76,7 @@ export function associate(
   return result;
 }
 
-/** Picks of the motion monitor largely repeat the rule's triggers, so only those count towards quarantine. */
+/** Only the rule's own triggers count towards quarantine: the motion monitor's picks largely repeat them. */
 function takeVote(
   rule: QuorumRule,
   before: QuorumState,
@@ -100,15 +114,15 @@ function takeVote(
 }
 
 function withOpen(rule: QuorumRule, open: readonly Trigger[], trigger: Trigger): readonly Trigger[] {
-  const withRoom = (triggers: readonly Trigger[], isAlike: (other: Trigger) => boolean, most: number) => {
+  const evictOldest = (triggers: readonly Trigger[], isAlike: (other: Trigger) => boolean, most: number) => {
     const alike = triggers.filter(isAlike);
     const surplus = new Set(alike.slice(0, Math.max(0, alike.length + 1 - most)));
     return triggers.filter((other) => !surplus.has(other));
   };
-  const mostOfDevice = isEarthquakeRule(rule) ? MOST_OPEN_OF_STATION : 1;
-  const others = withRoom(open, ({ device }) => device === trigger.device, mostOfDevice);
+  const mostOfDevice = isEarthquakeRule(rule) ? MAX_OPEN_OF_STATION : 1;
+  const others = evictOldest(open, ({ device }) => device === trigger.device, mostOfDevice);
   const isOfOwner = ({ owner }: Trigger): boolean => owner !== null && owner === trigger.owner;
-  return [...withRoom(others, isOfOwner, MOST_OPEN_OF_OWNER), trigger].slice(-MOST_OPEN);
+  return [...evictOldest(others, isOfOwner, MOST_OPEN_OF_OWNER), trigger].slice(-MOST_OPEN);
 }
 
 /** What only time changes. */
@@ -121,7 +135,7 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
     ? areas.filter(({ untilUs }) => untilUs >= nowUs)
     : areas;
   const merged = before.events.map((event) =>
-    event.waiting ? mergeWaiting(rule, event, healthy, transitions) : event,
+    event.pendingMembers ? mergePending(rule, event, healthy, transitions) : event,
   );
   const events = merged.filter((event) => {
     const voters = votersAmong(event.members);
@@ -156,7 +170,10 @@ export function advance(rule: QuorumRule, before: QuorumState, network: Network,
 
 function isKnown({ open, events }: QuorumState, { device, onsetUs }: Trigger, sameUs: number): boolean {
   const isIt = (known: Trigger): boolean => known.device === device && known.onsetUs >= onsetUs - sameUs;
-  return open.some(isIt) || events.some(({ members, waiting = [] }) => members.some(isIt) || waiting.some(isIt));
+  return (
+    open.some(isIt) ||
+    events.some(({ members, pendingMembers = [] }) => members.some(isIt) || pendingMembers.some(isIt))
+  );
 }
 
 function withoutQuarantined(rule: QuorumRule, network: Network, known: FalseTriggers, nowUs: number): Network {

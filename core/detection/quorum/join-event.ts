@@ -1,7 +1,7 @@
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rule.ts';
-import { isPassing, isPhaseOf, isSinceFirstWave, isTooStrongFor } from './earthquake/wavefield.ts';
+import { eventsExplaining, isPassing, isPhaseOf, isTooStrongFor, mayTriggerAt } from './earthquake/wavefield.ts';
 import { publishChange } from './publish-event.ts';
 import { withoutNewest } from './quarantine.ts';
 import { centreOf, delaysS, toleranceS, type QuorumEvent, type QuorumTransition } from './quorum-event.ts';
@@ -12,19 +12,15 @@ import { windowS } from './window.ts';
 
 /** What the ground does for so long behind the slow wave belongs to it, also where nothing was felt before, in seconds. */
 const CODA_S = 15;
-/** An earthquake explains triggers beyond the distance within which they could have raised it. */
+/** An earthquake whose size is measured explains triggers beyond the distance within which they could have raised it. */
 const EARTHQUAKE_REACH_M = 1_000_000;
 /** Each merge costs as much as the members are many. Beyond this many, it waits for a batch or for the next second. */
 export const MANY_MEMBERS = 100;
 const BATCH_SHARE = 0.2;
 
 /** A trigger that is known has become stronger. */
-export function strengthen(
-  rule: QuorumRule,
-  before: QuorumState,
-  { device, peak }: Trigger,
-  network: Network,
-): Association {
+export function strengthen(rule: QuorumRule, before: QuorumState, trigger: Trigger, network: Network): Association {
+  const { device, peak } = trigger;
   const grow = (triggers: readonly Trigger[]): readonly Trigger[] => {
     const newest = triggers.findLast((known) => known.device === device);
     if (newest === undefined || newest.peak >= peak) return triggers;
@@ -33,8 +29,9 @@ export function strengthen(
   const transitions: QuorumTransition[] = [];
   const events = before.events.map((event) => {
     const members = grow(event.members);
-    if (members === event.members) return event;
-    const isEarly = members.slice(0, MANY_MEMBERS).some((member) => member.device === device);
+    if (members === event.members || (event.measurements && isTooStrongFor(rule, event, trigger))) return event;
+    const isEarly =
+      !isEarthquakeRule(rule) || members.slice(0, MANY_MEMBERS).some((member) => member.device === device);
     return isEarly ? publishChange(rule, { ...event, members }, network, transitions) : { ...event, members };
   });
   return { state: { ...before, open: grow(before.open), events }, transitions };
@@ -46,12 +43,17 @@ export function strengthen(
  */
 export function join(rule: QuorumRule, before: QuorumState, network: Network): Association | undefined {
   const joining = new Map<QuorumEvent, Trigger[]>();
+  const isEarthquake = isEarthquakeRule(rule);
   const latest = before.events.at(-1)?.subject;
   const open = before.open.flatMap((trigger) => {
     if (latest === undefined || trigger.codaOf === latest) return [trigger];
-    const event = bestEvent(rule, before.events, trigger);
+    const event = bestEvent(
+      rule,
+      isEarthquake ? eventsExplaining(rule, before.events, trigger.status) : before.events,
+      trigger,
+    );
     if (event === undefined) return [trigger];
-    const isCoda = isEarthquakeRule(rule) && !isPhaseOf(rule, event, trigger);
+    const isCoda = isEarthquake && !(isPhaseOf(rule, event, trigger) && mayTriggerAt(rule, event, trigger));
     if (isCoda && (trigger.isInCoda === true || trigger.codaOf !== undefined)) return [trigger];
     joining.set(event, [...(joining.get(event) ?? []), trigger]);
     return isCoda ? [{ ...trigger, codaOf: latest }] : [];
@@ -61,9 +63,14 @@ export function join(rule: QuorumRule, before: QuorumState, network: Network): A
   const events = before.events.map((event) => {
     const joined = joining.get(event);
     if (joined === undefined) return event;
-    const waiting = [...(event.waiting ?? []), ...joined];
-    const isBatchFull = event.members.length < MANY_MEMBERS || waiting.length >= event.members.length * BATCH_SHARE;
-    return isBatchFull ? mergeWaiting(rule, { ...event, waiting }, network, transitions) : { ...event, waiting };
+    const pendingMembers = [...(event.pendingMembers ?? []), ...joined];
+    const isBatchFull =
+      !isEarthquake ||
+      event.members.length < MANY_MEMBERS ||
+      pendingMembers.length >= event.members.length * BATCH_SHARE;
+    return isBatchFull
+      ? mergePending(rule, { ...event, pendingMembers }, network, transitions)
+      : { ...event, pendingMembers };
   });
   const explained = [...joining.values()].flat().filter(({ codaOf }) => codaOf === undefined);
   const falseTriggers = withoutNewest(before.falseTriggers, new Set(explained.map(({ device }) => device)));
@@ -71,13 +78,13 @@ export function join(rule: QuorumRule, before: QuorumState, network: Network): A
 }
 
 /** Appends an update to `transitions` if the new members are news. */
-export function mergeWaiting(
+export function mergePending(
   rule: QuorumRule,
-  { waiting = [], ...event }: QuorumEvent,
+  { pendingMembers = [], ...event }: QuorumEvent,
   network: Network,
   transitions: QuorumTransition[],
 ): QuorumEvent {
-  return publishChange(rule, withMembers(rule, event, waiting, network), network, transitions);
+  return publishChange(rule, withMembers(rule, event, pendingMembers, network), network, transitions);
 }
 
 function bestEvent(rule: QuorumRule, events: readonly QuorumEvent[], trigger: Trigger): QuorumEvent | undefined {
@@ -94,13 +101,13 @@ function offFrom(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): number
   const { members, origin } = event;
   const isEarthquake = isEarthquakeRule(rule);
   const awayM = distanceM(centreOf(event), trigger.position);
-  if (awayM > Math.max(rule.within_m, isEarthquake ? EARTHQUAKE_REACH_M : 0)) return undefined;
+  if (awayM > Math.max(rule.within_m, event.measurements ? EARTHQUAKE_REACH_M : 0)) return undefined;
   if (isEarthquake && isTooStrongFor(rule, event, trigger)) return undefined;
   const isMember = members.some(({ device }) => device === trigger.device);
   if (origin === undefined) {
     const lastUs = Math.max(...members.map(({ onsetUs }) => onsetUs));
     const offS = Math.abs(trigger.onsetUs - lastUs) / 1e6;
-    if (isEarthquake) return isSinceFirstWave(rule, event, trigger.position, trigger.onsetUs) ? offS : undefined;
+    if (isEarthquake) return isPassing(rule, event, trigger.position, trigger.onsetUs) ? offS : undefined;
     return offS <= (isMember ? rule.clear_after_s : windowS(rule, 0)) ? offS : undefined;
   }
   const { fastS, slowS } = delaysS(rule, origin, trigger);
@@ -116,7 +123,8 @@ function withMembers(rule: QuorumRule, before: QuorumEvent, joined: readonly Tri
   for (const trigger of inOrder(joined)) {
     const known = byDevice.get(trigger.device);
     // A timed onset replaces the start of strong motion.
-    const isEarlier = known === undefined || (before.strongMotion !== undefined && trigger.onsetUs < known.onsetUs);
+    const isEarlier =
+      known === undefined || (before.strongMotionStatus !== undefined && trigger.onsetUs < known.onsetUs);
     const peak = Math.max(trigger.peak, known?.peak ?? 0);
     byDevice.set(trigger.device, { ...(isEarlier ? trigger : known), peak });
   }

@@ -48,7 +48,7 @@ const MAX_SPLITS = 160;
 const RESOLUTION = 0.4;
 /** The earliest say where it is; the others cost time. */
 const MOST_ARRIVALS = 12;
-const MOST_LATER_ARRIVALS = 8;
+const MAX_LATER_ARRIVALS = 8;
 const MOST_SILENCES = 24;
 /** From this many arrivals on, their scatter replaces the assumed error if it is smaller. */
 const ARRIVALS_TO_MEASURE_ERROR = 8;
@@ -74,7 +74,7 @@ export function estimateOrigin(
   });
   const used = [
     ...byTime.filter(({ kind }) => kind !== 'later').slice(0, MOST_ARRIVALS),
-    ...byTime.filter(({ kind }) => kind === 'later').slice(0, MOST_LATER_ARRIVALS),
+    ...byTime.filter(({ kind }) => kind === 'later').slice(0, MAX_LATER_ARRIVALS),
   ].map(({ position, timeUs, kind = 'first' }) => ({ ...relative(position, timeUs), kind }));
   const silent = nearestTo(first.position, silences).map(({ position, heardUntilUs }) =>
     relative(position, heardUntilUs),

@@ -4,7 +4,7 @@ import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rule.ts';
 import { estimate, hasChanged, isUrgent } from './earthquake/estimate.ts';
 import { withMotion } from './earthquake/measurement.ts';
-import { isPassing, isSinceFirstWave } from './earthquake/wavefield.ts';
+import { eventsExplaining, isPassing, isSinceFirstWave } from './earthquake/wavefield.ts';
 import { withoutNewest } from './quarantine.ts';
 import {
   centreOf,
@@ -38,8 +38,8 @@ export function publishRaised(
   let event: QuorumEvent = { ...found, told: { severity: rule.severity, voters: 0, position: centreOf(found) } };
   if (isEarthquakeRule(rule)) {
     for (const station of network.moving?.values() ?? []) {
-      const { position, device } = station.trigger;
-      if (network.isExcluded?.(device) === true) continue;
+      const { position, device, status } = station.trigger;
+      if (network.isExcluded?.(device) === true || eventsExplaining(rule, [event], status).length === 0) continue;
       if (
         isMember(event, device) ||
         (isSinceFirstWave(rule, event, position, station.onsetUs) && isPassing(rule, event, position, station.untilUs))
@@ -76,13 +76,13 @@ export function publishChange(
   atUs?: number,
 ): QuorumEvent {
   const isEstimateDue = atUs !== undefined && atUs - (before.estimatedUs ?? -Infinity) >= ESTIMATE_EVERY_US;
-  const hasNews = atUs === undefined || isEstimateDue ? isNews(rule, before) : false;
-  if (!hasNews && !isEstimateDue) return before;
+  const isOutdated = atUs === undefined || isEstimateDue ? needsUpdate(rule, before) : false;
+  if (!isOutdated && !isEstimateDue) return before;
   const shaking = before.measurements && estimate(rule, before);
   const event = { ...before, shaking, estimatedUs: atUs ?? before.estimatedUs };
   const isPublishDue = atUs !== undefined && atUs - (before.publishedUs ?? -Infinity) >= PUBLISH_EVERY_US;
   const isUpdate =
-    hasNews || isUrgent(before.shaking, shaking) || (isPublishDue && hasChanged(before.shaking, shaking));
+    isOutdated || isUrgent(before.shaking, shaking) || (isPublishDue && hasChanged(before.shaking, shaking));
   if (!isUpdate) return { ...event, shaking: before.shaking };
   const updated = { ...event, told: toldOf(rule, event), publishedUs: event.estimatedUs };
   transitions.push(
@@ -91,7 +91,7 @@ export function publishChange(
   return updated;
 }
 
-function isNews(rule: QuorumRule, event: QuorumEvent): boolean {
+function needsUpdate(rule: QuorumRule, event: QuorumEvent): boolean {
   const { told, origin } = event;
   const now = toldOf(rule, event);
   const movedM = origin === undefined ? 0 : distanceM(origin.position, told.position);

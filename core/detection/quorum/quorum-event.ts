@@ -24,7 +24,7 @@ export interface QuorumEvent {
   /** One of each device, by onset; without an origin, the one that was first when it was raised stays first. */
   readonly members: readonly Trigger[];
   /** Have joined an event of many members, and are merged into them in batches. */
-  readonly waiting?: readonly Trigger[] | undefined;
+  readonly pendingMembers?: readonly Trigger[] | undefined;
   readonly origin?: Origin | undefined;
   /** Arrivals that the origin was estimated from. */
   readonly locatedFrom: number;
@@ -34,10 +34,10 @@ export interface QuorumEvent {
   readonly shookUs: number;
   /** What the last transition said. */
   readonly told: Told;
-  /** Votes that it took, where the rule adapted `k`. */
+  /** The number of votes that was required, if it differs from `k`. */
   readonly required?: number | undefined;
   /** Set if strong motion raised it: the status that two of those sites agree on. */
-  readonly strongMotion?: CapStatus | undefined;
+  readonly strongMotionStatus?: CapStatus | undefined;
   readonly measurements?: readonly Measurement[] | undefined;
   /** As last published. */
   readonly shaking?: Shaking | undefined;
@@ -233,12 +233,12 @@ export function severityOfEvent(rule: QuorumRule, { members, shaking, told }: De
 }
 
 /** What k votes or two sites with strong motion agree on, and no more serious than the rule. */
-export function statusOf(rule: QuorumRule, { members, strongMotion = 'Test' }: DescribedEvent): CapStatus {
+export function statusOf(rule: QuorumRule, { members, strongMotionStatus = 'Test' }: DescribedEvent): CapStatus {
   const byVotes = statusOfMany(
     votersAmong(members).map(({ status }) => status),
     rule.k,
   );
-  return leastSerious(rule.status, statusOfMany([byVotes, strongMotion], 1));
+  return leastSerious(rule.status, statusOfMany([byVotes, strongMotionStatus], 1));
 }
 
 type DescribedEvent = Pick<QuorumEvent, 'subject' | 'members'> & Partial<QuorumEvent>;
@@ -255,7 +255,7 @@ export function describe(
   kind: QuorumTransition['kind'],
   fraction: number,
 ): QuorumTransition {
-  const { subject, members, origin, shaking, strongMotion, required = rule.k } = event;
+  const { subject, members, origin, shaking, strongMotionStatus, required = rule.k } = event;
   const voters = votersAmong(members);
   const [first] = voters;
   if (first === undefined) throw new Error(`${subject} has no voters`);
@@ -269,7 +269,7 @@ export function describe(
     zones: [...new Set(voters.flatMap(({ zones }) => zones))].sort(),
     evidence: {
       rule_version: rule.version,
-      limit: strongMotion === undefined ? required : STRONG_SITES,
+      limit: strongMotionStatus === undefined ? required : STRONG_SITES,
       measure: voters.length,
       fraction,
       ...(origin !== undefined && {

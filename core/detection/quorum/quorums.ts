@@ -24,7 +24,7 @@ const MOVING_FOR_US = 30e6;
 export class Quorums {
   readonly #states: Map<string, QuorumState>;
   readonly #changed = new Set<string>();
-  /** By rule and device. Not checkpointed: `recall` restores it from the trigger stream. */
+  /** By rule and device. Not checkpointed: `restoreMotion` restores it from the trigger stream. */
   readonly #moving = new Map<string, Map<string, MovingStation>>();
   #indexes = new Map<string, HeardIndex>();
   #heard: HeardByRule = new Map();
@@ -56,7 +56,7 @@ export class Quorums {
   }
 
   /** Restores the motion of a trigger that was taken before the states were saved. */
-  recall(rules: readonly QuorumRule[], news: TriggerNews, nowUs: number): void {
+  restoreMotion(rules: readonly QuorumRule[], news: TriggerNews, nowUs: number): void {
     for (const rule of rules) if (rule.triggers.includes(news.trigger.rule)) this.#noteMotion(rule, news, nowUs);
   }
 

@@ -1,14 +1,15 @@
 /** Decides whether the newest trigger completes a quorum for a new event. */
+import { leastSerious, type CapStatus } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rule.ts';
 import { isDense, quorumAround, votesAgainstNoise } from './adapt.ts';
 import { onsetsOfOneSource } from './earthquake/onsets-in-coda.ts';
 import { isSameRupture, isTeleseism } from './earthquake/plausible.ts';
-import { isMaskedBy, isPassing, isSinceFirstWave } from './earthquake/wavefield.ts';
+import { eventsExplaining, isMaskedBy, isPassing, isSinceFirstWave, mayTriggerAt } from './earthquake/wavefield.ts';
 import { findGroup, isCompatible, nearest, type Group } from './find-group.ts';
 import { publishRaised } from './publish-event.ts';
-import { heardBy, isOnTime, locate, withBoundedError, type QuorumEvent } from './quorum-event.ts';
+import { heardBy, isOnTime, locate, statusOf, withBoundedError, type QuorumEvent } from './quorum-event.ts';
 import type { Association, QuorumState } from './quorum-state.ts';
 import { inOrder, votersAmong, type Network, type Trigger } from './trigger.ts';
 
@@ -22,7 +23,7 @@ const SECOND_NEEDS = 1.5;
 const MIN_AFTERSHOCK_MAGNITUDE = 4.5;
 
 interface Quorum extends Group {
-  /** Votes that it took. */
+  /** The number of votes that was required. */
   readonly required: number;
   /** Earlier triggers that would become the centre of the alert if they stayed open. */
   readonly passedOver?: readonly Trigger[];
@@ -38,23 +39,32 @@ export function raise(
 ): Association | undefined {
   const isEarthquake = isEarthquakeRule(rule);
   const isMasked = (trigger: Trigger): boolean =>
-    isEarthquake && before.events.some((event) => isMaskedBy(rule, event, trigger));
+    isEarthquake &&
+    eventsExplaining(rule, before.events, trigger.status).some((event) => isMaskedBy(rule, event, trigger));
   if (isMasked(newest)) return undefined;
   const candidates = before.open.filter((trigger) => isCompatible(rule, trigger, newest) && !isMasked(trigger));
   if (candidates.length < rule.k) return undefined;
   const local = quorumAround(rule, newest.position, network);
-  const isInCoda = isEarthquake && isDisturbed(rule, before.events, newest);
+  const explaining = (status: CapStatus) =>
+    isEarthquake ? eventsExplaining(rule, before.events, status) : before.events;
+  const around = explaining(newest.status);
+  const passed = around.filter(
+    (event) => isEarthquake && isSinceFirstWave(rule, event, newest.position, newest.onsetUs),
+  );
+  const isInCoda = passed.some((event) => isDisturbedBy(rule, event, newest));
   // A coda deafens stations, so their silence gets no extra weight in a dense network.
   const found = isInCoda
     ? quorumInCoda({ ...local, fraction: rule.fraction }, candidates, newest, network)
-    : quorum(local, before, candidates, newest, network);
+    : quorum(local, { ...before, events: around }, candidates, newest, network);
   if (found === undefined) return undefined;
   const { origin, fraction, required, passedOver = [] } = found;
   const members = found.members.filter((one, at, all) => all.findIndex(({ device }) => device === one.device) === at);
   const voters = votersAmong(members);
   const [first] = members;
-  if (first === undefined || isPartOfKnown(local, before.events, voters, network)) return undefined;
-  if (isEarthquake && origin !== undefined && isSameRupture(before.events, origin)) return undefined;
+  if (first === undefined) return undefined;
+  const status = statusOf(rule, { subject: first.id, members });
+  if (isPartOfKnown(local, explaining(status), voters, network)) return undefined;
+  if (isEarthquake && origin !== undefined && isSameRupture(explaining(status), origin)) return undefined;
   if (isEarthquake && isTeleseism(voters, network) && isDense(rule, newest.position, network)) return undefined;
   const event = {
     subject: first.id,
@@ -65,11 +75,14 @@ export function raise(
     shookUs: Math.max(...members.map(({ onsetUs }) => onsetUs)),
     ...(required !== rule.k && { required }),
   };
-  const open = before.open.filter((trigger) => !found.members.includes(trigger) && !passedOver.includes(trigger));
+  // An Actual vote in an exercise stays open for an Actual alert.
+  const isSpent = (trigger: Trigger): boolean =>
+    found.members.includes(trigger) &&
+    (!isEarthquake || leastSerious(rule.status, trigger.status, status) === leastSerious(rule.status, trigger.status));
+  const open = before.open.filter((trigger) => !isSpent(trigger) && !passedOver.includes(trigger));
   const raised = publishRaised(rule, { ...before, open }, event, network, fraction);
   const magnitude = raised.state.events.at(-1)?.shaking?.magnitude ?? Infinity;
-  const isAftershock =
-    isEarthquake && before.events.some((known) => isSinceFirstWave(rule, known, newest.position, newest.onsetUs));
+  const isAftershock = passed.some((known) => mayTriggerAt(rule, known, newest));
   return isAftershock && magnitude < MIN_AFTERSHOCK_MAGNITUDE ? undefined : raised;
 }
 
@@ -81,8 +94,10 @@ function quorum(
   network: Network,
 ): Quorum | undefined {
   // Two at once are rarer than one, and what does not fit the first is often no second.
-  const isAround = ({ told }: QuorumEvent): boolean => distanceM(told.position, newest.position) <= 2 * rule.within_m;
-  const needed = !isEarthquakeRule(rule) && events.some(isAround) ? Math.ceil(rule.k * SECOND_NEEDS) : rule.k;
+  // Where amplitudes are measured, they tell the two apart instead.
+  const isAround = ({ told, measurements }: QuorumEvent): boolean =>
+    measurements === undefined && distanceM(told.position, newest.position) <= 2 * rule.within_m;
+  const needed = events.some(isAround) ? Math.ceil(rule.k * SECOND_NEEDS) : rule.k;
   const around = inOrder(nearest(candidates, newest, needed + MORE_AROUND));
   const group = findGroup(rule, around, newest, needed, network);
   const [first] = group?.members ?? [];
@@ -94,7 +109,7 @@ function quorum(
   return voters.length < required ? undefined : { ...group, required, passedOver };
 }
 
-/** It takes one more station, and half as many onsets again as k; a station's P and S wave are two. */
+/** Needs k + 1 stations and 1.5 k onsets; the P and the S wave of one station are two onsets. */
 function quorumInCoda(
   rule: QuorumRule,
   candidates: readonly Trigger[],
@@ -107,16 +122,12 @@ function quorumInCoda(
   return group && { ...group, required };
 }
 
-/** Whether the station is in the waves or the coda of an active earthquake. */
-function isDisturbed(
-  rule: QuorumRule,
-  events: readonly QuorumEvent[],
-  { position, onsetUs, isInCoda }: Trigger,
-): boolean {
-  return events.some(
-    (event) =>
-      isSinceFirstWave(rule, event, position, onsetUs) &&
-      (isInCoda === true || event.shaking === undefined || isPassing(rule, event, position, onsetUs)),
+/** Whether the station is in the waves or the coda of an earthquake that has reached it. */
+function isDisturbedBy(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
+  if (trigger.isInCoda === true) return true;
+  return (
+    mayTriggerAt(rule, event, trigger) &&
+    (event.shaking === undefined || isPassing(rule, event, trigger.position, trigger.onsetUs))
   );
 }
 

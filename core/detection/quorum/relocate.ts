@@ -1,9 +1,10 @@
 /** Estimates the origin of an event again as its stations report more onsets. */
+import { leastSerious } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rule.ts';
 import { isPhaseOf } from './earthquake/wavefield.ts';
 import type { Arrival, Origin } from './origin.ts';
-import { delaysS, isOnTime, locate, toleranceS, withBoundedError, type QuorumEvent } from './quorum-event.ts';
+import { delaysS, isOnTime, locate, statusOf, toleranceS, withBoundedError, type QuorumEvent } from './quorum-event.ts';
 import { inOrder, votersAmong, type Network, type Trigger } from './trigger.ts';
 
 /** An origin is estimated anew for each arrival up to so many, and then when there are so many times as many. */
@@ -17,11 +18,14 @@ const ANCHORS = 2;
 /** More onsets can show that an origin is less certain than it seemed, but not by more than this: those are another event's. */
 const MAX_ERROR_GROWTH = { factor: 2, plusM: 20_000 };
 
-/** The same object while there is too little news for it. */
+/** Returns the same object until enough new onsets have arrived. */
 export function relocate(rule: QuorumRule, event: QuorumEvent, network: Network): QuorumEvent {
   const { origin: before, locatedFrom } = event;
   if (before === undefined && !isEarthquakeRule(rule)) return event;
-  const sites = votersAmong(inOrder(onsetsOf(rule, event)));
+  const status = statusOf(rule, event);
+  const isTrusted = (onset: Trigger): boolean =>
+    !isEarthquakeRule(rule) || leastSerious(onset.status, status) === status;
+  const sites = votersAmong(inOrder(onsetsOf(rule, event).filter(isTrusted)));
   const later = laterOnsetsOf(event, sites);
   const count = sites.length + later.length;
   const isWorthIt = count <= MANY_ARRIVALS || count >= locatedFrom * MANY_MORE_ARRIVALS;
@@ -45,10 +49,19 @@ function onsetsOf(rule: QuorumRule, event: QuorumEvent): readonly Trigger[] {
       origin === undefined || (member.isInCoda ? isPhaseOf(rule, event, member) : isWithinWave(rule, origin, member)),
   );
   const voters = new Set(votes.map(({ device }) => device));
-  const others = measurements.flatMap(({ device, site, owner, position, onset }): Trigger[] => {
+  const others = measurements.flatMap(({ device, site, owner, position, status, onset }): Trigger[] => {
     if (first === undefined || onset === undefined || voters.has(device)) return [];
     return [
-      { ...first, device, site, owner, position, onsetUs: onset.timeUs, isEmergent: onset.isSharp ? undefined : true },
+      {
+        ...first,
+        device,
+        site,
+        owner,
+        position,
+        status,
+        onsetUs: onset.timeUs,
+        isEmergent: onset.isSharp ? undefined : true,
+      },
     ];
   });
   return [...votes, ...others];

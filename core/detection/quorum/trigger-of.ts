@@ -31,7 +31,7 @@ export function triggerOf(
   };
 }
 
-/** What association is told of a rule's transition. */
+/** Converts a rule's transition into an entry of the trigger stream. */
 export function triggerNewsOf(...[id, rule, device, transition]: Parameters<typeof triggerOf>): TriggerNews {
   const { motion } = transition;
   return {

@@ -23,7 +23,7 @@ export interface Trigger {
   readonly unit?: string | undefined;
   /** The peak is a difference or a change: another unit scales it, and does not shift it. */
   readonly isChange?: true | undefined;
-  /** It has joined an earthquake as coda, and stays open because it may be the next one. The newest event's subject then. */
+  /** Set once it has joined an earthquake but stays open, because it may be the next one: the subject of the newest event at that time. */
   readonly codaOf?: string | undefined;
   /** The station had been moving since an earlier sharp onset. */
   readonly isInCoda?: true | undefined;

@@ -160,9 +160,16 @@ export class AlertLog {
    * The transition as it went out, or undefined when it has no place in the alert's life. Rejects with a FencedError when
    * somebody with a newer token has taken over.
    */
-  async append({ cause, transition }: TransitionRequest, fence: Fence): Promise<Transition | undefined> {
-    const field = `${transition.rule}|${transition.subject}`;
+  async append({ cause, transition: given }: TransitionRequest, fence: Fence): Promise<Transition | undefined> {
+    const field = `${given.rule}|${given.subject}`;
     const decide: Decide = (state, record) => {
+      // An operator cancelled what the earthquake seemed to be. If it turns out worse, that is a new alert.
+      const hasOutgrown =
+        state?.cancelled === true &&
+        given.kind === 'updated' &&
+        given.evidence.shaking !== undefined &&
+        !isAtLeast(record?.transition.severity ?? 'Extreme', given.severity);
+      const transition = hasOutgrown ? { ...given, kind: 'raised' as const } : given;
       const next = decideTransition(transition, state, transition.kind, cause);
       const before = transition.kind === 'raised' ? undefined : record?.transition;
       // A higher severity needs a new acknowledgement.

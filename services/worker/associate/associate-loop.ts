@@ -32,7 +32,7 @@ const TRIGGERS_SHARE = 0.75;
 /** Retention of consumed entries, for debugging. Each moving station adds one a second. */
 const KEEP_TRIGGERS_MS = 600_000;
 /** Each moving station reports several times within this. */
-const RECALL_MS = 5000;
+const RESTORE_MS = 5000;
 /** Of what time alone has decided, behind all that the trigger at the position can have caused. */
 const BY_TIME = 1_000_000;
 
@@ -148,20 +148,20 @@ export class AssociateLoop {
     this.#heardDueMs = 0;
     this.#caughtUpAtMs = performance.now();
     const quorums = new Quorums(states);
-    await this.#recallMotion(quorums, position);
+    await this.#restoreMotion(quorums, position);
     this.#association = { token, quorums, position, losses: alerts.losses, isSettled: false };
     return this.#association;
   }
 
   /** Without the reports just before the checkpoint, a replay would raise a strong-motion alert again under another subject. */
-  async #recallMotion(quorums: Quorums, position: string): Promise<void> {
+  async #restoreMotion(quorums: Quorums, position: string): Promise<void> {
     const { redis, registry } = this.#options;
-    const sinceMs = Math.max(0, causeAt(position, 0).entryMs - RECALL_MS);
+    const sinceMs = Math.max(0, causeAt(position, 0).entryMs - RESTORE_MS);
     const entries = await redis.xrange(redisKeys.triggers, String(sinceMs), position);
     const rules = entries.length === 0 ? [] : (await registry.rules()).quorums;
     for (const [id, fields] of entries) {
       const logged = parseTrigger(id, fieldOf(fields, TRIGGER_FIELD) ?? '');
-      if (logged !== undefined) quorums.recall(rules, logged.news, Date.now() * 1000);
+      if (logged !== undefined) quorums.restoreMotion(rules, logged.news, Date.now() * 1000);
     }
   }
 

@@ -17,6 +17,7 @@ import {
 } from '../../support/detecting.ts';
 import { EVERY_SHARD, FENCE, TOKEN } from '../../support/held.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 
 const FIELD = 'strong-motion|dev-1';
@@ -138,4 +139,30 @@ test('alerts are forgotten a while after their end, and active ones are not', as
   // What was taken back may go on, and must not be raised again because nobody remembers.
   assert.deepEqual(await known(redisKeys.alertState), ['active', 'again', 'dev-1']);
   assert.equal((await log.append(transitionRequest('raised', 9, { subject: 'over' }), FENCE))?.version, 1);
+});
+
+test('an earthquake never shrinks, and one that was cancelled is raised again once it turns out worse', async () => {
+  await using stores = await openWorkerStores();
+  const log = new AlertLog(stores.redis);
+  const version = (
+    kind: 'raised' | 'updated',
+    cause: number,
+    magnitude: number,
+    severity: 'Moderate' | 'Severe' | 'Extreme',
+  ) => {
+    const evidence = { rule_version: 1, readings: [], shaking: shakingOfMagnitude({ lat: 16, lon: -98 }, magnitude) };
+    return log.append(transitionRequest(kind, cause, { severity, evidence }), FENCE);
+  };
+  const raised = await version('raised', 1, 6, 'Severe');
+  const smaller = await version('updated', 2, 5, 'Moderate');
+  assert.deepEqual([smaller?.severity, smaller?.evidence.shaking?.magnitude], ['Severe', 5]);
+  assert.deepEqual(
+    smaller?.evidence.shaking?.warned.at(-1)?.rings.at(-1),
+    raised?.evidence.shaking?.warned[0]?.rings.at(-3),
+  );
+  await act(log, raised?.alert_id, 'cancelled');
+  assert.equal(await version('updated', 3, 6.1, 'Severe'), undefined);
+  const again = await version('updated', 4, 7, 'Extreme');
+  assert.deepEqual([again?.kind, again?.version], ['raised', 1]);
+  assert.notEqual(again?.alert_id, raised?.alert_id);
 });

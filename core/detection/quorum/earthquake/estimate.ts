@@ -23,7 +23,7 @@ const URGENT_GROWTH = 0.5;
 /** Undefined while nothing can be said. */
 export function estimate(rule: QuorumRule, event: QuorumEvent): Shaking | undefined {
   const { origin, shaking: before } = event;
-  const stations = trustedStations(rule, event).filter(hasSignal);
+  const stations = trustedStations(rule, event).filter((station) => hasSignal(event, station));
   const magnitude = origin && estimateMagnitude(stations.map((station) => amplitudeOf(rule, origin, station)));
   const measured = stations.filter(({ isFixed }) => isFixed);
   const source = origin && magnitude !== undefined ? { position: origin.position, magnitude } : undefined;
@@ -36,7 +36,7 @@ function amplitudeOf(rule: QuorumRule, origin: Origin, station: Measurement): St
   const { position, untilUs, onset, laterOnsetUs, peak, background } = station;
   const { fastS, slowS } = delaysS(rule, origin, { position, onsetUs: untilUs });
   const agoS = (timeUs = -Infinity): number => (untilUs - timeUs) / 1e6;
-  const doubtS = Math.max(0, origin.errorM - TRUSTED_ERROR_M) / (rule.wave?.slow_m_s ?? Infinity);
+  const sArrivalErrorS = Math.max(0, origin.errorM - TRUSTED_ERROR_M) / (rule.wave?.slow_m_s ?? Infinity);
   const sharpOnsets = [onset?.isSharp === true ? onset.timeUs : undefined, laterOnsetUs];
   const hasPickedS = sharpOnsets.some(
     (timeUs) => agoS(timeUs) < Math.min((fastS + slowS) / 2, fastS - MIN_S_AFTER_P_S),
@@ -47,7 +47,7 @@ function amplitudeOf(rule: QuorumRule, origin: Origin, station: Measurement): St
     peak,
     background,
     afterPS: Math.min(Math.max(fastS, 0), agoS(onset?.timeUs)),
-    afterSS: hasPickedS ? Infinity : slowS + doubtS,
+    afterSS: hasPickedS ? Infinity : slowS + sArrivalErrorS,
   };
 }
 
@@ -59,9 +59,9 @@ function trustedStations(rule: QuorumRule, event: QuorumEvent): readonly Measure
 }
 
 /** Motion that barely rose above the noise, or above an earlier coda, says nothing about this earthquake. */
-function hasSignal({ onset, peak, background, isStrong }: Measurement): boolean {
+function hasSignal({ strongMotionStatus }: QuorumEvent, { onset, peak, background, isStrong }: Measurement): boolean {
   if (onset?.isSharp === true || peak.displacement > MIN_SIGNAL_TO_NOISE * background.displacement) return true;
-  return isStrong && onset !== undefined;
+  return isStrong && (onset !== undefined || strongMotionStatus !== undefined);
 }
 
 export function hasChanged(before: Shaking | undefined, after: Shaking | undefined): boolean {

@@ -1,13 +1,24 @@
 /** Attributes the motion reports of stations to the earthquakes that caused them. */
+import { leastSerious } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { largestPeaks } from '../../../seismology/motion.ts';
 import type { QuorumRule } from '../../rule.ts';
-import { centreOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
-import type { MovingStation } from '../trigger.ts';
-import { expectedAt, isPassing, isPhaseOf, isSinceFirstWave, isTooStrongFor, couldCauseOnset } from './wavefield.ts';
+import { centreOf, statusOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
+import type { MovingStation, Trigger } from '../trigger.ts';
+import {
+  eventsExplaining,
+  expectedAt,
+  isPassing,
+  isPhaseOf,
+  isSinceFirstWave,
+  isTooStrongFor,
+  couldCauseOnset,
+} from './wavefield.ts';
 
 /** The nearest decide the magnitude; the limit bounds the state in a network of thousands. */
 const MAX_MEASUREMENTS = 100;
+/** Of one site or owner. One counts; the others stand in if it tips over. */
+const MAX_OF_ONE_VOTE = 3;
 /** An onset counts if the motion after it is this much above that before it. */
 const MIN_ONSET_GAIN = 2;
 
@@ -15,9 +26,9 @@ const MIN_ONSET_GAIN = 2;
 export function eventOfMotion(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
-  { trigger: { position }, untilUs, recent }: MovingStation,
+  { trigger: { position, status }, untilUs, recent }: MovingStation,
 ): QuorumEvent | undefined {
-  const passing = events.filter(
+  const passing = eventsExplaining(rule, events, status).filter(
     (event) =>
       isPassing(rule, event, position, untilUs) &&
       !isTooStrongFor(rule, event, { position, onsetUs: untilUs, peak: recent.acceleration }),
@@ -36,11 +47,21 @@ export function withMotion(
   const known = measurements.find(({ device }) => device === station.trigger.device);
   const others = measurements.filter((measurement) => measurement !== known);
   if (station.fault !== undefined) return known === undefined ? event : { ...event, measurements: others };
+  if (known === undefined && !hasRoomFor(rule, event, station.trigger)) return event;
   const all = [...others, measure(rule, event, earlier, known, station)];
   if (all.length <= MAX_MEASUREMENTS) return { ...event, measurements: all };
   const awayM = ({ position }: Measurement): number => distanceM(centreOf(event), position);
   const farthest = all.reduce((most, measurement) => (awayM(measurement) > awayM(most) ? measurement : most));
   return { ...event, measurements: all.filter((measurement) => measurement !== farthest) };
+}
+
+/** Devices that cannot influence the estimate must not push out those that do. */
+function hasRoomFor(rule: QuorumRule, event: QuorumEvent, { site, owner, status }: Trigger): boolean {
+  const alike = event.measurements?.filter(
+    (other) => (site !== null && other.site === site) || (owner !== null && other.owner === owner),
+  );
+  const ofEvent = event.told.status ?? statusOf(rule, event);
+  return (alike?.length ?? 0) < MAX_OF_ONE_VOTE && leastSerious(ofEvent, status) === ofEvent;
 }
 
 function measure(
@@ -70,7 +91,7 @@ function measure(
     laterOnsetUs: known?.laterOnsetUs ?? (isLater ? station.onsetUs : undefined),
     peak: largestPeaks([first?.peak ?? recent, known?.peak ?? recent]),
     background: known?.background ?? first?.background ?? recent,
-    intensity: Math.max(station.intensity, known?.intensity ?? 0),
+    intensity: Math.max(station.intensity, strong?.intensity ?? 0, known?.intensity ?? 0),
     isStrong: known?.isStrong === true || strong !== undefined,
   };
 }

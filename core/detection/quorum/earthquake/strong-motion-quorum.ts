@@ -2,7 +2,7 @@
  * The second way to detect an earthquake: sustained strong motion at two independent sites (compare PLUM and SASMEX).
  * It needs no onsets and no origin.
  *
- * Two sites can be disturbed by chance at once, so the neighbours are heard too. Quiet ones must not outnumber moving ones,
+ * Two sites can be disturbed by chance at once, so their neighbours are checked too. Quiet ones must not outnumber moving ones,
  * and a third site must be moving. Two sites alone suffice only where no other is near enough to confirm them.
  */
 import { leastSerious, statusOfMany } from '../../../alerts/alert.ts';
@@ -11,9 +11,16 @@ import { predominantFrequencyHz } from '../../../seismology/motion.ts';
 import { STRONG_SITES, SUSTAINED_S } from '../../../seismology/strong-motion.ts';
 import { isInForce } from '../../in-force.ts';
 import type { QuorumRule } from '../../rule.ts';
-import { statusOf, type QuorumEvent } from '../quorum-event.ts';
+import type { QuorumEvent } from '../quorum-event.ts';
 import { inOrder, Votes, votersAmong, type MovingStation, type Network, type Trigger } from '../trigger.ts';
-import { expectedAt, isPassing, isSinceFirstWave, mayStillGrow } from './wavefield.ts';
+import {
+  eventsExplaining,
+  expectedAt,
+  isPassing,
+  isSinceFirstWave,
+  isTooStrongFor,
+  mayStillGrow,
+} from './wavefield.ts';
 
 /** Farther apart, two strong sites are taken for a coincidence. */
 const MAX_PAIR_M = 200_000;
@@ -22,16 +29,14 @@ const MIN_LONE_PAIR_M = 5000;
 /** An earthquake of intensity III at one site is measurable this far from it. */
 const WITNESS_M = 100_000;
 const NEIGHBOURS = 4;
-/** Reports older than this say nothing about now. */
-const FRESH_US = 5e6;
+/** Older reports are stale. It allows for devices that send a message every 10 s. */
+const FRESH_US = 12e6;
 /** An onset longer before the strong motion is of something else. */
 const MAX_LEAD_US = 30e6;
-/**
- * During a known earthquake, both sites must exceed what it explains, and one by three standard deviations of the model.
- */
+/** During a known earthquake, both sites must exceed what it explains (MMI), and one by three standard deviations. */
 const MIN_EXCESS = 0.3;
 const CLEAR_EXCESS = 2;
-const WELL_WARNED = 5;
+const WELL_WARNED_MMI = 5;
 /** Noise peaks above this mean that a sensor reports in the wrong unit. It cannot overrule a known earthquake. */
 const MAX_NOISE_M_S2 = 0.08;
 /** Below this, late strong motion may be the known earthquake's surface waves, amplified in a basin. */
@@ -50,10 +55,12 @@ export function findStrongMotion(
   events: readonly QuorumEvent[],
   newest: MovingStation,
   network: Network,
-): Pick<QuorumEvent, 'subject' | 'members' | 'strongMotion'> | undefined {
+): Pick<QuorumEvent, 'subject' | 'members' | 'strongMotionStatus'> | undefined {
   const leastExcess = (station: MovingStation, over: keyof Excess): number =>
-    Math.min(...events.map((event) => excessOver(rule, event, station)[over]));
-  const isClear = (station: MovingStation): boolean => {
+    Math.min(
+      ...eventsExplaining(rule, events, station.trigger.status).map((event) => excessOver(rule, event, station)[over]),
+    );
+  const clearlyExceedsEstimate = (station: MovingStation): boolean => {
     const excess = leastExcess(station, 'overEstimate');
     const isCredible =
       station.whole.background.acceleration <= MAX_NOISE_M_S2 && predominantFrequencyHz(station.recent) >= BASIN_HZ;
@@ -73,45 +80,45 @@ export function findStrongMotion(
     .sort((a, b) => apartM(a, newest) - apartM(b, newest));
   for (const partner of partners.slice(0, NEIGHBOURS)) {
     const pair = [newest, partner] as const;
-    if (!pair.some(isClear) || !areAlike(newest, partner) || !isConfirmed(rule, pair, network)) continue;
+    if (!pair.some(clearlyExceedsEstimate) || !areAlike(newest, partner) || !isConfirmed(rule, pair, network)) continue;
     const statuses = [newest.trigger.status, partner.trigger.status];
     return {
       // The same entry may carry a vote that becomes the subject of another event.
       subject: `${newest.trigger.id}-m`,
       members: inOrder(pair.map((station) => voteOf(station, events.length === 0))),
-      strongMotion: statusOfMany(statuses, STRONG_SITES),
+      strongMotionStatus: statusOfMany(statuses, STRONG_SITES),
     };
   }
   return undefined;
 }
 
 /** Strong motion at two sites is not undone by missing onsets. */
-export function isConfirmedByMotion({ strongMotion, measurements = [] }: QuorumEvent): boolean {
+export function isConfirmedByMotion({ strongMotionStatus, measurements = [] }: QuorumEvent): boolean {
   const strong = measurements.filter(({ isStrong, isFixed }) => isStrong && isFixed);
-  return strongMotion !== undefined || votersAmong(strong).length >= STRONG_SITES;
+  return strongMotionStatus !== undefined || votersAmong(strong).length >= STRONG_SITES;
 }
 
 /**
  * By how much the site's sustained intensity exceeds the event's estimate there, and once its waves have passed, the peak
  * that the site measured of it. Infinite if the event has no part in the motion.
  */
-function excessOver(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, strong }: MovingStation): Excess {
-  const [ofEvent, ofStation] = [event.told.status ?? statusOf(rule, event), leastSerious(rule.status, trigger.status)];
-  // An exercise does not explain the shaking of an Actual device.
-  if (leastSerious(ofEvent, ofStation) !== ofStation) return { overEstimate: Infinity, overPeak: Infinity };
+function excessOver(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, recent, strong }: MovingStation): Excess {
   // However badly it is located, an alert that strong motion raised covers that motion: no second one may follow at once.
   const isCovered =
-    event.strongMotion !== undefined &&
+    event.strongMotionStatus !== undefined &&
     (strong?.sinceUs ?? 0) - event.raisedUs < COVERED_US &&
     event.members.some(({ position }) => distanceM(position, trigger.position) <= MAX_PAIR_M);
   if (isCovered) return { overEstimate: 0, overPeak: 0 };
   if (!isSinceFirstWave(rule, event, trigger.position, untilUs)) return { overEstimate: Infinity, overPeak: Infinity };
-  if (event.origin === undefined) return { overEstimate: 0, overPeak: 0 };
+  const isInWaves = isPassing(rule, event, trigger.position, untilUs);
+  if (event.origin === undefined) {
+    const isOwn = isInWaves && !isTooStrongFor(rule, event, { ...trigger, peak: recent.acceleration });
+    return isOwn ? { overEstimate: 0, overPeak: 0 } : { overEstimate: Infinity, overPeak: Infinity };
+  }
   const intensity = strong?.intensity ?? 0;
   const expected = expectedAt(event, trigger.position);
-  const isInWaves = isPassing(rule, event, trigger.position, untilUs);
   // Near a large rupture the model is least reliable, and people are already warned.
-  if (isInWaves && (expected >= WELL_WARNED || mayStillGrow(rule, event, untilUs)))
+  if (isInWaves && (expected >= WELL_WARNED_MMI || mayStillGrow(rule, event, untilUs)))
     return { overEstimate: 0, overPeak: 0 };
   const measured = event.measurements?.find(({ device }) => device === trigger.device)?.intensity;
   const isPast = measured !== undefined && !isInWaves;
@@ -135,14 +142,20 @@ function areAlike(a: MovingStation, b: MovingStation): boolean {
 function isConfirmed(rule: QuorumRule, pair: readonly [MovingStation, MovingStation], network: Network): boolean {
   const [a, b] = pair;
   const status = leastSerious(a.trigger.status, b.trigger.status);
-  const neighbourhoods = pair.map((site) => neighboursOf(site, pair, network));
+  // A station that moves but cannot confirm does not contradict either.
+  const isWitness = (device: string): boolean => {
+    const station = network.moving?.get(device);
+    return (
+      station === undefined ||
+      (station.isFixed && station.fault === undefined && leastSerious(station.trigger.status, status) === status)
+    );
+  };
+  const neighbourhoods = pair.map((site) => neighboursOf(site, pair, network, isWitness));
   const isMoving = (device: string): boolean => {
     const station = network.moving?.get(device);
     return (
-      station?.isFixed === true &&
-      station.fault === undefined &&
+      station !== undefined &&
       predominantFrequencyHz(station.recent) <= MAX_NEIGHBOUR_HZ &&
-      leastSerious(station.trigger.status, status) === status &&
       Math.abs(station.untilUs - a.untilUs) <= FRESH_US
     );
   };
@@ -162,13 +175,18 @@ function isConfirmed(rule: QuorumRule, pair: readonly [MovingStation, MovingStat
 }
 
 /** The nearest online stations that are independent of the pair and of each other. */
-function neighboursOf({ trigger }: MovingStation, pair: readonly MovingStation[], network: Network) {
+function neighboursOf(
+  { trigger }: MovingStation,
+  pair: readonly MovingStation[],
+  network: Network,
+  isWitness: (device: string) => boolean,
+) {
   const votes = new Votes();
   for (const site of pair) votes.take(site.trigger);
   return [...network.listeners(trigger.position, MAX_PAIR_M)]
     .map((listener) => ({ ...listener, awayM: distanceM(trigger.position, listener.position) }))
     .sort((a, b) => a.awayM - b.awayM)
-    .filter((listener) => votes.take(listener))
+    .filter((listener) => isWitness(listener.device) && votes.take(listener))
     .slice(0, NEIGHBOURS);
 }
 

@@ -1,17 +1,24 @@
 /** What a known earthquake explains: where its waves are at a given time, and how strong they should be there. */
+import { leastSerious, type CapStatus } from '../../../alerts/alert.ts';
 import { distanceM, type Position } from '../../../geo/position.ts';
 import { peakAccelerationMS2 } from '../../../seismology/attenuation.ts';
 import { expectedIntensity, MIN_INTENSITY } from '../../../seismology/intensity.ts';
 import { ruptureDurationS, shakingDurationS } from '../../../seismology/magnitude.ts';
 import type { QuorumRule } from '../../rule.ts';
-import { centreOf, delaysS, toleranceS, type QuorumEvent } from '../quorum-event.ts';
-import { CODA_TOLERANCE_S } from './onsets-in-coda.ts';
+import { centreOf, delaysS, statusOf, toleranceS, type QuorumEvent } from '../quorum-event.ts';
 import type { Trigger } from '../trigger.ts';
+import { CODA_TOLERANCE_S } from './onsets-in-coda.ts';
 
 /** Assumed until one is estimated. */
 const DEFAULT_MAGNITUDE = 5;
 /** Without an origin, motion this near the first station belongs to the earthquake. */
 const UNLOCATED_REACH_M = 400_000;
+/** Without an origin, its waves are taken to pass for this long after the S wave: the duration of an M8. */
+const UNLOCATED_DURATION_S = 70;
+/** Without an origin, a station this far off that shakes more than any that raised the alert has another source. */
+const UNLOCATED_NEAR_M = 200_000;
+/** Below this expected intensity, an earthquake seldom triggers a station. */
+const TRIGGERING_MMI = 2;
 /** How much later than its wave an onset may be because the origin is uncertain. More would swallow the next earthquake. */
 const MAX_LATE_S = 3;
 /** Beyond this distance a wave through the mantle, at 8 km/s, overtakes the one through the crust. */
@@ -23,6 +30,30 @@ const SITE_AMPLIFICATION = 3;
 const TOO_STRONG = 6;
 
 export const magnitudeOf = ({ shaking }: QuorumEvent): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
+
+/** The events that may explain what a device of this status measures. An exercise never explains an Actual device. */
+export function eventsExplaining(
+  rule: QuorumRule,
+  events: readonly QuorumEvent[],
+  status: CapStatus,
+): readonly QuorumEvent[] {
+  const own = leastSerious(rule.status, status);
+  return events.filter((event) => leastSerious(event.told.status ?? statusOf(rule, event), own) === own);
+}
+
+/** Whether the earthquake is, or may still become, large enough to trigger a station there. */
+export function mayTriggerAt(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  { position, onsetUs }: Pick<Trigger, 'position' | 'onsetUs'>,
+): boolean {
+  if (event.measurements === undefined) return distanceM(centreOf(event), position) <= rule.within_m;
+  return (
+    event.shaking?.magnitude === undefined ||
+    expectedAt(event, position) >= TRIGGERING_MMI ||
+    mayStillGrow(rule, event, onsetUs)
+  );
+}
 
 /** Intensity by the magnitude alone. */
 export function expectedAt(event: QuorumEvent, position: Position): number {
@@ -46,8 +77,14 @@ export function isSinceFirstWave(rule: QuorumRule, event: QuorumEvent, position:
 /** Whether the time lies between the P wave and the end of the strongest shaking. */
 export function isPassing(rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): boolean {
   if (!isSinceFirstWave(rule, event, position, timeUs)) return false;
-  const { origin } = event;
-  if (origin === undefined) return true;
+  const {
+    origin,
+    members: [first],
+  } = event;
+  if (origin === undefined) {
+    const travelS = distanceM(centreOf(event), position) / (rule.wave?.slow_m_s ?? Infinity);
+    return timeUs <= (first?.onsetUs ?? 0) + (travelS + UNLOCATED_DURATION_S) * 1e6;
+  }
   const durationS = shakingDurationS(magnitudeOf(event), distanceM(origin.position, position));
   return delaysS(rule, origin, { position, onsetUs: timeUs }).slowS <= durationS + lateToleranceS(rule, event);
 }
@@ -75,6 +112,12 @@ export function isTooStrongFor(
   event: QuorumEvent,
   { position, onsetUs, peak }: Pick<Trigger, 'position' | 'onsetUs' | 'peak'>,
 ): boolean {
+  if (event.origin === undefined) {
+    const isNear = ({ position: other }: { readonly position: Position }): boolean =>
+      distanceM(other, position) <= UNLOCATED_NEAR_M;
+    const raisers = event.measurements?.filter(({ isStrong }) => isStrong) ?? [];
+    return !event.members.slice(0, 2).some(isNear) && raisers.every((raiser) => peak > raiser.peak.acceleration);
+  }
   const magnitude = event.shaking?.magnitude;
   if (magnitude === undefined || mayStillGrow(rule, event, onsetUs)) return false;
   return peak > TOO_STRONG * peakAccelerationMS2(magnitude, distanceM(centreOf(event), position));
@@ -88,7 +131,9 @@ export function couldCauseOnset(rule: QuorumRule, event: QuorumEvent, position: 
 /** Whether the trigger came while the earthquake's waves were passing, and is no stronger than they may be. */
 export function isMaskedBy(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
   if (!isPassing(rule, event, trigger.position, trigger.onsetUs)) return false;
-  if (event.shaking?.magnitude === undefined || event.origin === undefined) return true;
+  if (event.shaking?.magnitude === undefined || event.origin === undefined) {
+    return mayTriggerAt(rule, event, trigger) && !isTooStrongFor(rule, event, trigger);
+  }
   // Once the S wave of the whole rupture has passed, a moving station only calms down.
   const afterS = delaysS(rule, event.origin, trigger).slowS - ruptureDurationS(event.shaking.magnitude);
   if (trigger.isInCoda === true && afterS > 0) return false;

@@ -97,6 +97,23 @@ test('exercise devices do not enlarge an Actual alert', () => {
   assert.ok(magnitudeOf(versions) <= 5.6, `M${magnitudeOf(versions)}`);
 });
 
+test('a drill neither becomes Actual nor hides a real earthquake', () => {
+  const simulated = SPARSE_NETWORK.map((one) => ({
+    ...one,
+    device: `sim-${one.index}`,
+    index: one.index + 6,
+    status: 'Exercise' as const,
+  }));
+  const [drill, real] = [quakeAt(EPICENTRE, 7, ORIGIN_S), quakeAt(EPICENTRE, 5, ORIGIN_S + 10)];
+  const motions: Motion[] = [(station, elapsedS) => (station.status === 'Actual' ? real : drill)(station, elapsedS)];
+  const alerts = alertsOf(quake(7, { stations: [...SPARSE_NETWORK, ...simulated], motions, untilS: ORIGIN_S + 30 }));
+  assert.deepEqual(
+    alerts.map((versions) => [...new Set(versions.map(({ status }) => status))]),
+    [['Exercise'], ['Actual']],
+  );
+  assert.ok(alerts[1]?.every((version) => warnedAt(version) < 3));
+});
+
 const TWO_SITES = stationsAt([
   [0, 40],
   [45, 10],
@@ -133,6 +150,15 @@ test('strong motion needs the setting, two independent fixed sites, and two Actu
     ),
     [],
   );
+});
+
+test('an exercise device between two Actual sites does not keep their alert from being Actual', () => {
+  const stations = stationsAt([
+    [0, 40],
+    [45, 10],
+    [20, 25],
+  ]).map((one) => (one.index === 2 ? { ...one, status: 'Exercise' as const } : one));
+  assert.ok(alertsOf(quake(6.5, { stations })).some((versions) => versions[0]?.status === 'Actual'));
 });
 
 test('devices that all start in the middle of the shaking still raise one alert', () => {
@@ -187,6 +213,23 @@ test('a second earthquake elsewhere gets its own alert while the waves of the fi
   assert.equal(places.length, 2);
   for (const [index, source] of [EPICENTRE, elsewhere].entries())
     assert.ok(distanceM(places[index] ?? CITY, source) < 40_000);
+});
+
+test('without strong_motion, a large earthquake in the faint waves of a distant M5 gets its own alert', () => {
+  const stations = stationsAt([
+    [0, 20],
+    [25, 5],
+    [-30, 10],
+    [300, 20],
+    [325, 5],
+    [270, 10],
+    [310, 50],
+  ]);
+  const motions = [quakeAt(EPICENTRE, 5, ORIGIN_S), quakeAt(atKm(300, 0), 7, ORIGIN_S + 43)];
+  const rules = earthquakeRules().map((rule) => ({ ...rule, strong_motion: undefined }));
+  const [, large = [], ...others] = alertsOf({ stations, motions, untilS: ORIGIN_S + 70 }, rules);
+  assert.deepEqual(others, []);
+  assert.ok((large[0]?.publishedS ?? Infinity) < ORIGIN_S + 43 + 15 && magnitudeOf(large) > 6.3);
 });
 
 test('aftershocks that one station feels alone do not cost it its vote', () => {

@@ -30,8 +30,11 @@ test('the magnitude is recovered from P and from S waves, and needs two stations
 test('one station that is wrong by any factor adds at most 0.4', () => {
   for (const gain of [3, 10, 30, 100, 10_000]) {
     for (const healthy of [[40], [40, 70], [40, 70, 90]]) {
-      const estimate = estimateMagnitude([station(5, 20, { gain }), ...healthy.map((km) => station(5, km))]) ?? NaN;
-      assert.ok(estimate <= 5.4, `${estimate} with ${gain} times too much beside ${healthy.length}`);
+      const estimate = estimateMagnitude([station(5, 20, { gain }), ...healthy.map((km) => station(5, km))]);
+      assert.ok(
+        estimate === undefined ? healthy.length === 1 : estimate <= 5.4,
+        `${estimate} with ${gain} times too much beside ${healthy.length}`,
+      );
     }
   }
 });
