@@ -52,7 +52,7 @@ test('the console shows a zone admin accurate, readable labels', async () => {
   await page.waitForSelector('.tokens tbody tr');
   assert.match(await textOf(page, '.tokens tbody tr'), /Do everything, same zones as north-admin/);
 
-  const id = await raiseQuake(platform, { origin: PLACES.south });
+  const id = await raiseQuake(platform, { origin: PLACES.south, magnitude: 7 });
   await browser.go(page, `/alerts/${id}`);
   await says(page, '1 device outside your zones triggered');
   assert.doesNotMatch(await textOf(page, 'main'), /Outside your zones/);

@@ -7,6 +7,7 @@ import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { Registry } from '../../support/registry.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 import type { Platform } from './platform.ts';
 
 export const MARKED_POSITION = { lat: 16.837_421, lon: -99.863_179 };
@@ -119,6 +120,8 @@ export async function raiseDeviceAlert({ notifying }: Platform, zone: 'north' | 
 interface Quake {
   /** Without one, the alert has the position of the marked device, as its first voter. */
   readonly origin?: Position;
+  /** With an origin, the alert then has an estimate of shaking. */
+  readonly magnitude?: number;
   readonly voters?: readonly string[];
   readonly zones?: string[];
 }
@@ -126,7 +129,7 @@ interface Quake {
 /** By default with votes in both zones. */
 export async function raiseQuake(
   { notifying }: Platform,
-  { origin, voters = ['canary-device', 'north-1'], zones = ['north', 'south'] }: Quake = {},
+  { origin, magnitude, voters = ['canary-device', 'north-1'], zones = ['north', 'south'] }: Quake = {},
 ): Promise<string> {
   const atUs = Date.now() * 1000;
   const raised = await notifying.tell('raised', {
@@ -144,6 +147,7 @@ export async function raiseQuake(
       measure: voters.length,
       readings: voters.map(readingOf),
       ...(origin && { origin: { ...origin, depth_m: 10_000, time_us: atUs, error_m: 5000 } }),
+      ...(origin && magnitude !== undefined && { shaking: shakingOfMagnitude(origin, magnitude) }),
     },
   });
   return raised.alert_id;
