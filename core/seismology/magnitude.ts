@@ -18,6 +18,9 @@ const SEARCH_STEP = 0.25;
 /** The S-wave equation takes over within this time. */
 const S_TRANSITION_S = 2;
 export const MIN_SIGNAL_TO_NOISE = 2;
+/** A background above any sensor's noise is a coda, whose long-period waves swell and fade by several times. */
+const CODA_M_S2 = 0.05;
+const MIN_SIGNAL_TO_CODA = 6;
 /** Typical ratio of the peak accelerations of the S and the P wave. */
 const S_OVER_P_ACCELERATION = 3;
 /** How far the magnitude by acceleration may fall short. */
@@ -59,12 +62,14 @@ function stationMagnitude({ distanceM, depthM, peak, background, afterSS }: Stat
     const p = sShare < 1 ? pWaveDisplacementM(magnitude, distanceM, depthM) : 1;
     return p ** (1 - sShare) * (sShare > 0 ? sWaveDisplacementM(magnitude, distanceM, depthM) ** sShare : 1);
   });
-  if (peak.displacement > MIN_SIGNAL_TO_NOISE * background.displacement) return byDisplacement;
+  const isInCoda = background.acceleration > CODA_M_S2;
+  const signalToNoise = isInCoda ? MIN_SIGNAL_TO_CODA : MIN_SIGNAL_TO_NOISE;
+  if (peak.displacement > signalToNoise * background.displacement) return byDisplacement;
   // Displacement hidden in noise or in an earlier coda is an upper bound. Acceleration saturates, and is a lower one.
   const acceleration = peak.acceleration * S_OVER_P_ACCELERATION ** (1 - sShare);
   const byAcceleration = smallestMagnitude(acceleration, (magnitude) => peakAccelerationMS2(magnitude, distanceM));
   if (peak.displacement === 0) return byAcceleration;
-  return Math.min(byDisplacement, byAcceleration + ACCELERATION_SHORTFALL);
+  return Math.min(byDisplacement, byAcceleration + (isInCoda ? 0 : ACCELERATION_SHORTFALL));
 }
 
 /** Near the source the curves flatten or turn at large magnitudes, so the first crossing is taken. */

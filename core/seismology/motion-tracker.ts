@@ -49,7 +49,7 @@ export interface TrackerState {
 
 interface Burst extends Arrival {
   whole: Arrival;
-  /** Peak velocity in its first seconds. */
+  /** Peak velocity in its first second, or when it was first seen. */
   firstVelocity: number;
   isPick: boolean;
   recent: Peaks;
@@ -88,7 +88,9 @@ const TILT_M_S2 = 0.1;
 const TILT_OVER_SHAKING = 2;
 /** A sensor that tilts is being handled; its motion is distrusted for this long. */
 const TILT_HOLD_US = 20e6;
-const FIRST_MOTION_US = 2e6;
+/** The first part of an arrival. */
+const EARLY_US = 2e6;
+/** Least ratio of an S wave's velocity to its P wave's. */
 const GROWTH = 2;
 /** Between reports: shorter just after an onset, when the magnitude changes fastest. */
 const REPORT_US = 900_000;
@@ -129,7 +131,8 @@ export function trackFrame(state: TrackerState, frame: Frame, settings: PickerSe
     raisePeaks(state.burst.recent, peaks);
     raisePeaks(state.burst.peak, peaks);
     raisePeaks(state.burst.whole.peak, peaks);
-    if (timeUs - state.burst.whole.onsetUs < FIRST_MOTION_US) state.burst.firstVelocity = state.burst.peak.velocity;
+    const isFirstMotion = state.burst.firstVelocity === 0 || timeUs - state.burst.whole.onsetUs < SECOND_US;
+    if (isFirstMotion) state.burst.firstVelocity = state.burst.whole.peak.velocity;
   }
 }
 
@@ -146,7 +149,7 @@ export function takeReport(state: TrackerState, isForced: boolean): MotionReport
   const { burst, untilUs } = state;
   if (burst === undefined) return undefined;
   const { onsetUs, isSharp, isPick, recent, peak, background, whole, intensity, strong, fault, isOver } = burst;
-  const intervalUs = untilUs - onsetUs < FIRST_MOTION_US ? EARLY_REPORT_US : REPORT_US;
+  const intervalUs = untilUs - onsetUs < EARLY_US ? EARLY_REPORT_US : REPORT_US;
   if (!isForced && !isPick && !isOver && untilUs - burst.reportedUs < intervalUs) return undefined;
   if (isOver && isSharp) state.disturbedUs = untilUs;
   state.burst = isOver ? undefined : { ...burst, isPick: false, recent: noPeaks(), intensity: 0, reportedUs: untilUs };
@@ -222,9 +225,9 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
     choose(energy, previous.energy) / Math.max(noise.energy, noiseFloor ** 2);
   const intensity = isTilted(state) ? undefined : sustainedIntensity(state.seconds, noise);
   // The seconds just after a burst still hold its tail.
-  const hasEmerged = overNoise(Math.min) >= BURST_RATIO && state.untilUs - state.disturbedUs > FIRST_MOTION_US;
+  const hasEmerged = overNoise(Math.min) >= BURST_RATIO && state.untilUs - state.disturbedUs > EARLY_US;
   if (state.burst === undefined && intensity === undefined && !hasEmerged) return;
-  const burst = state.burst ?? beginArrival(state, state.untilUs - FIRST_MOTION_US, false);
+  const burst = state.burst ?? beginArrival(state, state.untilUs - EARLY_US, false);
   const sinceOnsetUs = state.untilUs - burst.onsetUs;
   burst.intensity = Math.max(burst.intensity, continuousIntensity(second));
   burst.strong =
@@ -234,7 +237,7 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
           sinceUs: burst.strong?.sinceUs ?? state.untilUs,
           intensity,
           peakIntensity: Math.max(intensity, burst.strong?.peakIntensity ?? 0),
-          hasGrown: velocity > GROWTH * burst.firstVelocity && burst.firstVelocity > 0,
+          hasGrown: burst.whole.peak.velocity > GROWTH * burst.firstVelocity && burst.firstVelocity > 0,
         };
   const isQuiet = energy < QUIET_RATIO * Math.max(noise.energy, noiseFloor ** 2);
   const hasStopped = isQuiet || predominantFrequencyHz(second) < FILTER_RINGING_HZ;

@@ -12,8 +12,13 @@ const LOOKS = [
 /** Of places, on the first page: the wave has passed some and is on its way to others. */
 const WAVE_PASSES_MS = 20_000;
 
-/** Each page in each look, as `<page>-<look>.png`, while an earthquake is new. */
-export async function takePictures(browser: ConsoleBrowser, page: Page, folder: string): Promise<void> {
+/** Each page in each look, as `<page>-<look>.png`, while an earthquake is new. @param only besides the first; all by default */
+export async function takePictures(
+  browser: ConsoleBrowser,
+  page: Page,
+  folder: string,
+  only?: readonly string[],
+): Promise<void> {
   await mkdir(folder, { recursive: true });
   await page.emulateTimezone('America/Mexico_City');
   // Nobody looks until the wave has passed.
@@ -34,6 +39,7 @@ export async function takePictures(browser: ConsoleBrowser, page: Page, folder: 
     ['statistics', '/statistics?length=day'],
     ['alert', alert],
   ] as const) {
+    if (only?.includes(name) === false) continue;
     await browser.load(page, path);
     // What was measured is kept a while after it.
     if (name === 'alert') await page.waitForSelector('.votes li svg path.trace');

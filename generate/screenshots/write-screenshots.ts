@@ -8,7 +8,8 @@ import { openConsoleBrowser } from '../../tests/support/console-browser.ts';
 import { replayOnPlatform } from './replayed-platform.ts';
 import { takePictures } from './take-pictures.ts';
 
-const USAGE = 'npm run docs:screenshots -- --replay <recording> [--skip <seconds>] [--out <folder>] [--readme <file>]';
+const USAGE =
+  'npm run docs:screenshots -- --replay <recording> [--skip <seconds>] [--out <folder>] [--readme <file>] [--pages <name,...>]';
 
 /**
  * Pictures of the console while devices measure an earthquake that was recorded. Before it they need 20 s to learn what is quiet: the rest
@@ -16,7 +17,7 @@ const USAGE = 'npm run docs:screenshots -- --replay <recording> [--skip <seconds
  */
 await runMain(async () => {
   const text = { type: 'string' } as const;
-  const { values } = parseArgs({ options: { replay: text, skip: text, out: text, readme: text } });
+  const { values } = parseArgs({ options: { replay: text, skip: text, out: text, readme: text, pages: text } });
   const { replay, skip = '0', readme = 'docs/images/now.png' } = values;
   if (replay === undefined) throw new CommandFailure(USAGE);
   const folder = await mkdtemp(join(tmpdir(), 'telltale-screenshots-'));
@@ -27,7 +28,7 @@ await runMain(async () => {
     const { origin } = new URL(platform.link);
     await using browser = await openConsoleBrowser(origin, 'full');
     const page = await browser.open(platform.link);
-    await takePictures(browser, page, out);
+    await takePictures(browser, page, out, values.pages?.split(','));
     if (browser.faults.length > 0) throw new CommandFailure(browser.faults.join('\n'));
     await mkdir(join(readme, '..'), { recursive: true });
     await copyFile(join(out, 'now-light.png'), readme);

@@ -130,7 +130,8 @@ export async function startIngest(context: Context): Promise<void> {
   await server.listen();
   const beat = createIngestHeartbeat(redis);
   // While ingest refuses everything, devices cannot be blamed for their silence either.
-  const pass = async (): Promise<void> => (admissions.refusesAll ? undefined : await beat());
+  // A missing beat is the signal, and the connection logs its own outage.
+  const pass = async (): Promise<void> => (admissions.refusesAll ? undefined : await beat().catch(() => undefined));
   const heartbeat = new RunLoop({ name: 'heartbeat', log, pass, pauseMs: HEARTBEAT_EVERY_MS });
   // Not awaited: a Redis that does not answer must not delay the shutdown.
   resources.defer('heartbeat', () => void heartbeat.close());

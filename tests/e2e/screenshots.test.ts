@@ -18,7 +18,18 @@ test('the README shows the console as a script takes pictures of it', { skip: mi
   const folder = await mkdtemp(join(tmpdir(), 'telltale-pictures-'));
   try {
     const readme = join(folder, 'readme.png');
-    const args = ['--replay', RECORDING, '--skip', String(SKIPPED_S), '--out', folder, '--readme', readme];
+    const args = [
+      '--replay',
+      RECORDING,
+      '--skip',
+      String(SKIPPED_S),
+      '--out',
+      folder,
+      '--readme',
+      readme,
+      '--pages',
+      PAGES.join(),
+    ];
     await using script = await startProgram('generate/screenshots/write-screenshots.js', args, {});
     const { code } = await script.running.exited;
     assert.equal(code, 0, script.running.lastLines().join('\n'));

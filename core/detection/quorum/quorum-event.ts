@@ -243,6 +243,12 @@ export function statusOf(rule: QuorumRule, { members, strongMotionStatus = 'Test
 
 type DescribedEvent = Pick<QuorumEvent, 'subject' | 'members'> & Partial<QuorumEvent>;
 
+/** A trigger's own peak is updated only in large steps, and may include the next earthquake. */
+function withMeasuredPeak(voter: Trigger, { measurements }: DescribedEvent): Trigger {
+  const peak = measurements?.find(({ device }) => device === voter.device)?.peak.acceleration;
+  return peak === undefined ? voter : { ...voter, peak, unit: 'm/s2', isChange: true };
+}
+
 /** In the unit of the rule. */
 function peakOf({ unit }: QuorumRule, { peak, unit: given, isChange }: Trigger): number {
   const converter = unit === undefined || given === undefined ? undefined : converterBetween(given, unit);
@@ -287,7 +293,7 @@ export function describe(
         device: voter.device,
         metric: voter.metric,
         time_us: voter.onsetUs,
-        value: peakOf(rule, voter),
+        value: peakOf(rule, withMeasuredPeak(voter, event)),
       })),
     },
   };

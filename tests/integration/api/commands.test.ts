@@ -57,7 +57,7 @@ const COMMANDS =
   /^(devices|fleet|keys|api-keys|enrol-token|rules|mute|unmute|zones|alerts|accounts|invitations|machine-tokens)\b/;
 const ROUTES =
   /^(POST|PUT|PATCH|DELETE) \/v1\/(devices|api-keys|enrolment-tokens|rules|zones|alerts|accounts|invitations|tokens)\b/;
-const ONLY_READ = /^\S+ (list|show|tail|clocks|export|test)$/;
+const ONLY_READ = /^\S+ (list|history|show|tail|clocks|export|test)$/;
 /** People do it for themselves, or nothing is changed by it. */
 const OTHERS = [
   'POST /v1/accounts/join',

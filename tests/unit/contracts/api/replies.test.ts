@@ -362,7 +362,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
           },
         },
       ],
-      ...{ history_complete: true, online: 9, places: [place], proved_at: AT },
+      ...{ history_complete: true, detection: 'available', online: 9, places: [place], proved_at: AT },
     },
   ],
   ['a subscription', confirmedSchema, { place: 'Budapest', radius_km: 50 }],
