@@ -17,8 +17,8 @@ import { startProgram, type ServiceSettings } from '../support/process.ts';
 
 /** Devices learn for ten seconds what is quiet. */
 const QUAKE_AFTER_S = 11;
-/** Its waves need a few seconds. */
-const RUN_S = QUAKE_AFTER_S + 7;
+/** Its waves need about eight seconds to reach three stations on the coast. */
+const RUN_S = QUAKE_AFTER_S + 14;
 const READY_DEADLINE_MS = 120_000;
 const summarySchema = z.strictObject({
   accepted: z.int(),
