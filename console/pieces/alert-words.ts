@@ -6,7 +6,8 @@ import { sizeOf, type Earthquake } from './earthquake.ts';
 type Told = Pick<Alert, 'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'past' | 'status'>;
 
 /** `Earthquake near Pinotepa Nacional`; what is no emergency says so first. */
-export function titleOf({ headline, near, device, past, status }: Told, t: Texts): string {
+export function titleOf({ headline: stored, near, device, past, status }: Told, t: Texts): string {
+  const headline = t.alert.headline(stored);
   const title =
     device !== null ? t.alert.at(headline, device.name) : near !== null ? t.alert.near(headline, near.name) : headline;
   const marked = past === true ? `${t.sensorHealth.pastAlert}: ${title}` : title;

@@ -86,6 +86,8 @@ export const en = {
   },
 
   alert: {
+    /** Translates the headline of the shipped earthquake rules. Any other is the operator's own text. */
+    headline: (headline: string) => headline,
     near: (headline: string, place: string) => `${headline} near ${place}`,
     at: (headline: string, device: string) => `${headline} at ${device}`,
     nobody: 'Unacknowledged',

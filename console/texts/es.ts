@@ -91,6 +91,7 @@ export const es: Texts = {
   },
 
   alert: {
+    headline: (headline) => (headline === 'Earthquake' ? 'Terremoto' : headline),
     near: (headline, place) => `${headline} cerca de ${place}`,
     at: (headline, device) => `${headline} en ${device}`,
     nobody: 'Sin reconocer',

@@ -2,4 +2,4 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { Texts } from '../../texts/texts.ts';
 
 export const nameOf = ({ headline, near }: PublicAlert, t: Texts): string =>
-  near === null ? headline : t.alert.near(headline, near.name);
+  near === null ? t.alert.headline(headline) : t.alert.near(t.alert.headline(headline), near.name);

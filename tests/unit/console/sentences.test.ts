@@ -41,7 +41,7 @@ test('a quorum is a sentence', () => {
 
 test('an exercise says so before anything else', () => {
   assert.equal(titleOf({ ...QUAKE, status: 'Exercise' }, en), 'Exercise: Earthquake near Pinotepa Nacional');
-  assert.equal(titleOf({ ...QUAKE, status: 'Exercise' }, es), 'Simulacro: Earthquake cerca de Pinotepa Nacional');
+  assert.equal(titleOf({ ...QUAKE, status: 'Exercise' }, es), 'Simulacro: Terremoto cerca de Pinotepa Nacional');
 });
 
 test('axes of one sensor are read as axes', () => {
