@@ -47,4 +47,8 @@ export type PublicPage = z.infer<typeof publicPageSchema>;
 
 /** What the links in mails say. */
 export const subscriptionTokenSchema = z.strictObject({ token: z.string().max(200) });
-export const confirmedSchema = z.object({ place: lineSchema(100), radius_km: z.number() });
+export const confirmedSchema = z.object({
+  place: lineSchema(100),
+  radius_km: z.number(),
+  min_intensity: z.number().optional(),
+});

@@ -12,7 +12,7 @@ export const newSubscriptionSchema = z.strictObject({
   radius_km: z.number().min(1).max(500),
   min_intensity: minIntensitySchema
     .optional()
-    .describe('The lowest intensity (MMI) expected within the radius; 3 by default'),
+    .describe('The lowest intensity (MMI) expected at the position. Without it: 3, anywhere within the radius'),
   language: z.enum(['en', 'es']).default('en'),
   time_zone: scheduleSchema.shape.time_zone,
 });

@@ -9,6 +9,7 @@ import { changeWithAudit } from '../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
+import { listNamedPlaces } from '../places/named-places.ts';
 import { namePlace } from './name-place.ts';
 
 const CONFIRM_WITHIN = '2 days';
@@ -61,7 +62,8 @@ export async function subscribe(
       };
     }
     const [lon, lat] = position.coordinates;
-    const place = namePlace({ lat, lon }, language);
+    const place = namePlace({ lat, lon }, await listNamedPlaces(client, PLATFORM), language);
+    const about = { place, radius_km: radiusKm, min_intensity: minIntensity };
     await client.query(
       `INSERT INTO subscribers (id, email_sealed, email_hash, place, position, radius_m, language, time_zone, min_intensity)
        VALUES ($1, $2, $3, $4, ST_SetSRID(ST_MakePoint($5, $6), 4326)::geography, $7, $8, $9, $10)`,
@@ -72,7 +74,7 @@ export async function subscribe(
     );
     await client.query(
       `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about) VALUES ($1, 'subscription', $2, $3, $4, $5)`,
-      [randomUUID(), channels[0], channels.slice(1), `subscriber:${id}`, JSON.stringify({ place })],
+      [randomUUID(), channels[0], channels.slice(1), `subscriber:${id}`, JSON.stringify(about)],
     );
     return accept({
       result: null,
@@ -86,6 +88,7 @@ export async function subscribe(
 export interface Subscription {
   readonly place: string;
   readonly radius_km: number;
+  readonly min_intensity?: number;
 }
 
 /** In place of every other area of the same address. */
@@ -96,19 +99,23 @@ export async function confirmSubscription(
 ): Promise<Outcome<Subscription>> {
   const id = readToken(keyRing, token);
   return await changeWithAudit(database, actorFrom(from), 'admin', async (client) => {
-    const { rows } = await client.query<Subscription & { email_hash: Buffer; was_confirmed: boolean }>(
+    const { rows } = await client.query<
+      Subscription & { minimum: number | null; email_hash: Buffer; was_confirmed: boolean }
+    >(
       `UPDATE subscribers s SET confirmed_at = coalesce(s.confirmed_at, now()) FROM subscribers o
        WHERE s.id = $1 AND o.id = s.id
-       RETURNING s.place, s.radius_m / 1000.0::float8 AS radius_km, s.email_hash, o.confirmed_at IS NOT NULL AS was_confirmed`,
+       RETURNING s.place, s.radius_m / 1000.0::float8 AS radius_km, s.min_intensity AS minimum, s.email_hash,
+         o.confirmed_at IS NOT NULL AS was_confirmed`,
       [id ?? null],
     );
     const [subscriber] = rows;
     if (id === undefined || subscriber === undefined) return noSuchSubscription();
-    const { place, radius_km, email_hash: hash, was_confirmed: wasConfirmed } = subscriber;
-    if (wasConfirmed) return accept({ result: { place, radius_km }, facts: [] });
+    const { place, radius_km, minimum, email_hash: hash, was_confirmed: wasConfirmed } = subscriber;
+    const result = { place, radius_km, ...(minimum !== null && { min_intensity: minimum }) };
+    if (wasConfirmed) return accept({ result, facts: [] });
     await client.query('DELETE FROM subscribers WHERE email_hash = $1 AND id <> $2', [hash, id]);
     return accept({
-      result: { place, radius_km },
+      result,
       facts: [{ action: 'subscriber.confirm', subject: subjectOf(id), before: null, after: { place, radius_km } }],
     });
   });

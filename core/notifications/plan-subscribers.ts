@@ -1,7 +1,7 @@
 import type { Evidence } from '../alerts/alert.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import { MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { expectedFootprints, intensityAt, intensityBy } from '../seismology/shaking.ts';
+import { expectedFootprints, intensityAt, intensityBy, shakingAt } from '../seismology/shaking.ts';
 import type { Need } from './delivery-plan.ts';
 import { isSettled, type Delivery } from './delivery.ts';
 import { earthquakePersonNeed, toExposure } from './earthquake-needs.ts';
@@ -37,7 +37,7 @@ function subscriberNeed(
     return isOwed ? { ...level, version, kind, reason: 'cancelled' } : undefined;
   }
   const [first] = history;
-  if (first === undefined && !isWarned(alert, subscriber)) return undefined;
+  if (first === undefined && !isWarned(alert, subscriber, nowMs)) return undefined;
   if (alert.end !== null) {
     return history.some(isSettled)
       ? undefined
@@ -50,13 +50,26 @@ function subscriberNeed(
   return earthquakePersonNeed(alert, history, version, toExposure(intensity, true));
 }
 
-const isWarned = ({ isPublic, latest, detectedMs }: TrackedAlert, subscriber: Subscriber): boolean =>
-  isPublic === true && subscriber.confirmedMs <= detectedMs && reachesArea(latest.evidence, subscriber);
+const isWarned = (alert: TrackedAlert, subscriber: Subscriber, nowMs: number): boolean =>
+  alert.isPublic === true &&
+  confirmedInTime(alert, subscriber, nowMs) &&
+  reachesArea(alert.latest.evidence, subscriber);
+
+/** Somebody who confirms during an earthquake is warned only if their shaking is still to come. */
+function confirmedInTime(alert: TrackedAlert, { confirmedMs, position }: Subscriber, nowMs: number): boolean {
+  if (confirmedMs <= alert.raisedMs) return true;
+  if (alert.end !== null) return false;
+  const arrivalUs = shakingAt(alert.latest.evidence, position)?.arrivalUs;
+  // Without an arrival time, only a later detection shows that the earthquake is still going on.
+  return arrivalUs === undefined ? confirmedMs <= alert.detectedMs : nowMs < arrivalUs / 1000;
+}
 
 function reachesArea({ origin, shaking }: Evidence, { position, radiusM, minIntensity }: Subscriber): boolean {
   const distanceToAreaM = (from: Position): number => Math.max(0, distanceM(from, position) - radiusM);
   if (shaking === undefined) return origin !== undefined && distanceToAreaM(origin) <= UNKNOWN_SIZE_RADIUS_M;
   // The first estimate is still to come.
   if (shaking.warned.length === 0) return origin !== undefined && !minIntensity && distanceToAreaM(origin) === 0;
-  return intensityBy(shaking.warned, distanceToAreaM) >= (minIntensity ?? WARNING_INTENSITY);
+  // A chosen minimum holds for what the email will say: the current estimate at the subscriber's own place.
+  if (minIntensity) return intensityAt(expectedFootprints(shaking), position) >= minIntensity;
+  return intensityBy(shaking.warned, distanceToAreaM) >= WARNING_INTENSITY;
 }

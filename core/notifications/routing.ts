@@ -62,7 +62,7 @@ export interface Subscriber {
   readonly id: string;
   readonly position: Position;
   readonly radiusM: number;
-  /** Null or absent: from intensity III. */
+  /** Required at `position`. Null or absent: intensity III anywhere within the radius. */
   readonly minIntensity?: number | null | undefined;
   readonly confirmedMs: number;
 }

@@ -8,6 +8,8 @@ export interface JobItem extends Pick<Delivery, 'alert' | 'kind' | 'reason'> {
   readonly version: number;
   /** Zones of the route's author; null for all. */
   readonly reach: readonly string[] | null;
+  /** Of an earthquake's end: the recipient was warned of another one, which is still active. */
+  readonly hasOtherEarthquake?: boolean | undefined;
 }
 
 export interface AlertMessage extends Pick<

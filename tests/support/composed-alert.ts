@@ -46,6 +46,8 @@ export interface Setting {
   /** Makes the recipient a public subscriber. */
   readonly home?: Position;
   readonly named?: readonly NamedPlace[];
+  readonly hasOtherEarthquake?: boolean;
+  readonly zoneName?: string;
   /** How long the email waits before it is written. */
   readonly mailDelayS?: number;
 }
@@ -74,7 +76,8 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     registry: {
       rules: new Map(rule ? [[alert.rule, { definition: rule, rule: ruleSchema.parse(rule) }]] : []),
       places: setting.named ?? [],
-      readZoneShapes: () => new Map([['puebla', { name: 'Puebla', outline: new ZoneOutline(PUEBLA_ZONE) }]]),
+      readZoneShapes: () =>
+        new Map([['puebla', { name: setting.zoneName ?? 'Puebla', outline: new ZoneOutline(PUEBLA_ZONE) }]]),
       refresh: () => undefined,
       readDevices: () => new Map([device('meter', 'Mains meter', [['v', 'V']]), device('south-family', 'Pier', [])]),
       readZoneNames: () => new Map([['south', 'South']]),
@@ -85,7 +88,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   const planned: AlertMessage = {
     ...{ id: 'm1', channel: 'mail', route: null, recipient: home ? `subscriber:${SUBSCRIBER}` : 'account:ana' },
     ...{ purpose: isRequest ? reason : 'alert', dueMs: isRequest ? Date.now() : decidedMs },
-    items: [{ alert: alert.id, version, kind, reason, reach: null }],
+    items: [{ alert: alert.id, version, kind, reason, reach: null, hasOtherEarthquake: setting.hasOtherEarthquake }],
   };
   const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };
   const message = (await JobComposer.open(context, job)).compose(planned, channel);

@@ -60,12 +60,18 @@ export function withOwnPlace(alert: PublicAlert, own: Area | undefined): readonl
   return [...first, ...places.filter(({ id }) => id !== place.id)];
 }
 
-/** How many of these alerts warned any part of the area. Alerts without an estimate of shaking cannot be counted. */
+/**
+ * How many of these alerts warned any part of the area or, with a minimum, expected that at its centre. Alerts without an
+ * estimate of shaking cannot be counted.
+ */
 export function countWarnings(
   alerts: readonly PublicAlert[],
   { position, radiusKm }: Area,
-  minIntensity = WARNING_INTENSITY,
+  minIntensity?: number,
 ): number {
-  const awayM = (centre: Position): number => Math.max(0, distanceM(centre, position) - radiusKm * 1000);
-  return alerts.filter(({ shaking }) => intensityBy(shaking?.warned ?? [], awayM) >= minIntensity).length;
+  const radiusM = minIntensity === undefined ? radiusKm * 1000 : 0;
+  const awayM = (centre: Position): number => Math.max(0, distanceM(centre, position) - radiusM);
+  return alerts.filter(
+    ({ shaking }) => intensityBy(shaking?.warned ?? [], awayM) >= (minIntensity ?? WARNING_INTENSITY),
+  ).length;
 }

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { confirmedSchema } from '../../../contracts/api/public.ts';
+import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
 import { explain } from '../../app/toast.tsx';
@@ -46,7 +47,10 @@ export function ConfirmPage({ token }: { readonly token: string }) {
   const path = '/v1/public/subscriptions/confirmation';
   const act = async (): Promise<string> => {
     const { data } = await request(confirmedSchema, path, { method: 'POST', body: { token } });
-    return t.confirmed(data.place, data.radius_km);
+    const { place, radius_km: radiusKm, min_intensity: minimum } = data;
+    if (minimum === undefined) return t.confirmed(place, radiusKm);
+    const { levels, other } = texts.value.routes.minIntensity;
+    return t.confirmedMinimum(place, levels[minimum - WARNING_INTENSITY] ?? other(minimum));
   };
   return <Step title={t.tellMe} text={t.confirmHint} button={t.subscribe} act={act} />;
 }

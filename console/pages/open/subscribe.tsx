@@ -74,6 +74,7 @@ export function Subscribe({ places, area, alerts, choose }: SubscribeProps) {
           <select
             class="select"
             value={radiusKm}
+            disabled={minIntensity !== undefined}
             onChange={(event) => {
               const km = Number(event.currentTarget.value);
               choose((known) => ({ ...known, radiusKm: km }));
@@ -89,7 +90,7 @@ export function Subscribe({ places, area, alerts, choose }: SubscribeProps) {
       </div>
       <label class="field">
         {texts.value.routes.minIntensity.ofSubscription}{' '}
-        <MinIntensitySelect value={minIntensity} change={setMinIntensity} />
+        <MinIntensitySelect isOptional value={minIntensity} change={setMinIntensity} />
       </label>
       <div class="mail">
         <label class="field">

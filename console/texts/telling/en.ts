@@ -141,7 +141,7 @@ export const telling = () => ({
     minIntensity: {
       any: 'No minimum',
       ofRoute: 'Expected shaking, for earthquakes:',
-      ofSubscription: 'Expected shaking in the area',
+      ofSubscription: 'Expected shaking at this place',
       levels: [
         'Weak (III) or more',
         'Light (IV) or more',
@@ -301,8 +301,11 @@ export const telling = () => ({
     away: (km: number, place: string) => `a place ${km} km from ${place}`,
     middle: (place: string) => `Middle of your area: ${place}. Drag it, or move it with the arrow keys.`,
     sent: 'We have sent you an email. Open its link to confirm your subscription.',
-    confirmHint: 'Press the button, and we write to you when strong shaking is expected there.',
-    confirmed: (place: string, km: number) => `You are told of earthquakes within ${km} km of ${place}.`,
+    confirmHint: 'Press the button to start the warnings for the place named in our email.',
+    confirmed: (place: string, km: number) =>
+      `You will get an email when shaking is expected within ${km} km of ${place}.`,
+    confirmedMinimum: (place: string, level: string) =>
+      `You will get an email when this shaking is expected in ${place}: ${level}.`,
     stop: 'Stop these mails',
     stopHint: 'Press the button, and you hear nothing more from us.',
     left: 'You get no more mails from us. Your address is deleted.',

@@ -140,7 +140,7 @@ export const telling = (): ReturnType<typeof english> => ({
     minIntensity: {
       any: 'Sin mínimo',
       ofRoute: 'Sacudida prevista, en terremotos:',
-      ofSubscription: 'Sacudida prevista en la zona',
+      ofSubscription: 'Sacudida prevista en este lugar',
       levels: [
         'Débil (III) o más',
         'Ligera (IV) o más',
@@ -300,8 +300,9 @@ export const telling = (): ReturnType<typeof english> => ({
     away: (km, place) => `un lugar a ${km} km de ${place}`,
     middle: (place) => `Centro de tu zona: ${place}. Arrástralo o muévelo con las flechas.`,
     sent: 'Te hemos enviado un correo. Pulsa el enlace y te avisaremos desde entonces.',
-    confirmHint: 'Pulsa el botón y te escribiremos cuando se espere una sacudida fuerte allí.',
-    confirmed: (place, km) => `Te avisaremos de los terremotos a menos de ${km} km de ${place}.`,
+    confirmHint: 'Pulsa el botón para activar los avisos del lugar indicado en nuestro correo.',
+    confirmed: (place, km) => `Recibirás un correo cuando se espere una sacudida a menos de ${km} km de ${place}.`,
+    confirmedMinimum: (place, level) => `Recibirás un correo cuando se espere esta sacudida en ${place}: ${level}.`,
     stop: 'No recibir más estos correos',
     stopHint: 'Pulsa el botón y no sabrás más de nosotros.',
     left: 'No recibirás más correos nuestros. Tu dirección está borrada.',

@@ -1,5 +1,6 @@
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 import type { AlertProgress } from '../../../core/notifications/notification-log.ts';
+import { OWN_RECIPIENT } from '../../../core/notifications/routing.ts';
 import { endAsLost, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import { partOfSubscriber } from '../directory/parts.ts';
 import { logFields } from '../store/notifier-store.ts';
@@ -51,6 +52,24 @@ export class AlertLogs {
 
   findAlert(id: string): TrackedAlert | undefined {
     return this.#byAlert.get(id)?.alerts.find((alert) => alert.id === id);
+  }
+
+  /** The real earthquakes that have not ended. */
+  activeEarthquakes(): readonly TrackedAlert[] {
+    return [...this.#series.values()].flatMap(({ alerts }) =>
+      alerts.filter(({ end, isPublic }) => end === null && isPublic === true),
+    );
+  }
+
+  /** Whether the recipient of this delivery has got, or is about to get, a message about one of these alerts. */
+  isNotifiedOfAny(alerts: readonly TrackedAlert[], { recipient, channel }: Delivery): boolean {
+    const isTheirs = (each: Delivery): boolean =>
+      each.recipient === recipient && (recipient !== OWN_RECIPIENT || each.channel === channel);
+    return alerts.some(({ id }) =>
+      [...(this.partitionOf({ alert: id, recipient })?.deliveries.values() ?? [])].some(
+        (each) => each.alert === id && each.state !== 'skipped' && isTheirs(each),
+      ),
+    );
   }
 
   lastOf(rule: string, subject: string): TrackedAlert | undefined {

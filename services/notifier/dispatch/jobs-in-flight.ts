@@ -71,6 +71,8 @@ export class JobsInFlight {
 
   start(released: readonly Released[], nowMs: number): Pick<SendJob, 'id' | 'alerts' | 'messages'> {
     const job: JobInFlight = { id: randomUUID(), messages: new Map(), sinceMs: performance.now() };
+    let active: readonly TrackedAlert[] | undefined;
+    const activeEarthquakes = () => (active ??= this.#context.logs.activeEarthquakes());
     const messages = released.map((entries): SendJob['messages'][number] => {
       const [first] = entries;
       if (!('send' in first)) {
@@ -78,7 +80,7 @@ export class JobsInFlight {
         return { id: first.id, isOutbox: true };
       }
       const sends = entries.filter((entry) => 'send' in entry);
-      const message = this.#startAlertMessage(first, sends, nowMs);
+      const message = this.#startAlertMessage(first, sends, nowMs, activeEarthquakes);
       const deliveries = sends.map(
         ({
           send: {
@@ -151,7 +153,12 @@ export class JobsInFlight {
     return alerts;
   }
 
-  #startAlertMessage(first: ReadyAlert, sends: readonly ReadyAlert[], nowMs: number): AlertMessage {
+  #startAlertMessage(
+    first: ReadyAlert,
+    sends: readonly ReadyAlert[],
+    nowMs: number,
+    activeEarthquakes: () => readonly TrackedAlert[],
+  ): AlertMessage {
     const { logs, routing, reconciler } = this.#context;
     const { channel, recipient, route, purpose, dueMs, addresses, groupId = first.id } = first.send.delivery;
     const items = sends.map(({ partition, send: { delivery, version, kind, reason } }) => {
@@ -160,7 +167,10 @@ export class JobsInFlight {
       if (delivery.fallbacks.length > 0) reconciler.wakeAt(partition, nowMs + FALLBACK_AFTER_MS);
       const current = routing.of(partition.name).routes.find(({ id }) => id === route);
       const { reach } = current ?? partition.progress[delivery.alert]?.routes[route ?? ''] ?? { reach: [] };
-      return { alert: delivery.alert, kind, reason, version, reach };
+      const isQuorumEnd =
+        (kind === 'cleared' || kind === 'cancelled') && logs.findAlert(delivery.alert)?.ruleKind === 'quorum';
+      const hasOtherEarthquake = isQuorumEnd && logs.isNotifiedOfAny(activeEarthquakes(), delivery);
+      return { alert: delivery.alert, kind, reason, version, reach, ...(hasOtherEarthquake && { hasOtherEarthquake }) };
     });
     return { id: sends.length > 1 ? groupId : first.id, channel, recipient, route, purpose, dueMs, addresses, items };
   }

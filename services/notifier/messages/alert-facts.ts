@@ -30,6 +30,8 @@ export interface EarthquakeFacts {
   /** By the platform's clock, which devices cannot skew. */
   readonly raisedMs: number;
   readonly magnitude: number | undefined;
+  /** The highest MMI anywhere, by the current estimate; undefined without a magnitude. */
+  readonly peakIntensity?: number | undefined;
   /** It has, or is about to get, an estimate of shaking. */
   readonly isEstimated: boolean;
   readonly isLocated: boolean;

@@ -1,7 +1,7 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
 import { writeBody, type AlertNews } from './alert-news.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { describeLevels, describeShaking } from './describe-shaking.ts';
+import { describeLevels, describeShaking, summariseShaking } from './describe-shaking.ts';
 import { titleOf } from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatTime, joinPresent } from './format.ts';
@@ -55,12 +55,15 @@ export function writeAlertMail(news: AlertNews, frame: MailFrame): WrittenMail {
   return { subject: writeSubject(news, frame.language), text: writeText(timed, frame), html: writeHtml(timed, frame) };
 }
 
-function writeSubject({ alert, title, severity, reason }: AlertNews, language: Language): string {
-  if (alert.state !== 'active') return title;
+function writeSubject(news: AlertNews, language: Language): string {
+  const { alert, title, severity, reason, earthquake, isWarning, otherActive } = news;
+  if (alert.state !== 'active') return joinPresent([title, otherActive], '. ');
   const subject =
     reason === 'reminder' || reason === 'escalation'
       ? titleOf(alert, ALERT_TEXTS[language].subjectPrefixes[reason], language)
       : title;
+  const estimate = isWarning && earthquake ? summariseShaking(earthquake, language) : '';
+  if (estimate !== '') return `${subject}: ${estimate}`;
   // Beside an intensity, "severe" would be read as the shaking to expect.
   return alert.status === 'Actual' && alert.shaking === undefined ? `${subject}, ${severity.toLowerCase()}` : subject;
 }

@@ -31,6 +31,8 @@ export interface AlertNews {
   readonly outcome: string | undefined;
   /** Whether the message is late, and why it is sent if it is not the first. */
   readonly remark: string | undefined;
+  /** Of an ended earthquake: that another one is still active for this recipient. Also part of `remark`. */
+  readonly otherActive?: string | undefined;
   /** Start, duration and peak severity of an ended alert. */
   readonly course: string | undefined;
   /** What was measured. */
@@ -58,6 +60,7 @@ export interface NewsContext extends Locale {
   readonly nowMs: number;
   /** Zero for a message that is on time. */
   readonly lateByMs: number;
+  readonly hasOtherEarthquake?: boolean | undefined;
 }
 
 /** An earthquake is a warning for at least this long, in which S waves travel more than 600 km. */
@@ -74,10 +77,12 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
   const isWarning = end === undefined && earthquake !== undefined && !isStale;
   const outcome = end && outcomeOf(end, reason);
   const began = formatMoment(Date.parse(alert.began_at), context, nowMs);
+  const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const remarks = [
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
     isStale ? earthquakeTexts.stale(formatDuration(nowMs - earthquake.raisedMs)) : undefined,
     end ? describeEnd(end, reason, language) : describeReason(alert, reason, language),
+    otherActive,
     earthquake && end?.cause === 'resolved' ? earthquakeTexts.aftershocks : undefined,
   ];
   const advice = isWarning && !isSpared(earthquake) ? earthquakeTexts.advice : undefined;
@@ -91,6 +96,7 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
     severity: TEXTS[language].severities[alert.severity],
     outcome: outcome && texts.outcomes[outcome],
     remark: joinPresent(remarks, ' ') || undefined,
+    otherActive,
     course: end && describeCourse(alert, end, began, language),
     proof: proofOf(alert, facts, context),
     instruction: end ? undefined : instruction,
@@ -107,9 +113,9 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
 const warningEndsMs = ({ raisedMs, lastArrivalMs = 0 }: EarthquakeFacts): number =>
   Math.max(raisedMs + WAVES_TRAVEL_MS, lastArrivalMs + SHAKING_LASTS_MS);
 
-/** The recipient has a place, and hardly any shaking is expected there. */
-const isSpared = ({ places: [first] }: EarthquakeFacts): boolean =>
-  first?.isOwn === true && (first.intensity ?? Infinity) < WARNING_INTENSITY;
+/** Hardly any shaking is expected at the recipient's place or, if they have none, anywhere. */
+const isSpared = ({ places: [first], peakIntensity }: EarthquakeFacts): boolean =>
+  ((first?.isOwn === true ? first.intensity : peakIntensity) ?? Infinity) < WARNING_INTENSITY;
 
 function proofOf(
   alert: RecipientAlert,

@@ -1,6 +1,8 @@
 import type { Language } from './texts.ts';
 
 const en = {
+  /** Translates the headline of the shipped earthquake rules. Any other is the operator's own text. */
+  headline: (headline: string) => headline,
   near: (what: string, place: string) => `${what} near ${place}`,
   beganAt: (time: string) => `began at ${time}`,
   /** Title prefixes. */
@@ -57,6 +59,7 @@ const en = {
 };
 
 const es: typeof en = {
+  headline: (headline) => (headline === 'Earthquake' ? 'Terremoto' : headline),
   near: (what, place) => `${what} cerca de ${place}`,
   beganAt: (time) => `empezó a las ${time}`,
   outcomes: {

@@ -24,6 +24,20 @@ export function describeShaking(earthquake: EarthquakeFacts, isWarning: boolean,
   return [joinPresent([describeSize(earthquake, isWarning, timing.language), first], ' '), ...others];
 }
 
+/** `M6.8, light shaking expected in Puebla`, for a subject line. Empty while neither is known. */
+export function summariseShaking({ magnitude, places: [first] }: EarthquakeFacts, language: Language): string {
+  const texts = EARTHQUAKE_TEXTS[language];
+  const claim =
+    first?.intensity === undefined
+      ? undefined
+      : texts.expected(
+          texts.shaking(levelOf(first.intensity, language)),
+          texts.inPlace(first.name && withoutControls(first.name)),
+        );
+  const size = magnitude === undefined ? undefined : `M${magnitude.toFixed(1)}`;
+  return joinPresent([size, claim && claim.charAt(0).toLowerCase() + claim.slice(1)], ', ');
+}
+
 function describeSize(
   { magnitude, isEstimated, isLocated }: EarthquakeFacts,
   isWarning: boolean,
@@ -64,7 +78,7 @@ function describeArrival(arrivalMs: number, { language, timeZone, sentMs, withCl
 export const describeLevels = (classes: readonly number[], language: Language): string =>
   classes.map((each) => `${romanNumeral(each)} ${levelOf(each, language)}`).join(', ');
 
-const levelOf = (intensity: number, language: Language): string =>
+export const levelOf = (intensity: number, language: Language): string =>
   EARTHQUAKE_TEXTS[language].levels[Math.max(0, intensityClass(intensity) - WARNING_INTENSITY + 1)] ?? '';
 
 function toSentence(claim: string, when?: string): string {

@@ -16,7 +16,8 @@ export const outcomeOf = ({ cause, isPast }: AlertEnd, reason: SendReason): Outc
 /** `Exercise: Resolved: Too warm: Freezer 2`. Whether it is real always comes first. */
 export function titleOf(alert: RecipientAlert, prefix: string | undefined, language: Language): string {
   const texts = ALERT_TEXTS[language];
-  const { status, headline, near, wave, shaking } = alert;
+  const { status, near, wave, shaking } = alert;
+  const headline = texts.headline(alert.headline);
   const device = isFullAlert(alert) ? alert.device : null;
   const parts = [
     status === 'Actual' ? undefined : wordOf(status, language),

@@ -25,9 +25,9 @@ const en = {
   andMore: (title: string, count: number) => `${title}, and ${count} more ${count === 1 ? 'alert' : 'alerts'}`,
   notListed: (count: number) => `${count} more ${count === 1 ? 'is' : 'are'} not listed.`,
   works: 'This is a test message. The channel works.',
-  subscription: (place: string) => ({
+  subscription: (place: string, condition: string | undefined) => ({
     title: `Earthquakes near ${place}`,
-    text: `This address was entered to receive earthquake warnings near ${place}. Confirm the subscription to start them. If you did not request this, ignore this email: you will not be subscribed.`,
+    text: `This address was entered to receive earthquake warnings ${condition ?? `near ${place}`}. Confirm the subscription to start them. If you did not request this, ignore this email: you will not be subscribed.`,
     action: 'Confirm subscription',
   }),
   drill: 'This is a drill. Please confirm that you received this message.',
@@ -56,9 +56,9 @@ const es: typeof en = {
   andMore: (title, count) => `${title}, y ${count} ${count === 1 ? 'alerta' : 'alertas'} más`,
   notListed: (count) => `Hay ${count} más sin mostrar.`,
   works: 'Este es un mensaje de prueba. El canal funciona.',
-  subscription: (place) => ({
+  subscription: (place, condition) => ({
     title: `Terremotos cerca de ${place}`,
-    text: `Se ha indicado esta dirección para recibir avisos de terremotos cerca de ${place}. Confirma la suscripción para activarlos. Si no lo has solicitado, ignora este correo: no se activará la suscripción.`,
+    text: `Se ha indicado esta dirección para recibir avisos de terremotos ${condition ?? `cerca de ${place}`}. Confirma la suscripción para activarlos. Si no lo has solicitado, ignora este correo: no se activará la suscripción.`,
     action: 'Confirmar suscripción',
   }),
   drill: 'Esto es un simulacro. Confirma que has recibido este mensaje.',

@@ -1,6 +1,8 @@
 import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
 import { receiptOf } from '../../../control/drills/receipts.ts';
 import { tokenOf } from '../../../control/subscribers/subscriptions.ts';
+import { romanNumeral } from '../../../core/seismology/intensity.ts';
+import { levelOf } from '../messages/describe-shaking.ts';
 import { EARTHQUAKE_TEXTS } from '../messages/earthquake-texts.ts';
 import type { Notice } from '../messages/notice.ts';
 import { TEXTS } from '../messages/texts.ts';
@@ -21,7 +23,8 @@ export async function writeNotice(stores: ChannelStores, message: OutboxMessage,
     }
     case 'subscription': {
       const url = `${publicUrl}/public#confirm=${tokenOf(stores.keyRing, subscriber?.id ?? '')}`;
-      const { title, text, action } = texts.subscription(String(about?.['place']));
+      const place = String(about?.['place']);
+      const { title, text, action } = texts.subscription(place, describeCondition(place, message));
       return {
         title,
         text: `${text} ${EARTHQUAKE_TEXTS[language].disclaimer}`,
@@ -32,4 +35,12 @@ export async function writeNotice(stores: ChannelStores, message: OutboxMessage,
     default:
       return { status: 'Test', title: 'Telltale', text: texts.works };
   }
+}
+
+/** When a subscriber will be warned. Undefined for a request stored by an earlier release, which has only the place. */
+function describeCondition(place: string, { about, language }: OutboxMessage): string | undefined {
+  const texts = EARTHQUAKE_TEXTS[language];
+  const [minimum, radiusKm] = [about?.['min_intensity'], about?.['radius_km']];
+  if (typeof minimum === 'number') return texts.whenAtLeast(place, levelOf(minimum, language), romanNumeral(minimum));
+  return typeof radiusKm === 'number' ? texts.whenInArea(place, radiusKm) : undefined;
 }

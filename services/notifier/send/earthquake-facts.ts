@@ -70,8 +70,11 @@ export function findEarthquakeFacts(
     MAX_PLACES,
   )
     .filter(
-      ({ kind, name, intensity }) =>
-        kind !== 'own' && intensity >= WARNING_INTENSITY && !own.some((place) => place.name === name),
+      (place) =>
+        place.kind !== 'own' &&
+        place.intensity >= WARNING_INTENSITY &&
+        !own.some(({ name }) => name === place.name) &&
+        !zones.some((zone) => isNamedAfter(zone, place)),
     )
     .map(({ name, intensity, arrivalUs }) => ({
       name,
@@ -83,12 +86,25 @@ export function findEarthquakeFacts(
   return {
     raisedMs,
     magnitude: shaking?.magnitude,
+    peakIntensity: shaking?.source && intensityBy(footprints, () => 0),
     isEstimated: shaking !== undefined,
     isLocated: origin !== undefined,
     lastArrivalMs: reachM && arrivalMs(Math.max(0, ...reachM)),
     places: [...own, ...others].slice(0, MAX_PLACES),
   };
 }
+
+/** The zone "Foggia city" and the town Foggia are one place to a reader, who would get two figures for it. */
+const isNamedAfter = ({ name, outline }: ZoneShape, place: Place): boolean =>
+  toWords(name).includes(toWords(place.name)) && outline.distanceM(place.position) < IN_PLACE_M;
+
+const toWords = (name: string): string =>
+  ` ${name
+    .normalize('NFD')
+    .replace(/\p{M}/gu, '')
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}]+/gu, ' ')
+    .trim()} `;
 
 function nameHome(home: Position, named: readonly Place[]): string | undefined {
   const awayM = ({ position }: Place): number => distanceM(home, position);

@@ -132,13 +132,13 @@ export class JobComposer {
   }
 
   #write(item: JobItem, message: AlertMessage, reader: Reader): Written {
-    const { kind, reason, version } = item;
+    const { kind, reason, version, hasOtherEarthquake } = item;
     const alert = this.#alerts[item.alert];
     if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
     const snapshot = snapshotAt(alert, version);
     const nowMs = this.#nowMs;
     const lateByMs = latenessMs(message, snapshot.decidedMs, nowMs);
-    const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, reader]);
+    const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, hasOtherEarthquake, reader]);
     const known = this.#written.get(key);
     if (known !== undefined) return known;
     const { directory, registry, maps, publicUrl } = this.#context;
@@ -159,7 +159,8 @@ export class JobComposer {
       ? findEarthquakeFacts(alert.raisedMs, evidence, view.wave, whereabouts)
       : undefined;
     const facts = { ...findFacts(alert, snapshot, around, zones), earthquake };
-    const news = describeNews(view, facts, { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs });
+    const context = { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs, hasOtherEarthquake };
+    const news = describeNews(view, facts, context);
     const drawMap = news.isWarning
       ? async () => {
           const request = toMapRequest(evidence, zones === 'public' ? [] : findVotes(snapshot, around, zones), named);

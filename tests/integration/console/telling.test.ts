@@ -195,7 +195,7 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
 
   const confirming = await browser.open(linkIn(await mailTo('eva'), /https:\S+#confirm=\S+/));
   await press(confirming, 'Subscribe');
-  await says(confirming, 'within 100 km of Ometepec');
+  await says(confirming, 'expected in Ometepec: Light (IV) or more');
   await confirming.close();
 
   await shake('border', TIJUANA, 'elsewhere');

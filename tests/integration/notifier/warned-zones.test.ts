@@ -51,7 +51,12 @@ test('a growing earthquake reaches a zone without sensors, its staff and its sub
     });
   const area = { email: 'eva@example.org', position, radius_km: 5, min_intensity: 4, time_zone: 'UTC' };
   valueOf(await subscribe(platform.accounts, newSubscriptionSchema.parse(area), null));
-  valueOf(await confirmSubscription(platform.accounts, /#confirm=(\S+)/.exec(await takeMail('eva'))?.[1] ?? '', null));
+  const request = await takeMail('eva');
+  assert.match(request, /^Earthquakes near Old town.*when light shaking \(IV\) or more is expected in Old town\./s);
+  assert.deepEqual(
+    valueOf(await confirmSubscription(platform.accounts, /#confirm=(\S+)/.exec(request)?.[1] ?? '', null)),
+    { place: 'Old town', radius_km: 5, min_intensity: 4 },
+  );
 
   const { evidence, ...quake } = quorumOf('earthquake', 'quake');
   assert.ok(evidence);

@@ -36,13 +36,14 @@ const quake = (lon: number): PublicAlert => ({
   ...{ wave: null, shaking: shakingOfSites([{ lat: 16.9, lon }], 4) },
 });
 
-test('an alert counts for an area if it warned any part of it with the chosen intensity', () => {
+test('an alert counts for an area if it warned any part of it, or its centre with the chosen intensity', () => {
   const area = areaOf({ radiusKm: 30 }, TOWNS, away) ?? assert.fail();
   // 51 and 72 km from the middle.
   const [near, far] = [quake(-99.4), quake(-99.2)];
   assert.equal(countWarnings([near, far], area), 1);
   assert.equal(countWarnings([near, far], { ...area, radiusKm: 60 }), 2);
   assert.equal(countWarnings([near], area, 5), 0);
+  assert.equal(countWarnings([near, quake(-99.8)], area, 4), 1);
   assert.equal(countWarnings([{ ...near, shaking: undefined }], area), 0);
 });
 

@@ -171,3 +171,33 @@ test('a located event that is no earthquake predicts no shaking', async () => {
   const { news, hasMap } = await compose(track(quorumOf('gunshot', 'shot')), { rule: gunshot });
   assert.deepEqual([news.earthquake, news.urgency, hasMap], [undefined, 'normal', false]);
 });
+
+test('the subject has the estimate for the recipient, in their language', async () => {
+  const subject = async (magnitude: number, language: 'en' | 'es') =>
+    (await compose(track(quake(magnitude, 0, { headline: 'Earthquake' })), { rule, home: PUEBLA, language })).mail
+      .subject;
+  assert.equal(await subject(6.5, 'en'), 'Earthquake near Ometepec: M6.5, weak shaking expected in Puebla');
+  assert.equal(await subject(7.1, 'es'), 'Terremoto cerca de Ometepec: M7.1, se espera una sacudida ligera en Puebla');
+});
+
+test('nobody is told to take cover from an earthquake too small to shake anything', async () => {
+  assert.doesNotMatch((await compose(track(quake(2.5)), { rule: earthquake })).mail.text, /Drop, cover/);
+  assert.match((await compose(track(quake(6)), { rule: earthquake })).mail.text, /Drop, cover/);
+});
+
+test('an all-clear says that another earthquake alert is still active', async () => {
+  const { mail } = await compose(track(quake(5), { kind: 'cleared' }), {
+    rule,
+    reason: 'resolved',
+    hasOtherEarthquake: true,
+  });
+  assert.equal(mail.subject, 'Resolved: Earthquake near Ometepec. Another earthquake alert is still active.');
+  for (const part of [mail.text, mail.html]) assert.match(part, /is over\. Another earthquake alert is still active\./);
+});
+
+test("a town is not listed again after the recipient's zone that is named after it", async () => {
+  const change = quake({ ...shakingOfMagnitude(EPICENTRE, 7.1), warned_zones: [{ zone: 'puebla', intensity: 4.4 }] });
+  const named = ['Puebla', 'Hospital'].map((name) => ({ id: name, name, position: PUEBLA, zones: ['puebla'] }));
+  const { news } = await compose(track(change), { rule, zones: ['puebla'], zoneName: 'Puebla city', named });
+  assert.deepEqual(news.text.match(/in (Puebla|Hospital)( city)?/g), ['in Puebla city', 'in Hospital']);
+});

@@ -153,3 +153,42 @@ test('a machine that was down gets the latest version as its start, under a new 
   world.replies.clear();
   assert.deepEqual(estimate(5.2), ['siren raised']);
 });
+
+test("a subscriber's minimum holds at their place, whatever their radius", () => {
+  const { world, estimate } = open();
+  world.addSubscribers(1, { position: ZONES.city, radiusM: 200_000, minIntensity: 4 }, 'light');
+  world.addSubscribers(1, { position: ZONES.city, radiusM: 200_000 }, 'any');
+  assert.deepEqual(estimate(6.5), ['subscriber:00-any0 raised']);
+  assert.deepEqual(estimate(7.3).toSorted(), ['subscriber:00-any0 worsened', 'subscriber:00-light0 raised']);
+});
+
+test('somebody who subscribes during an earthquake is warned if the shaking is still to come, else gets nothing', () => {
+  const { world, estimate, within } = open();
+  estimate(7);
+  within(20);
+  world.addSubscribers(1, { position: north(20), confirmedMs: world.nowMs }, 'behind');
+  world.addSubscribers(1, { position: ZONES.city, confirmedMs: world.nowMs }, 'ahead');
+  assert.deepEqual(within(1), ['subscriber:00-ahead0 raised']);
+  assert.deepEqual(estimate(7), []);
+  world.act('clear', 'quake');
+  assert.deepEqual(within(60), []);
+});
+
+test('the end of an earthquake tells of another active one only those who were warned of it', () => {
+  const { world, estimate, within } = open({ to: { people: ['ana', 'cleo'] } });
+  world.addPerson('cleo', { zones: ['city'] });
+  const ends: string[] = [];
+  world.onAttempt = ({ recipient, kind, hasOtherEarthquake = false }) => {
+    if (kind === 'cleared') ends.push(`${recipient} ${hasOtherEarthquake}`);
+  };
+  estimate(7);
+  const first = world.activeAlert('quake')!;
+  const evidence = { ...first.evidence, shaking: shakingOfMagnitude(ORIGIN, 5) };
+  world.report('Severe', 'second', { rule: 'earthquake', rule_kind: 'quorum', evidence });
+  within(1);
+  for (const subject of ['quake', 'second']) {
+    world.act('clear', subject);
+    within(1);
+  }
+  assert.deepEqual(ends, ['account:ana true', 'account:cleo false', 'account:ana false']);
+});
