@@ -34,11 +34,6 @@ function openIndex(): SpatialIndex<Town> {
 }
 
 /** The town next to a position, such as that where an earthquake began; undefined at sea, far from all. */
-export function findNear(position: Position): { readonly name: string; readonly distance_m: number } | undefined {
-  const town = findNearestTown(position);
-  return town && { name: town.name, distance_m: Math.round(distanceM(position, town.position)) };
-}
-
 export function findNearestTown(position: Position): Town | undefined {
   for (const radiusM of RADII_M) {
     let nearest: Town | undefined;

@@ -1,21 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findNear, findTownsAround } from '../../../../control/places/gazetteer.ts';
+import { findNearestTown, findTownsAround } from '../../../../control/places/gazetteer.ts';
+import { distanceM } from '../../../../core/geo/position.ts';
 
 test('a place is named by the town next to it', () => {
-  assert.deepEqual(findNear({ lat: 16.4, lon: -98.1 })?.name, 'Pinotepa Nacional');
-  const near = findNear({ lat: 47.5, lon: 19.04 });
+  assert.deepEqual(findNearestTown({ lat: 16.4, lon: -98.1 })?.name, 'Pinotepa Nacional');
+  const near = findNearestTown({ lat: 47.5, lon: 19.04 });
   assert.equal(near?.name, 'Budapest');
-  assert.ok(near.distance_m < 3000);
+  assert.ok(distanceM(near.position, { lat: 47.5, lon: 19.04 }) < 3000);
 });
 
 test('at sea, far from all, there is no name', () => {
-  assert.equal(findNear({ lat: 0, lon: -140 }), undefined);
-  assert.equal(findNear({ lat: -90, lon: 0 }), undefined);
+  assert.equal(findNearestTown({ lat: 0, lon: -140 }), undefined);
+  assert.equal(findNearestTown({ lat: -90, lon: 0 }), undefined);
 });
 
 test('a town on the other side of the date line is near', () => {
-  assert.equal(findNear({ lat: -16.8, lon: -179.9 })?.name, 'Labasa');
+  assert.equal(findNearestTown({ lat: -16.8, lon: -179.9 })?.name, 'Labasa');
 });
 
 test('towns around devices are told once, the largest first', () => {
