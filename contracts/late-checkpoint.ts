@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { evidenceSchema, severitySchema, transitionKindSchema } from '../core/alerts/alert.ts';
+import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../core/alerts/alert.ts';
 import type { RuleState } from '../core/detection/evaluate.ts';
 
-/** Optional fields of a rule's state in the detection checkpoint: queued axes, and late readings. */
+/** Optional fields of a rule's state in the detection checkpoint: queued axes, late readings, and the status of its alert. */
 
 const transitionSchema = z.object({
   kind: transitionKindSchema,
@@ -33,6 +33,7 @@ export function savedAdditionsSchema(thresholdState: z.ZodType<RuleState>) {
     excursion,
   });
   return z.object({
+    raisedAs: capStatusSchema.optional(),
     axes: z.record(z.string(), z.object({ unit: z.string().optional(), samples: pairs })).optional(),
     late: z
       .object({

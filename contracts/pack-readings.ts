@@ -40,3 +40,9 @@ export function positionReadingsOf(pack: PackColumns): readonly NumericReading[]
     position: { lat, lon },
   }));
 }
+
+/** The metrics that have a boolean value; undefined if none has. */
+export function switchesOf({ metrics, metric, value }: AdmittedPack): readonly string[] | undefined {
+  if (!value.some((each) => typeof each === 'boolean')) return undefined;
+  return metrics.filter((_, index) => typeof value[metric.lastIndexOf(index)] === 'boolean');
+}

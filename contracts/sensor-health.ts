@@ -11,7 +11,13 @@ import { SKIP_REASONS } from '../core/sensor-health/skipped-readings.ts';
 const skip = { rule: z.string(), reason: z.enum(SKIP_REASONS), metric: z.string() };
 const problemsSchema = z.array(
   z.union([
-    z.object({ kind: z.enum(MEASURED_PROBLEMS), value: z.number(), limit: z.number().optional() }),
+    z.object({
+      kind: z.enum(MEASURED_PROBLEMS),
+      value: z.number(),
+      limit: z.number().optional(),
+      metric: z.string().optional(),
+      periodic: z.boolean().optional(),
+    }),
     z.object({ kind: z.literal('skipped'), ...skip }),
   ]),
 );
@@ -34,12 +40,23 @@ const motionSchema = z.object({
   tilt: z.object({ degrees: z.number(), sinceUs: z.number().optional() }).optional(),
   clipping: z.object({ level: z.number(), atUs: z.number() }).optional(),
 });
+const reportsSchema = z.object({
+  metric: z.string(),
+  value: z.number(),
+  lastUs: z.number(),
+  gapsUs: numbers,
+  repeatUs: z.number().optional(),
+  longestUs: z.number(),
+  missed: z.int(),
+});
 const stateSchema = z.object({
   atUs: z.number(),
   axes: z.array(z.tuple([z.number(), z.number(), z.number(), z.number()]).nullable()).optional(),
   motion: motionSchema.optional(),
   cadence: z.object({ lastUs: z.number(), gapsUs: numbers }).optional(),
   hasSwitch: z.boolean().optional(),
+  switches: z.array(z.string()).optional(),
+  reports: z.array(reportsSchema).optional(),
   clockMs: numbers,
   skipped: z.array(z.object({ ...skip, count: z.int(), lastUs: z.number(), streak: z.int() })),
   problems: problemsSchema,

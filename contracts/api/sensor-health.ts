@@ -9,9 +9,13 @@ const skip = { rule: z.string(), reason: z.enum(SKIP_REASONS), metric: z.string(
 export const sensorProblemSchema = z.union([
   z.object({
     kind: z.enum(MEASURED_PROBLEMS),
-    /** Seconds for `stuck` and `clock`, Hz for `low_rate`, percent for `gaps`, degrees for `tilt`, otherwise m/s². */
+    /** Seconds for `overdue`, `stuck` and `clock`, Hz for `low_rate`, percent for `gaps`, degrees for `tilt`, otherwise m/s². */
     value: z.number(),
     limit: z.number().optional(),
+    /** Of `overdue`. */
+    metric: z.string().optional(),
+    /** Of `overdue`: false if the sensor may be sending only changes. */
+    periodic: z.boolean().optional(),
     ...explained,
   }),
   z.object({ kind: z.literal('skipped'), ...skip, ...explained }),

@@ -22,15 +22,34 @@ export async function readProblemsOf(
   redis: Redis,
   devices: readonly string[],
 ): Promise<ReadonlyMap<string, readonly SensorProblem[]>> {
+  return parseSensorProblems(await readFields(redis, redisKeys.sensorProblems, devices));
+}
+
+/** By device, the metrics whose last value was a boolean. Devices without any are left out. */
+export async function readSwitches(
+  redis: Redis,
+  devices: readonly string[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const states = parseSensorStates(await readFields(redis, redisKeys.sensors, devices));
+  return new Map(
+    [...states].flatMap(([device, { switches }]) => (switches === undefined ? [] : [[device, switches] as const])),
+  );
+}
+
+async function readFields(
+  redis: Redis,
+  keyOf: (shard: number) => string,
+  devices: readonly string[],
+): Promise<Record<string, string>> {
   const shards = devices.length === 0 ? 0 : await readShardCount(redis);
   const found = await Promise.all(
     Array.from({ length: shards }, async (_, shard) => {
       const own = devices.filter((device) => shardOf(device, shards) === shard);
-      const values = own.length === 0 ? [] : await redis.hmget(redisKeys.sensorProblems(shard), ...own);
+      const values = own.length === 0 ? [] : await redis.hmget(keyOf(shard), ...own);
       return own.flatMap((device, index) => (values[index] ? [[device, values[index]] as const] : []));
     }),
   );
-  return parseSensorProblems(Object.fromEntries(found.flat()));
+  return Object.fromEntries(found.flat());
 }
 
 /** Undefined for a device that has not sent anything. */

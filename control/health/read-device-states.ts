@@ -9,7 +9,7 @@ import type { SkipReason } from '../../core/sensor-health/skipped-readings.ts';
 import { CLOCK_OFF_MS } from '../../core/telemetry/clock-offset.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { Contacts } from '../devices/contacts.ts';
-import { readSensorProblems } from '../devices/sensor-health.ts';
+import { readSensorProblems, readSwitches } from '../devices/sensor-health.ts';
 
 /** With these a sensor does not trigger on an earthquake, or only on a strong one. */
 const DISABLING: ReadonlySet<SensorProblem['kind']> = new Set(['stuck', 'scale', 'low_rate', 'noisy']);
@@ -19,18 +19,25 @@ const MAX_NAMED = 5;
 export async function readDeviceStates(
   redis: Redis,
   storedOffsetsMs: ReadonlyMap<string, number>,
+  possibleSwitches: readonly string[],
 ): Promise<DeviceStates> {
-  const [fleet, problems, associate] = await Promise.all([
+  const [fleet, problems, associate, switches] = await Promise.all([
     new Contacts(redis).read(),
     readSensorProblems(redis),
     redis.hgetall(redisKeys.associate),
+    readSwitches(redis, possibleSwitches),
   ]);
   const { states: quorums } = parseQuorumCheckpoint(associate);
   const [online, late] = [new Set(fleet.online), new Set(fleet.late)];
   const nowUs = Date.now() * 1000;
   const skipped = new Map<string, { device: string; reason: SkipReason }[]>();
+  const overdue = new Map<string, { metric: string; isPeriodic: boolean }[]>();
   for (const [device, own] of problems) {
     for (const problem of own) {
+      if (problem.kind === 'overdue') {
+        const { metric = '', periodic: isPeriodic = false } = problem;
+        overdue.set(device, [...(overdue.get(device) ?? []), { metric, isPeriodic }]);
+      }
       if (problem.kind !== 'skipped') continue;
       const ofRule = skipped.get(problem.rule) ?? [];
       ofRule.push({ device, reason: problem.reason });
@@ -51,6 +58,8 @@ export async function readDeviceStates(
     isQuarantined: (rule, device) =>
       isQuarantined(rule.quarantine, quorums.get(rule.id)?.falseTriggers ?? {}, device, nowUs),
     skipped,
+    overdue,
+    switches,
   };
 }
 

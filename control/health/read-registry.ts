@@ -59,10 +59,12 @@ class RecordCache<T> {
   }
 }
 
-/** Null for a device that sends nothing to rules. */
-function parseDevice(json: string): FleetDevice | null {
-  const { id, name, site, owner, position, zones, tags, status, metrics, disabled } = parseDeviceRecord(json);
-  return disabled || id === PROVER ? null : { id, name, site, owner, position, zones, tags, status, metrics };
+/** Null for a device that no rule is meant to watch. */
+function parseDevice(json: string): (FleetDevice & { readonly disabled: boolean }) | null {
+  const { id, name, site, owner, position, zones, tags, status, metrics, numbers, disabled, retired } =
+    parseDeviceRecord(json);
+  if (retired === true || id === PROVER) return null;
+  return { id, name, site, owner, position, zones, tags, status, metrics, numbers, disabled };
 }
 
 /** Reads the projection that workers evaluate, which is also there while PostgreSQL is down. */
@@ -87,8 +89,10 @@ export class RegistryReader {
       readRuleRecords(redis).then((fields) => this.#rules.parse(fields)),
       scanHash(redis, redisKeys.zones).then((fields) => this.#zones.parse(fields)),
     ]);
+    const fleet = devices.flatMap(([, { value }]) => value ?? []);
     const model = new RuleModel({
-      devices: devices.flatMap(([, { value }]) => value ?? []),
+      devices: fleet.filter(({ disabled }) => !disabled),
+      disabledDevices: fleet.filter(({ disabled }) => disabled),
       rules: rules.flatMap(([, { value }]) => value ?? []),
       unreadableRules: rules.flatMap(([id, { json, value }]) =>
         value === undefined && !/"enabled": ?false/.test(json) ? [id] : [],

@@ -106,9 +106,9 @@ export class SnapshotReader {
       readPipeline(redis, this.#readBacklog),
       readProbe(redis, stored?.probeLinks ?? []),
     ]);
-    const [model, states, rows] = await Promise.all([
-      this.#registry.read(),
-      readDeviceStates(redis, this.#clockOffsetsMs),
+    const model = await this.#registry.read();
+    const [states, rows] = await Promise.all([
+      readDeviceStates(redis, this.#clockOffsetsMs, model.possibleSwitches),
       stored?.routing ?? readProjectedRoutingRows(redis),
     ]);
     const isStale = stored === undefined || probe?.writeFailure !== undefined;

@@ -20,7 +20,8 @@ export function modelOfZones(whole: RuleModel, zones: Zones): RuleModel {
     const devices = whole.registry.devices.filter((device) => overlapsZones(zones, device.zones));
     const ids = new Set(devices.map(({ id }) => id));
     const rules = whole.registry.rules.filter((rule) => isVisible(rule, zones, ids));
-    model = new RuleModel({ ...whole.registry, devices, rules, unreadableRules: [] });
+    const disabledDevices = whole.registry.disabledDevices?.filter((device) => overlapsZones(zones, device.zones));
+    model = new RuleModel({ ...whole.registry, devices, disabledDevices, rules, unreadableRules: [] });
     if (known.size >= MAX_VIEWS) known.clear();
     known.set(key, model);
   }

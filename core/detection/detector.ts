@@ -6,7 +6,7 @@ import { clockToleranceS } from './clock-tolerance.ts';
 import { GroundMotion, type RuleReport } from './ground-motion.ts';
 import { hear, type Heard, type PlacedDevice } from './quorum/heard.ts';
 import { ageOf } from './reading-age.ts';
-import type { NumericReading } from './reading-evaluation.ts';
+import { POSITION, type NumericReading } from './reading-evaluation.ts';
 import type { DeviceRule } from './rule.ts';
 import type { RuleIndex, RuleTarget } from './rule-index.ts';
 import type { ArrivedReading } from './arrived-reading.ts';
@@ -28,8 +28,8 @@ export interface ArrivedPack {
   readonly readings: readonly NumericReading[];
   /** The metric of each reading that rules cannot compare: a text, or only a sum. */
   readonly nonNumeric?: readonly string[] | undefined;
-  /** It has a boolean value. */
-  readonly hasSwitch?: boolean | undefined;
+  /** The metrics that have a boolean value. */
+  readonly switches?: readonly string[] | undefined;
   readonly isMobile?: boolean | undefined;
 }
 
@@ -117,7 +117,7 @@ export class Detector {
       for (const { id } of rules.rulesFor(metric, target)) sensor.skips.skip(id, 'not_a_number', metric);
     }
     if (this.states.downtime.between(sensor.atUs, pack.receivedUs) > 0) sensor.interrupt();
-    if (!sensor.observe(pack)) return;
+    if (!sensor.observe(pack, (metric) => metric !== POSITION && rules.rulesFor(metric, target).length > 0)) return;
     const triggerRules = rules.triggerRulesFor(sensor.metricsWith(pack), target);
     const role = { isMobile: pack.isMobile === true, clockToleranceS: clockToleranceS(rules.quorums, triggerRules) };
     this.sensors.assess(target.device, role);

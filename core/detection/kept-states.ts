@@ -1,3 +1,4 @@
+import type { CapStatus } from '../alerts/alert.ts';
 import type { PendingAxes } from './align-axes.ts';
 import type { RuleState } from './evaluate.ts';
 import { withoutActive } from './late/late-evaluation.ts';
@@ -5,8 +6,12 @@ import type { LateState } from './late/late-state.ts';
 import type { DeviceRule } from './rule.ts';
 import type { RuleIndex, RuleTarget } from './rule-index.ts';
 
-/** A rule's state as it is checkpointed. Older workers drop the two additions. */
-export type SavedState = RuleState & { readonly axes?: PendingAxes | undefined; readonly late?: LateState | undefined };
+/** A rule's state as it is checkpointed. Older workers drop the additions. */
+export type SavedState = RuleState & {
+  readonly axes?: PendingAxes | undefined;
+  readonly late?: LateState | undefined;
+  readonly raisedAs?: CapStatus | undefined;
+};
 
 /** What one rule knows of one device. */
 export interface Kept {
@@ -18,6 +23,8 @@ export interface Kept {
   state: RuleState | undefined;
   axes: PendingAxes | undefined;
   late: LateState | undefined;
+  /** The status of the alert that it raised last, unless that was `Actual`. */
+  raisedAs: CapStatus | undefined;
   /** An alert is active, and there is no state. */
   isBare: boolean;
   /** Since they were last taken. */
@@ -56,11 +63,12 @@ export class KeptStates {
   #changed: Kept[] = [];
 
   constructor(states: Iterable<readonly [key: string, state: SavedState]>) {
-    for (const [key, { axes, late, ...state }] of states) {
+    for (const [key, { axes, late, raisedAs, ...state }] of states) {
       const { rule, device } = namesOf(key);
       const kept = this.of(rule, device);
       kept.state = state;
       kept.axes = axes;
+      kept.raisedAs = raisedAs;
       kept.late = late === undefined || state.raised ? late : withoutActive(late, state);
     }
   }
@@ -106,9 +114,12 @@ export class KeptStates {
     const changed = new Map<string, SavedState>();
     for (const kept of this.#changed) {
       kept.isChanged = false;
-      const { key, state, axes, late } = kept;
+      const { key, state, axes, late, raisedAs } = kept;
       if (state !== undefined)
-        changed.set(key, axes === undefined && late === undefined ? state : { ...state, axes, late });
+        changed.set(
+          key,
+          (axes ?? late ?? raisedAs) === undefined ? state : { ...state, axes, late, ...(raisedAs && { raisedAs }) },
+        );
     }
     this.#changed = [];
     return changed;
@@ -132,6 +143,7 @@ function keptOf({ byRule }: KnownDevice, rule: string, device: string): Kept {
       state: undefined,
       axes: undefined,
       late: undefined,
+      raisedAs: undefined,
       isBare: false,
       isChanged: false,
       timerUs: Infinity,

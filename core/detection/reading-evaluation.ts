@@ -1,4 +1,4 @@
-import type { Evidence, Severity } from '../alerts/alert.ts';
+import type { CapStatus, Evidence, Severity } from '../alerts/alert.ts';
 import type { Position } from '../geo/position.ts';
 import type { MotionReport } from '../seismology/motion.ts';
 import type { Measure } from './hysteresis.ts';
@@ -28,6 +28,8 @@ export interface RuleTransition {
   readonly atUs: number;
   readonly severity: Severity;
   readonly evidence: Evidence;
+  /** Of the alert that it cancels, where the rule or device has another one by now. */
+  readonly status?: CapStatus | undefined;
   /** When it began, and how strong it has been since, where the rule can tell that better than from the reading. */
   readonly burst?: Burst | undefined;
   /** For those who listen to triggers, whatever unit the rule is meant in. */

@@ -1,3 +1,4 @@
+import type { CapStatus } from '../alerts/alert.ts';
 import { zoneAreaSchema, type ZoneArea } from '../geo/zone-area.ts';
 import { POSITION } from './reading-evaluation.ts';
 import type { DeviceRule, QuorumRule, Rule } from './rule.ts';
@@ -6,6 +7,8 @@ export interface RuleTarget {
   readonly device: string;
   readonly zones: readonly string[];
   readonly tags: readonly string[];
+  /** `Actual` unless given. */
+  readonly status?: CapStatus | undefined;
 }
 
 /** Rules of one metric, each at one of the names that its scope has, or at none. */

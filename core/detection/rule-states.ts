@@ -1,3 +1,4 @@
+import { leastSerious, type CapStatus } from '../alerts/alert.ts';
 import type { SkipRecorder } from '../sensor-health/skipped-readings.ts';
 import { Downtime } from '../telemetry/downtime.ts';
 import { TimerWheel } from '../time/timer-wheel.ts';
@@ -16,8 +17,8 @@ import {
 } from './evaluate.ts';
 import { KeptStates, namesOf, type Applying, type Kept, type SavedState } from './kept-states.ts';
 import type { PastAlert } from './late/excursions.ts';
-import { lateDueUs, LateEvaluation, raisesAlerts } from './late/late-evaluation.ts';
-import { allowAfter } from './order.ts';
+import { lateDueUs, LateEvaluation, raisesAlerts, withoutActive } from './late/late-evaluation.ts';
+import { allowAfter, withoutLasting } from './order.ts';
 import type { ArrivedReading } from './arrived-reading.ts';
 import { counts } from './reading-age.ts';
 import { passQuietSamples } from './quiet-samples.ts';
@@ -119,7 +120,9 @@ export class RuleStates {
     let caused: readonly CausedTransition[] = NOTHING;
     for (const applying of this.#kept.applyingTo(target, rules, metricsOf(readings))) {
       const own = this.#evaluateRule(applying, readings, surroundings, skips);
-      if (own.length > 0) caused = caused.length === 0 ? own : [...caused, ...own];
+      if (own.length === 0) continue;
+      noteStatus(applying.kept, applying.rule, target, own);
+      caused = caused.length === 0 ? own : [...caused, ...own];
     }
     if (caused.length < 2) return caused;
     // In the order in which the rules of a metric are told.
@@ -181,6 +184,7 @@ export class RuleStates {
       const evaluation = this.#evaluateTime(kept, rule, before, due, nowUs, rules);
       const { state, transitions } = evaluation;
       this.#keep(kept, rule, state);
+      noteStatus(kept, rule, target, transitions);
       if (transitions.length === 0 && isSame(state, before) && this.#dueUs(kept, rule, state, nowUs) === due) {
         this.#setTimer(kept, undefined);
         return told;
@@ -210,13 +214,19 @@ export class RuleStates {
     return withdrawn;
   }
 
-  /** What is raised about a device by rules that are not for it any more, because it has moved or has another tag, is taken back. */
+  /**
+   * Cancels the alerts of a device that has left a rule's scope, because it has moved or has another tag, and those whose status
+   * is outdated.
+   */
   leave(target: RuleTarget, rules: RuleIndex, nowUs: number): readonly TimedTransition[] {
     const raised = this.#raised.get(target.device);
     if (raised === undefined) return [];
     return [...raised].flatMap((kept) => {
       const rule = rules.find(kept.rule);
-      return rule === undefined || isInScope(rule, target) ? [] : this.#withdraw(rule, target.device, nowUs);
+      if (rule === undefined) return [];
+      return isInScope(rule, target)
+        ? this.#cancelOutdated(kept, rule, target, nowUs)
+        : this.#withdraw(rule, target.device, nowUs);
     });
   }
 
@@ -393,9 +403,25 @@ export class RuleStates {
     kept.axes = kept.late = undefined;
     if (hasMore || !isSame(before, forgotten)) this.#keep(kept, rule, forgotten);
     if (!before.raised || before.held === true || isWithheld) return [];
-    const evidence = { rule_version: rule.version, readings: [] };
-    const transition = { kind: 'cancelled', atUs: nowUs, severity: rule.severity, evidence } as const;
-    return [{ rule, device, transition, place: 0, dueUs: nowUs }];
+    return [cancellation(rule, device, nowUs)];
+  }
+
+  /**
+   * A test or exercise alert must not hide a real one once its device or rule has a more serious status. How long the condition
+   * has held is kept, so the next reading raises the new alert.
+   */
+  #cancelOutdated(kept: Kept, rule: DeviceRule, target: RuleTarget, nowUs: number): readonly TimedTransition[] {
+    const { state, late, raisedAs } = kept;
+    if (raisedAs === undefined || state === undefined || state.kind === 'absence' || !raisesAlerts(rule)) return [];
+    const status = statusOf(rule, target);
+    const isPublished = state.held !== true && late?.catchUp?.excursion === undefined;
+    if (!isPublished || leastSerious(status, raisedAs) === status) return [];
+    const ended = { ...withoutLasting(state), raised: false };
+    kept.raisedAs = undefined;
+    kept.late = late && withoutActive(late, ended);
+    this.#keep(kept, rule, ended);
+    const cancelled = cancellation(rule, target.device, nowUs);
+    return [{ ...cancelled, transition: { ...cancelled.transition, status: raisedAs } }];
   }
 
   #noteRaised(kept: Kept, isRaised: boolean): void {
@@ -408,6 +434,25 @@ export class RuleStates {
 }
 
 const NOTHING: readonly CausedTransition[] = [];
+
+const statusOf = (rule: DeviceRule, { status = 'Actual' }: RuleTarget): CapStatus => leastSerious(rule.status, status);
+
+function noteStatus(
+  kept: Kept,
+  rule: DeviceRule,
+  target: RuleTarget,
+  caused: readonly { readonly transition: RuleTransition }[],
+): void {
+  if (!raisesAlerts(rule) || !caused.some(({ transition }) => transition.kind === 'raised')) return;
+  const status = statusOf(rule, target);
+  kept.raisedAs = status === 'Actual' ? undefined : status;
+}
+
+function cancellation(rule: DeviceRule, device: string, nowUs: number): TimedTransition {
+  const evidence = { rule_version: rule.version, readings: [] };
+  const transition = { kind: 'cancelled', atUs: nowUs, severity: rule.severity, evidence } as const;
+  return { rule, device, transition, place: 0, dueUs: nowUs };
+}
 
 function earliestDueUs({ device, late }: Kept, rule: DeviceRule, state: RuleState): number | undefined {
   return late !== undefined && raisesAlerts(rule) ? lateDueUs(rule, device, state, late) : dueUs(rule, device, state);

@@ -37,7 +37,8 @@ export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
   const detection = model.check(rule, states, nowMs);
   const isStopped = stopped.has('rules') || (rule.kind === 'quorum' && stopped.has('quorums'));
   const isBlocked = detection.some(
-    ({ level, code }) => level === 'problem' || level === 'setup' || code === 'rule-muted',
+    ({ level, code, isTotal }) =>
+      (level === 'problem' && isTotal !== false) || level === 'setup' || code === 'rule-muted',
   );
   const isUncertain = isUnprobed || states === undefined || detection.some(({ level }) => level === 'unknown');
   const places = model.placesOf(rule);
@@ -60,7 +61,7 @@ export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
     notifies,
     findings: [...detection, ...(isReported ? [undelivered] : [])].map((finding) => ({
       ...finding,
-      ...(rule.status !== 'Actual' && { level: 'warning', isTotal: finding.level !== 'warning' }),
+      ...(rule.status !== 'Actual' && { level: 'warning', isTotal: finding.isTotal ?? finding.level !== 'warning' }),
       subject: { type: 'rule', id: rule.id },
     })),
   };

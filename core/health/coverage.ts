@@ -10,9 +10,16 @@ export interface RuleDevices {
   readonly usable: readonly FleetDevice[];
   /** They send its metrics only in units that cannot be converted to the rule's. */
   readonly wrongUnit: readonly FleetDevice[];
+  /** They would be usable if they were enabled. */
+  readonly disabled: readonly FleetDevice[];
+  /** The rule selects them by id or tag, but they have never sent any of its metrics. */
+  readonly lacking: readonly FleetDevice[];
 }
 
-const NO_DEVICES: RuleDevices = { usable: [], wrongUnit: [] };
+type Collected = Record<keyof RuleDevices, FleetDevice[]>;
+
+const noDevices = (): Collected => ({ usable: [], wrongUnit: [], disabled: [], lacking: [] });
+const NO_DEVICES: RuleDevices = noDevices();
 
 /** Rules with the same key see the same readings. */
 const inputKeyOf = (rule: DeviceRule): string => JSON.stringify([rule.scope, unitOf(rule), rule.status]);
@@ -24,24 +31,38 @@ export class Coverage {
   readonly rules: ReadonlyMap<string, Rule>;
   readonly #byRule = new Map<string, RuleDevices>();
 
-  constructor(rules: readonly Rule[], devices: readonly FleetDevice[]) {
+  constructor(rules: readonly Rule[], devices: readonly FleetDevice[], disabled: readonly FleetDevice[] = []) {
     this.devices = devices;
     this.rules = new Map(rules.map((rule) => [rule.id, rule]));
-    const byKey = new Map<string, { usable: FleetDevice[]; wrongUnit: FleetDevice[] }>();
-    const distinct = new Map<DeviceRule, { usable: FleetDevice[]; wrongUnit: FleetDevice[] }>();
+    const byKey = new Map<string, Collected>();
+    const distinct = new Map<DeviceRule, Collected>();
     for (const rule of rules) {
       if (rule.kind === 'quorum' || !rule.enabled) continue;
       const key = inputKeyOf(rule);
-      const found = byKey.get(key) ?? { usable: [], wrongUnit: [] };
+      const found = byKey.get(key) ?? noDevices();
       if (!byKey.has(key)) distinct.set(rule, found);
       byKey.set(key, found);
       this.#byRule.set(rule.id, found);
     }
     const index = new RuleIndex([...distinct.keys()]);
+    const selecting = indexSelections([...distinct.keys()]);
     for (const device of devices) {
-      for (const [rule, fits] of matchRules(index, device)) {
-        distinct.get(rule)?.[fits ? 'usable' : 'wrongUnit'].push(device);
-      }
+      const matched = matchRules(index, device);
+      for (const [rule, fits] of matched) distinct.get(rule)?.[fits ? 'usable' : 'wrongUnit'].push(device);
+      for (const rule of selecting(device)) if (!matched.has(rule)) distinct.get(rule)?.lacking.push(device);
+    }
+    for (const [rule, found] of distinct) {
+      if (found.lacking.length === 0 || rule.scope.devices !== undefined) continue;
+      // A tag may also be on another kind of device, such as the door sensor of a fridge, which has a rule of its own.
+      const usual = new Set(found.usable.flatMap(({ metrics }) => [...metrics.keys()]));
+      const isOtherKind = (device: FleetDevice): boolean =>
+        [...device.metrics.keys()].some(
+          (name) => !usual.has(name) && index.rulesFor(name, targetOf(device)).length > 0,
+        );
+      found.lacking = found.lacking.filter((device) => !isOtherKind(device));
+    }
+    for (const device of disabled) {
+      for (const [rule, fits] of matchRules(index, device)) if (fits) distinct.get(rule)?.disabled.push(device);
     }
   }
 
@@ -57,6 +78,21 @@ export class Coverage {
 }
 
 const targetOf = ({ id, zones, tags }: FleetDevice) => ({ device: id, zones, tags });
+
+/** Finds the rules that select a device by its id or a tag. A zone alone holds devices of every kind. */
+function indexSelections(rules: readonly DeviceRule[]): (device: FleetDevice) => Iterable<DeviceRule> {
+  const [byId, byTag] = [new Map<string, DeviceRule[]>(), new Map<string, DeviceRule[]>()];
+  for (const rule of rules) {
+    const { devices, tags = [] } = rule.scope;
+    const byName = devices === undefined ? byTag : byId;
+    for (const name of devices ?? tags) byName.set(name, [...(byName.get(name) ?? []), rule]);
+  }
+  return (device) => {
+    const target = targetOf(device);
+    const named = [...(byId.get(device.id) ?? []), ...device.tags.flatMap((tag) => byTag.get(tag) ?? [])];
+    return new Set(named.filter((rule) => isInScope(rule, target)));
+  };
+}
 
 /** Each rule that gets readings of the device, and whether it can convert any of them. */
 function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<DeviceRule, boolean> {

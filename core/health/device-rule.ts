@@ -4,6 +4,7 @@ import type { DeviceRule } from '../detection/rule.ts';
 import type { RuleDevices } from './coverage.ts';
 import type { DeviceStates } from './device-states.ts';
 import { sampleOf, type Finding, type FleetDevice } from './finding.ts';
+import { checkBooleans, checkLeftOut, checkOverdue, metricsOf, type LeftOut } from './unwatched-devices.ts';
 
 /** Whether the device can raise an alert of this status: a simulated one raises only exercises. */
 export const canRaise = (status: CapStatus, device: FleetDevice): boolean =>
@@ -12,6 +13,7 @@ export const canRaise = (status: CapStatus, device: FleetDevice): boolean =>
 export interface DeviceRuleInput extends RuleDevices {
   /** Those of `usable` that can raise an alert of the rule's status. */
   readonly eligible: readonly FleetDevice[];
+  readonly leftOut: LeftOut;
   /** Undefined while it is unknown, which leaves only the configuration to check. */
   readonly states: DeviceStates | undefined;
   readonly hasZone: (zone: string) => boolean;
@@ -33,17 +35,19 @@ export function checkDeviceRule(rule: DeviceRule, input: DeviceRuleInput): reado
   if (eligible.length === 0) {
     if (misfits.length > 0) return misfits;
     const missing = input.isNewInstallation ? 'setup' : 'problem';
-    const metrics = rule.kind === 'geofence' ? ['lat', 'lon'] : rule.scope.metrics;
     return [
       usable.length > 0
         ? { code: 'only-simulated', level: missing, facts: {} }
-        : { code: 'no-devices', level: missing, facts: { metrics } },
+        : { code: 'no-devices', level: missing, facts: { metrics: metricsOf(rule) } },
     ];
   }
+  const configured = [...misfits, ...checkLeftOut(rule, input.leftOut)];
   // Offline devices are what an absence rule is for.
-  return states === undefined || rule.kind === 'absence'
-    ? misfits
-    : [...checkReadings(rule, eligible, states), ...misfits];
+  if (states === undefined || rule.kind === 'absence') return configured;
+  return [
+    ...[checkReadings, checkOverdue, checkBooleans].flatMap((check) => check(rule, eligible, states)),
+    ...configured,
+  ];
 }
 
 function checkReadings(rule: DeviceRule, devices: readonly FleetDevice[], states: DeviceStates): readonly Finding[] {

@@ -12,6 +12,10 @@ export interface DeviceStates {
   /** Its sensor cannot measure ground motion, for example because it is stuck. */
   isFaulty(device: string): boolean;
   isQuarantined(rule: QuorumRule, device: string): boolean;
+  /** By device: the metrics that have stopped while it sends others. */
+  readonly overdue: ReadonlyMap<string, readonly { readonly metric: string; readonly isPeriodic: boolean }[]>;
+  /** By device: the metrics whose last value was a boolean. Read only for `RuleModel.possibleSwitches`. */
+  readonly switches: ReadonlyMap<string, readonly string[]>;
   /** By rule: the devices whose readings it keeps skipping. */
   readonly skipped: ReadonlyMap<string, readonly { readonly device: string; readonly reason: SkipReason }[]>;
 }

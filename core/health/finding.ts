@@ -61,6 +61,11 @@ export interface DetectionFacts {
   'unit-mismatch': DeviceSample & { readonly unit: string };
   'readings-skipped': DeviceSample & { readonly reason: SkipReason };
   'devices-offline': DeviceSample;
+  'metric-missing': DeviceSample & { readonly metrics: readonly string[] };
+  'metric-overdue': DeviceSample & { readonly metrics: readonly string[] };
+  'test-devices': DeviceSample;
+  'devices-disabled': DeviceSample;
+  'limit-unreachable': DeviceSample & { readonly limit: number };
   'trigger-missing': { readonly triggers: readonly string[] };
   'too-few-sensors': Votes & { readonly unplaced: number };
   'shared-votes': Votes & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };
@@ -114,7 +119,7 @@ export interface FindingOf<Code extends FindingCode> {
   readonly code: Code;
   readonly level: Level;
   readonly facts: Facts[Code];
-  /** Set where `level` was lowered, for an exercise rule: whether it keeps the rule from working at all. */
+  /** Whether it keeps the rule from working at all, where `level` does not say so: for an exercise rule, or one device of many. */
   readonly isTotal?: boolean | undefined;
   /** Absent if it concerns the whole installation. */
   readonly subject?: Subject | undefined;
@@ -128,7 +133,7 @@ export type Finding = { [Code in FindingCode]: FindingOf<Code> }[FindingCode];
 export const keyOf = ({ code, subject, facts }: Finding): string =>
   [code, subject?.id, 'link' in facts && facts.link, 'stream' in facts && facts.stream].filter(Boolean).join('|');
 
-/** An enabled device, as the registry in Redis has it. */
+/** A device, as the registry in Redis has it. */
 export interface FleetDevice {
   readonly id: string;
   readonly name?: string | undefined;
@@ -140,6 +145,8 @@ export interface FleetDevice {
   readonly status: CapStatus;
   /** Metric name to its unit. */
   readonly metrics: ReadonlyMap<string, string | null>;
+  /** Metrics without a unit that are known to be numbers. */
+  readonly numbers?: readonly string[] | undefined;
 }
 
 const NAMED_DEVICES = 3;

@@ -9,20 +9,28 @@ import type { DeviceStates } from './device-states.ts';
 import type { Finding, FleetDevice } from './finding.ts';
 import { checkNetwork, checkStations, type QuorumNetwork } from './quorum-rule.ts';
 import { shakingAround } from './strong-earthquake.ts';
+import { ignoresBooleans, type LeftOut } from './unwatched-devices.ts';
 
 export interface Registry {
   /** Including disabled ones. */
   readonly rules: readonly Rule[];
   /** Ids of enabled rules that this release cannot parse. */
   readonly unreadableRules: readonly string[];
+  /** The enabled ones. */
   readonly devices: readonly FleetDevice[];
+  /** Without retired ones. */
+  readonly disabledDevices?: readonly FleetDevice[] | undefined;
   readonly zones: ReadonlyMap<string, { readonly name: string; readonly area: unknown }>;
 }
 
 interface Input {
   readonly eligible: readonly FleetDevice[];
+  readonly leftOut: LeftOut;
   readonly places: readonly AlertPlace[];
 }
+
+/** Bounds the sensor states that one check reads. */
+const MAX_POSSIBLE_SWITCHES = 250;
 
 /** Answers "can it fire?" and "where?" for the rules of one registry version. It caches what only the registry decides. */
 export class RuleModel {
@@ -34,10 +42,11 @@ export class RuleModel {
   readonly #inputs = new Map<RuleDevices, Input>();
   readonly #places = new Map<string, AlertPlace>();
   readonly #isNew = new Map<CapStatus, boolean>();
+  #possibleSwitches: readonly string[] | undefined;
 
   constructor(registry: Registry) {
     this.registry = registry;
-    this.#coverage = new Coverage(registry.rules, registry.devices);
+    this.#coverage = new Coverage(registry.rules, registry.devices, registry.disabledDevices);
     this.alerting = registry.rules
       .filter((rule) => rule.enabled && (rule.kind === 'quorum' || rule.emits === 'alert'))
       .sort((a, b) => a.id.localeCompare(b.id));
@@ -61,6 +70,22 @@ export class RuleModel {
   hasDevices(rule: DeviceRule): boolean {
     const { usable, wrongUnit } = this.#coverage.of(rule.id);
     return usable.length + wrongUnit.length > 0;
+  }
+
+  /** Ids of devices that may send booleans to a rule whose limit no boolean passes. */
+  get possibleSwitches(): readonly string[] {
+    if (this.#possibleSwitches !== undefined) return this.#possibleSwitches;
+    const found = new Set<string>();
+    const checked = new Set<Input>();
+    for (const rule of this.alerting) {
+      if (rule.kind === 'quorum' || !ignoresBooleans(rule) || checked.has(this.#inputOf(rule))) continue;
+      checked.add(this.#inputOf(rule));
+      for (const { id, metrics, numbers } of this.#inputOf(rule).eligible) {
+        if (rule.scope.metrics.some((name) => metrics.get(name) === null && numbers?.includes(name) !== true))
+          found.add(id);
+      }
+    }
+    return (this.#possibleSwitches = [...found].slice(0, MAX_POSSIBLE_SWITCHES));
   }
 
   networkOf(rule: QuorumRule): QuorumNetwork & Pick<Input, 'places'> {
@@ -89,6 +114,7 @@ export class RuleModel {
     return checkDeviceRule(rule, {
       ...this.#coverage.of(rule.id),
       eligible: this.#inputOf(rule).eligible,
+      leftOut: this.#inputOf(rule).leftOut,
       states,
       hasZone: (zone) => this.registry.zones.has(zone),
       isNewInstallation: this.#isNewFor(rule.status),
@@ -100,7 +126,14 @@ export class RuleModel {
     let input = this.#inputs.get(devices);
     if (input === undefined) {
       const eligible = devices.usable.filter((device) => canRaise(rule.status, device));
-      input = { eligible, places: [...new Set(eligible.map(({ zones }) => this.#placeOf(zones)))] };
+      // Simulated devices have the status Exercise, and are not missed.
+      const isReal = ({ status }: FleetDevice): boolean => status === 'Actual';
+      const leftOut = {
+        lacking: devices.lacking.filter(isReal),
+        inTest: rule.status === 'Actual' ? devices.usable.filter(({ status }) => status === 'Test') : [],
+        disabled: devices.disabled.filter(isReal),
+      };
+      input = { eligible, leftOut, places: [...new Set(eligible.map(({ zones }) => this.#placeOf(zones)))] };
       this.#inputs.set(devices, input);
     }
     return input;

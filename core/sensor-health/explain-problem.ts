@@ -47,8 +47,13 @@ export function explainSkip({ rule, reason, metric }: Omit<SkipProblem, 'kind'>)
 
 const rounded = (value: number): string => String(Number(value.toPrecision(3)));
 
-function explainMeasured({ kind, value, limit = 0 }: MeasuredProblem): Explanation {
+function explainMeasured({ kind, value, limit = 0, metric = '' }: MeasuredProblem): Explanation {
   switch (kind) {
+    case 'overdue':
+      return {
+        cause: `The device has sent no ${metric} for ${value} s; it usually does every ${rounded(limit)} s.`,
+        fix: 'Check the probe and its wiring.',
+      };
     case 'stuck':
       return {
         cause: `The accelerometer has repeated the same values for ${value} s.`,

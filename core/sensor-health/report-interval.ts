@@ -42,7 +42,7 @@ export function learnedIntervalUs({ gapsUs }: Cadence, hasSwitch: boolean): numb
   return gapsUs.length === 0 ? FIRST_INTERVAL_US : gapsUs.length < 3 ? longest : second;
 }
 
-function hasHeartbeat(gapsUs: readonly number[]): boolean {
+export function hasHeartbeat(gapsUs: readonly number[]): boolean {
   const matches = (periodUs: number): number =>
     gapsUs.filter((gapUs) => Math.abs(gapUs - periodUs) <= HEARTBEAT.tolerance * periodUs).length;
   return gapsUs.some((periodUs) => matches(periodUs) >= HEARTBEAT.gaps);

@@ -1,6 +1,7 @@
 import { estimateClockOffset, sampleClock } from '../telemetry/clock-offset.ts';
-import { isLate, LATE_AFTER_US, type EnvelopeTimes } from '../telemetry/reading.ts';
+import { isLate, LATE_AFTER_US, MAX_METRICS_PER_DEVICE, type EnvelopeTimes } from '../telemetry/reading.ts';
 import { AxisWindow, type AxisState } from './axis-window.ts';
+import { addReading, findOverdue, type MetricReports } from './metric-reports.ts';
 import { addWindow, type MotionHealth } from './motion-health.ts';
 import { addReport, learnedIntervalUs, type Cadence } from './report-interval.ts';
 import { findProblems, type SensorProblem, type SensorRole } from './sensor-problems.ts';
@@ -10,8 +11,8 @@ import { SkipCounter, type SkippedReadings } from './skipped-readings.ts';
 export interface ObservedPack extends EnvelopeTimes {
   /** In time order per metric. */
   readonly readings: readonly { readonly metric: string; readonly timeUs: number; readonly value: number }[];
-  /** It has a boolean value. */
-  readonly hasSwitch?: boolean | undefined;
+  /** The metrics that have a boolean value. */
+  readonly switches?: readonly string[] | undefined;
 }
 
 /** Everything known about the health of one device; stored with the detection checkpoint. */
@@ -22,6 +23,10 @@ export interface SensorState {
   readonly motion?: MotionHealth | undefined;
   readonly cadence?: Cadence | undefined;
   readonly hasSwitch?: boolean | undefined;
+  /** The metrics whose last value was a boolean. */
+  readonly switches?: readonly string[] | undefined;
+  /** Of the metrics that rules read, other than the axes. */
+  readonly reports?: readonly MetricReports[] | undefined;
   /** The smallest clock sample of each recent window. */
   readonly clockMs: readonly number[];
   readonly skipped: readonly SkippedReadings[];
@@ -54,6 +59,8 @@ export class SensorMonitor {
   #motion: MotionHealth | undefined;
   #cadence: Cadence | undefined;
   #hasSwitch: boolean;
+  #switches: readonly string[];
+  readonly #reports: Map<string, MetricReports>;
   #clockMs: readonly number[];
   #problems: readonly SensorProblem[];
   #windowFromUs: number;
@@ -69,6 +76,8 @@ export class SensorMonitor {
     this.#motion = state?.motion;
     this.#cadence = state?.cadence;
     this.#hasSwitch = state?.hasSwitch ?? false;
+    this.#switches = state?.switches ?? [];
+    this.#reports = new Map(state?.reports?.map((each) => [each.metric, each]));
     this.#clockMs = state?.clockMs ?? [];
     this.#problems = state?.problems ?? [];
     this.#stuckUs = this.#findStuckUs();
@@ -81,6 +90,8 @@ export class SensorMonitor {
       motion: this.#motion,
       cadence: this.#cadence,
       hasSwitch: this.#hasSwitch || undefined,
+      switches: this.#switches.length === 0 ? undefined : this.#switches,
+      reports: this.#reports.size === 0 ? undefined : [...this.#reports.values()],
       clockMs: this.#clockMs,
       skipped: this.skips.entries,
       problems: this.#problems,
@@ -117,15 +128,20 @@ export class SensorMonitor {
     if (this.#cadence !== undefined) this.#cadence = { ...this.#cadence, lastUs: Infinity };
   }
 
-  /** Call after the rules have evaluated the message. Returns whether `assess` is due. */
-  observe(pack: ObservedPack): boolean {
+  /**
+   * Call after the rules have evaluated the message. Returns whether `assess` is due.
+   *
+   * @param isWatched whether a rule reads the metric
+   */
+  observe(pack: ObservedPack, isWatched: (metric: string) => boolean = () => false): boolean {
     const { createdUs, receivedUs, readings } = pack;
     const newestUs = this.#addSamples(pack);
-    this.#addReport(newestUs ?? createdUs, pack);
+    const isNewReport = this.#addReport(newestUs ?? createdUs, pack);
+    this.#followMetrics(pack, isNewReport, isWatched);
     const clockMs = sampleClock({ createdUs, receivedUs, newestReadingUs: newestUs }) ?? Infinity;
     this.#windowClockMs = Math.min(this.#windowClockMs, clockMs);
     this.#atUs = receivedUs;
-    if (pack.hasSwitch === true) this.#hasSwitch = true;
+    this.#followSwitches(pack);
     if (Math.abs(receivedUs - this.#windowFromUs) >= WINDOW_US) this.#closeWindow(receivedUs);
     const wasStuck = this.isStuck;
     this.#stuckUs = this.#findStuckUs();
@@ -141,6 +157,7 @@ export class SensorMonitor {
       stuckUs: this.#stuckUs,
       clockBehindMs: clockBehindMs({ clockMs: this.#clockMs }),
       skipped: this.skips.entries,
+      overdue: [...this.#reports.values()].flatMap((each) => findOverdue(each, this.#cadence?.lastUs ?? 0) ?? []),
     };
     this.#problems = findProblems(facts, role);
   }
@@ -160,11 +177,50 @@ export class SensorMonitor {
     return newestUs === -Infinity ? undefined : newestUs;
   }
 
-  #addReport(newestUs: number, { createdUs }: ObservedPack): void {
+  /** Returns whether the message begins a report, as opposed to being a part of one. */
+  #addReport(newestUs: number, { createdUs }: ObservedPack): boolean {
     const before = this.#cadence;
     // After an interruption, or when the clock was set back, measure from this message.
     const isRestart = before !== undefined && before.lastUs - createdUs > LATE_AFTER_US;
     this.#cadence = isRestart ? { ...before, lastUs: newestUs } : addReport(before, newestUs);
+    if (isRestart) {
+      for (const [metric, each] of this.#reports) {
+        if (!this.#isOverdue(metric) || each.lastUs > newestUs)
+          this.#reports.set(metric, { ...each, lastUs: newestUs });
+      }
+    }
+    return this.#cadence !== before;
+  }
+
+  #followMetrics({ readings }: ObservedPack, isNewReport: boolean, isWatched: (metric: string) => boolean): void {
+    for (const [metric, each] of this.#reports) {
+      if (!isWatched(metric)) this.#reports.delete(metric);
+      else if (isNewReport) this.#reports.set(metric, { ...each, missed: each.missed + 1 });
+    }
+    let seen: Set<string> | undefined;
+    // Backwards: only the newest reading of each metric counts.
+    for (let index = readings.length - 1; index >= 0; index -= 1) {
+      const reading = readings[index];
+      if (reading === undefined || axisOf(reading.metric) >= 0 || seen?.has(reading.metric) === true) continue;
+      const { metric, timeUs, value } = reading;
+      (seen ??= new Set()).add(metric);
+      if (!isWatched(metric)) continue;
+      this.#reports.set(metric, addReading(this.#reports.get(metric), metric, timeUs, value));
+      if (this.#isOverdue(metric)) this.#isDue = true;
+    }
+  }
+
+  #isOverdue(metric: string): boolean {
+    return this.#problems.some((problem) => problem.kind === 'overdue' && problem.metric === metric);
+  }
+
+  #followSwitches({ readings, switches }: ObservedPack): void {
+    if (switches === undefined && this.#switches.length === 0) return;
+    this.#hasSwitch = true;
+    const before = this.#switches;
+    const unchanged = before.filter((name) => !readings.some(({ metric }) => metric === name));
+    this.#switches = [...unchanged, ...(switches ?? [])].slice(-MAX_METRICS_PER_DEVICE);
+    if (this.#switches.length !== before.length) this.#isDue = true;
   }
 
   #closeWindow(nowUs: number): void {

@@ -1,19 +1,34 @@
 import { CLOCK_OFF_MS } from '../telemetry/clock-offset.ts';
+import type { OverdueMetric } from './metric-reports.ts';
 import { gapsOf, GRAVITY, MAX_TILT_DEGREES, noiseOf, type MotionHealth } from './motion-health.ts';
 import type { SkippedReadings, SkipReason } from './skipped-readings.ts';
 
 /** Most serious first. */
-export const MEASURED_PROBLEMS = ['stuck', 'scale', 'clock', 'low_rate', 'noisy', 'gaps', 'clipping', 'tilt'] as const;
+export const MEASURED_PROBLEMS = [
+  'overdue',
+  'stuck',
+  'scale',
+  'clock',
+  'low_rate',
+  'noisy',
+  'gaps',
+  'clipping',
+  'tilt',
+] as const;
 
 export interface MeasuredProblem {
   readonly kind: (typeof MEASURED_PROBLEMS)[number];
   /**
    * `stuck`: seconds without change. `scale`, `noisy`, `clipping`: m/s². `clock`: seconds behind, negative when ahead.
-   * `low_rate`: Hz. `gaps`: percent of the time. `tilt`: degrees.
+   * `low_rate`: Hz. `gaps`: percent of the time. `tilt`: degrees. `overdue`: seconds without a reading.
    */
   readonly value: number;
   /** What is acceptable or expected, in the same unit. */
   readonly limit?: number | undefined;
+  /** Of `overdue`. */
+  readonly metric?: string | undefined;
+  /** Of `overdue`: false if the sensor may be sending only changes. */
+  readonly periodic?: boolean | undefined;
 }
 
 /** A rule keeps skipping readings of the device. */
@@ -32,6 +47,7 @@ export interface SensorFacts {
   readonly stuckUs: number | undefined;
   readonly clockBehindMs: number | undefined;
   readonly skipped: readonly SkippedReadings[];
+  readonly overdue: readonly OverdueMetric[];
 }
 
 /** What the device is used for. */
@@ -60,8 +76,9 @@ const MIN_STREAK: Readonly<Record<SkipReason, number>> = {
 };
 
 export function findProblems(facts: SensorFacts, role: SensorRole): readonly SensorProblem[] {
-  const { motion, stuckUs, clockBehindMs, skipped } = facts;
+  const { motion, stuckUs, clockBehindMs, skipped, overdue } = facts;
   const measured = [
+    ...overdue.map(overdueProblem),
     ...(stuckUs === undefined ? [] : [{ kind: 'stuck', value: Math.round(stuckUs / 1e6) } as const]),
     ...(clockBehindMs === undefined ? [] : clockProblems(clockBehindMs / 1000, role)),
     ...(motion === undefined ? [] : motionProblems(motion, role)),
@@ -70,6 +87,10 @@ export function findProblems(facts: SensorFacts, role: SensorRole): readonly Sen
     .filter(({ reason, streak }) => streak >= MIN_STREAK[reason])
     .map(({ rule, reason, metric }): SkipProblem => ({ kind: 'skipped', rule, reason, metric }));
   return [...skips, ...measured];
+}
+
+function overdueProblem({ metric, silentUs, intervalUs, isPeriodic }: OverdueMetric): MeasuredProblem {
+  return { kind: 'overdue', metric, value: Math.round(silentUs / 1e6), limit: intervalUs / 1e6, periodic: isPeriodic };
 }
 
 function clockProblems(behindS: number, { clockToleranceS = Infinity }: SensorRole): readonly MeasuredProblem[] {

@@ -54,7 +54,10 @@ export function happeningsOf({ alert, halfToldMs }: Known, t: Texts, locale: str
       : undefined;
     const foreign = index === 0 && foreignVotes > 0 ? t.one.foreignVotes(foreignVotes) : undefined;
     const at = alert.past === true ? transition.at : transition.decided_at;
-    if (text !== '') tell(at, text, isKey, transition.note ?? more ?? foreign);
+    // A past alert has the worst severity of its excursion, which may have begun with a lower one.
+    const isPastRaise = alert.past === true && transition.kind === 'raised';
+    const line = isPastRaise ? t.sensorHealth.pastAlertBegan(t.severity[transition.severity]) : text;
+    if (line !== '') tell(at, line, isKey, transition.note ?? more ?? foreign);
   });
   if (alert.past === true) tell(alert.raised_at, t.sensorHealth.pastAlertFound);
   if (halfToldMs !== undefined) tell(halfToldMs, t.told.halfTold);

@@ -20,7 +20,8 @@ const NARROW = 600;
 export function Section({ alert, waveforms }: SectionProps) {
   const t = texts.value;
   const rows = rowsOf(alert, waveforms);
-  if (rows.length === 0) return null;
+  // The chart covers the first minutes of a live alert; no readings are kept for a past one.
+  if (rows.length === 0 || alert.past === true) return null;
   const beganMs = Date.parse(alert.wave?.at ?? alert.began_at);
   const raisedS = (Date.parse(alert.raised_at) - beganMs) / 1000;
   const endS = endOf(rows, raisedS);

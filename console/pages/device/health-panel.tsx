@@ -24,7 +24,12 @@ export function HealthPanel({ device: { health, problems = [] } }: { readonly de
         {problems.length === 0 && <span class="end">{t.healthy}</span>}
       </header>
       <ul>
-        {problems.map((problem) => problem.kind !== 'skipped' && <ProblemRow key={problem.kind} problem={problem} />)}
+        {problems.map(
+          (problem) =>
+            problem.kind !== 'skipped' && (
+              <ProblemRow key={`${problem.kind} ${problem.metric ?? ''}`} problem={problem} />
+            ),
+        )}
         {health.skipped.map((skipped) => (
           <SkippedRow key={`${skipped.rule} ${skipped.reason}`} skipped={skipped} isCurrent={isCurrent(skipped)} />
         ))}
@@ -35,14 +40,14 @@ export function HealthPanel({ device: { health, problems = [] } }: { readonly de
 }
 
 function ProblemRow({ problem }: { readonly problem: Exclude<SensorProblemView, { kind: 'skipped' }> }) {
-  const { kind, value, limit = 0 } = problem;
+  const { kind, value, limit = 0, metric = '' } = problem;
   const { label, cause, fix } = texts.value.sensorHealth.problems[kind];
   return (
     <li class="row is-problem">
       <Icon name="cross" />
       <div>
         <h3>{label}</h3>
-        <p>{cause(significant(value), significant(limit), value < 0)}</p>
+        <p>{cause(significant(value), significant(limit), value < 0, metric)}</p>
         <p class="fix">{fix}</p>
       </div>
     </li>

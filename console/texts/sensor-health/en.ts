@@ -4,11 +4,16 @@ import type { SkipReason } from '../../../core/sensor-health/skipped-readings.ts
 interface ProblemTexts {
   readonly label: string;
   /** Both numbers are formatted and have no sign. */
-  readonly cause: (value: string, limit: string, isNegative: boolean) => string;
+  readonly cause: (value: string, limit: string, isNegative: boolean, metric: string) => string;
   readonly fix: string;
 }
 
 const problems: Readonly<Record<MeasuredProblem['kind'], ProblemTexts>> = {
+  overdue: {
+    label: 'Metric overdue',
+    cause: (value, limit, _, metric) => `No ${metric} for ${value} s; it usually arrives every ${limit} s.`,
+    fix: 'Check the probe and its wiring.',
+  },
   stuck: {
     label: 'Stuck sensor',
     cause: (value) => `The same values for ${value} s. It does not count in earthquake detection.`,
@@ -90,6 +95,7 @@ export const sensorHealth = {
   intervalField: 'Reporting interval (seconds)',
   intervalHint: 'The device is offline after three intervals. If empty, it is learned from its messages.',
   pastAlert: 'Past alert',
+  pastAlertBegan: (severity: string) => `Alert condition met; ${severity} at its worst`,
   pastAlertFound: 'Found in late readings',
   pastAlertHint: 'The readings arrived after it was over. It was not sent to alert streams, CAP or machine webhooks.',
 };

@@ -4,6 +4,11 @@ export const sensorHealth: typeof en = {
   title: 'Estado del sensor',
   healthy: 'Sin problemas detectados',
   problems: {
+    overdue: {
+      label: 'Métrica sin lecturas',
+      cause: (value, limit, _, metric) => `Sin ${metric} desde hace ${value} s; suele llegar cada ${limit} s.`,
+      fix: 'Revisa la sonda y su cableado.',
+    },
     stuck: {
       label: 'Sensor bloqueado',
       cause: (value) => `Los mismos valores durante ${value} s. No cuenta en la detección de sismos.`,
@@ -78,6 +83,7 @@ export const sensorHealth: typeof en = {
   intervalField: 'Intervalo de envío (segundos)',
   intervalHint: 'El dispositivo queda sin conexión tras tres intervalos. Si está vacío, se aprende de sus mensajes.',
   pastAlert: 'Alerta pasada',
+  pastAlertBegan: (severity) => `Se cumple la condición de alerta; gravedad máxima: ${severity.toLowerCase()}`,
   pastAlertFound: 'Detectada en lecturas atrasadas',
   pastAlertHint:
     'Las lecturas llegaron cuando ya había terminado. No se envió a flujos de alertas, CAP ni webhooks de máquinas.',

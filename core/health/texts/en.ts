@@ -163,6 +163,31 @@ export const en: Catalogue = {
     `all its devices are offline: ${names(facts)}`,
     CHECK_DEVICES,
   ],
+  'metric-missing': (facts, context) => [
+    fires(context),
+    `${names(facts)} ${facts.total === 1 ? 'has' : 'have'} never sent ${list(facts.metrics)}`,
+    "compare the metric names on the page of each device with the rule, or take the device out of the rule's scope",
+  ],
+  'metric-overdue': (facts, context) => [
+    fires(context),
+    `${names(facts)} ${facts.total === 1 ? 'is' : 'are'} online but stopped sending ${list(facts.metrics)}`,
+    'check the probe and its wiring; the page of each device shows for how long',
+  ],
+  'test-devices': (facts, context) => [
+    fires(context),
+    `it raises no real alert for ${names(facts)}, whose status is Test`,
+    'run "telltale devices describe <device> --status Actual" when the test is over',
+  ],
+  'devices-disabled': (facts, context) => [
+    fires(context),
+    `it does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} disabled`,
+    'run "telltale devices enable <device>", or "telltale devices retire <device>" if it is gone for good',
+  ],
+  'limit-unreachable': (facts, context) => [
+    fires(context),
+    `readings of ${names(facts)} are true (1) or false (0), and neither passes the limit ${facts.limit}`,
+    'set "limit" and "clear_limit" to 0.5',
+  ],
   'trigger-missing': ({ triggers }, context) => [
     fires(context),
     `its trigger rule ${list(triggers)} is missing, disabled or emits no triggers`,

@@ -169,6 +169,31 @@ export const es: Catalogue = {
     `todos sus dispositivos están desconectados: ${names(facts)}`,
     CHECK_DEVICES,
   ],
+  'metric-missing': (facts, context) => [
+    fires(context),
+    `${names(facts)} nunca ${facts.total === 1 ? 'ha' : 'han'} enviado ${list(facts.metrics)}`,
+    'compara los nombres de las métricas en la página de cada dispositivo con la regla, o saca el dispositivo de su ámbito',
+  ],
+  'metric-overdue': (facts, context) => [
+    fires(context),
+    `${names(facts)} ${facts.total === 1 ? 'sigue en línea pero dejó' : 'siguen en línea pero dejaron'} de enviar ${list(facts.metrics)}`,
+    'revisa la sonda y su cableado; la página de cada dispositivo muestra desde hace cuánto',
+  ],
+  'test-devices': (facts, context) => [
+    fires(context),
+    `no emite alertas reales para ${names(facts)}, cuyo estado es Test`,
+    'ejecuta "telltale devices describe <device> --status Actual" cuando termine la prueba',
+  ],
+  'devices-disabled': (facts, context) => [
+    fires(context),
+    `no vigila ${names(facts)}, que ${facts.total === 1 ? 'está desactivado' : 'están desactivados'}`,
+    'ejecuta "telltale devices enable <device>", o "telltale devices retire <device>" si ya no se usará',
+  ],
+  'limit-unreachable': (facts, context) => [
+    fires(context),
+    `las lecturas de ${names(facts)} son verdadero (1) o falso (0), y ninguna rebasa el límite ${facts.limit}`,
+    'pon "limit" y "clear_limit" en 0.5',
+  ],
   'trigger-missing': ({ triggers }, context) => [
     fires(context),
     `su regla de disparo ${list(triggers)} no existe, está desactivada o no emite disparos`,

@@ -2,7 +2,12 @@ import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
 import type { Transition } from '../../../contracts/alert-transition.ts';
 import { formatDetectCheckpoint, type DetectCheckpoint } from '../../../contracts/detect-checkpoint.ts';
 import { formatHeard, heardField } from '../../../contracts/heard.ts';
-import { nonNumericMetricsOf, numericReadingsOf, positionReadingsOf } from '../../../contracts/pack-readings.ts';
+import {
+  nonNumericMetricsOf,
+  numericReadingsOf,
+  positionReadingsOf,
+  switchesOf,
+} from '../../../contracts/pack-readings.ts';
 import type { DeviceRecord } from '../../../contracts/registry.ts';
 import { leastSerious } from '../../../core/alerts/alert.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
@@ -119,7 +124,7 @@ export class ShardDetector {
       clock: clockOf(pack),
       readings: positions.length === 0 ? readings : [...readings, ...positions],
       nonNumeric: readings.length === pack.value.length ? undefined : nonNumericMetricsOf(pack),
-      hasSwitch: pack.value.some((value) => typeof value === 'boolean'),
+      switches: switchesOf(pack),
       isMobile: device.class === 'mobile',
     };
     const { timed, caused, reports } = this.#detector.receive(target, rules, arrived);
@@ -278,8 +283,8 @@ function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClo
   return { key: key.slice(0, 8), nonce, createdUs };
 }
 
-function targetOf({ id, zones, tags }: DeviceRecord): RuleTarget {
-  return { device: id, zones, tags };
+function targetOf({ id, zones, tags, status }: DeviceRecord): RuleTarget {
+  return { device: id, zones, tags, status };
 }
 
 interface ToldCause extends Pick<CausedTransition, 'rule' | 'transition'> {
@@ -324,7 +329,7 @@ export function describe(
     subject: device.id,
     kind: transition.kind,
     severity: transition.severity,
-    status: leastSerious(rule.status, device.status),
+    status: transition.status ?? leastSerious(rule.status, device.status),
     headline: rule.headline,
     at_us: transition.atUs,
     actor: 'detection',

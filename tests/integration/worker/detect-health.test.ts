@@ -4,6 +4,7 @@ import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { shardOf } from '../../../contracts/shard.ts';
 import { readSensorProblems, readSensorState } from '../../../control/devices/sensor-health.ts';
+import { readDeviceStates } from '../../../control/health/read-device-states.ts';
 import { ruleSchema } from '../../../core/detection/rule.ts';
 import { createIngestHeartbeat, readIngestUptime } from '../../../platform/redis/ingest-heartbeat.ts';
 import { encodePack, metricName, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
@@ -120,4 +121,41 @@ test('an ingest of release 38b2dba, which writes no heartbeat, does not suspend 
   await using stores = await openWorkerStores();
   const stage = (sentMs: number) => stores.redis.hset(redisKeys.ingestHeartbeat, 'last', sentMs - 3_600_000);
   assert.deepEqual(await silentAfterS(stores, stage), [30]);
+});
+
+test('a Test alert ends when its device becomes Actual, and the next reading raises a real one', async () => {
+  await using stores = await openWorkerStores();
+  await projectRule(stores.redis, thresholdRule({ status: 'Actual', duration_s: 5 }));
+  const startMs = Date.now() - 20_000;
+  const send = async (second: number, status: 'Test' | 'Actual'): Promise<void> => {
+    await projectDevice(stores.redis, 'dev-1', { status });
+    const atMs = startMs + second * 1000;
+    await admit(stores, atMs, { device: 'dev-1', readings: [numberReading('x', atMs * 1000, 20)] });
+    await detect(stores);
+  };
+  const alerts = async () =>
+    (await readTransitions(stores.redis)).map(({ transition }) => `${transition.kind} ${transition.status}`);
+  await send(0, 'Test');
+  await send(17, 'Test');
+  await send(18, 'Actual');
+  const expected = ['raised Test', 'cancelled Test', 'raised Actual'];
+  assert.deepEqual(await alerts(), expected);
+  await send(19, 'Actual');
+  assert.deepEqual(await alerts(), expected);
+});
+
+test('the worker records which metrics are booleans, and which have stopped', async () => {
+  await using stores = await openWorkerStores();
+  await projectRule(stores.redis, thresholdRule({ scope: { metrics: ['wet'] } }));
+  await projectDevice(stores.redis, 'dev-1');
+  const startMs = Date.now() - 130_000;
+  for (let index = 0; index < 12; index += 1) {
+    const atMs = startMs + index * 10_000;
+    const wet = index < 7 ? [{ metric: metricName('wet'), timeUs: atMs * 1000, value: false }] : [];
+    await admit(stores, atMs, { device: 'dev-1', readings: [numberReading('battery', atMs * 1000, 90), ...wet] });
+    if (index === 6 || index === 11) await detect(stores);
+  }
+  const states = await readDeviceStates(stores.redis, new Map(), ['dev-1']);
+  assert.deepEqual([...states.overdue], [['dev-1', [{ metric: 'wet', isPeriodic: true }]]]);
+  assert.deepEqual([...states.switches], [['dev-1', ['wet']]]);
 });

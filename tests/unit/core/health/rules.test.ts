@@ -55,7 +55,8 @@ function codesOf(changes: Partial<DeviceStates>): string[] {
   const model = townWith(rulesOf('earthquake-dense'));
   const states: DeviceStates = {
     ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 100 },
-    ...{ isFaulty: () => false, isQuarantined: () => false, skipped: new Map(), ...changes },
+    ...{ isFaulty: () => false, isQuarantined: () => false, skipped: new Map() },
+    ...{ overdue: new Map(), switches: new Map(), ...changes },
   };
   return model.alerting.flatMap((rule) => model.check(rule, states, 0)).map(({ code, level }) => `${code} ${level}`);
 }

@@ -125,7 +125,7 @@ function learnedS(gapsS: readonly number[], hasSwitch = false): number {
     monitor.observe({
       createdUs: timeUs,
       receivedUs: timeUs,
-      hasSwitch,
+      switches: hasSwitch ? ['a'] : undefined,
       readings: [{ metric: 'a', timeUs, value: 1 }],
     });
   }
@@ -144,4 +144,39 @@ test('a device with an on/off metric is expected once a day unless it has a hear
   assert.equal(learnedS([], true), 8 * 3600);
   assert.equal(learnedS([4, 30, 5, 12, 6, 90], true), 8 * 3600);
   assert.equal(learnedS([10, 10, 3, 7, 10, 10, 10], true), 10);
+});
+
+/** A battery reading each minute, with a reading of the probe where there is a value. Returns the overdue problems at the end. */
+function overdueAfter(values: readonly (number | undefined)[], isInterrupted = false): string[] {
+  const monitor = new SensorMonitor();
+  for (const [minute, value] of values.entries()) {
+    if (isInterrupted && minute === values.length - 2) monitor.interrupt();
+    const timeUs = (START_S + 60 * minute + (isInterrupted && minute >= values.length - 2 ? 3600 : 0)) * 1e6;
+    const readings = [
+      { metric: 'battery', timeUs, value: 90 },
+      ...(value === undefined ? [] : [{ metric: 'probe', timeUs, value }]),
+    ];
+    if (monitor.observe({ createdUs: timeUs, receivedUs: timeUs, readings }, (metric) => metric === 'probe')) {
+      monitor.assess({ isMobile: false, clockToleranceS: undefined });
+    }
+  }
+  return monitor.state.problems.flatMap((each) =>
+    each.kind === 'overdue' ? `${each.value} ${each.limit} ${each.periodic}` : [],
+  );
+}
+const silence = (minutes: number): undefined[] => Array.from({ length: minutes }, () => undefined);
+
+test('a metric is overdue after three of its intervals, until its next reading, and not for an outage', () => {
+  const steady = [4, 4, 5, 4, 4, 4];
+  assert.deepEqual(overdueAfter([...steady, ...silence(3)]), []);
+  assert.deepEqual(overdueAfter([...steady, ...silence(4)]), ['240 60 true']);
+  assert.deepEqual(overdueAfter([...steady, ...silence(4), 4]), []);
+  assert.deepEqual(overdueAfter([...steady, ...silence(2)], true), []);
+  assert.deepEqual(overdueAfter([4.1, 4.2, 4.1, 4.3, 4.2, 4.1, ...silence(4)]), ['240 60 false']);
+});
+
+test('a sensor that sends only changes is not overdue', () => {
+  assert.deepEqual(overdueAfter([0, 1, 0, 1, 0, 1, 0, 1, ...silence(600)]), []);
+  assert.deepEqual(overdueAfter([4, ...silence(7), 5, ...silence(2), 6, ...silence(30), 5, ...silence(600)]), []);
+  assert.deepEqual(overdueAfter([4, ...silence(59), 4, 5, 6, 7, 8, 9, 10, ...silence(100)]), []);
 });
