@@ -21,7 +21,7 @@ export interface BacktestTransition {
 
 /** Undefined for what is a vote alone: a trigger alerts nobody. */
 export function describeTransition(
-  { of, nowUs, rule, ...rest }: RunTransition,
+  { nowUs, rule, ...rest }: RunTransition,
   devices: ReadonlyMap<string, RunDevice>,
 ): BacktestTransition | undefined {
   if ('emits' in rule && rule.emits === 'trigger') return undefined;
@@ -37,10 +37,7 @@ export function describeTransition(
     rule_kind: rule.kind,
     subject: 'device' in rest ? rest.device : rest.transition.subject,
     severity,
-    status:
-      of === 'quorum' && 'status' in transition
-        ? transition.status
-        : leastSerious(rule.status, device?.status ?? 'Actual'),
+    status: transition.status ?? leastSerious(rule.status, device?.status ?? 'Actual'),
     position: position === undefined ? null : { lat: position.lat, lon: position.lon },
     evidence,
   };
