@@ -65,6 +65,9 @@ const IS_COARSE = `((a.rule_kind = 'quorum' AND first.evidence->'origin' IS NULL
 const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
   `CASE WHEN ${IS_COARSE} THEN round(${axis}(a.position::geometry)::numeric, 1)::float8 ELSE ${axis}(a.position::geometry) END`;
 
+/** Earlier releases store a quorum's origin time as its end. */
+const ENDED_AT = `CASE WHEN a.ended_at IS NOT NULL AND coalesce(a.rule_kind, r.kind) = 'quorum' THEN a.updated_at ELSE a.ended_at END`;
+
 /** $1 are the zones of the actor, who hears of no others. */
 export const SELECT_ALERT = `
   SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject, a.past,
@@ -75,7 +78,7 @@ export const SELECT_ALERT = `
      WHERE z.id = ANY(${ZONES}) AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones,
     ${msOf('a.raised_at')} AS began_ms, (extract(epoch FROM a.raised_at) * 1000000)::bigint::text AS began_us,
     ${msOf('coalesce(first.decided_at, a.raised_at)')} AS raised_ms,
-    ${msOf('a.updated_at')} AS updated_ms, ${msOf('a.ended_at')} AS ended_ms,
+    ${msOf('a.updated_at')} AS updated_ms, ${msOf(ENDED_AT)} AS ended_ms,
     CASE WHEN ${IS_ACKNOWLEDGED} THEN a.acknowledged_by END AS acknowledged_by,
     ${msOf('a.acknowledged_at')} AS acknowledged_ms, ${msOf('a.acknowledged_until')} AS until_ms,
     a.cause, a.cause_by, ${msOf('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,

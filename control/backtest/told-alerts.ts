@@ -14,7 +14,8 @@ export function alertsOf(
 ): readonly Omit<ToldAlert, 'told_in_force'>[] {
   const told: Life[] = [];
   const active = new Map<string, Life>();
-  for (const { at, kind, rule, rule_kind: ruleKind, subject, severity, status, evidence } of transitions) {
+  for (const transition of transitions) {
+    const { at, kind, rule, rule_kind: ruleKind, subject, severity, status, evidence } = transition;
     if (!rules.has(rule)) continue;
     const key = `${rule}|${subject}`;
     const strength = evidence.measure ?? strongestOf(evidence.readings.map(({ value }) => value));
@@ -43,7 +44,8 @@ export function alertsOf(
     known.severity = worseOf(known.severity, severity);
     if (magnitude !== undefined) known.magnitude = magnitude;
     if (kind === 'cleared' || kind === 'cancelled') {
-      known.ended_at = at;
+      // The event time of a quorum is its origin time in every version.
+      known.ended_at = ruleKind === 'quorum' ? transition.decided_at : at;
       active.delete(key);
     } else known.strongest = strongestOf([known.strongest ?? undefined, strength]) ?? null;
   }
@@ -62,7 +64,9 @@ type Spanned = Pick<ToldAlert, 'at' | 'ended_at' | 'device'>;
 
 function isSame(a: Spanned, b: Spanned): boolean {
   if (a.device !== b.device) return false;
-  const endOf = ({ ended_at: endedAt }: Spanned): number => (endedAt === null ? Infinity : Date.parse(endedAt));
+  // Quorums are matched by origin time: an aftershock during another alert is a different event.
+  const endOf = ({ at, device, ended_at: endedAt }: Spanned): number =>
+    endedAt === null ? Infinity : Date.parse(device === null ? at : endedAt);
   return Date.parse(a.at) - SAME_MS <= endOf(b) && Date.parse(b.at) - SAME_MS <= endOf(a);
 }
 

@@ -70,7 +70,8 @@ export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: Aler
       began_us: String(Math.round(alert.beganMs * 1000)),
       raised_ms: alert.raisedMs,
       updated_ms: snapshot.decidedMs,
-      ended_ms: state === 'active' ? null : snapshot.atMs,
+      // The event time of a quorum is its origin time in every version.
+      ended_ms: state === 'active' ? null : alert.ruleKind === 'quorum' ? snapshot.decidedMs : snapshot.atMs,
       acknowledged_by: isExpired ? null : (acknowledged?.by ?? null),
       acknowledged_ms: acknowledged?.atMs ?? null,
       until_ms: acknowledged?.untilMs ?? null,

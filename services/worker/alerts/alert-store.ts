@@ -108,11 +108,13 @@ function alertRow(life: Life): Record<string, unknown> {
   const [{ transition: first, isPast = false }] = life;
   const last = life.at(-1)?.transition ?? first;
   const state = STATE_OF_KIND[last.kind];
+  // The event time of a quorum is its origin time in every version, including the last.
+  const endedUs = last.rule_kind === 'quorum' ? last.decided_us : last.at_us;
   return {
     ...{ id: last.alert_id, rule_id: last.rule, subject: last.subject, version: last.version, state },
     ...{ severity: last.severity, status: last.status, headline: first.headline },
     ...{ lon: first.position?.lon, lat: first.position?.lat },
-    ...{ raised_us: first.at_us, ended_us: state === 'active' ? null : last.at_us, updated_us: last.decided_us },
+    ...{ raised_us: first.at_us, ended_us: state === 'active' ? null : endedUs, updated_us: last.decided_us },
     zones: [...new Set(life.flatMap(({ transition }) => transition.zones))].sort(),
     ...{ acknowledged_by: last.acknowledged_by, acknowledged_us: acknowledgedUs(life, last.acknowledged_by) },
     ...{ acknowledged_until_us: last.acknowledged_until_us, rule_kind: last.rule_kind },

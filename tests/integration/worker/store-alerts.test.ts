@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import pg from 'pg';
 import { TRANSITION_FIELD } from '../../../contracts/alert-transition.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { findStoredAlert } from '../../../control/alerts/stored-alert.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { AlertStore } from '../../../services/worker/alerts/alert-store.ts';
 import { StoreAlertsLoop } from '../../../services/worker/alerts/store-alerts-loop.ts';
@@ -100,6 +101,20 @@ test('an alert is stored as its last transition left it, and every transition wi
       ended_us: null,
     },
   ]);
+});
+
+test('an earthquake ends when it is cleared, not at its origin time, also in rows of earlier releases', async () => {
+  await using stores = await openWorkerStores();
+  const log = new AlertLog(stores.redis);
+  await log.append(transitionRequest('raised', 1, { rule_kind: 'quorum' }), FENCE);
+  await log.append(transitionRequest('cleared', 2, { rule_kind: 'quorum' }), FENCE);
+  const logged = await readTransitions(stores.redis);
+  await new AlertStore(stores.database).store(logged);
+  const { alert_id: id, decided_us: clearedUs } = logged.at(-1)?.transition ?? assert.fail();
+  assert.equal((await readAlerts(stores))[0]?.['ended_us'], String(clearedUs));
+  await stores.database.query('UPDATE alerts SET ended_at = raised_at');
+  const stored = await findStoredAlert(stores.database, { zones: null }, id);
+  assert.ok(Math.abs((stored?.ended_ms ?? 0) - clearedUs / 1000) < 1);
 });
 
 test('transitions that are delivered again, by a dead worker or by two at once, are stored once', async () => {
