@@ -8,10 +8,12 @@ import { parseInput, type Outcome } from '../../control/outcome.ts';
 import type { Stores } from '../../control/stores.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../operator.ts';
+import { describeEvidence } from '../output/describe-evidence.ts';
 import { tellDone, tellResult, type OutputOptions } from '../output/tell.ts';
 import { findRedis } from '../stores/find-stores.ts';
 import { withRedis, withStores } from '../stores/with-stores.ts';
 import { takeOutcome } from '../take-outcome.ts';
+import { describeSubject } from './describe-subject.ts';
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9@_.-]{0,63}$/;
 
@@ -51,9 +53,11 @@ export async function explainAlert(alertId: string, text: string, options: Actio
 
 export async function printAlerts(options: OutputOptions): Promise<void> {
   const active = await withRedis(await findRedis(), (redis) => control.listActiveAlerts({ redis }, localOperator()));
-  const lines = active.map(({ alert_id: id, severity, status, headline, rule, subject, acknowledged_by: by }) => {
+  const lines = active.map((alert) => {
+    const { alert_id: id, severity, status, headline, rule_kind: kind, evidence, acknowledged_by: by } = alert;
+    const size = kind === 'quorum' ? `  ${describeEvidence(evidence, kind).join(', ')}` : '';
     const who = by === undefined ? '' : `, acknowledged by ${by}`;
-    return `${id}  ${severity} (${status})  ${headline}: ${rule} at ${subject}${who}`;
+    return `${id}  ${severity} (${status})  ${headline}: ${describeSubject(alert)}${size}${who}`;
   });
   tellResult(options, { alerts: active }, lines.length === 0 ? ['no alert is active'] : lines);
 }

@@ -16,6 +16,7 @@ import { DEFAULT_ALERTS_URL, findAlertsUrl } from '../stores/find-service-urls.t
 import { loadRunning, lookForStores } from '../stores/find-stores.ts';
 import { withStores } from '../stores/with-stores.ts';
 import { createLocalTokenSource } from '../tokens/sign-token.ts';
+import { describeSubject } from './describe-subject.ts';
 
 type Token = string | (() => Promise<string>);
 
@@ -133,24 +134,13 @@ function parseCount(text: string): number {
   return Number(text);
 }
 
-function formatAlert({
-  decided_us,
-  kind,
-  severity,
-  status,
-  headline,
-  rule,
-  rule_kind,
-  subject,
-  evidence,
-  note,
-  actor,
-}: AlertMessage): string {
+function formatAlert(alert: AlertMessage): string {
+  const { decided_us, kind, severity, status, headline, rule_kind, evidence, note, actor } = alert;
   const at = new Date(Math.floor(decided_us / 1000)).toISOString();
   const why = [
     ...describeEvidence(evidence, rule_kind),
     ...(actor === 'detection' ? [] : [actor]),
     ...(note === undefined ? [] : [note]),
   ].join(', ');
-  return `${at}  ${kind}  ${severity} (${status})  ${headline}: ${rule} at ${subject}${why === '' ? '' : `  ${why}`}`;
+  return `${at}  ${kind}  ${severity} (${status})  ${headline}: ${describeSubject(alert)}${why === '' ? '' : `  ${why}`}`;
 }

@@ -34,7 +34,7 @@ export async function importDeviceFile(file: string, options: OutputOptions): Pr
   }
   const rows = tokens.map(({ device, token }) => [device, token]);
   tellResult(options, imported, rows.length === 0 ? [] : formatCsv(['id', 'enrolment_token'], rows));
-  if (options.json !== true) tellAside(`${counted(devices, 'device')}: ${added} new, ${changed} changed`);
+  if (options.json !== true) tellAside(`${counted(devices, 'device')} imported: ${added} new, ${changed} changed`);
   await tellFleetWarnings();
 }
 
