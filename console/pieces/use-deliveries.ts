@@ -5,6 +5,7 @@ import { useResource } from '../api/use-resource.ts';
 import { formatNumber } from '../format/measures.ts';
 import { spanOf } from '../format/times.ts';
 import type { Texts } from '../texts/texts.ts';
+import { halfNotifiedAt } from './half-notified.ts';
 
 const EVERY_MS = 5000;
 const MOST = 2000;
@@ -40,14 +41,9 @@ export function figuresOf(deliveries: readonly Delivery[]): ToldFigures {
   return { all: deliveries.length, arrived: times.length, halfS: times[Math.floor((times.length - 1) / 2)] };
 }
 
-/** When half of them had arrived, Unix milliseconds; undefined while it is less, and for a single one. */
-export function halfToldAt(deliveries: readonly Delivery[]): number | undefined {
-  const meant = deliveries.filter(wasMeant);
-  const arrived = meant.flatMap(({ state, done_at: at }) =>
-    state === 'delivered' && at !== null ? Date.parse(at) : [],
-  );
-  return meant.length < 2 ? undefined : arrived.sort((a, b) => a - b)[Math.ceil(meant.length / 2) - 1];
-}
+/** Undefined if the list was cut off: it lacks the oldest messages. */
+export const halfToldAt = (deliveries: readonly Delivery[]): number | undefined =>
+  deliveries.length < MOST ? halfNotifiedAt(deliveries.filter(wasMeant)) : undefined;
 
 /** With tenths while they matter. */
 export const formatWait = (seconds: number, t: Texts, locale: string): string =>

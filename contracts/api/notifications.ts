@@ -147,6 +147,8 @@ export const deliverySchema = z.object({
   channel: namedSchema.extend({ kind: channelKindSchema }),
   /** Name of somebody; null for a channel that has its own recipients. */
   recipient: z.object({ handle: z.string(), name: z.string() }).nullable(),
+  /** Opaque; equal for all messages about one alert to one person, subscriber or channel with its own recipients. */
+  recipient_key: z.string(),
   state: deliveryStateSchema,
   /** Why it has not arrived so far, or was not sent. */
   reason: z.string().nullable(),

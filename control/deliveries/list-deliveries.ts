@@ -78,6 +78,8 @@ async function loadDeliveries(
          'severity', d.severity, 'headline', a.headline, 'status', a.status) END AS alert,
        json_build_object('id', c.id, 'name', c.name, 'kind', c.kind) AS channel,
        CASE WHEN p.id IS NOT NULL THEN json_build_object('handle', p.handle, 'name', p.name) END AS recipient,
+       left(encode(sha256(convert_to(coalesce(d.alert_id, d.id)::text
+         || coalesce(nullif(d.recipient, 'channel'), 'channel:' || c.id), 'UTF8')), 'hex'), 16) AS recipient_key,
        (SELECT coalesce(json_agg(json_build_object('at', t.at, 'took_ms', t.took_ms, 'failure', t.failure) ORDER BY t.attempt), '[]')
         FROM delivery_attempts t WHERE t.delivery_id = d.id) AS attempts
      FROM deliveries d JOIN channels c ON c.id = d.channel_id LEFT JOIN alerts a ON a.id = d.alert_id

@@ -53,3 +53,18 @@ test('a mail server that nobody has needed yet shows that it is down within a mi
     assert.deepEqual([state, failure], ['failing', '127.0.0.1 does not answer']);
   }, 60_000);
 });
+
+test('the messages about one alert to one recipient share a key', async () => {
+  await using platform = await openNotifying();
+  await using server = await new MailServer().start();
+  for (const handle of ['marta', 'luis']) await platform.addPerson(handle);
+  await platform.addMailChannel(server.port);
+  await platform.addRoute({ to: { people: ['marta', 'luis'] }, channels: ['mail'] });
+  await platform.startNotifier();
+  const { alert_id: alert } = await platform.tell('raised', { severity: 'Severe' });
+  const find = async () => valueOf(await listDeliveries(platform.accounts, ADMIN, { alert, limit: 10 })).items;
+  await eventually(() => assert.equal(server.mails.length, 2));
+  await platform.tell('updated', { severity: 'Extreme' });
+  await eventually(async () => assert.equal((await find()).length, 4));
+  assert.equal(new Set((await find()).map(({ recipient_key: key }) => key)).size, 2);
+});

@@ -174,7 +174,13 @@ const OF_ROUTE = [
 const delivery = {
   ...{ id: UUID, purpose: 'alert', route: 'night', channel: { ...harbour, kind: 'push' } },
   alert: { id: UUID, version: 1, kind: 'raised', severity: 'Severe', headline: 'Flood', status: 'Actual' },
-  ...{ recipient: { handle: 'ana', name: 'Ana' }, state: 'delivered', reason: 'busy', created_at: AT },
+  ...{
+    recipient: { handle: 'ana', name: 'Ana' },
+    recipient_key: 'k',
+    state: 'delivered',
+    reason: 'busy',
+    created_at: AT,
+  },
   ...{ attempts: [{ at: AT, took_ms: 5, failure: 'busy' }], due_at: AT, done_at: AT },
 };
 const place = { id: 'p', name: 'Budapest', position: point };
