@@ -1,6 +1,6 @@
 import type { Box } from '../../core/geo/place-labels.ts';
 import { numeralOf } from '../pieces/earthquake.ts';
-import { CLASS_OPACITY, type IntensityArea } from './intensity-rings.ts';
+import { CLASS_OPACITY, labelledRings, type Disc, type IntensityArea } from './intensity-rings.ts';
 import { lineOf, type Spot, type View } from './ring-stroke.ts';
 import { pointAt, ringAround } from './ring.ts';
 import { add } from './svg.ts';
@@ -12,12 +12,13 @@ const BEARINGS = [180, 135, 225, 90, 270, 45, 315, 0].map((degrees) => (degrees 
 const NUMERAL = { w: 24, h: 14 };
 
 export function drawIntensityAreas(svg: SVGElement, areas: readonly IntensityArea[], project: Project): void {
+  const outlineOf = ({ centre, radiusM }: Disc): string => `${lineOf(ringAround(centre, radiusM).map(project))}Z`;
   for (const { intensityClass, discs } of areas) {
-    const outlines = discs.map(({ centre, radiusM }) => `${lineOf(ringAround(centre, radiusM).map(project))}Z`);
-    // One path fills overlapping discs once. Only the first is outlined: the others would draw arcs inside the union.
+    const outlines = discs.map(outlineOf);
+    // One path fills overlapping discs once.
     add(svg, 'path', { class: 'mmi', 'data-class': intensityClass, d: outlines.join(''), opacity: CLASS_OPACITY });
-    add(svg, 'path', { class: 'mmi-line', d: outlines[0] ?? '' });
   }
+  for (const ring of labelledRings(areas)) add(svg, 'path', { class: 'mmi-line', d: outlineOf(ring) });
 }
 
 /** Writes each ring's numeral on it where there is room, and adds its box to `taken`. */
@@ -34,10 +35,8 @@ export function drawNumerals(
     x + w < width &&
     y + h < height &&
     !taken.some((other) => x < other.x + other.w && other.x < x + w && y < other.y + other.h && other.y < y + h);
-  for (const { intensityClass, discs } of areas) {
-    const box = discs
-      .slice(0, 1)
-      .flatMap(({ centre, radiusM }) => BEARINGS.map((bearing) => project(pointAt(centre, bearing, radiusM))))
+  for (const { intensityClass, centre, radiusM } of labelledRings(areas)) {
+    const box = BEARINGS.map((bearing) => project(pointAt(centre, bearing, radiusM)))
       .map(({ x, y }) => ({ x: x - NUMERAL.w / 2, y: y - NUMERAL.h / 2, ...NUMERAL }))
       .find(isFree);
     if (box === undefined) continue;

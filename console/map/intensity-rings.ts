@@ -11,7 +11,10 @@ export interface Disc {
 export interface IntensityArea {
   readonly intensityClass: number;
   readonly discs: readonly Disc[];
+  readonly hasEpicentre: boolean;
 }
+
+const MAX_LABELLED_SITES = 8;
 
 /** Opacity of one class. Areas are stacked, so higher classes are darker. */
 export const CLASS_OPACITY = 0.085;
@@ -25,7 +28,23 @@ export function intensityAreas(shaking: Shaking | undefined): readonly Intensity
     const discs = footprints
       .map((centre) => ({ centre, radiusM: radiusOfClassM(centre, intensityClass) ?? 0 }))
       .filter(({ radiusM }) => radiusM > 0);
-    if (discs.length > 0) areas.push({ intensityClass, discs });
+    if (discs.length > 0) areas.push({ intensityClass, discs, hasEpicentre: shaking.source !== undefined });
   }
   return areas;
+}
+
+/**
+ * The circles that get a line and a numeral, each once, with its highest class. Beside an epicentre's ring, the discs of sites get
+ * none: they would draw arcs inside the area.
+ */
+export function labelledRings(
+  areas: readonly IntensityArea[],
+): readonly (Disc & { readonly intensityClass: number })[] {
+  const rings = new Map<string, Disc & { readonly intensityClass: number }>();
+  for (const { intensityClass, discs, hasEpicentre } of areas) {
+    for (const disc of discs.slice(0, hasEpicentre ? 1 : MAX_LABELLED_SITES)) {
+      rings.set(`${disc.centre.lat} ${disc.centre.lon} ${disc.radiusM}`, { ...disc, intensityClass });
+    }
+  }
+  return [...rings.values()];
 }

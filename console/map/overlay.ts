@@ -6,6 +6,7 @@ import { drawIntensityAreas, drawNumerals } from './draw-intensity.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { texts } from '../texts/texts.ts';
 import { placeLabels, type Box, type Label } from '../../core/geo/place-labels.ts';
+import { repeatsName } from './repeated-name.ts';
 import { ringAround } from './ring.ts';
 import type { Scene, SceneAlert, SceneArea, Vote } from './scene.ts';
 import { drawDevice } from './device-dot.ts';
@@ -154,7 +155,8 @@ export class Overlay {
       if (state !== undefined) drawDevice(deviceLayer, state, x, y);
       taken.push({ x: x - 5, y: y - 5, w: 10, h: 10 });
       if (name === undefined) continue;
-      label(['', ''], { id: `device ${id}`, x, y, radius: 5, lines: note === undefined ? [name] : [name, note] });
+      const item = { id: `device ${id}`, x, y, radius: 5, lines: note === undefined ? [name] : [name, note] };
+      if (!repeatsName(item, labels)) label(['', ''], item);
     }
 
     const placed = placeLabels(labels, taken, size, widthOf, reserved);

@@ -42,7 +42,8 @@ export function Band({ alert, says = false }: { readonly alert: Alert; readonly 
         <span class={alert.state === 'active' ? 'on' : 'outcome'}>{whoIsOnIt(alert, t, read)}</span>
       )}
       <time dateTime={raisedAt}>
-        {clock}, {t.ago(spanOf((now.value - raisedMs) / 1000))}
+        {t.earthquake[alert.past === true ? 'beganAt' : 'raisedAt']} {clock},{' '}
+        {t.ago(spanOf((now.value - raisedMs) / 1000))}
       </time>
     </div>
   );

@@ -424,8 +424,8 @@ export const en = {
     alertsTaken: (count: number, slowest: string) =>
       `${count} ${many(count, 'alert', 'alerts')}, ${many(count, '', 'each ')}taken on within ${slowest}.`,
     range: (from: string, to: string) => `${from} to ${to}`,
-    daysOf: (zone: string) => `days of ${zone}`,
-    hoursOf: (zone: string) => `hours of ${zone}`,
+    daysOf: (zone: string) => `by day, ${zone} time`,
+    hoursOf: (zone: string) => `by hour, ${zone} time`,
     lanesLabel: 'Devices heard, readings a second, alerts, how soon people were told, and refused packs over time',
     devices: 'Devices heard',
     readings: 'Readings a second',

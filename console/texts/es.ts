@@ -445,8 +445,8 @@ export const es: Texts = {
     alertsTaken: (count, slowest) =>
       `${count} ${many(count, 'alerta, atendida', 'alertas, cada una atendida')} en menos de ${slowest}.`,
     range: (from, to) => `Del ${from} al ${to}`,
-    daysOf: (zone) => `días de ${zone}`,
-    hoursOf: (zone) => `horas de ${zone}`,
+    daysOf: (zone) => `por día, hora de ${zone}`,
+    hoursOf: (zone) => `por hora, hora de ${zone}`,
     lanesLabel:
       'Dispositivos escuchados, lecturas por segundo, alertas, cuánto tardaron los avisos y paquetes rechazados a lo largo del tiempo',
     devices: 'Se escuchan',

@@ -235,7 +235,7 @@ test('blind spots are where the devices that are online cannot agree', async () 
   await says(ana, 'Version 2 is in force');
   await browser.go(ana, '/devices/blind-spots');
   await says(ana, 'Earthquake: no coverage');
-  await says(ana, 'Detection requires 3 independent stations within 300');
+  await says(ana, 'The quorum requires 3 independent stations within 300');
   await ana.waitForSelector('.map[aria-busy=false]');
   await eventually(async () => assert.ok((await countColoursOfMap(ana)) > 1, 'the map is empty'));
   await assertForEverybody(ana);

@@ -1,7 +1,7 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import { texts } from '../../texts/texts.ts';
 import { Intensity } from '../../pieces/warned-places.tsx';
-import { warningTimeS } from './warning-times.ts';
+import { firstWarning } from './warning-times.ts';
 
 /** Intensity and warning time of each warned place. */
 export function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
@@ -23,14 +23,22 @@ export function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
         </thead>
         <tbody>
           {places.map((place) => {
-            const seconds = Math.round(warningTimeS(alert, place) ?? 0);
+            const warning = firstWarning(alert, place);
+            const seconds = Math.round(warning?.seconds ?? 0);
             return (
               <tr key={place.id}>
                 <td>{place.named ? <b>{place.name}</b> : place.name}</td>
                 <td>
                   <Intensity value={place.intensity} />
                 </td>
-                {wave !== null && <td class="num">{seconds > 0 ? words.in(seconds) : t.noWarning}</td>}
+                {wave !== null && (
+                  <td class="num">
+                    {seconds > 0 ? words.in(seconds) : t.noWarning}
+                    {seconds > 0 && warning?.lowerClass !== undefined && (
+                      <div class="small soft first-class">{t.firstExpected(warning.lowerClass)}</div>
+                    )}
+                  </td>
+                )}
               </tr>
             );
           })}

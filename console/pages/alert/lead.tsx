@@ -9,7 +9,7 @@ import { takeAlert } from '../../pieces/take-alert.ts';
 import { reader, texts, type Texts } from '../../texts/texts.ts';
 import { AcknowledgeDialog } from './acknowledge-dialog.tsx';
 import { CancelDialog } from './cancel-dialog.tsx';
-import { warningTimeS } from './warning-times.ts';
+import { firstWarning } from './warning-times.ts';
 
 interface LeadProps {
   readonly alert: AlertDetails;
@@ -76,8 +76,11 @@ export function Lead({ alert, show }: LeadProps) {
 function warningOf(alert: AlertDetails, t: Texts): string | undefined {
   const { places = [], state } = alert;
   const place = places.find(({ named }) => named) ?? places.at(-1);
-  const seconds = place && warningTimeS(alert, place);
-  if (place === undefined || seconds === undefined || state === 'cancelled') return undefined;
+  const warning = place && firstWarning(alert, place);
+  if (place === undefined || warning === undefined || state === 'cancelled') return undefined;
+  const { seconds, lowerClass } = warning;
   if (seconds <= 0) return t.earthquake.hadNoWarning(place.name);
-  return t.earthquake.hadWarning(place.name, t.alert.in(Math.round(seconds)));
+  const time = t.alert.in(Math.round(seconds));
+  if (lowerClass === undefined) return t.earthquake.hadWarning(place.name, time);
+  return t.earthquake.hadWarningOf(place.name, time, lowerClass);
 }

@@ -1,20 +1,32 @@
 import type { AlertDetails, WarnedPlace } from '../../../contracts/api/alerts.ts';
-import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityClass, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityAt } from '../../../core/seismology/shaking.ts';
 import { positionOf } from '../../pieces/arrivals.ts';
 
+interface FirstWarning {
+  /** Until the S wave; negative if the wave came first. */
+  readonly seconds: number;
+  /** The intensity class expected then, if it was lower than it is now. */
+  readonly lowerClass: number | undefined;
+}
+
 /**
- * Seconds from the first version that warned a place to its S wave; negative if the wave came first. A distant place is often
- * warned only after the magnitude has grown. Undefined without an origin.
+ * The first version that warned a place. A distant place is often warned only after the magnitude has grown. Undefined without an
+ * origin.
  */
-export function warningTimeS(
+export function firstWarning(
   { transitions }: Pick<AlertDetails, 'transitions'>,
   place: WarnedPlace,
-): number | undefined {
-  const position = positionOf(place.position);
-  const first = transitions.find(
-    ({ evidence }) => intensityAt(evidence.shaking?.warned ?? [], position) >= WARNING_INTENSITY,
-  );
-  if (first === undefined || place.arrives_at === null) return undefined;
-  return (Date.parse(place.arrives_at) - Date.parse(first.decided_at)) / 1000;
+): FirstWarning | undefined {
+  if (place.arrives_at === null) return undefined;
+  for (const { evidence, decided_at: decidedAt } of transitions) {
+    const intensity = intensityAt(evidence.shaking?.warned ?? [], positionOf(place.position));
+    if (intensity < WARNING_INTENSITY) continue;
+    const firstClass = intensityClass(intensity);
+    return {
+      seconds: (Date.parse(place.arrives_at) - Date.parse(decidedAt)) / 1000,
+      lowerClass: firstClass < intensityClass(place.intensity) ? firstClass : undefined,
+    };
+  }
+  return undefined;
 }

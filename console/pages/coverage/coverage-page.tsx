@@ -54,23 +54,28 @@ export function CoveragePage() {
   );
 }
 
+/** The grid is too coarse for more than two digits. */
+const roundArea = (km2: number): number => Number(km2.toPrecision(2));
+
 function Summary({ spots, rule }: { readonly spots: BlindSpots; readonly rule: NonNullable<BlindSpots['rule']> }) {
   const t = texts.value.coverage;
   const { locale } = reader.value;
   const { repairs, new_device: newDevice, online, places } = spots;
   const area = spots.coverage.area_km2;
-  const total = area.soon + area.late;
-  // The grid is too coarse for more than two digits.
-  const km2 = (value: number): string => `${formatNumber(Number(value.toPrecision(2)), locale)}${JOINED}km²`;
+  // The sum of the rounded parts, so that the figures add up.
+  const total = roundArea(area.soon) + roundArea(area.late);
+  const formatArea = (value: number): string => `${formatNumber(value, locale)}${JOINED}km²`;
+  const km2 = (value: number): string => formatArea(roundArea(value));
   const gain = ({ soon, noticed }: { readonly soon: number; readonly noticed: number }): string =>
     noticed > 0 ? `+${km2(noticed)}` : t.sooner(km2(soon));
+  const gainLabel = spots.in_zones ? t.gainInZones : t.gain;
   return (
     <section class="say" aria-labelledby="gist">
       <header>
         <p class="crumb">
           <a href="/devices">{texts.value.devices.title}</a> / {t.title}
         </p>
-        <h1 id="gist">{total > 0 ? t.covered(rule.headline, km2(total)) : t.notCovered(rule.headline)}</h1>
+        <h1 id="gist">{total > 0 ? t.covered(rule.headline, formatArea(total)) : t.notCovered(rule.headline)}</h1>
         <ul class="key">
           {(['soon', 'late'] as const).map((part) => (
             <li key={part}>
@@ -89,13 +94,15 @@ function Summary({ spots, rule }: { readonly spots: BlindSpots; readonly rule: N
             {t.edge}
           </li>
         </ul>
-        <p class="small">{t.needs(rule.k, formatKm(rule.within_m, locale), online)}</p>
+        <p class="small">
+          {t.needs(rule.k, formatKm(rule.within_m, locale), online)} {places !== null && t.strongMotion}
+        </p>
       </header>
       {places !== null && <WarningTimes places={places} />}
       <h2 class="group">
-        {t.repairs} <span>{t.gain}</span>
+        {t.repairs} <span>{gainLabel}</span>
       </h2>
-      {repairs.length === 0 && <p class="nothing">{t.noRepair}</p>}
+      {repairs.length === 0 && <p class="nothing">{spots.in_zones ? t.noRepairInZones : t.noRepair}</p>}
       <ul>
         {repairs.map(({ id, name, state, gain_km2: wins }) => (
           <li key={id} class="try">
@@ -107,7 +114,9 @@ function Summary({ spots, rule }: { readonly spots: BlindSpots; readonly rule: N
       </ul>
       {newDevice !== null && (
         <>
-          <h2 class="group">{t.newStation}</h2>
+          <h2 class="group">
+            {t.newStation} <span>{gainLabel}</span>
+          </h2>
           <p class="try">
             <Icon name="plus" />
             <span>{formatPosition(newDevice.position.coordinates[1], newDevice.position.coordinates[0], locale)}</span>

@@ -61,8 +61,8 @@ export function withOwnPlace(alert: PublicAlert, own: Area | undefined): readonl
 }
 
 /**
- * How many of these alerts warned any part of the area or, with a minimum, expected that at its centre. Alerts without an
- * estimate of shaking cannot be counted.
+ * How many of these alerts warned any part of the area or, with a minimum, expected that at its centre. False alarms and alerts
+ * without an estimate of shaking are not counted.
  */
 export function countWarnings(
   alerts: readonly PublicAlert[],
@@ -72,6 +72,14 @@ export function countWarnings(
   const radiusM = minIntensity === undefined ? radiusKm * 1000 : 0;
   const awayM = (centre: Position): number => Math.max(0, distanceM(centre, position) - radiusM);
   return alerts.filter(
-    ({ shaking }) => intensityBy(shaking?.warned ?? [], awayM) >= (minIntensity ?? WARNING_INTENSITY),
+    ({ state, shaking }) =>
+      state !== 'cancelled' && intensityBy(shaking?.warned ?? [], awayM) >= (minIntensity ?? WARNING_INTENSITY),
   ).length;
+}
+
+/** Named places in the operator's order, then towns alphabetically. */
+export function sortForMenu(places: readonly Place[], locale: string): readonly Place[] {
+  const { compare } = new Intl.Collator(locale);
+  const towns = places.filter(({ named }) => named !== true).sort((a, b) => compare(a.name, b.name));
+  return [...places.filter(({ named }) => named === true), ...towns];
 }

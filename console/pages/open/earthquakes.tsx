@@ -30,7 +30,7 @@ export function Earthquakes({ leading, others, own }: EarthquakesProps) {
       <div class={`band band-${leading.severity.toLowerCase()}`}>
         <Icon name={severityIcon(leading.severity)} /> {t.severity[leading.severity]}{' '}
         <time dateTime={leading.began_at} aria-live="off">
-          {formatClock(beganMs, read)}, {t.ago(spanOf((now.value - beganMs) / 1000))}
+          {t.earthquake.beganAt} {formatClock(beganMs, read)}, {t.ago(spanOf((now.value - beganMs) / 1000))}
         </time>
       </div>
       <div class="state">

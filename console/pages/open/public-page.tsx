@@ -23,6 +23,7 @@ import { areaOf, type Area, type Choice } from './area.ts';
 import { Earthquakes } from './earthquakes.tsx';
 import { Line } from './line.tsx';
 import { nameOf } from './name-of.ts';
+import { findCancellation } from './public-status.ts';
 import { Subscribe } from './subscribe.tsx';
 import { usePublicPage } from './use-public-page.ts';
 import './public.css';
@@ -36,7 +37,8 @@ export function PublicPage() {
   const t = texts.value;
   const { page: known, status } = usePublicPage();
   const { network, earthquake: current } = status;
-  const title = current === undefined ? t.open[network] : nameOf(current, t);
+  const cancelled = findCancellation(known?.alerts ?? [], now.value);
+  const title = current === undefined ? t.open[cancelled === undefined ? network : 'cancelled'] : nameOf(current, t);
   useEffect(() => {
     document.title = `${title} · Telltale`;
   }, [title]);
@@ -44,7 +46,7 @@ export function PublicPage() {
     loading: '',
     unavailable: t.open.unavailableHint,
     offline: t.open.offlineHint,
-    impaired: t.open.offlineHint,
+    impaired: t.open.impairedHint,
     unverified: t.open.unverifiedHint,
     quiet: t.open.heard(known?.online ?? 0),
   }[network];
@@ -80,11 +82,18 @@ export function PublicPage() {
           <div>
             <div role="status">
               {current === undefined ? (
-                <State title={title} text={hint} />
+                <State
+                  title={title}
+                  text={
+                    cancelled === undefined
+                      ? hint
+                      : t.open.cancelledHint(formatClock(cancelled.atMs, reader.value), cancelled.reason)
+                  }
+                />
               ) : (
                 <Earthquakes leading={current} others={others} own={own} />
               )}
-              {current !== undefined && network !== 'quiet' && (
+              {(cancelled !== undefined || (current !== undefined && network !== 'quiet')) && (
                 <div class="state">
                   <p>
                     <b>{t.open[network]}.</b> {hint}

@@ -4,6 +4,9 @@ import { byImportance } from '../../pieces/earthquake.ts';
 /** Older data says nothing about the present: a request hangs, or the tab was in the background. */
 const STALE_AFTER_MS = 10_000;
 
+/** How long a cancellation is announced, for those who saw the alert. */
+const SHOW_CANCELLED_MS = 15 * 60_000;
+
 const BY_DETECTION = { available: 'quiet', unavailable: 'impaired', unknown: 'unverified' } as const;
 
 export interface PublicStatus {
@@ -19,4 +22,17 @@ export function decideStatus(page: PublicPage | undefined, ageMs: number, hasFai
   if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
   if (page === undefined) return { network: 'loading', earthquake };
   return { network: page.online === 0 ? 'offline' : BY_DETECTION[page.detection], earthquake };
+}
+
+/** The alert that ended last, if it was cancelled recently and none is active. */
+export function findCancellation(
+  alerts: readonly PublicAlert[],
+  nowMs: number,
+): { readonly atMs: number; readonly reason: string | null } | undefined {
+  const endOf = ({ ended_at: endedAt }: PublicAlert): number => (endedAt === null ? Infinity : Date.parse(endedAt));
+  const last = alerts.toSorted((a, b) => endOf(a) - endOf(b)).at(-1);
+  if (last?.state !== 'cancelled' || nowMs - endOf(last) > SHOW_CANCELLED_MS) return undefined;
+  // Calling it a false alarm could be read as denying a real earthquake that was warned of at the same time.
+  if (alerts.some((alert) => alert.state === 'cleared' && endOf(alert) > Date.parse(last.began_at))) return undefined;
+  return { atMs: endOf(last), reason: last.reason };
 }

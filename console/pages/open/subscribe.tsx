@@ -6,7 +6,7 @@ import { request } from '../../api/request.ts';
 import { explain } from '../../app/toast.tsx';
 import { MinIntensitySelect } from '../../pieces/min-intensity.tsx';
 import { language, reader, texts } from '../../texts/texts.ts';
-import { countWarnings, type Area, type Choice } from './area.ts';
+import { countWarnings, sortForMenu, type Area, type Choice } from './area.ts';
 
 const RADII_KM = [30, 60, 100, 200] as const;
 
@@ -62,7 +62,7 @@ export function Subscribe({ places, area, alerts, choose }: SubscribeProps) {
             }}
           >
             {townId === undefined && <option value="">{name}</option>}
-            {places.map(({ id, name }) => (
+            {sortForMenu(places, reader.value.locale).map(({ id, name }) => (
               <option key={id} value={id}>
                 {name}
               </option>

@@ -46,6 +46,11 @@ export const earthquake = {
   warningHint:
     'From the first version of the alert that warned the place to its S wave. Delivery time is not included.',
   hadWarning: (place: string, time: string) => `${place} had ${time} of warning.`,
+  firstExpected: (intensityClass: number) => `${className(intensityClass).toLowerCase()} shaking expected then`,
+  hadWarningOf: (place: string, time: string, intensityClass: number) =>
+    `${place} had ${time} of warning, at first of ${className(intensityClass).toLowerCase()} shaking.`,
+  raisedAt: 'Raised',
+  beganAt: 'Began',
   hadNoWarning: (place: string) => `The S wave reached ${place} before the warning.`,
   sWaveReaches: (place: string) => `S wave reaches ${place}`,
   located: 'Epicentre located',
@@ -87,19 +92,23 @@ export const coverage = {
   never: 'Not detected, in your zones',
   edge: 'Edge of coverage',
   needs: (k: number, within: string, online: number) =>
-    `Detection requires ${k} independent stations within ${within} of the source. Online: ${online}.`,
+    `The quorum requires ${k} independent stations within ${within} of the source. Online: ${online}.`,
+  strongMotion:
+    'Strong-motion detection, if enabled, is not shown. It may still report strong shaking, without a countdown.',
   warningTimes: 'Warning time',
   byDistance: 'by distance to the epicentre',
   warningHint: (seconds: number) =>
     `For earthquakes inside the coverage, from the worst direction to the best. Assumes ${seconds} s for triggering and delivery.`,
   noWarning: 'none',
-  noneDetected: 'No earthquake within 400 km would be detected.',
+  noneDetected: 'No countdown: too few stations to locate an earthquake within 400 km.',
   noPlaces: 'Name a place to see how much warning it would get.',
   managePlaces: 'Places',
   range: (from: string, to: string, unit: string) => `${from} to ${to}${JOINED}${unit}`,
   repairs: 'Best repairs',
   gain: 'coverage gained',
+  gainInZones: 'gained in your zones',
   sooner: (area: string) => `${area} sooner`,
+  noRepairInZones: 'No single repair improves coverage in your zones.',
   noRepair: 'No single repair improves coverage.',
   newStation: 'Best site for a new station',
   mapLabel: 'Coverage map. The list beside it has the same figures.',

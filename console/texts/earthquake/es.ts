@@ -56,6 +56,11 @@ export const earthquake: typeof en.earthquake = {
   warningHint:
     'Desde la primera versión de la alerta que avisó al lugar hasta su onda S. No incluye el tiempo de entrega.',
   hadWarning: (place, time) => `${place} tuvo ${time} de aviso.`,
+  firstExpected: (intensityClass) => `entonces se esperaba ${shaking(intensityClass)}`,
+  hadWarningOf: (place, time, intensityClass) =>
+    `${place} tuvo ${time} de aviso, al principio de ${shaking(intensityClass)}.`,
+  raisedAt: 'Emitida',
+  beganAt: 'Inicio',
   hadNoWarning: (place) => `La onda S llegó a ${place} antes que el aviso.`,
   sWaveReaches: (place) => `La onda S llega a ${place}`,
   located: 'Epicentro localizado',
@@ -97,19 +102,23 @@ export const coverage: typeof en.coverage = {
   never: 'No detectado, en sus zonas',
   edge: 'Límite de la cobertura',
   needs: (k, within, online) =>
-    `La detección requiere ${k} estaciones independientes a menos de ${within} del origen. En línea: ${online}.`,
+    `El quórum requiere ${k} estaciones independientes a menos de ${within} del origen. En línea: ${online}.`,
+  strongMotion:
+    'No se muestra la detección por movimiento fuerte. Si está activada, aún puede avisar de una sacudida fuerte, sin cuenta atrás.',
   warningTimes: 'Tiempo de aviso',
   byDistance: 'según la distancia al epicentro',
   warningHint: (seconds) =>
     `Para terremotos dentro de la cobertura, de la peor dirección a la mejor. Supone ${seconds} s para la activación y la entrega.`,
   noWarning: 'ninguno',
-  noneDetected: 'No se detectaría ningún terremoto a menos de 400 km.',
+  noneDetected: 'Sin cuenta atrás: faltan estaciones para localizar un terremoto a menos de 400 km.',
   noPlaces: 'Añada un lugar para ver cuánto aviso tendría.',
   managePlaces: 'Lugares',
   range: (from, to, unit) => `${from} a ${to}${JOINED}${unit}`,
   repairs: 'Mejores reparaciones',
   gain: 'cobertura ganada',
+  gainInZones: 'ganada en sus zonas',
   sooner: (area) => `${area} antes`,
+  noRepairInZones: 'Ninguna reparación mejora por sí sola la cobertura en sus zonas.',
   noRepair: 'Ninguna reparación mejora por sí sola la cobertura.',
   newStation: 'Mejor sitio para una estación nueva',
   mapLabel: 'Mapa de cobertura. La lista de al lado tiene las mismas cifras.',

@@ -275,11 +275,15 @@ export const telling = () => ({
   },
   open: {
     quiet: 'No earthquake now',
+    cancelled: 'Earthquake alert cancelled',
+    cancelledHint: (clock: string, reason: string | null) =>
+      `The alert was cancelled at ${clock}${reason === null ? ' as a false alarm.' : `. Reason: ${reason}`}`,
     title: 'Earthquake alerts',
     heard: (devices: number) => `${devices} ${many(devices, 'sensor', 'sensors')} online.`,
     loading: 'Checking for earthquakes…',
     offline: 'Sensor network offline',
-    impaired: 'Earthquake detection unavailable',
+    impaired: 'Earthquake detection impaired',
+    impairedHint: 'Earthquakes may be missed or detected late. If you feel shaking, do not wait for an alert.',
     unverified: 'Detection status unknown',
     unverifiedHint:
       'We cannot confirm that earthquakes are being detected. If you feel shaking, do not wait for an alert.',
@@ -325,7 +329,7 @@ export const telling = () => ({
     what: 'Outcome',
     goesOn: 'Ongoing',
     over: 'Earthquake',
-    wrong: (reason: string | null) => (reason === null ? 'False alarm' : `False: ${reason}`),
+    wrong: (reason: string | null) => (reason === null ? 'False alarm' : `False alarm: ${reason}`),
     official:
       'Telltale is not an official warning service. It can miss an earthquake or misjudge it. Follow the instructions of the authorities.',
   },

@@ -14,7 +14,7 @@ export const telling = (): ReturnType<typeof english> => ({
   told: {
     title: (arrived, all) => `Llegaron ${arrived} de ${all} ${many(all, 'aviso', 'avisos')}`,
     halfOf: (time) => `, la mitad en ${time}`,
-    halfTold: 'La mitad de la gente está avisada',
+    halfTold: 'La mitad de los destinatarios está avisada',
     scheduled: (count) => `Hay ${count} ${many(count, 'aviso programado', 'avisos programados')} para más tarde.`,
     none: 'No se avisó a nadie',
     noneHint: 'Ninguna ruta de «A quién se avisa» incluye esta alerta.',
@@ -273,11 +273,15 @@ export const telling = (): ReturnType<typeof english> => ({
   },
   open: {
     quiet: 'Ningún terremoto ahora',
+    cancelled: 'Alerta de terremoto cancelada',
+    cancelledHint: (clock, reason) =>
+      `La alerta se canceló a las ${clock}${reason === null ? ' por ser una falsa alarma.' : `. Motivo: ${reason}`}`,
     title: 'Alertas de terremoto',
     heard: (devices) => `${devices} ${many(devices, 'sensor', 'sensores')} en línea.`,
     loading: 'Comprobando si hay terremotos…',
     offline: 'Red de sensores sin conexión',
-    impaired: 'Detección de terremotos no disponible',
+    impaired: 'Detección de terremotos limitada',
+    impairedHint: 'Un terremoto puede detectarse tarde o no detectarse. Si sientes un temblor, no esperes una alerta.',
     unverified: 'Estado de la detección desconocido',
     unverifiedHint: 'No podemos confirmar que se detecten terremotos. Si sientes un temblor, no esperes una alerta.',
     offlineHint: 'No se pueden detectar nuevos terremotos. Si sientes un temblor, no esperes una alerta.',
@@ -322,7 +326,7 @@ export const telling = (): ReturnType<typeof english> => ({
     what: 'Resultado',
     goesOn: 'En curso',
     over: 'Terremoto',
-    wrong: (reason) => (reason === null ? 'Falsa alarma' : `Falsa: ${reason}`),
+    wrong: (reason) => (reason === null ? 'Falsa alarma' : `Falsa alarma: ${reason}`),
     official:
       'Telltale no es un servicio oficial de alertas. Puede pasar por alto un terremoto o estimarlo mal. Sigue las indicaciones de las autoridades.',
   },

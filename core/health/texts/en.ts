@@ -243,7 +243,7 @@ export const en: Catalogue = {
     `nothing comes from ${list(
       devices.map(({ name }) => name),
       offline,
-    )}${isUndetected ? '; an earthquake there would not be detected' : (delayS ?? 0) >= 1 ? `; an earthquake there is detected up to ${Math.round(delayS ?? 0)} s later` : ''}`,
+    )}${isUndetected ? '; an earthquake there may be missed' : (delayS ?? 0) >= 1 ? `; an earthquake there is detected up to ${Math.round(delayS ?? 0)} s later` : ''}`,
     CHECK_DEVICES,
   ],
   'clocks-off': ({ devices, total, isRejected }) => [

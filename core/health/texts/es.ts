@@ -249,7 +249,7 @@ export const es: Catalogue = {
     `no llega nada de ${list(
       devices.map(({ name }) => name),
       offline,
-    )}${isUndetected ? '; un sismo allí no se detectaría' : (delayS ?? 0) >= 1 ? `; un sismo allí se detecta hasta ${Math.round(delayS ?? 0)} s más tarde` : ''}`,
+    )}${isUndetected ? '; un sismo allí podría no detectarse' : (delayS ?? 0) >= 1 ? `; un sismo allí se detecta hasta ${Math.round(delayS ?? 0)} s más tarde` : ''}`,
     CHECK_DEVICES,
   ],
   'clocks-off': ({ devices, total, isRejected }) => [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { areaOf, countWarnings, withOwnPlace } from '../../../console/pages/open/area.ts';
+import { areaOf, countWarnings, sortForMenu, withOwnPlace } from '../../../console/pages/open/area.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { shakingOfSites } from '../../support/shaking.ts';
 
@@ -45,6 +45,15 @@ test('an alert counts for an area if it warned any part of it, or its centre wit
   assert.equal(countWarnings([near], area, 5), 0);
   assert.equal(countWarnings([near, quake(-99.8)], area, 4), 1);
   assert.equal(countWarnings([{ ...near, shaking: undefined }], area), 0);
+  assert.equal(countWarnings([{ ...near, state: 'cancelled' }], area), 0);
+});
+
+test('the menu lists named places first, then towns alphabetically', () => {
+  const places = ['School', 'Hospital', 'Zacatlán', 'Álamo', 'Puebla'].map((name, index) => {
+    return { id: name, name, position: point(17, -99), ...(index < 2 && { named: true as const }) };
+  });
+  const names = sortForMenu(places, 'es').map(({ name }) => name);
+  assert.deepEqual(names, ['School', 'Hospital', 'Álamo', 'Puebla', 'Zacatlán']);
 });
 
 test("the visitor's place comes first, also if it is not warned", () => {

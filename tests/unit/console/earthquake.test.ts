@@ -3,11 +3,14 @@ import { test } from 'node:test';
 import { readLayers } from '../../../console/build/world-files.ts';
 import { BADGE_RADIUS, placeBadges } from '../../../console/map/badges.ts';
 import { earthquakeBounds } from '../../../console/map/bounds.ts';
-import { intensityAreas } from '../../../console/map/intensity-rings.ts';
+import { intensityAreas, labelledRings } from '../../../console/map/intensity-rings.ts';
+import { repeatsName } from '../../../console/map/repeated-name.ts';
+import { firstWarning } from '../../../console/pages/alert/warning-times.ts';
 import { edgeOf } from '../../../console/pages/coverage/coverage-shapes.ts';
 import { summaryOf, type Earthquake } from '../../../console/pieces/earthquake.ts';
 import { en } from '../../../console/texts/en.ts';
 import { es } from '../../../console/texts/es.ts';
+import type { AlertTransition } from '../../../contracts/api/alerts.ts';
 import { describeShaking } from '../../../control/places/alert-places.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
 
@@ -47,6 +50,36 @@ test('an alert without an origin has an area around its sites and no countdown',
   assert.equal(summary(alert, 5), 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');
   const areas = intensityAreas(shaking).map(({ intensityClass, discs }) => `${intensityClass}: ${discs.length}`);
   assert.deepEqual(areas, ['3: 2', '4: 2']);
+});
+
+test('each circle is labelled once, with its highest class', () => {
+  const classesOf = (shaking: Earthquake['shaking']) =>
+    labelledRings(intensityAreas(shaking)).map(({ intensityClass }) => intensityClass);
+  const sites = [...shakingOfSites([OMETEPEC.position], 7.2).sites, ...shakingOfSites([EPICENTRE], 5.1).sites];
+  assert.deepEqual(classesOf({ sites, warned: sites, s_wave_m_s: 3700 }), [7, 5]);
+  assert.deepEqual(classesOf(shakingOfMagnitude(EPICENTRE, 6.2)), [3, 4, 5, 6]);
+});
+
+test('a station that is named after its town is not labelled again, unless it has a note', () => {
+  const town = { id: 'town', x: 0, y: 0, radius: 3, lines: ['Petatlán'] };
+  const station = { ...town, id: 'station', x: 4 };
+  assert.equal(repeatsName(station, [town]), true);
+  for (const other of [{ x: 200 }, { lines: ['Papanoa'] }, { lines: ['Petatlán', 'offline'] }]) {
+    assert.equal(repeatsName({ ...station, ...other }, [town]), false);
+  }
+});
+
+test('a warning time comes with the class that was expected then, if that was lower', () => {
+  const version = (magnitude: number, atS: number) =>
+    ({
+      decided_at: new Date(atS * 1000).toISOString(),
+      evidence: { shaking: shakingOfMagnitude(EPICENTRE, magnitude) },
+    }) as AlertTransition;
+  const place = earthquake(7.2).places?.[0] ?? assert.fail();
+  const arrivesS = Date.parse(place.arrives_at ?? '') / 1000;
+  const early = firstWarning({ transitions: [version(4, 5), version(5, 8), version(7.2, 15)] }, place);
+  assert.deepEqual([Math.round(early?.seconds ?? 0), early?.lowerClass], [Math.round(arrivesS - 8), 3]);
+  assert.equal(firstWarning({ transitions: [version(7.2, 15)] }, place)?.lowerClass, undefined);
 });
 
 test('the map does not move with every revision of the magnitude', () => {

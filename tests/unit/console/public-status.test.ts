@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decideStatus } from '../../../console/pages/open/public-status.ts';
+import { decideStatus, findCancellation } from '../../../console/pages/open/public-status.ts';
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
 
 const page: PublicPage = {
@@ -28,4 +28,19 @@ test('an earthquake stays on the page when it takes the sensors or the server do
   const shaking = { ...page, alerts: [earthquake], online: 0 };
   assert.deepEqual(decideStatus(shaking, 0, false), { network: 'offline', earthquake });
   assert.deepEqual(decideStatus(shaking, 0, true), { network: 'unavailable', earthquake });
+});
+
+test('a cancellation is announced for 15 minutes, but never over a real earthquake', () => {
+  const at = (s: number): string => new Date(s * 1000).toISOString();
+  const alert = (state: PublicAlert['state'], fromS: number, toS?: number) =>
+    ({ state, began_at: at(fromS), ended_at: toS === undefined ? null : at(toS), reason: 'Blasting' }) as PublicAlert;
+  const cancelled = alert('cancelled', 100, 130);
+  assert.deepEqual(findCancellation([cancelled, alert('cleared', 0, 60)], 140_000), {
+    atMs: 130_000,
+    reason: 'Blasting',
+  });
+  assert.equal(findCancellation([cancelled], 131_000 + 900_000), undefined);
+  for (const real of [alert('active', 90), alert('cleared', 60, 120), alert('cleared', 135, 200)]) {
+    assert.equal(findCancellation([cancelled, real], 210_000), undefined);
+  }
 });
