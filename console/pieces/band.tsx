@@ -43,7 +43,7 @@ export function Band({ alert, says = false }: { readonly alert: Alert; readonly 
       )}
       <time dateTime={raisedAt}>
         {t.earthquake[alert.past === true ? 'beganAt' : 'raisedAt']} {clock},{' '}
-        {t.ago(spanOf((now.value - raisedMs) / 1000))}
+        <span class="nowrap">{t.ago(spanOf((now.value - raisedMs) / 1000))}</span>
       </time>
     </div>
   );
