@@ -49,7 +49,7 @@ export async function valuesOf(database: Pool, { zones }: Actor, choice: AlertCh
      WHERE a.position IS NOT NULL AND ${FITS_MEMBERS} LIMIT ${MOST_PLACES}`,
     members,
   );
-  const named = await listNamedPlaces(database, { zones: null });
+  const named = await listNamedPlaces(database, { zones });
   const near = rows.filter((position) =>
     [findNearestTown(position), findTitlePlace(position, named)].some((place) =>
       fold(place?.name ?? '').includes(fold(text)),

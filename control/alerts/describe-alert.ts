@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { Alert } from '../../contracts/api/alerts.ts';
-import { visiblePlaces, type NamedPlace } from '../../core/places/place.ts';
+import type { Place } from '../../core/places/place.ts';
 import type { Actor } from '../actor.ts';
 import { describeNear, describeShaking } from '../places/alert-places.ts';
 import { listNamedPlaces } from '../places/named-places.ts';
@@ -18,21 +18,13 @@ export async function describeAlerts(
   const ids = alerts.flatMap(({ subject, evidence }) => [subject, ...evidence.readings.map(({ device }) => device)]);
   const seen = alerts.length === 0 ? new Map() : await loadSeenDevices(database, actor, ids);
   const named = alerts.some(({ evidence }) => evidence.shaking ?? evidence.origin)
-    ? await listNamedPlaces(database, { zones: null })
+    ? await listNamedPlaces(database, actor)
     : [];
-  return alerts.map((alert) => describeAlert(alert, seen, named, actor.zones));
+  return alerts.map((alert) => describeAlert(alert, seen, named));
 }
 
-/**
- * @param named all named places: an earthquake has one title for everybody
- * @param readerZones limit the named places that are listed; null for all zones
- */
-export function describeAlert(
-  stored: StoredAlert,
-  seen: SeenDevices,
-  named: readonly NamedPlace[],
-  readerZones: readonly string[] | null,
-): Alert {
+/** @param named the named places that the reader may see */
+export function describeAlert(stored: StoredAlert, seen: SeenDevices, named: readonly Place[]): Alert {
   const { id, version, state, severity, status, headline, subject, evidence, zones, lat, lon } = stored;
   const { acknowledged_by: by, acknowledged_ms: acknowledgedMs, cause, cause_by: causeBy } = stored;
   const device = stored.rule_kind === 'quorum' ? undefined : seen.get(subject);
@@ -62,7 +54,7 @@ export function describeAlert(
     wave,
     ...(stored.past === true && { past: true as const }),
     ...(stored.is_outside === true && { warned_only: true as const }),
-    ...describeShaking(evidence, visiblePlaces(named, readerZones)),
+    ...describeShaking(evidence, named),
   };
 }
 

@@ -25,10 +25,9 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const alert = await findReadableAlert(database, actor, id);
   if (alert === undefined) return noSuchAlert(id);
   const transitions = (await loadTransitions(database, alert)).map((each) => limitTransition(each, actor));
-  const named = await listNamedPlaces(database, { zones: null });
   if (alert.is_outside === true) {
     return accept({
-      ...describeAlert(alert, new Map(), named, actor.zones),
+      ...describeAlert(alert, new Map(), await listNamedPlaces(database, actor)),
       transitions: transitions.flatMap(describePublicTransition),
       ...{ witnesses: [], comments: [], delay: null, spans_other_zones: true as const },
     });
@@ -36,7 +35,7 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const seen = await loadSeenDevices(database, actor, [alert.subject, ...devices]);
   return accept({
-    ...describeAlert(alert, seen, named, actor.zones),
+    ...describeAlert(alert, seen, await listNamedPlaces(database, actor)),
     transitions: transitions.map((transition) => describeTransition(transition, seen)),
     witnesses: await loadWitnesses(database, actor, alert),
     comments: await loadComments(database, id),

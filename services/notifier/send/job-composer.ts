@@ -144,9 +144,8 @@ export class JobComposer {
     const { directory, registry, maps, publicUrl } = this.#context;
     const { rights, ownZones, isSubscriber, language, timeZone, home } = reader;
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
-    const places = { named: registry.places, placeZones: isSubscriber ? null : rights };
-    const named = visiblePlaces(places.named, places.placeZones);
-    const around = { ...this.#registry, rule, parsedRule, ...places, cause: directory.causes.get(alert.id) ?? null };
+    const named = visiblePlaces(registry.places, isSubscriber ? null : rights);
+    const around = { ...this.#registry, rule, parsedRule, named, cause: directory.causes.get(alert.id) ?? null };
     const isOnlyWarned = snapshot.evidence.shaking !== undefined && !overlapsZones(rights, snapshot.zones);
     const zones = isSubscriber || isOnlyWarned ? 'public' : rights;
     const view = isSubscriber

@@ -8,7 +8,7 @@ import type { Zones } from '../../../control/zone-scope.ts';
 import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { toChange, type Snapshot, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
-import type { NamedPlace } from '../../../core/places/place.ts';
+import type { Place } from '../../../core/places/place.ts';
 import type { Vote } from '../map/map-request.ts';
 
 /** What Redis knows around an alert. */
@@ -18,10 +18,8 @@ export interface AlertSurroundings {
   readonly devices: ReadonlyMap<string, DeviceRecord>;
   readonly zoneNames: ReadonlyMap<string, string | undefined>;
   readonly cause: Alert['cause'];
-  /** All named places. */
-  readonly named: readonly NamedPlace[];
-  /** The zones whose named places the recipient may see listed; null for all. */
-  readonly placeZones: Zones;
+  /** The named places that the recipient may see. */
+  readonly named: readonly Place[];
 }
 
 export const devicesOf = ({ subject, latest, recent, peak }: TrackedAlert): readonly string[] => [
@@ -84,7 +82,6 @@ export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: Aler
     },
     seen,
     around.named,
-    around.placeZones,
   );
 }
 

@@ -24,10 +24,8 @@ import { openPlatform, type Platform } from './platform.ts';
 import { seedTargets, type Targets } from './targets.ts';
 import { MARKED_POSITION, raiseDeviceAlert, raiseQuake, seedTwoZones } from './two-zones.ts';
 
-/** The public page and its subscriber emails show all named places. Other outputs list only those of their zones. */
+/** The public page and its subscriber emails show all named places. Every other output keeps them within their zones. */
 const PUBLISHED = 'canary-school';
-/** An earthquake has the same title for everybody, which can name any named place. */
-const withoutTitles = (text: string): string => text.replaceAll(/near(\s+|\\?":\{\\?"name\\?":\\?")canary-school/g, '');
 
 let platform: Platform;
 let root: Caller;
@@ -99,7 +97,7 @@ async function sweep(operation: Operation): Promise<readonly string[]> {
       const report = (what: string) => violations.push(`${caller.name}: ${method} ${request.path}: ${what}`);
       const sent = request.body?.replace(/"content":"(.*?)"/, (_, file: string) => atob(file));
       const known = name === 'GET /v1/public' ? PUBLISHED : `${request.path} ${sent}`;
-      for (const marker of findMarkers(withoutTitles(text), known)) report(`reveals ${marker}`);
+      for (const marker of findMarkers(text, known)) report(`reveals ${marker}`);
       const isOffLimits = request.target === 'foreign' || (request.target === 'shared' && method !== 'GET');
       if (status >= 500 || status === 429 || status !== (refusal ?? status) || (isOffLimits && status < 400))
         report(`status ${status}`);
@@ -277,10 +275,7 @@ test('no email or webhook reveals anything outside the zone', async () => {
   };
   for (const [who, text] of Object.entries(received)) {
     assert.match(text, /Earthquake/, who);
-    assert.deepEqual(
-      { who, markers: findMarkers(withoutTitles(text), who === 'subscriber' ? PUBLISHED : '') },
-      { who, markers: [] },
-    );
+    assert.deepEqual({ who, markers: findMarkers(text, who === 'subscriber' ? PUBLISHED : '') }, { who, markers: [] });
   }
   assert.doesNotMatch(received.mailServer, /#welcome=|subscriber@/);
   assert.match(mailsTo('root'), /canary-home/, 'control');

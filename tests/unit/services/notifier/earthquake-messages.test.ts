@@ -120,18 +120,13 @@ test('an account in a warned zone gets the public view, in the shape that webhoo
     { zone: 'secret', intensity: 6 },
   ];
   const change = quake({ ...shakingOfMagnitude(EPICENTRE, 7.1), warned_zones }, 30);
-  const named = [
-    { id: 'base', name: 'Secret base', position: OMETEPEC, zones: ['secret'] },
-    { id: 'village', name: 'Village', position: EPICENTRE, zones: ['secret'] },
-  ];
+  const named = [{ id: 'base', name: 'Secret base', position: OMETEPEC, zones: ['secret'] }];
   const alert = track(change, { actor: 'operator:olga', acknowledged_by: 'olga' });
   const { news, mail, message } = await compose(alert, { rule, zones: ['puebla'], named });
   assert.match(
     news.text,
     /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 39 s\./,
   );
-  assert.equal(news.title, 'Earthquake near Village', 'the title is the same for everybody');
-  assert.doesNotMatch(news.text, /Village/);
   const body = standard.write(message, new URL('https://example.org'));
   for (const text of [body, mail.text, mail.html, JSON.stringify(writePushBody(message))]) {
     assert.doesNotMatch(text, DEVICE_DATA);
