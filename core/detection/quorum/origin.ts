@@ -54,7 +54,7 @@ const MOST_SILENCES = 24;
 const ARRIVALS_TO_MEASURE_ERROR = 8;
 const MIN_ARRIVAL_ERROR_S = 0.25;
 /** Part of the distance to the nearest station, for an azimuthal gap of 270° or more; none up to 90°. */
-const EXTRAPOLATION_ERROR = 0.5;
+const EXTRAPOLATION_ERROR = 0.75;
 
 type FittedCell = Cell & Fit;
 
