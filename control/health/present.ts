@@ -29,7 +29,7 @@ export function toHealth({ status, findings, rules, snapshot }: HealthReport, la
 /** `way-broken` and `behind` already say these. */
 const LEASE_CODES: ReadonlySet<FindingCode> = new Set(['no-worker', 'shards-unowned']);
 
-export function toTroubles({ findings }: HealthReport): Trouble[] {
+export function toTroubles({ withSymptoms: findings }: HealthReport): Trouble[] {
   return findings.slice(0, MAX_FINDINGS).flatMap((finding): Trouble[] => {
     const released = toReleasedTrouble(finding);
     if (released !== undefined) return [released];
@@ -75,7 +75,7 @@ const LINK_OF: Partial<Record<FindingCode, ProvedLink>> = {
 };
 
 /** The worst problem as the link that it breaks. Both fields are null until a notifier has probed. */
-export function toProof({ findings, snapshot: { probe, pipeline } }: HealthReport): Proof {
+export function toProof({ withSymptoms: findings, snapshot: { probe, pipeline } }: HealthReport): Proof {
   const worst =
     probe === undefined && pipeline !== undefined ? undefined : findings.find(({ level }) => level === 'problem');
   return { proved_at: toMoment(probe?.passedMs), broken: worst === undefined ? null : toBrokenLink(worst) };

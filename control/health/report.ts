@@ -13,6 +13,8 @@ export interface HealthReport {
   readonly status: Level | 'ok';
   /** The worst first. */
   readonly findings: readonly Finding[];
+  /** Also those that only follow from a fault of the platform, which `/v1/troubles` and `/v1/proof` have always had. */
+  readonly withSymptoms: readonly Finding[];
   readonly rules: readonly RuleHealth[];
   readonly snapshot: Snapshot;
 }
@@ -25,7 +27,7 @@ export async function writeReport(stores: HealthStores, snapshot: Snapshot, view
   const model = modelOfZones(snapshot.model, zones);
   const rules = assessRules(snapshot, zones);
   const isRegistryKnown = snapshot.pipeline !== undefined && zones?.length !== 0;
-  const findings = worstFirst([
+  const withSymptoms = worstFirst([
     ...snapshot.platform,
     ...(snapshot.routing === undefined ? [{ code: 'routing-unknown', level: 'unknown', facts: {} } as const] : []),
     ...(isRegistryKnown ? checkSetup(rules, snapshot) : []),
@@ -41,7 +43,14 @@ export async function writeReport(stores: HealthStores, snapshot: Snapshot, view
       : []),
     ...(await checkDevices(stores, snapshot, zones)),
   ]);
-  return { status: statusOf(findings), findings, rules, snapshot };
+  const findings = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
+  return { status: statusOf(findings), findings, withSymptoms, rules, snapshot };
+}
+
+/** While readings do not reach the rules, every device looks offline. Without a worker, the probe stops there too. */
+function isSymptom(finding: Finding, { states, pipeline }: Snapshot): boolean {
+  if (finding.code === 'zone-offline') return states === undefined;
+  return finding.code === 'link-broken' && finding.facts.link === 'worker' && pipeline?.workers === 0;
 }
 
 function checkRoutes({ routing, delivery, model, pipeline }: Snapshot, zones: Zones): readonly Finding[] {
@@ -92,6 +101,7 @@ async function checkDevices({ redis }: HealthStores, snapshot: Snapshot, zones: 
   const { devices } = modelOfZones(model, zones).registry;
   const offline = findOfflineZones({
     ...{ devices, zones, states },
+    hasZones: model.registry.zones.size > 0,
     nameOfZone: (zone) => model.registry.zones.get(zone)?.name ?? zone,
     // Everybody's stations detect an earthquake; none of them is named.
     quorums: model.alerting.flatMap((rule) =>

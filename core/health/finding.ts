@@ -79,6 +79,8 @@ export interface DetectionFacts {
   'quorum-impaired': NoFacts;
   'zone-offline': {
     readonly zone: Named | null;
+    /** Whether the installation has any zone. */
+    readonly hasZones: boolean;
     readonly devices: readonly Named[];
     readonly offline: number;
     readonly total: number;

@@ -15,13 +15,21 @@ export interface OfflineInput {
   readonly devices: readonly FleetDevice[];
   /** The zones to report; null for all, and for devices outside any. */
   readonly zones: readonly string[] | null;
+  readonly hasZones: boolean;
   readonly nameOfZone: (zone: string) => string;
   readonly quorums: readonly { readonly rule: QuorumRule; readonly stations: readonly Station[] }[];
   readonly states: DeviceStates;
 }
 
 /** Where devices are offline, and how much later an earthquake there is detected. Worst first. */
-export function findOfflineZones({ devices, zones, nameOfZone, quorums, states }: OfflineInput): readonly Finding[] {
+export function findOfflineZones({
+  devices,
+  zones,
+  hasZones,
+  nameOfZone,
+  quorums,
+  states,
+}: OfflineInput): readonly Finding[] {
   const groups = new Map<string | null, { total: number; offline: FleetDevice[] }>();
   for (const device of devices) {
     const isOffline = states.connection(device.id) === 'offline';
@@ -43,6 +51,7 @@ export function findOfflineZones({ devices, zones, nameOfZone, quorums, states }
       const sinceMs = offline.reduce((least, { id }) => Math.min(least, states.lastSeenMs(id) ?? Infinity), Infinity);
       const facts = {
         zone: zone === null ? null : { id: zone, name: nameOfZone(zone) },
+        hasZones,
         devices: offline.slice(0, MAX_NAMED).map(({ id, name = id }) => ({ id, name })),
         offline: offline.length,
         total,

@@ -158,7 +158,9 @@ function checkClocks(rule: QuorumRule, stations: readonly Station[], states: Dev
     Math.abs(offsetMs - referenceMs) <= toleranceMs;
   const good = measured.filter(isInStep).map(({ station }) => station);
   const bad = new Set(measured.filter((each) => !isInStep(each)).map(({ station }) => station));
-  const facts = { ...sampleOfStations([...bad]), toleranceS: toleranceS(rule) };
+  // The majority can be wrong, so the clocks to correct are those that differ from the platform's.
+  const wrong = measured.filter(({ offsetMs }) => Math.abs(offsetMs) > toleranceMs).map(({ station }) => station);
+  const facts = { ...sampleOfStations(wrong), toleranceS: toleranceS(rule) };
   if (bad.size > 0) {
     const others = stations.filter((station) => !bad.has(station));
     const share = votersAmong(others).length / votersAmong(stations).length;

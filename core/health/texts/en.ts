@@ -225,7 +225,7 @@ export const en: Catalogue = {
   ],
   'voter-clocks': (facts, { subject, isTotal }) => [
     `rule ${subject} ${isTotal ? 'would miss events' : 'is impaired'}`,
-    `clocks differ from the others by more than the ${Number(facts.toleranceS.toFixed(2))} s that it allows: ${names(facts)}`,
+    `clocks differ from the platform's by more than the ${Number(facts.toleranceS.toFixed(2))} s that it allows: ${names(facts)}`,
     'set them by NTP; "telltale devices clocks" lists the offsets',
   ],
   'clocks-unknown': (_, { subject }) => [
@@ -238,8 +238,8 @@ export const en: Catalogue = {
     'its sensor network has a fault',
     'ask a global admin, who sees the cause',
   ],
-  'zone-offline': ({ zone, devices, offline, total, delayS, isUndetected }) => [
-    `${zone?.name ?? 'outside all zones'}: ${offline} of ${count(total, 'device')} offline`,
+  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected }) => [
+    `${zone === null ? (hasZones ? 'outside all zones: ' : '') : `${zone.name}: `}${offline} of ${count(total, 'device')} offline`,
     `nothing comes from ${list(
       devices.map(({ name }) => name),
       offline,

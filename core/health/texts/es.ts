@@ -231,7 +231,7 @@ export const es: Catalogue = {
   ],
   'voter-clocks': (facts, { subject, isTotal }) => [
     `la regla ${subject} ${isTotal ? 'pasaría por alto eventos' : 'está limitada'}`,
-    `hay relojes que difieren de los demás más de los ${Number(facts.toleranceS.toFixed(2))} s que admite: ${names(facts)}`,
+    `hay relojes que difieren del de la plataforma más de los ${Number(facts.toleranceS.toFixed(2))} s que admite: ${names(facts)}`,
     'ajústalos por NTP; "telltale devices clocks" muestra los desfases',
   ],
   'clocks-unknown': (_, { subject }) => [
@@ -244,8 +244,8 @@ export const es: Catalogue = {
     'su red de sensores tiene un fallo',
     'consulta a un administrador global, que ve la causa',
   ],
-  'zone-offline': ({ zone, devices, offline, total, delayS, isUndetected }) => [
-    `${zone?.name ?? 'fuera de toda zona'}: ${offline} de ${count(total, 'dispositivo')} sin conexión`,
+  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected }) => [
+    `${zone === null ? (hasZones ? 'fuera de toda zona: ' : '') : `${zone.name}: `}${offline} de ${count(total, 'dispositivo')} sin conexión`,
     `no llega nada de ${list(
       devices.map(({ name }) => name),
       offline,

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import type { HealthReport } from '../../../control/health/report.ts';
 import { keyOf } from '../../../core/health/finding.ts';
-import { NO_NOTICES, stepNotices, type NoticeState } from '../../../core/health/notices.ts';
+import { NO_NOTICES, problemsToReport, stepNotices, type NoticeState } from '../../../core/health/notices.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { sendToAdmins, type AdminSenderContext } from './admin-sender.ts';
@@ -46,7 +46,7 @@ export class AdminNotices {
       this.#state ??=
         stateSchema.safeParse(JSON.parse((await redis.get(redisKeys.healthNotices)) ?? 'null')).data ?? NO_NOTICES;
     if (this.#state === undefined) return;
-    const problems = findings.filter(({ level }) => level === 'problem');
+    const problems = problemsToReport(findings, this.#state);
     const isCertain = !findings.some(({ level, code }) => level === 'unknown' && code !== 'probe-partial');
     const { state, notice } = stepNotices(this.#state, problems.map(keyOf), isCertain);
     const isSent = notice !== undefined && (await sendToAdmins(this.#context, problems));

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NO_NOTICES, stepNotices } from '../../../../core/health/notices.ts';
+import type { Finding } from '../../../../core/health/finding.ts';
+import { NO_NOTICES, problemsToReport, stepNotices } from '../../../../core/health/notices.ts';
+import { writeHealthNotice } from '../../../../services/notifier/health/notice-text.ts';
 
-/** One character per check: `.` healthy, `?` unknown, a letter for a problem. Returns each notice with its check. */
+/** One character per check: `.` healthy, `?` unknown, a letter for a problem, its capital for the same about another rule. Returns each notice with its check. */
 function noticesOf(checks: string, reachableFrom = 0): string[] {
   let state = NO_NOTICES;
   return checks.split('').flatMap((check, index) => {
-    const step = stepNotices(state, /[a-z]/.test(check) ? [check] : [], check !== '?');
+    const step = stepNotices(state, /[a-z]/i.test(check) ? [`${check.toLowerCase()}|${check}`] : [], check !== '?');
     const sent = index >= reachableFrom ? step.notice : undefined;
     ({ state } = sent ?? step);
     return sent === undefined ? [] : [`${sent.kind} ${index}`];
@@ -25,8 +27,21 @@ test('a fault that comes and goes all day is two incidents, not hundreds', () =>
   assert.deepEqual(kinds, ['degraded', 'recovered', 'degraded', 'recovered']);
 });
 
-test('another problem during an incident is reported too, five minutes after the last notice', () => {
-  assert.deepEqual(noticesOf(`aaa${'b'.repeat(100)}`), ['degraded 2', 'degraded 32']);
+test('during an incident, a new kind of problem is reported once confirmed, and more of the same after five minutes', () => {
+  assert.deepEqual(noticesOf(`aaa${'b'.repeat(100)}`), ['degraded 2', 'degraded 5']);
+  assert.deepEqual(noticesOf(`aaa${'A'.repeat(100)}`), ['degraded 2', 'degraded 32']);
+});
+
+test('the subject names the new problem, and a cause instead of its backlog', () => {
+  const findings: Finding[] = [
+    { code: 'storing-behind', level: 'problem', facts: { ageS: 40, entries: 9 } },
+    { code: 'database-down', level: 'problem', facts: {} },
+    { code: 'no-channel', level: 'problem', facts: {} },
+  ];
+  const subjectAfter = (...reported: string[]): string =>
+    writeHealthNotice(problemsToReport(findings, { ...NO_NOTICES, reported }), 'en', '').title;
+  assert.match(subjectAfter(), /the database is down/);
+  assert.match(subjectAfter('database-down'), /no notification channel/);
 });
 
 test('unknown is no recovery', () => {

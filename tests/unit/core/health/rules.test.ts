@@ -6,8 +6,10 @@ import { formatDefinition } from '../../../../control/routes/stored-route.ts';
 import { RULE_TEMPLATES } from '../../../../core/detection/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rule.ts';
 import { DeliveryCheck } from '../../../../core/health/delivery.ts';
+import { describeFinding } from '../../../../core/health/describe-finding.ts';
 import type { DeviceStates } from '../../../../core/health/device-states.ts';
 import type { FleetDevice } from '../../../../core/health/finding.ts';
+import { findOfflineZones } from '../../../../core/health/offline-zones.ts';
 import { RuleModel } from '../../../../core/health/rule-model.ts';
 
 const rulesOf = (template: string): Rule[] =>
@@ -51,13 +53,15 @@ function townWith(rules: readonly Rule[]): RuleModel {
   });
 }
 
+const STATES: DeviceStates = {
+  ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 100 },
+  ...{ isFaulty: () => false, isQuarantined: () => false, skipped: new Map() },
+  ...{ overdue: new Map(), switches: new Map() },
+};
+
 function codesOf(changes: Partial<DeviceStates>): string[] {
   const model = townWith(rulesOf('earthquake-dense'));
-  const states: DeviceStates = {
-    ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 100 },
-    ...{ isFaulty: () => false, isQuarantined: () => false, skipped: new Map() },
-    ...{ overdue: new Map(), switches: new Map(), ...changes },
-  };
+  const states = { ...STATES, ...changes };
   return model.alerting.flatMap((rule) => model.check(rule, states, 0)).map(({ code, level }) => `${code} ${level}`);
 }
 
@@ -100,4 +104,26 @@ test('a route for a zone without sensors counts if an earthquake in the network 
 
 test("the console's default route, from Moderate up, matches every template", () => {
   for (const { id } of RULE_TEMPLATES) assert.deepEqual(undelivered(rulesOf(id), { min_severity: 'Moderate' }), [], id);
+});
+
+test("the clocks that differ from the platform's are named, also if they are the majority", () => {
+  const model = townWith(rulesOf('earthquake-dense'));
+  const states: DeviceStates = {
+    ...STATES,
+    clockOffsetMs: (device) => (Number(device) < 4 ? 50 : 2500),
+  };
+  const [finding] = model.alerting.flatMap((rule) => model.check(rule, states, 0));
+  assert.ok(finding);
+  assert.match(describeFinding(finding).cause, /differ from the platform's .*: 4, 5, 6 and 3 more$/);
+});
+
+test('offline devices are "outside all zones" only if there are zones', () => {
+  const { devices } = townWith([]).registry;
+  const titlesWith = (hasZones: boolean): string[] =>
+    findOfflineZones({
+      ...{ devices, zones: null, hasZones, nameOfZone: String, quorums: [] },
+      states: { ...STATES, connection: () => 'offline' },
+    }).map((finding) => describeFinding(finding).title);
+  assert.deepEqual(titlesWith(false), ['10 of 10 devices offline']);
+  assert.deepEqual(titlesWith(true), ['outside all zones: 10 of 10 devices offline']);
 });
