@@ -111,6 +111,8 @@ export const redisKeys = {
   proof: 'tt:{alerts}:proof',
   /** The latest result of the end-to-end probe: see contracts/probe-record.ts. */
   probe: 'tt:{alerts}:probe',
+  /** Why an ingest cannot connect to the MQTT broker. It expires unless the failure is seen again. */
+  brokerFailure: 'tt:{alerts}:broker-failure',
   /** JSON: which health problems admins have been notified of. See core/health/notices.ts. */
   healthNotices: 'tt:{alerts}:health-notices',
 

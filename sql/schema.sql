@@ -87,6 +87,7 @@ CREATE TABLE public.accounts (
     totp_next_sealed text,
     totp_step bigint,
     pending_email_sealed text,
+    email_changed_at timestamp with time zone,
     CONSTRAINT accounts_check CHECK (((email_sealed IS NULL) = (email_hash IS NULL))),
     CONSTRAINT accounts_handle_check CHECK ((handle ~ '^[a-z0-9][a-z0-9._-]{0,31}$'::text)),
     CONSTRAINT accounts_language_check CHECK ((language = ANY (ARRAY['en'::text, 'es'::text]))),
@@ -1545,6 +1546,12 @@ CREATE INDEX deliveries_due ON public.deliveries USING btree (due_at) WHERE ((st
 --
 
 CREATE INDEX deliveries_instead ON public.deliveries USING btree (instead_of) WHERE (instead_of IS NOT NULL);
+
+--
+-- Name: deliveries_last_result; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX deliveries_last_result ON public.deliveries USING btree (recipient, channel_id, done_at DESC) WHERE ((state = ANY (ARRAY['delivered'::text, 'failed'::text])) AND (recipient ~~ 'account:%'::text));
 
 --
 -- Name: deliveries_queued; Type: INDEX; Schema: public; Owner: -

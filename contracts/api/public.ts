@@ -38,6 +38,8 @@ export const publicPageSchema = z.object({
   detection: z.enum(['available', 'unavailable', 'unknown']),
   /** Devices that are heard now. */
   online: z.int(),
+  /** Online stations of earthquake rules. Null without such a rule, and while readings do not reach the rules. */
+  stations_online: z.int().nullable(),
   /** Named places, then the towns around the devices by population. */
   places: z.array(placeSchema),
   /** When a test last went the whole way; null for never. */

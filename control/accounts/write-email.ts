@@ -25,7 +25,8 @@ export async function writeEmail(
   ]);
   if (rowCount !== 0) return refuse('account-exists', 'another account has this e-mail address');
   await client.query(
-    'UPDATE accounts SET email_sealed = $2, email_hash = $3, pending_email_sealed = NULL WHERE id = $1',
+    `UPDATE accounts SET email_sealed = $2, email_hash = $3, pending_email_sealed = NULL,
+       email_changed_at = CASE WHEN email_hash IS DISTINCT FROM $3 THEN now() ELSE email_changed_at END WHERE id = $1`,
     [account.id, sealed, hash],
   );
   if (account.email !== null && account.email !== email) await revokeLinks(client, account.id);

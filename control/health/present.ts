@@ -65,6 +65,7 @@ function toReleasedTrouble(finding: Finding): Trouble | undefined {
 
 const LINK_OF: Partial<Record<FindingCode, ProvedLink>> = {
   'redis-down': 'ingest',
+  'broker-down': 'ingest',
   'notifier-behind': 'notifier',
   'deliveries-stuck': 'notifier',
   'no-channel': 'channels',

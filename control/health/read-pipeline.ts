@@ -33,22 +33,25 @@ export async function readPipeline(redis: Redis, readBacklog: BacklogReader): Pr
       entries: await redis.xlen(stream),
       ageS: await ageAfterS(stream, null),
     };
-  const [shardOwners, streamOwners, storing, detection, association, alerts, cursor] = await Promise.all([
-    Promise.all(shards.map(ownerOf)),
-    Promise.all(WORKER_STREAMS.map(ownerOf)),
-    Promise.all(shards.map((shard) => storingOf(redisKeys.readings(shard)))),
-    Promise.all(
-      shards.map(
-        async (shard) =>
-          await ageAfterS(redisKeys.readings(shard), await redis.hget(redisKeys.detect(shard), POSITION_FIELD)),
+  const [shardOwners, streamOwners, storing, detection, association, alerts, cursor, brokerFailure] = await Promise.all(
+    [
+      Promise.all(shards.map(ownerOf)),
+      Promise.all(WORKER_STREAMS.map(ownerOf)),
+      Promise.all(shards.map((shard) => storingOf(redisKeys.readings(shard)))),
+      Promise.all(
+        shards.map(
+          async (shard) =>
+            await ageAfterS(redisKeys.readings(shard), await redis.hget(redisKeys.detect(shard), POSITION_FIELD)),
+        ),
       ),
-    ),
-    redis
-      .hget(redisKeys.associate, ASSOCIATE_POSITION_FIELD)
-      .then((position) => ageAfterS(redisKeys.triggers, position)),
-    readBacklog(redisKeys.alerts, consumerGroups.storeAlerts),
-    redis.hget(redisKeys.notifyLog, NOTIFY_CURSOR_FIELD),
-  ]);
+      redis
+        .hget(redisKeys.associate, ASSOCIATE_POSITION_FIELD)
+        .then((position) => ageAfterS(redisKeys.triggers, position)),
+      readBacklog(redisKeys.alerts, consumerGroups.storeAlerts),
+      redis.hget(redisKeys.notifyLog, NOTIFY_CURSOR_FIELD),
+      redis.get(redisKeys.brokerFailure),
+    ],
+  );
   return {
     workers: new Set([...shardOwners, ...streamOwners].filter((owner) => owner !== undefined)).size,
     unownedShards: shards.filter((shard) => shardOwners[shard] === undefined),
@@ -58,6 +61,7 @@ export async function readPipeline(redis: Redis, readBacklog: BacklogReader): Pr
       entries: storing.reduce((sum, { entries }) => sum + entries, 0),
       ageS: Math.max(0, ...storing.map(({ ageS }) => ageS)),
     },
+    brokerFailure: brokerFailure ?? undefined,
     unstoredAlertAgeS: alerts?.ageS ?? 0,
     unnotifiedAlertAgeS: cursor === null ? 0 : await ageAfterS(redisKeys.alerts, String(JSON.parse(cursor))),
   };

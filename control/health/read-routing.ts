@@ -27,15 +27,36 @@ interface AccountRow extends Person {
   readonly push: readonly unknown[];
 }
 
+/** A mail server has permanently rejected the last email to the account's current address. */
+export interface Bounce {
+  readonly account: string;
+  readonly handle: string;
+  readonly channel: string;
+  readonly failure: string;
+}
+
+/** A confirmation goes to another address than the current one. The reason is that of `explainMessageFailure`. */
+const BOUNCES = `
+  SELECT a.id AS account, a.handle, c.id AS channel, last.reason AS failure
+  FROM accounts a JOIN channels c ON c.kind = 'email' AND NOT c.disabled, LATERAL (
+    SELECT state, reason FROM deliveries d
+    WHERE d.recipient = 'account:' || a.id AND d.channel_id = c.id AND d.done_at > coalesce(a.email_changed_at, '-infinity')
+      AND d.state IN ('delivered', 'failed') AND d.recipient LIKE 'account:%'
+      AND d.about->>'mail' IS DISTINCT FROM 'confirm-email'
+    ORDER BY d.done_at DESC LIMIT 1) last
+  WHERE NOT a.disabled AND last.state = 'failed' AND last.reason ~ ' rejects the (recipient|message): ' ORDER BY 1, 3`;
+
 /** The fields that health needs of the notifier's directory, which has the same names. None of them needs the key ring. */
 export interface RoutingRows {
   readonly routes: readonly RouteRow[];
   readonly channels: readonly ChannelRow[];
   readonly accounts: readonly AccountRow[];
   readonly stoppedMails: readonly { readonly route: string; readonly account: string }[];
+  /** From the delivery history, so absent while PostgreSQL is down. */
+  readonly bounces?: readonly Bounce[];
 }
 
-const QUERIES: Readonly<Record<keyof RoutingRows, string>> = {
+const QUERIES: Readonly<Record<Exclude<keyof RoutingRows, 'bounces'>, string>> = {
   routes: `SELECT ${ROUTE_COLUMNS} FROM routes ORDER BY id`,
   channels: `
     SELECT id, kind, name, version, disabled, zones, failing_since, failure,
@@ -48,7 +69,7 @@ const QUERIES: Readonly<Record<keyof RoutingRows, string>> = {
 };
 
 export async function loadRoutingRows(database: Pool): Promise<RoutingRows> {
-  const columns = Object.entries(QUERIES).map(
+  const columns = Object.entries({ ...QUERIES, bounces: BOUNCES }).map(
     ([part, query]) => `(SELECT coalesce(json_agg(t), '[]') FROM (${query}) t) AS "${part}"`,
   );
   const {
@@ -99,10 +120,17 @@ export interface FailingChannel {
 export interface HealthRouting extends Recipients {
   readonly routes: readonly StoredRoute[];
   readonly unreadableRoutes: readonly string[];
+  readonly bounces: readonly Bounce[];
   readonly failingChannels: readonly FailingChannel[];
 }
 
-export function toRouting({ routes: routeRows, channels, accounts, stoppedMails }: RoutingRows): HealthRouting {
+export function toRouting({
+  routes: routeRows,
+  channels,
+  accounts,
+  stoppedMails,
+  bounces = [],
+}: RoutingRows): HealthRouting {
   const routes: StoredRoute[] = [];
   const unreadableRoutes: string[] = [];
   for (const row of routeRows) {
@@ -114,15 +142,16 @@ export function toRouting({ routes: routeRows, channels, accounts, stoppedMails 
   }
   const used = new Set(routes.flatMap(({ route }) => channelsUsedBy(route)));
   const people = new Map(accounts.map((account) => [account.id, account]));
+  const bounced = new Set(bounces.map(({ channel, account }) => `${channel}|${account}`));
   const byId = (disabled: boolean) =>
     new Map(channels.filter((row) => row.disabled === disabled).map((row) => [row.id, toChannel(row)]));
   return {
-    ...{ routes, unreadableRoutes, people, channels: byId(false), disabledChannels: byId(true) },
+    ...{ routes, unreadableRoutes, bounces, people, channels: byId(false), disabledChannels: byId(true) },
     stoppedMails: new Set(stoppedMails.map(({ route, account }) => `${route}|${account}`)),
     ...{ mutes: new Map(), subscribers: [], subscriberChannels: [] },
     hasAddress: ({ channel }, id) => {
       const account = people.get(id);
-      if (account === undefined || !mayCarry(channel, account)) return false;
+      if (account === undefined || !mayCarry(channel, account) || bounced.has(`${channel.id}|${id}`)) return false;
       return channel.isMail ? account.email_sealed !== null : account.push.length > 0;
     },
     // One that its receiver disabled matters for as long as a route relies on it.

@@ -41,6 +41,7 @@ export async function writeReport(stores: HealthStores, snapshot: Snapshot, view
     ...(mayDo(viewer, 'operator')
       ? [...(await checkChannels(stores, snapshot, zones)), ...checkRoutes(snapshot, zones)]
       : []),
+    ...(zones === null && mayDo(viewer, 'admin') ? checkAddresses(snapshot) : []),
     ...(await checkDevices(stores, snapshot, zones)),
   ]);
   const findings = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
@@ -51,6 +52,14 @@ export async function writeReport(stores: HealthStores, snapshot: Snapshot, view
 function isSymptom(finding: Finding, { states, pipeline }: Snapshot): boolean {
   if (finding.code === 'zone-offline') return states === undefined;
   return finding.code === 'link-broken' && finding.facts.link === 'worker' && pipeline?.workers === 0;
+}
+
+/** Only a warning: a rule or route that is left without recipients has its own finding. */
+function checkAddresses({ routing }: Snapshot): readonly Finding[] {
+  const [first] = routing?.bounces ?? [];
+  if (first === undefined) return [];
+  const handles = [...new Set(routing?.bounces.map(({ handle }) => handle))];
+  return [{ code: 'address-rejected', level: 'warning', facts: { handles, failure: first.failure } }];
 }
 
 function checkRoutes({ routing, delivery, model, pipeline }: Snapshot, zones: Zones): readonly Finding[] {

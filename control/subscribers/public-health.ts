@@ -1,5 +1,5 @@
 import type { PublicPage } from '../../contracts/api/public.ts';
-import { canDetectEarthquakes } from '../../core/health/assess.ts';
+import { canDetectEarthquakes, countOnlineStations } from '../../core/health/assess.ts';
 import { waitAtMost } from '../../platform/lifecycle/wait-at-most.ts';
 import type { HealthMonitor } from '../health/monitor.ts';
 import { toProof } from '../health/present.ts';
@@ -12,12 +12,12 @@ const MAX_AGE_MS = 30_000;
 
 const DETECTION = { yes: 'available', no: 'unavailable', unknown: 'unknown' } as const;
 
-type PublicState = Pick<PublicPage, 'detection' | 'proved_at'>;
+type PublicState = Pick<PublicPage, 'detection' | 'proved_at' | 'stations_online'>;
 
 /** What the public page says about health: stale-while-revalidate, so that no warning waits for a health check. */
 export class PublicHealth {
   readonly #monitor: HealthMonitor;
-  #state: PublicState = { detection: 'unknown', proved_at: null };
+  #state: PublicState = { detection: 'unknown', proved_at: null, stations_online: null };
   /** Monotonic time. */
   #readMs = -Infinity;
   #isRefreshing = false;
@@ -29,7 +29,9 @@ export class PublicHealth {
   async read(): Promise<PublicState> {
     if (!this.#isRefreshing && performance.now() - this.#readMs >= REFRESH_AFTER_MS)
       await waitAtMost(WAIT_MS, this.#refresh());
-    return performance.now() - this.#readMs > MAX_AGE_MS ? { ...this.#state, detection: 'unknown' } : this.#state;
+    return performance.now() - this.#readMs > MAX_AGE_MS
+      ? { ...this.#state, detection: 'unknown', stations_online: null }
+      : this.#state;
   }
 
   async #refresh(): Promise<void> {
@@ -37,7 +39,11 @@ export class PublicHealth {
     const report = await this.#monitor.report().catch(() => undefined);
     this.#isRefreshing = false;
     if (report === undefined) return;
-    this.#state = { detection: DETECTION[canDetectEarthquakes(report.rules)], proved_at: toProof(report).proved_at };
+    this.#state = {
+      detection: DETECTION[canDetectEarthquakes(report.rules)],
+      proved_at: toProof(report).proved_at,
+      stations_online: countOnlineStations(report.snapshot),
+    };
     this.#readMs = performance.now();
   }
 }

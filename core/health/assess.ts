@@ -90,6 +90,15 @@ export function canDetectEarthquakes(rules: readonly RuleHealth[]): Answer {
   return answers.includes('yes') ? 'yes' : answers.includes('unknown') ? 'unknown' : 'no';
 }
 
+/** Stations of exercise rules count only if there is no real rule. Null if there is none at all, or nothing is known. */
+export function countOnlineStations({ model, states }: Pick<RuleContext, 'model' | 'states'>): number | null {
+  const rules = model.alerting.filter((rule) => rule.kind === 'quorum').filter((rule) => isEarthquakeRule(rule));
+  if (states === undefined || rules.length === 0) return null;
+  const actual = rules.filter(({ status }) => status === 'Actual');
+  const stations = (actual.length > 0 ? actual : rules).flatMap((rule) => model.networkOf(rule).stations);
+  return new Set(stations.map(({ device }) => device).filter((device) => states.connection(device) === 'online')).size;
+}
+
 /** The worst level; `ok` without findings. */
 export const statusOf = (findings: readonly Finding[]): Level | 'ok' =>
   LEVELS.find((level) => findings.some((finding) => finding.level === level)) ?? 'ok';

@@ -8,7 +8,7 @@ import type { Finding } from './finding.ts';
 
 /** Routing, and what only the senders find out otherwise. */
 export interface Recipients extends Routing {
-  /** Whether the channel has an address for the account: an email address or a push subscription. */
+  /** Whether the channel has an address for the account: an email address that is not rejected, or a push subscription. */
   readonly hasAddress: (hop: Hop, account: string) => boolean;
 }
 

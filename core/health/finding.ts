@@ -37,6 +37,7 @@ export interface PlatformFacts {
   'redis-down': NoFacts;
   'database-down': NoFacts;
   'database-unwritable': { readonly reason: string };
+  'broker-down': { readonly failure: string };
   'link-broken': { readonly link: PipelineLink; readonly failure: string };
   'not-probed': NoFacts;
   'probe-partial': NoFacts;
@@ -106,6 +107,7 @@ export interface DeliveryFacts {
   'route-no-audience': NoFacts;
   'route-unreachable': NoFacts;
   'route-unknown-rules': { readonly rules: readonly string[]; readonly suggestion: string | undefined };
+  'address-rejected': { readonly handles: readonly string[]; readonly failure: string };
   'channel-failing': { readonly name: string; readonly failure: string; readonly isDisabled: boolean };
 }
 

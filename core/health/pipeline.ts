@@ -28,6 +28,8 @@ export interface PipelineState {
   readonly storing: { readonly entries: number; readonly ageS: number };
   readonly unstoredAlertAgeS: number;
   readonly unnotifiedAlertAgeS: number;
+  /** Why ingest cannot connect to the MQTT broker. */
+  readonly brokerFailure: string | undefined;
 }
 
 export interface PlatformState {
@@ -47,6 +49,8 @@ export function checkPlatform(
   const findings: Finding[] = [];
   if (pipeline === undefined) findings.push({ code: 'redis-down', level: 'problem', facts: {} });
   else findings.push(...checkProbe(probe), ...checkLeases(pipeline), ...checkBacklogs(pipeline, nowMs));
+  if (pipeline?.brokerFailure !== undefined)
+    findings.push({ code: 'broker-down', level: 'problem', facts: { failure: pipeline.brokerFailure } });
   if (stuckDeliveries > 0)
     findings.push({ code: 'deliveries-stuck', level: 'problem', facts: { count: stuckDeliveries } });
   if (!isDatabaseUp) findings.push({ code: 'database-down', level: 'problem', facts: {} });

@@ -137,9 +137,18 @@ export async function startIngest(context: Context): Promise<void> {
   resources.defer('heartbeat', () => void heartbeat.close());
   heartbeat.start();
   log.info({ host: config.public.host, port: config.public.port }, 'listening');
-  if (mqtt === undefined) return;
+  if (mqtt === undefined || config.broker === undefined) return;
   resources.defer('MQTT connections', () => mqtt.close());
   mqtt.start();
+  const { createBrokerCheck, BROKER_CHECK_EVERY_MS: pauseMs } = await import('./mqtt/broker-check.ts');
+  const brokerCheck = new RunLoop({
+    name: 'check broker',
+    log,
+    pass: createBrokerCheck(config.broker.url, redis),
+    pauseMs,
+  });
+  resources.defer('broker check', () => void brokerCheck.close());
+  brokerCheck.start();
 }
 
 interface KnownRegistry {

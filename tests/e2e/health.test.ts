@@ -26,7 +26,7 @@ import { eventually } from '../support/eventually.ts';
 import { BROKEN, HEALTHY, type SetUp } from '../support/health/set-ups.ts';
 import { rulesOf, Stage } from '../support/health/stage.ts';
 import { HookReceiver } from '../support/hook-receiver.ts';
-import { MailServer, partOf } from '../support/mail-server.ts';
+import { MailServer, partOf, smtpReply } from '../support/mail-server.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { startPostgres, type RestartablePostgres } from '../support/restartable-postgres.ts';
 
@@ -37,7 +37,9 @@ const SHOWN_WITHIN_MS = 60_000;
 const FROZEN: SetUp = { id: 'frozen-worker', kind: 'fridge' };
 const NO_DATABASE: SetUp = { id: 'no-database', kind: 'fridge' };
 const NO_NOTIFIER: SetUp = { id: 'no-notifier', kind: 'fridge' };
-const ALL_HEALTHY = [...HEALTHY, FROZEN, NO_DATABASE, NO_NOTIFIER];
+const BOUNCED: SetUp = { id: 'bounced', kind: 'fridge' };
+const MISTYPED: SetUp = { id: 'mistyped', kind: 'fridge' };
+const ALL_HEALTHY = [...HEALTHY, BOUNCED, MISTYPED, FROZEN, NO_DATABASE, NO_NOTIFIER];
 
 const log = createLogger('test', 'silent');
 const resources = new ResourceStack(log);
@@ -49,7 +51,11 @@ let monitor: HealthMonitor;
 let api: ApiClient;
 let notifier: ResourceStack;
 let metricsUrl: string;
-const [mail, hook, heartbeat] = [new MailServer(), new HookReceiver(), new HookReceiver()];
+const unknownUsers = new Set<string>();
+const mail = new MailServer({
+  onRcptTo: ({ address }, _, done) => done(unknownUsers.has(address) ? smtpReply('550 5.1.1 No such user') : undefined),
+});
+const [hook, heartbeat] = [new HookReceiver(), new HookReceiver()];
 
 async function openNotifier(settings: Readonly<Record<string, string>> = {}): Promise<void> {
   const port = await findFreePort();
@@ -176,6 +182,8 @@ test('healthy set-ups are green everywhere', async () => {
   assert.deepEqual(await api.call('GET', '/troubles'), { items: [] });
   assert.equal((await api.call('GET', '/proof'))['broken'], null);
   await untilDetection('available');
+  const stations = 6 * HEALTHY.filter(({ kind }) => kind === 'earthquake').length;
+  await eventually(async () => assert.equal((await api.call<PublicPage>('GET', '/public')).stations_online, stations));
   await eventually(async () =>
     assert.match(await (await fetch(metricsUrl)).text(), /notify_health_status\{status="ok"[^}]*\} 1/),
   );
@@ -193,6 +201,8 @@ test('a frozen worker stops the heartbeat, and admins are notified of it and of 
     const beats = heartbeat.posts.length;
     assert.ok((await readHealth()).rules.every(({ can_fire: canFire }) => canFire === 'no'));
     await untilDetection('unavailable');
+    assert.equal((await api.call<PublicPage>('GET', '/public')).stations_online, null);
+    await untilHealth(({ findings }) => findings.filter(({ title }) => title === 'nothing is detected').length === 1);
     assert.equal(heartbeat.posts.length, beats);
     assert.equal(isNotified(FROZEN), false);
   } finally {
@@ -202,6 +212,27 @@ test('a frozen worker stops the heartbeat, and admins are notified of it and of 
   await untilAdminReads(/Telltale has recovered/);
   assert.equal(mailsTo('root').filter((each) => partOf(each, 'text/plain').includes('recovered')).length, 1);
   assert.ok(heartbeat.posts.length > beats && isNotified(FROZEN));
+});
+
+test('a person whose email bounced is unreachable until a later one arrives or the address changes', async () => {
+  const untilNotifies = (...expected: string[]) =>
+    untilHealth(({ rules }) =>
+      [BOUNCED, MISTYPED].every(({ id }, index) => rules.find((rule) => rule.id === id)?.notifies === expected[index]),
+    );
+  unknownUsers.add('bounced@example.org').add('mistyped@example.org');
+  stage.causeEvents([BOUNCED, MISTYPED]);
+  const { status, findings } = await untilNotifies('no', 'no');
+  assert.equal(status, 'problem');
+  assert.match(findings.find(({ code }) => code === 'address-rejected')?.cause ?? '', /No such user/);
+
+  unknownUsers.clear();
+  const { rows } = await stores.database.query<{ id: string }>(
+    `SELECT d.id FROM deliveries d JOIN accounts a ON d.recipient = 'account:' || a.id WHERE a.handle = 'bounced'`,
+  );
+  await api.call('POST', `/deliveries/${rows[0]?.id}/repeat`, {});
+  await untilNotifies('yes', 'no');
+  await api.call('PATCH', '/accounts/mistyped', { email: 'corrected@example.org' });
+  await untilNotifies('yes', 'yes');
 });
 
 test('side by side, the status of each set-up foretells whether its event notifies anybody', async (t) => {

@@ -9,7 +9,7 @@ export function Told({ alert }: { readonly alert: string }) {
   if (known === undefined || known.length === 0) return null;
   const { all, arrived, halfS } = figuresOf(known);
   return (
-    <p class="told">
+    <p class={arrived > 0 ? 'told arrived' : 'told'}>
       <Icon name={arrived > 0 ? 'check' : 'mail'} />
       <span>
         {t.told.title(arrived, all)}

@@ -48,7 +48,7 @@ export function PublicPage() {
     offline: t.open.offlineHint,
     impaired: t.open.impairedHint,
     unverified: t.open.unverifiedHint,
-    quiet: t.open.heard(known?.online ?? 0),
+    quiet: t.open.heard(known?.stations_online ?? 0),
   }[network];
   const places = known?.places ?? [];
   const [choice, choose] = useState<Choice>({ radiusKm: 100 });

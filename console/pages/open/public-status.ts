@@ -21,7 +21,7 @@ export function decideStatus(page: PublicPage | undefined, ageMs: number, hasFai
   const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(byImportance)[0];
   if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
   if (page === undefined) return { network: 'loading', earthquake };
-  return { network: page.online === 0 ? 'offline' : BY_DETECTION[page.detection], earthquake };
+  return { network: page.stations_online === 0 ? 'offline' : BY_DETECTION[page.detection], earthquake };
 }
 
 /** The alert that ended last, if it was cancelled recently and none is active. */

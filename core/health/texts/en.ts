@@ -65,6 +65,11 @@ export const en: Catalogue = {
     `PostgreSQL refuses to write: ${reason}`,
     'free disk space or make it writable; until then readings and history wait in Redis',
   ],
+  'broker-down': ({ failure }) => [
+    'readings sent over MQTT do not arrive',
+    `ingest cannot connect to the MQTT broker: ${failure}`,
+    'start or restart the broker, or correct MQTT_URL; devices that send over HTTP are not affected',
+  ],
   'link-broken': ({ link, failure }) => [
     LINKS[link][0],
     `the test reading stops at ${link}: ${failure}`,
@@ -271,7 +276,7 @@ export const en: Catalogue = {
   'no-recipient': ({ zones }, context) => [
     notifies(context),
     `the routes for its alerts${where(zones)} reach no recipient`,
-    'route them to an enabled account that has an address and access to the zone, or to a channel with a fixed destination',
+    'route them to an enabled account that has a working address and access to the zone, or to a channel with a fixed destination',
   ],
   'channels-failing': ({ zones }, context) => [
     notifies(context),
@@ -305,13 +310,18 @@ export const en: Catalogue = {
   ],
   'route-unreachable': (_, context) => [
     reaches(context),
-    'each of its recipients is disabled, has unsubscribed, has no access to its zones, or has no address for its channels',
+    'each of its recipients is disabled, has unsubscribed, has no access to its zones, or has no working address for its channels',
     'give them zones and an email address or push subscription under Settings, People',
   ],
   'route-unknown-rules': ({ rules, suggestion }, context) => [
     context.isTotal ? reaches(context) : `${routeOf(context.subject)} names an unknown rule`,
     `there is no rule ${list(rules)}${suggestion === undefined ? '' : `; is ${suggestion} meant?`}`,
     'correct the rules of the route',
+  ],
+  'address-rejected': ({ handles, failure }) => [
+    `emails to ${list(handles)} are rejected`,
+    failure,
+    'correct the address under Settings, People, or repair the mailbox and send it a test or a drill',
   ],
   'channel-failing': ({ name, failure, isDisabled }, { subject }) => [
     `channel ${name} is failing`,

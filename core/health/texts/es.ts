@@ -67,6 +67,11 @@ export const es: Catalogue = {
     `PostgreSQL rechaza la escritura: ${reason}`,
     'libera espacio en disco o permite la escritura; mientras tanto, las lecturas y el historial esperan en Redis',
   ],
+  'broker-down': ({ failure }) => [
+    'las lecturas enviadas por MQTT no llegan',
+    `la ingesta no puede conectarse al bróker MQTT: ${failure}`,
+    'inicia o reinicia el bróker, o corrige MQTT_URL; no afecta a los dispositivos que envían por HTTP',
+  ],
   'link-broken': ({ link, failure }) => [
     LINKS[link][0],
     `la lectura de prueba se detiene en ${link}: ${failure}`,
@@ -277,7 +282,7 @@ export const es: Catalogue = {
   'no-recipient': ({ zones }, context) => [
     notifies(context),
     `las rutas de sus alertas${where(zones)} no llegan a ningún destinatario`,
-    'dirígelas a una cuenta activa con dirección y acceso a la zona, o a un canal con destino fijo',
+    'dirígelas a una cuenta activa con dirección válida y acceso a la zona, o a un canal con destino fijo',
   ],
   'channels-failing': ({ zones }, context) => [
     notifies(context),
@@ -311,13 +316,18 @@ export const es: Catalogue = {
   ],
   'route-unreachable': (_, context) => [
     reaches(context),
-    'cada destinatario está desactivado, se dio de baja, no tiene acceso a sus zonas o no tiene dirección para sus canales',
+    'cada destinatario está desactivado, se dio de baja, no tiene acceso a sus zonas o no tiene una dirección válida para sus canales',
     'asígnales zonas y un correo o una suscripción push en Ajustes, Personas',
   ],
   'route-unknown-rules': ({ rules, suggestion }, context) => [
     context.isTotal ? reaches(context) : `${routeOf(context.subject)} nombra una regla desconocida`,
     `no existe la regla ${list(rules)}${suggestion === undefined ? '' : `; ¿quisiste decir ${suggestion}?`}`,
     'corrige las reglas de la ruta',
+  ],
+  'address-rejected': ({ handles, failure }) => [
+    `se rechazan los correos a ${list(handles)}`,
+    failure,
+    'corrige la dirección en Ajustes, Personas, o repara el buzón y envíale una prueba o un simulacro',
   ],
   'channel-failing': ({ name, failure, isDisabled }, { subject }) => [
     `el canal ${name} está fallando`,

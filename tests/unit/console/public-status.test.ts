@@ -8,6 +8,7 @@ const page: PublicPage = {
   history_complete: true,
   detection: 'available',
   online: 5,
+  stations_online: 5,
   places: [],
   proved_at: null,
 };
@@ -18,14 +19,16 @@ test('the public page says "no earthquake" only from fresh data with sensors onl
   assert.equal(decideStatus(undefined, 11_000, false).network, 'unavailable');
   assert.equal(decideStatus(page, 11_000, false).network, 'unavailable');
   assert.equal(decideStatus(page, 2000, true).network, 'unavailable');
-  assert.equal(decideStatus({ ...page, online: 0 }, 2000, false).network, 'offline');
+  assert.equal(decideStatus({ ...page, stations_online: 0 }, 2000, false).network, 'offline');
   assert.equal(decideStatus({ ...page, detection: 'unavailable' }, 2000, false).network, 'impaired');
+  const frozenWorker = { ...page, online: 0, stations_online: null, detection: 'unavailable' } as const;
+  assert.equal(decideStatus(frozenWorker, 2000, false).network, 'impaired');
   assert.equal(decideStatus({ ...page, detection: 'unknown' }, 2000, false).network, 'unverified');
 });
 
 test('an earthquake stays on the page when it takes the sensors or the server down', () => {
   const earthquake = { state: 'active' } as PublicAlert;
-  const shaking = { ...page, alerts: [earthquake], online: 0 };
+  const shaking = { ...page, alerts: [earthquake], stations_online: 0 };
   assert.deepEqual(decideStatus(shaking, 0, false), { network: 'offline', earthquake });
   assert.deepEqual(decideStatus(shaking, 0, true), { network: 'unavailable', earthquake });
 });

@@ -86,6 +86,7 @@ test('what is stored is found under the same names by every release', () => {
     alertFence: 'tt:{alerts}:fence',
     proof: 'tt:{alerts}:proof',
     probe: 'tt:{alerts}:probe',
+    brokerFailure: 'tt:{alerts}:broker-failure',
     healthNotices: 'tt:{alerts}:health-notices',
     registryNamedVersion: 'tt:{registry}:named-version',
     notifyLease: 'tt:{alerts}:notify:lease',
