@@ -18,7 +18,7 @@ import { StagedDevice } from './staged-device.ts';
 const REPORT_EVERY_MS = 1000;
 const KM_PER_DEGREE = 111.2;
 /** Far enough that no earthquake of one set-up is felt in another. */
-const DEGREES_APART = 8;
+const DEGREES_APART = 6;
 
 const TOO_WARM = {
   kind: 'threshold',
