@@ -26,6 +26,11 @@ export class CutOffServer {
     return this.#accepted;
   }
 
+  /** The client side of each connection that is open now. */
+  get open(): readonly Socket[] {
+    return [...this.#pairs].map(([client]) => client);
+  }
+
   /** Connections stay open and are made, and nothing passes, as with a network that has parted. */
   set cutOff(cutOff: boolean) {
     this.#cutOff = cutOff;

@@ -68,8 +68,13 @@ export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: Aler
       began_us: String(Math.round(alert.beganMs * 1000)),
       raised_ms: alert.raisedMs,
       updated_ms: snapshot.decidedMs,
-      // The event time of a quorum is its origin time in every version.
-      ended_ms: state === 'active' ? null : alert.ruleKind === 'quorum' ? snapshot.decidedMs : snapshot.atMs,
+      // The event time of a quorum is its origin time in every version that detection writes.
+      ended_ms:
+        state === 'active'
+          ? null
+          : alert.ruleKind === 'quorum' && snapshot.actor === 'detection'
+            ? snapshot.decidedMs
+            : snapshot.atMs,
       acknowledged_by: isExpired ? null : (acknowledged?.by ?? null),
       acknowledged_ms: acknowledged?.atMs ?? null,
       until_ms: acknowledged?.untilMs ?? null,

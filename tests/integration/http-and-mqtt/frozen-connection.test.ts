@@ -102,7 +102,11 @@ test('one of four connections to the broker is frozen for 6 s: nothing is lost, 
   for (let index = 0; index < DEVICES; index += 1) {
     publishers.push(new Publisher(await platform.addDevice(), index >= DEVICES / 2));
   }
-  assert.equal(between.accepted, 4);
+  // Ingest also opens a short-lived connection now and then, to check the broker.
+  const connections = await eventually(() => {
+    assert.equal(between.open.length, 4);
+    return between.open;
+  });
   const freezing = (async () => {
     await delay(FREEZE_AFTER_MS);
     const thaw = between.freezeOne();
@@ -110,7 +114,10 @@ test('one of four connections to the broker is frozen for 6 s: nothing is lost, 
     thaw();
   })();
   await Promise.all([freezing, ...publishers.flatMap((publisher) => [publisher.run(), publisher.untilAnswered()])]);
-  assert.equal(between.accepted, 4, 'a connection was given up');
+  assert.ok(
+    connections.every((socket) => between.open.includes(socket)),
+    'a connection was given up',
+  );
 
   const [patient, impatient] = [publishers.slice(0, DEVICES / 2), publishers.slice(DEVICES / 2)];
   const longestMs = Math.max(...patient.flatMap(({ sent }) => sent.map(({ longestWaitMs }) => longestWaitMs)));

@@ -193,25 +193,6 @@ test('a new key that is none is refused by name', async () => {
   assertProblem(await ask(keyRequest(device, new DeviceKey('2'), { body: '{}' })), 422, 'schema-invalid');
 });
 
-test('an old API key is good during the overlap and not after it, and a revoked one not at all', async () => {
-  const device = await platform.addDevice();
-  const rotated = await trust.rotateApiKey(device.id, 60);
-  await effective(rotated.version);
-  // A separate ingest: its rate limiter would remember the advanced clock.
-  await using ingest = await startIngestHere(platform.stores.server.url);
-  const fresh = parseApiKey(rotated.text)!;
-  assertAccepted(await send(ingest.port, device.request({ apiKey: fresh.text })), 1);
-  assertAccepted(await send(ingest.port, device.request()), 1);
-  using clock = new ManualClock('Date.now');
-  clock.advance(60_001);
-  assertProblem(await send(ingest.port, device.request()), 401, 'unauthorized');
-  assertAccepted(await send(ingest.port, device.request({ apiKey: fresh.text })), 1);
-  await effective(trust.revokeApiKey(fresh.id));
-  await eventually(async () =>
-    assertProblem(await send(ingest.port, device.request({ apiKey: fresh.text })), 401, 'unauthorized'),
-  );
-});
-
 test('a device that is disabled is refused, and is heard again when it is enabled', async () => {
   const device = await platform.addDevice();
   await effective(trust.disableDevice(device.id));
@@ -265,4 +246,24 @@ test('of two keys with one key id at once exactly one wins', async () => {
   const rivals = [new DeviceKey('2'), new DeviceKey('2')];
   const responses = await Promise.all(rivals.map((key) => ask(keyRequest(device, key))));
   assert.deepEqual(responses.map(({ status }) => status).sort(), [201, 409]);
+});
+
+// Last: the manual clock is process-wide, and the shared ingest's address limit may see it too.
+test('an old API key is good during the overlap and not after it, and a revoked one not at all', async () => {
+  const device = await platform.addDevice();
+  const rotated = await trust.rotateApiKey(device.id, 60);
+  await effective(rotated.version);
+  // A separate ingest: its rate limiter would remember the advanced clock.
+  await using ingest = await startIngestHere(platform.stores.server.url);
+  const fresh = parseApiKey(rotated.text)!;
+  assertAccepted(await send(ingest.port, device.request({ apiKey: fresh.text })), 1);
+  assertAccepted(await send(ingest.port, device.request()), 1);
+  using clock = new ManualClock('Date.now');
+  clock.advance(60_001);
+  assertProblem(await send(ingest.port, device.request()), 401, 'unauthorized');
+  assertAccepted(await send(ingest.port, device.request({ apiKey: fresh.text })), 1);
+  await effective(trust.revokeApiKey(fresh.id));
+  await eventually(async () =>
+    assertProblem(await send(ingest.port, device.request({ apiKey: fresh.text })), 401, 'unauthorized'),
+  );
 });

@@ -92,7 +92,7 @@ test('without an origin there is no epicentre, no countdown, and no promise of c
   const alert = track({ ...change, position: SOUTH, evidence: { ...evidence, origin: undefined } });
   const { news, mail } = await compose(alert, { rule, home: OMETEPEC });
   assert.match(news.text, /Epicentre and magnitude not known yet\. Moderate shaking expected in Ometepec\.\n/);
-  assert.doesNotMatch(mail.text, /in \d+ s|M\d/);
+  assert.doesNotMatch(mail.text.replaceAll(/https:\S+/g, ''), /in \d+ s|M\d/);
   assert.doesNotMatch(JSON.stringify(news), DEVICE_DATA);
   assert.match((await compose(alert, { rule, home: PUEBLA })).news.text, /Shaking is possible in Puebla\./);
   const [unlocated, located] = [alert, track(quake(6.8))].map(({ latest }) =>

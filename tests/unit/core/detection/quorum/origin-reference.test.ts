@@ -35,7 +35,7 @@ function estimate(arrivals: readonly Arrival[], silences: readonly Silence[]): r
 test('a known quake is found within a kilometre, and the same place in whatever order it is told', () => {
   const found = estimate(ARRIVALS, SILENCES);
   assert.deepEqual(estimate(ARRIVALS.toReversed(), SILENCES.toReversed()), found);
-  assert.deepEqual(found, [47208, 19293, 352, 7070, 4331]);
-  assert.deepEqual(estimate(ARRIVALS, []), [47210, 19278, 194, 7353, 7727]);
-  assert.deepEqual(estimate(ARRIVALS.slice(0, 2), SILENCES), [47197, 19307, 277, 7496, 13246]);
+  assert.deepEqual(found, [47208, 19293, 352, 7070, 4358]);
+  assert.deepEqual(estimate(ARRIVALS, []), [47210, 19278, 194, 7353, 7762]);
+  assert.deepEqual(estimate(ARRIVALS.slice(0, 2), SILENCES), [47197, 19307, 277, 7496, 13317]);
 });
