@@ -12,7 +12,7 @@ import { writeRules, type SeenVersions } from './write-rules.ts';
 
 export interface AppliedRules {
   readonly applied: readonly string[];
-  /** What rules look for and nobody has yet, and why they could not fire or would notify nobody. */
+  /** References that match nothing yet, and reasons why a rule cannot fire or would notify nobody. */
   readonly warnings: readonly { readonly rule: string; readonly warning: string }[];
 }
 

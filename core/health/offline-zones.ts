@@ -94,7 +94,7 @@ function detectionTimes(
   return { withAllS, nowS };
 }
 
-/** By network and place. The same devices are usually offline from one check to the next. */
+/** Cache of nearby stations, by network and place: the same devices are usually offline in consecutive checks. */
 const neighbourhoods = new WeakMap<readonly Station[], Map<string, readonly Station[]>>();
 
 function nearestFirst(stations: readonly Station[], place: Position, radiusM: number): readonly Station[] {

@@ -53,7 +53,7 @@ const MOST_SILENCES = 24;
 /** From this many arrivals on, their scatter replaces the assumed error if it is smaller. */
 const ARRIVALS_TO_MEASURE_ERROR = 8;
 const MIN_ARRIVAL_ERROR_S = 0.25;
-/** Part of the distance to the nearest station, for an azimuthal gap of 270° or more; none up to 90°. */
+/** Added error as a fraction of the distance to the nearest station: in full at an azimuthal gap of 270°, 0 at 90°. */
 const EXTRAPOLATION_ERROR = 0.75;
 
 type FittedCell = Cell & Fit;

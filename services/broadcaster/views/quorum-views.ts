@@ -30,7 +30,7 @@ export class QuorumViews {
     return position === null || evidence.origin !== undefined ? position : coarsenDevicePosition(position);
   }
 
-  /** Zones that the earthquake only warns get its public view. */
+  /** The view for a zone-limited recipient: the public one if the zones are only in the warned area. */
   forZones(zones: ReadonlySet<string>): Transition {
     const transition = this.#transition;
     const evidence = limitWarnedZones(transition.evidence, zones);
