@@ -1,6 +1,6 @@
 import { describeMistakes, parseNewRules, parseRules } from '../control/rules/parse-rules.ts';
 import type { Outcome } from '../control/outcome.ts';
-import type { Rule } from '../core/detection/rule.ts';
+import type { Rule } from '../core/detection/rules/rule.ts';
 import { readJsonFile } from '../platform/files/read-json-file.ts';
 import { tellAside } from './output/tell.ts';
 import { takeListed } from './take-outcome.ts';

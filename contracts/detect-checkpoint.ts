@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { severitySchema } from '../core/alerts/alert.ts';
-import type { SavedState } from '../core/detection/kept-states.ts';
-import type { SenderClock } from '../core/detection/sender-clock.ts';
+import type { SavedState } from '../core/detection/engine/rule-state-store.ts';
+import type { SenderClock } from '../core/detection/engine/sender-clock.ts';
 import type { MonitorState } from '../core/seismology/motion-monitor.ts';
 import { monitorSchema } from './motion.ts';
 import { savedAdditionsSchema } from './late-checkpoint.ts';

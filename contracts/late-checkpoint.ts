@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../core/alerts/alert.ts';
-import type { RuleState } from '../core/detection/evaluate.ts';
+import type { RuleState } from '../core/detection/engine/evaluate.ts';
 
 /** Optional fields of a rule's state in the detection checkpoint: queued axes, late readings, and the status of its alert. */
 

@@ -1,4 +1,4 @@
-import { POSITION, type NumericReading } from '../core/detection/reading-evaluation.ts';
+import { POSITION, type NumericReading } from '../core/detection/engine/reading-evaluation.ts';
 import type { AdmittedPack } from './admitted-pack.ts';
 import { positionsOf } from './pack-positions.ts';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../core/alerts/alert.ts';
-import { ruleSchema, type Rule } from '../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../core/detection/rules/rule.ts';
 
 /** The projection of the registry in Redis, JSON in the hashes that contracts/redis-keys.ts names. Times are Unix milliseconds. */
 

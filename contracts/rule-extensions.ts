@@ -3,7 +3,7 @@
  * as its extensions. Readers ignore extensions that they do not know, so a new field only has to be listed here.
  */
 import { z } from 'zod';
-import type { QuorumRule } from '../core/detection/rule.ts';
+import type { QuorumRule } from '../core/detection/rules/rule.ts';
 
 export const EXTENSION_FIELDS: readonly string[] = [
   'intensity_levels',

@@ -4,7 +4,7 @@ import { AlertClient, type AlertFilter, type AlertMessage } from '../../clients/
 import { listZones } from '../../control/zones/list-zones.ts';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
-import { explainZoneName } from '../../core/detection/rule-mistakes.ts';
+import { explainZoneName } from '../../core/detection/rules/rule-validation.ts';
 import { closestWord } from '../../core/text/closest-word.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../operator.ts';

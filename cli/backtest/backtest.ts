@@ -1,7 +1,7 @@
 import { interestOf, readHistory, readWorld } from '../../control/backtest/read-history.ts';
 import { runRules } from '../../control/backtest/run-rules.ts';
-import type { RunPack } from '../../core/detection/detection-run.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { RunPack } from '../../core/detection/engine/detection-run.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { localOperator } from '../operator.ts';
 import { createInterrupt } from '../options/interrupt.ts';
 import { openProgress } from '../output/progress.ts';

@@ -1,5 +1,5 @@
-import type { RunDevice, RunPack } from '../../core/detection/detection-run.ts';
-import { POSITION, type NumericReading } from '../../core/detection/reading-evaluation.ts';
+import type { RunDevice, RunPack } from '../../core/detection/engine/detection-run.ts';
+import { POSITION, type NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
 import { parseDeviceId } from '../../core/identity/ids.ts';
 import { findRepeatedMember } from '../../core/telemetry/json-members.ts';
 import { parseMetricName } from '../../core/telemetry/reading.ts';

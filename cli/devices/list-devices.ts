@@ -1,4 +1,4 @@
-import { explainTagName, explainZoneName } from '../../core/detection/rule-mistakes.ts';
+import { explainTagName, explainZoneName } from '../../core/detection/rules/rule-validation.ts';
 import { listDevices as list, type ListedDevice } from '../../control/devices/device-directory.ts';
 import { UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { loadClocksOff } from '../../control/devices/clocks-off.ts';

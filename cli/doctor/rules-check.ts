@@ -1,10 +1,10 @@
 import type { Pool } from 'pg';
-import { mistakesOf } from '../../core/detection/rule-mistakes.ts';
-import { ruleSchema, type Rule } from '../../core/detection/rule.ts';
+import { mistakesOf } from '../../core/detection/rules/rule-validation.ts';
+import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { lookAtRules } from '../../control/rules/look-at-rules.ts';
 import { readTriggerSources } from '../../control/rules/trigger-sources.ts';
 import { WHOLE_RULES } from '../../control/rules/whole-rules.ts';
-import { adviseOnEarthquakeRule } from '../../core/detection/earthquake-fields.ts';
+import { adviseOnEarthquakeRule } from '../../core/detection/rules/earthquake-fields.ts';
 import { counted } from '../output/counted.ts';
 import { withRedis } from '../stores/with-stores.ts';
 import { ok, warning, type Finding } from './finding.ts';

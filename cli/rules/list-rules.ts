@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { listRules as list, type ListedRule } from '../../control/rules/list-rules.ts';
-import { muteSchema } from '../../core/detection/in-force.ts';
+import { muteSchema } from '../../core/detection/rules/active-hours.ts';
 import { localOperator } from '../operator.ts';
 import { formatTable } from '../output/table.ts';
 import { tellResult, type OutputOptions } from '../output/tell.ts';

@@ -1,6 +1,6 @@
 import { readWorld, type StoredWorld } from '../../control/backtest/read-history.ts';
 import { runRules } from '../../control/backtest/run-rules.ts';
-import type { RunPack } from '../../core/detection/detection-run.ts';
+import type { RunPack } from '../../core/detection/engine/detection-run.ts';
 import { UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { runOverHistory } from '../backtest/backtest.ts';
 import { checkPeriod } from '../backtest/backtest-options.ts';

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import { ZONE_ID } from '../../core/detection/rule-parts.ts';
+import { ZONE_ID } from '../../core/detection/rules/rule-parts.ts';
 
 export interface TokenOptions {
   /** Seconds. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
-import { TAG } from '../../core/detection/rule-parts.ts';
+import { TAG } from '../../core/detection/rules/rule-parts.ts';
 import { reportIntervalSchema } from '../operations/device.ts';
 import { lineSchema, momentSchema, namedSchema, pageOf, pageQuerySchema, pointSchema, severalOf } from './parts.ts';
 import { sensorHealthSchema, sensorProblemSchema } from './sensor-health.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { scheduleSchema } from '../../core/detection/in-force.ts';
+import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
 import { channelsOfRoute, audienceSchema } from './routes.ts';
 
 /** Dates go on into the next month where this one has no such day. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
-import { TAG } from '../../core/detection/rule-parts.ts';
+import { TAG } from '../../core/detection/rules/rule-parts.ts';
 import { parseDeviceName } from '../../core/identity/device-name.ts';
 import { parseDeviceId, type DeviceId } from '../../core/identity/ids.ts';
 import { PROVER } from '../prover.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
-import { scheduleSchema } from '../../core/detection/in-force.ts';
+import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
 import { handleSchema } from './account.ts';
 import { slugSchema } from './channels.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { explainDeviceName } from '../../core/detection/rule-mistakes.ts';
+import { explainDeviceName } from '../../core/detection/rules/rule-validation.ts';
 
 const forError = 'must be a duration of more than 0 seconds';
 

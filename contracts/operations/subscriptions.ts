@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
-import { scheduleSchema } from '../../core/detection/in-force.ts';
+import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
 import { lineSchema, pointSchema } from '../api/parts.ts';
 import { emailSchema } from './account.ts';
 

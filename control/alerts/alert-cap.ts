@@ -1,5 +1,5 @@
 import type { Position } from '../../core/geo/position.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { summariseShaking, warnedCircles } from '../../core/alerts/cap-shaking.ts';
 import { isEarthquake } from '../../core/alerts/earthquake.ts';
 import {

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { Evidence, Severity, TransitionKind } from '../../core/alerts/alert.ts';
 import { toPublicEvidence } from '../../core/alerts/public-view.ts';
-import { ruleSchema } from '../../core/detection/rule.ts';
+import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import { refuse, type Outcome } from '../outcome.ts';

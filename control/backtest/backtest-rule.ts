@@ -1,7 +1,7 @@
 import type { BacktestPeriod, BacktestResult, ToldAlert } from '../../contracts/api/jobs.ts';
-import type { RunDevice, RunPack } from '../../core/detection/detection-run.ts';
-import { isInScope } from '../../core/detection/rule-index.ts';
-import type { DeviceRule, Rule } from '../../core/detection/rule.ts';
+import type { RunDevice, RunPack } from '../../core/detection/engine/detection-run.ts';
+import { isInScope } from '../../core/detection/engine/rule-index.ts';
+import type { DeviceRule, Rule } from '../../core/detection/rules/rule.ts';
 import { accept } from '../../core/result.ts';
 import { refuseBelow, type Actor } from '../actor.ts';
 import type { JobWork } from '../jobs/job-work.ts';

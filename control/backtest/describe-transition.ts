@@ -1,5 +1,5 @@
 import { leastSerious, type CapStatus, type Evidence, type Severity } from '../../core/alerts/alert.ts';
-import type { RunDevice, RunTransition } from '../../core/detection/detection-run.ts';
+import type { RunDevice, RunTransition } from '../../core/detection/engine/detection-run.ts';
 
 /** One line of the result; times are ISO 8601. */
 export interface BacktestTransition {

@@ -1,6 +1,6 @@
 import type { AdmittedPack } from '../../contracts/admitted-pack.ts';
 import { numericReadingsOf, positionReadingsOf } from '../../contracts/pack-readings.ts';
-import type { RunPack } from '../../core/detection/detection-run.ts';
+import type { RunPack } from '../../core/detection/engine/detection-run.ts';
 import { HELD_AFTER_US, LATE_AFTER_US, parseMetricName } from '../../core/telemetry/reading.ts';
 
 /** A device's clock may be as far ahead. */

@@ -1,5 +1,5 @@
 import type { BacktestResult } from '../../contracts/api/jobs.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../core/telemetry/unit-conversion.ts';
 import type { DatabaseStore } from '../stores.ts';
 import { askInTurn, type Pace } from './pace.ts';

@@ -1,8 +1,8 @@
 import type { CapStatus } from '../../core/alerts/alert.ts';
-import type { RunDevice, RunPack } from '../../core/detection/detection-run.ts';
-import { LONGEST_WAIT_S } from '../../core/detection/moments.ts';
-import { readAreas } from '../../core/detection/rule-index.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { RunDevice, RunPack } from '../../core/detection/engine/detection-run.ts';
+import { LONGEST_WAIT_S } from '../../core/detection/engine/timers.ts';
+import { readAreas } from '../../core/detection/engine/rule-index.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../core/geo/zone-area.ts';
 import { HELD_AFTER_US, LATE_AFTER_US } from '../../core/telemetry/reading.ts';
 import { isSeenBy, type Actor } from '../actor.ts';

@@ -1,4 +1,4 @@
-import type { RunPack } from '../../core/detection/detection-run.ts';
+import type { RunPack } from '../../core/detection/engine/detection-run.ts';
 import { HELD_AFTER_US, LATE_AFTER_US } from '../../core/telemetry/reading.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
 import type { DatabaseStore } from '../stores.ts';

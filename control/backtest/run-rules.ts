@@ -1,5 +1,5 @@
-import { DetectionRun, type RunDevice, type RunPack } from '../../core/detection/detection-run.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import { DetectionRun, type RunDevice, type RunPack } from '../../core/detection/engine/detection-run.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../core/geo/zone-area.ts';
 import { describeTransition, type BacktestTransition } from './describe-transition.ts';
 

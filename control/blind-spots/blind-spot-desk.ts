@@ -2,7 +2,7 @@ import { setImmediate as letOthers } from 'node:timers/promises';
 import { SOON_S, type BlindSpots } from '../../contracts/api/blind-spots.ts';
 import { NoticeMap, type Cell } from '../../core/detection/quorum/blind-spots.ts';
 import type { PossibleVoter } from '../../core/detection/quorum/notice-time.ts';
-import type { QuorumRule } from '../../core/detection/rule.ts';
+import type { QuorumRule } from '../../core/detection/rules/rule.ts';
 import { isEarthquakeRule } from '../../core/alerts/earthquake.ts';
 import type { Place } from '../../core/places/place.ts';
 import { warningBands } from '../../core/places/warning-times.ts';

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import type { AuditFact } from '../audit/audit-entry.ts';

@@ -1,4 +1,4 @@
-import { ruleSchema, type Rule } from '../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 
 /** The demo's rules as release 38b2dba stores them, at every start and without a record. An upgrade recognises them by these values. */
 export const RELEASED_DEMO_RULES: readonly Rule[] = [

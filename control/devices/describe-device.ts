@@ -1,5 +1,5 @@
 import type { Device } from '../../contracts/api/devices.ts';
-import { POSITION } from '../../core/detection/reading-evaluation.ts';
+import { POSITION } from '../../core/detection/engine/reading-evaluation.ts';
 import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import type { Outcome } from '../outcome.ts';

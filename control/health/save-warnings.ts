@@ -1,5 +1,5 @@
 /** The findings that a change causes, for whoever makes it. They never refuse the change. */
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { DeliveryCheck } from '../../core/health/delivery.ts';
 import { describeFinding, type HealthLanguage } from '../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../core/health/finding.ts';

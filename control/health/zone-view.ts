@@ -1,4 +1,4 @@
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { assessRule, type RuleHealth } from '../../core/health/assess.ts';
 import type { Finding } from '../../core/health/finding.ts';
 import { RuleModel } from '../../core/health/rule-model.ts';

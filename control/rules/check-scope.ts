@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
 import { refuse, type Refusal } from '../outcome.ts';
 import { refuseBeyondZones } from './stored-rule.ts';

@@ -1,7 +1,7 @@
 import { redisKeys } from '../../contracts/redis-keys.ts';
-import { triggerMisfits } from '../../core/detection/earthquake-fields.ts';
-import { doubtsOf, type KnownNames, type RuleDoubts } from '../../core/detection/rule-doubts.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import { triggerMisfits } from '../../core/detection/rules/earthquake-fields.ts';
+import { doubtsOf, type KnownNames, type RuleDoubts } from '../../core/detection/rules/rule-warnings.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../stores.ts';
 import type { Zones } from '../zone-scope.ts';

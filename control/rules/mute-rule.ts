@@ -1,8 +1,8 @@
 import type { PoolClient } from 'pg';
 import { z } from 'zod';
 import type { MuteRequest } from '../../contracts/operations/rules.ts';
-import { muteSchema, type Mute } from '../../core/detection/in-force.ts';
-import { ruleSchema } from '../../core/detection/rule.ts';
+import { muteSchema, type Mute } from '../../core/detection/rules/active-hours.ts';
+import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { accept } from '../../core/result.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
 import { changeRegistry, type Written } from '../change-registry.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { explainRuleIssue } from '../../core/detection/explain-rule-issue.ts';
-import { mistakesOf } from '../../core/detection/rule-mistakes.ts';
-import { ruleSchema, type Rule } from '../../core/detection/rule.ts';
+import { explainRuleIssue } from '../../core/detection/rules/explain-rule-issue.ts';
+import { mistakesOf } from '../../core/detection/rules/rule-validation.ts';
+import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { accept } from '../../core/result.ts';
 import { refuse, type Outcome } from '../outcome.ts';
 

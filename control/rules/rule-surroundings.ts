@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import type { KnownNames, MetricInScope } from '../../core/detection/rule-doubts.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { KnownNames, MetricInScope } from '../../core/detection/rules/rule-warnings.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { isSeenBy } from '../actor.ts';
 import type { Zones } from '../zone-scope.ts';
 import { isRuleSeenBy } from './stored-rule.ts';

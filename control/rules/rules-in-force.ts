@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import { ruleSchema, type QuorumRule, type Rule } from '../../core/detection/rule.ts';
-import { RuleIndex, type RuleTarget } from '../../core/detection/rule-index.ts';
+import { ruleSchema, type QuorumRule, type Rule } from '../../core/detection/rules/rule.ts';
+import { RuleIndex, type RuleTarget } from '../../core/detection/engine/rule-index.ts';
 import { Recent } from '../recent.ts';
 import { WHOLE_RULES } from './whole-rules.ts';
 

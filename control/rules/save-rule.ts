@@ -1,4 +1,4 @@
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { accept } from '../../core/result.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { Actor } from '../actor.ts';

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import type { TriggerSource } from '../../core/detection/earthquake-fields.ts';
-import { ruleSchema, type QuorumRule, type Rule } from '../../core/detection/rule.ts';
+import type { TriggerSource } from '../../core/detection/rules/earthquake-fields.ts';
+import { ruleSchema, type QuorumRule, type Rule } from '../../core/detection/rules/rule.ts';
 import type { Zones } from '../zone-scope.ts';
 import { readMetricsInScope } from './rule-surroundings.ts';
 import { WHOLE_RULES } from './whole-rules.ts';

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { EXTENSION_FIELDS, splitRule } from '../../contracts/rule-extensions.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';
 import { compareMembers, type AuditFact } from '../audit/audit-entry.ts';

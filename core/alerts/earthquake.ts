@@ -1,4 +1,4 @@
-import type { Rule } from '../detection/rule.ts';
+import type { Rule } from '../detection/rules/rule.ts';
 import type { Evidence, TransitionKind } from './alert.ts';
 
 /** P-wave speeds in rock, m/s. Excludes quorums that locate sound, floods or lightning. */

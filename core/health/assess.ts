@@ -1,5 +1,5 @@
 import { isEarthquakeRule } from '../alerts/earthquake.ts';
-import type { Rule } from '../detection/rule.ts';
+import type { Rule } from '../detection/rules/rule.ts';
 import type { DeliveryCheck } from './delivery.ts';
 import type { DeviceStates } from './device-states.ts';
 import { LEVELS, type Finding, type Level } from './finding.ts';

@@ -1,7 +1,7 @@
-import { POSITION } from '../detection/reading-evaluation.ts';
-import { isInScope, RuleIndex } from '../detection/rule-index.ts';
-import { inUnitOf, unitOf } from '../detection/rule-unit.ts';
-import type { DeviceRule, Rule } from '../detection/rule.ts';
+import { POSITION } from '../detection/engine/reading-evaluation.ts';
+import { isInScope, RuleIndex } from '../detection/engine/rule-index.ts';
+import { inUnitOf, unitOf } from '../detection/rules/rule-unit.ts';
+import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
 import { positionPartOf } from '../telemetry/position-record.ts';
 import type { FleetDevice } from './finding.ts';
 

@@ -1,6 +1,6 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
-import { isOpen } from '../detection/in-force.ts';
-import type { Rule } from '../detection/rule.ts';
+import { isOpen } from '../detection/rules/active-hours.ts';
+import type { Rule } from '../detection/rules/rule.ts';
 import { isAtLeast, passesFilters } from '../notifications/route-match.ts';
 import { accountIdOf, findChains, type Hop, type Routing, type RoutingRoute } from '../notifications/routing.ts';
 import { closestWord } from '../text/closest-word.ts';

@@ -1,6 +1,6 @@
 import { leastSerious, type CapStatus } from '../alerts/alert.ts';
-import { unitOf } from '../detection/rule-unit.ts';
-import type { DeviceRule } from '../detection/rule.ts';
+import { unitOf } from '../detection/rules/rule-unit.ts';
+import type { DeviceRule } from '../detection/rules/rule.ts';
 import type { RuleDevices } from './coverage.ts';
 import type { DeviceStates } from './device-states.ts';
 import { sampleOf, type Finding, type FleetDevice } from './finding.ts';

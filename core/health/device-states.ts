@@ -1,4 +1,4 @@
-import type { QuorumRule } from '../detection/rule.ts';
+import type { QuorumRule } from '../detection/rules/rule.ts';
 import type { SkipReason } from '../sensor-health/skipped-readings.ts';
 
 /** The live state of devices, by id. */

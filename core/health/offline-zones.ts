@@ -1,5 +1,5 @@
 import { noticeTimeS } from '../detection/quorum/notice-time.ts';
-import type { QuorumRule } from '../detection/rule.ts';
+import type { QuorumRule } from '../detection/rules/rule.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import type { DeviceStates } from './device-states.ts';
 import type { Finding, FleetDevice } from './finding.ts';

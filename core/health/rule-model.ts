@@ -1,7 +1,7 @@
 import type { CapStatus } from '../alerts/alert.ts';
 import { isEarthquakeRule } from '../alerts/earthquake.ts';
-import { mutesAt } from '../detection/in-force.ts';
-import type { DeviceRule, QuorumRule, Rule } from '../detection/rule.ts';
+import { mutesAt } from '../detection/rules/active-hours.ts';
+import type { DeviceRule, QuorumRule, Rule } from '../detection/rules/rule.ts';
 import { Coverage, type RuleDevices } from './coverage.ts';
 import type { AlertPlace } from './delivery.ts';
 import { canRaise, checkDeviceRule } from './device-rule.ts';

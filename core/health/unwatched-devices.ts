@@ -1,6 +1,6 @@
 /** Devices for which a rule cannot fire, although it may for others. */
-import { sideOf } from '../detection/hysteresis.ts';
-import type { DeviceRule, ThresholdRule } from '../detection/rule.ts';
+import { sideOf } from '../detection/kinds/hysteresis.ts';
+import type { DeviceRule, ThresholdRule } from '../detection/rules/rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import { sampleOf, type Finding, type FleetDevice } from './finding.ts';
 

@@ -1,4 +1,4 @@
-import { closedMinutes, isOpen, mutesAt } from '../detection/in-force.ts';
+import { closedMinutes, isOpen, mutesAt } from '../detection/rules/active-hours.ts';
 import type { Routing, RoutePolicy } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 

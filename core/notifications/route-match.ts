@@ -1,6 +1,6 @@
 import { severitySchema, type CapStatus, type Severity } from '../alerts/alert.ts';
 import { matchZones, peakWarnedIntensity, type ZonedAlert } from '../alerts/warned-area.ts';
-import { isOpen, type Schedule } from '../detection/in-force.ts';
+import { isOpen, type Schedule } from '../detection/rules/active-hours.ts';
 
 /** The filters of a route. */
 export interface AlertChoice {

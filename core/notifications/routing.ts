@@ -1,5 +1,5 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
-import type { Mute } from '../detection/in-force.ts';
+import type { Mute } from '../detection/rules/active-hours.ts';
 import type { Position } from '../geo/position.ts';
 import { ROLES, type Role } from '../roles.ts';
 import { concernsZones, overlapsZones, type AlertChoice } from './route-match.ts';

@@ -9,7 +9,7 @@ import type { JobPapers } from '../../control/jobs/job-papers.ts';
 import type { JobWork } from '../../control/jobs/job-work.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import type { Stores } from '../../control/stores.ts';
-import { ruleSchema } from '../../core/detection/rule.ts';
+import { ruleSchema } from '../../core/detection/rules/rule.ts';
 
 export interface GivenJob {
   readonly id: string;

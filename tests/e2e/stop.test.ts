@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { ruleSchema } from '../../core/detection/rule.ts';
+import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import type { Tally } from '../../firmware-sim/report/tally.ts';
 import { connectSubscriber } from '../support/alert-subscriber.ts';
 import { assertNothingUnusual } from '../support/assert-nothing-unusual.ts';

@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { redisKeys } from '../../contracts/redis-keys.ts';
-import { ruleSchema, type Rule } from '../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { AlertLog } from '../../platform/redis/alert-log/alert-log.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { StoredChannel } from '../../control/channels/stored-channel.ts';
-import { ruleSchema } from '../../core/detection/rule.ts';
+import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { ZoneOutline } from '../../core/geo/zone-outline.ts';
 import type { Position } from '../../core/geo/position.ts';
 import type { SendReason } from '../../core/notifications/delivery.ts';

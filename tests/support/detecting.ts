@@ -3,7 +3,7 @@ import type { Transition } from '../../contracts/alert-transition.ts';
 import { parseTransition, TRANSITION_FIELD } from '../../contracts/alert-transition.ts';
 import { redisKeys } from '../../contracts/redis-keys.ts';
 import type { DeviceRecordJson } from '../../contracts/registry.ts';
-import { ruleSchema, type Rule } from '../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { AlertLog } from '../../platform/redis/alert-log/alert-log.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Pool } from 'pg';
 import { redisKeys } from '../../contracts/redis-keys.ts';
 import type { DeviceRecordJson } from '../../contracts/registry.ts';
-import { quorumRuleSchema } from '../../core/detection/rule.ts';
+import { quorumRuleSchema } from '../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../core/geo/zone-area.ts';
 import type { TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';

@@ -4,7 +4,7 @@ import { routeSchema } from '../../contracts/operations/routes.ts';
 import type { StoredChannel } from '../../control/channels/stored-channel.ts';
 import type { StoredRoute } from '../../control/routes/stored-route.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
-import type { Mute } from '../../core/detection/in-force.ts';
+import type { Mute } from '../../core/detection/rules/active-hours.ts';
 import type { Sent } from '../../core/notifications/delivery.ts';
 import { isAtLeast } from '../../core/notifications/route-match.ts';
 import type { Person, Subscriber } from '../../core/notifications/routing.ts';

@@ -1,4 +1,4 @@
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { Registry } from './registry.ts';
 import { FiguresLoop } from '../../services/worker/figures/figures-loop.ts';
 import { FiguresStore } from '../../services/worker/figures/figures-store.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { RunPack } from '../../core/detection/detection-run.ts';
+import type { RunPack } from '../../core/detection/engine/detection-run.ts';
 import { readRecording } from '../../firmware-sim/replay/recording.ts';
 import { ReplayClock } from '../../firmware-sim/replay/replay-clock.ts';
 

@@ -11,7 +11,7 @@ import { makeEnrolmentToken } from '../../control/enrolment/create-enrolment-tok
 import { revokeKey } from '../../control/keys/change-keys.ts';
 import { parseInput, type Outcome } from '../../control/outcome.ts';
 import { applyRules } from '../../control/rules/apply-rules.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { ADMIN, valueOf } from './control.ts';
 
 export type EnrolmentTokenInput = z.input<typeof newEnrolmentTokenSchema>;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../contracts/detect-checkpoint.ts';
-import { evaluateRule, initialState, type RuleState } from '../../core/detection/evaluate.ts';
-import type { NumericReading, RuleTransition } from '../../core/detection/reading-evaluation.ts';
-import type { DeviceRule } from '../../core/detection/rule.ts';
+import { evaluateRule, initialState, type RuleState } from '../../core/detection/engine/evaluate.ts';
+import type { NumericReading, RuleTransition } from '../../core/detection/engine/reading-evaluation.ts';
+import type { DeviceRule } from '../../core/detection/rules/rule.ts';
 
 export type Sample = readonly [timeS: number, value: number, metric: string];
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readRules } from '../../cli/rules-file.ts';
-import type { DeviceRule, QuorumRule } from '../../core/detection/rule.ts';
+import type { DeviceRule, QuorumRule } from '../../core/detection/rules/rule.ts';
 
 /** The trigger and the quorum of a shipped earthquake rule set. */
 export function shippedRules(name = 'earthquake'): { readonly trigger: DeviceRule; readonly quorum: QuorumRule } {

@@ -1,8 +1,8 @@
 /** Small simulated networks at 25 Hz, for running the earthquake rules in virtual time. */
 import { readRules } from '../../cli/rules-file.ts';
-import { DetectionRun, type RunDevice, type RunPack } from '../../core/detection/detection-run.ts';
+import { DetectionRun, type RunDevice, type RunPack } from '../../core/detection/engine/detection-run.ts';
 import type { QuorumTransition } from '../../core/detection/quorum/quorum-event.ts';
-import type { Rule } from '../../core/detection/rule.ts';
+import type { Rule } from '../../core/detection/rules/rule.ts';
 import { LocalPlane } from '../../core/geo/local-plane.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';

@@ -1,8 +1,8 @@
 /** Excursions found in late readings, and which stretches of time people already know about. */
 import { isAtLeast } from '../../notifications/route-match.ts';
-import type { HoldingRule, RuleState } from '../evaluate.ts';
-import type { NumericReading, RuleTransition } from '../reading-evaluation.ts';
-import { inUnitOf } from '../rule-unit.ts';
+import type { HoldingRule, RuleState } from '../engine/evaluate.ts';
+import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
+import { inUnitOf } from '../rules/rule-unit.ts';
 
 /** An alert that late readings have raised and that nobody has been told about. Times are by the device's clock. */
 export interface Excursion {

@@ -8,7 +8,7 @@
  * A raise is withheld for a few seconds because the next message of the same upload may end it, and an alert that is over must
  * not switch a siren. A live reading ends the wait. All times come from the log, so a replay decides the same.
  */
-import type { ArrivedReading } from '../arrived-reading.ts';
+import type { ArrivedReading } from '../engine/arrived-reading.ts';
 import {
   dueUs,
   evaluateAfterGap,
@@ -22,11 +22,11 @@ import {
   type RuleEvaluation,
   type RuleState,
   type Surroundings,
-} from '../evaluate.ts';
-import { isNews, type MetricState } from '../hysteresis.ts';
-import type { RuleTransition } from '../reading-evaluation.ts';
-import type { DeviceRule, ThresholdRule } from '../rule.ts';
-import { skipReasonOf } from '../skip-reason.ts';
+} from '../engine/evaluate.ts';
+import { isNews, type MetricState } from '../kinds/hysteresis.ts';
+import type { RuleTransition } from '../engine/reading-evaluation.ts';
+import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
+import { skipReasonOf } from '../engine/skip-reason.ts';
 import {
   addSpan,
   beginExcursion,

@@ -1,4 +1,4 @@
-import type { RuleState } from '../evaluate.ts';
+import type { RuleState } from '../engine/evaluate.ts';
 import type { Excursion, Reported } from './excursions.ts';
 
 /** Late readings that are the newest of their metric are arriving. */

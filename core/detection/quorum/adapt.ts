@@ -5,7 +5,7 @@
  */
 import { distanceM, type Position } from '../../geo/position.ts';
 import { predominantFrequencyHz } from '../../seismology/motion.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { votersAmong, type Listener, type Network, type Trigger } from './trigger.ts';
 
 type Station = Omit<Listener, 'heardUntilUs'>;

@@ -11,7 +11,7 @@
  * Time is that of the devices; only what is kept and for how long goes by the platform's clock.
  */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { quorumAround } from './adapt.ts';
 import { expectsAftershocks, withAftershocksOf } from './earthquake/aftershock-areas.ts';
 import { passedUs } from './earthquake/estimate.ts';

@@ -1,6 +1,6 @@
 import { distanceM, type Position } from '../../geo/position.ts';
 import type { PossibleSource } from '../../places/warning-times.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { NearestVoters, shareVote, type NearVoter } from './nearest-voters.ts';
 import { travelTimeS, type PossibleVoter } from './notice-time.ts';
 

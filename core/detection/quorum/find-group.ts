@@ -1,7 +1,7 @@
 /** Finds, among open triggers, a group that belongs together with the newest one. */
 import { distanceM } from '../../geo/position.ts';
-import { isInForce } from '../in-force.ts';
-import type { QuorumRule } from '../rule.ts';
+import { isInForce } from '../rules/active-hours.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import type { Origin } from './origin.ts';
 import { delaysS, heardBy, locate, toleranceS } from './quorum-event.ts';
 import { votersAmong, type Network, type Trigger } from './trigger.ts';

@@ -1,6 +1,6 @@
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { eventsExplaining, isPassing, isPhaseOf, isTooStrongFor, mayTriggerAt } from './earthquake/wavefield.ts';
 import { publishChange } from './publish-event.ts';
 import { withoutNewest } from './quarantine.ts';

@@ -1,5 +1,5 @@
 import { CLOCK_OFF_MS } from '../../telemetry/clock-offset.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { isQuarantined, type FalseTriggers } from './quarantine.ts';
 import type { PlacedDevice } from './heard.ts';
 

@@ -1,5 +1,5 @@
 import { distanceM, type Position } from '../../geo/position.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { votersAmong } from './trigger.ts';
 
 /** A device that may vote. */

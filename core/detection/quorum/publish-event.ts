@@ -1,7 +1,7 @@
 /** Decides when an event has changed enough for a new version of its alert. */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { estimate, hasChanged, isUrgent } from './earthquake/estimate.ts';
 import { withMotion } from './earthquake/measurement.ts';
 import { eventsExplaining, isPassing, isSinceFirstWave } from './earthquake/wavefield.ts';

@@ -13,7 +13,7 @@ import type { Shaking } from '../../seismology/shaking.ts';
 import { STRONG_SITES } from '../../seismology/strong-motion.ts';
 import { peakIntensity } from '../../seismology/warned-area.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { estimateOrigin, type Arrival, type Origin } from './origin.ts';
 import { votersAmong, Votes, type Listener, type Network, type Trigger } from './trigger.ts';
 

@@ -1,4 +1,4 @@
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { advance, associate } from './associate.ts';
 import { HeardIndex, type Heard } from './heard.ts';
 import { describe, type QuorumTransition } from './quorum-event.ts';

@@ -2,7 +2,7 @@
 import { leastSerious, type CapStatus } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { isDense, quorumAround, votesAgainstNoise } from './adapt.ts';
 import { onsetsOfOneSource } from './earthquake/onsets-in-coda.ts';
 import { isSameRupture, isTeleseism } from './earthquake/plausible.ts';

@@ -1,7 +1,7 @@
 /** Estimates the origin of an event again as its stations report more onsets. */
 import { leastSerious } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { isPhaseOf } from './earthquake/wavefield.ts';
 import type { Arrival, Origin } from './origin.ts';
 import { delaysS, isOnTime, locate, statusOf, toleranceS, withBoundedError, type QuorumEvent } from './quorum-event.ts';

@@ -1,6 +1,6 @@
 import type { MotionReport } from '../../seismology/motion.ts';
-import type { RuleTransition } from '../reading-evaluation.ts';
-import type { DeviceRule } from '../rule.ts';
+import type { RuleTransition } from '../engine/reading-evaluation.ts';
+import type { DeviceRule } from '../rules/rule.ts';
 import type { PlacedDevice } from './heard.ts';
 import type { Trigger, TriggerNews } from './trigger.ts';
 

@@ -1,4 +1,4 @@
-import type { QuorumRule } from '../rule.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 
 /** A trigger comes at most so long after its onset, in seconds: readings that are later are not live. */
 const ON_ITS_WAY_S = 60;

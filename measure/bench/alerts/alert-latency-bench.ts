@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { build, type Histogram } from 'hdr-histogram-js';
 import { publishedTransitionSchema } from '../../../contracts/alert-transition.ts';
 import { redisChannels } from '../../../contracts/redis-keys.ts';
-import { ruleSchema } from '../../../core/detection/rule.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { Registry } from '../../../tests/support/registry.ts';

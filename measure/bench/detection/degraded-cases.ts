@@ -1,4 +1,4 @@
-import type { RunDevice } from '../../../core/detection/detection-run.ts';
+import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import type { RecordedQuake } from './network-folder.ts';
 import type { Recording } from './replay-recording.ts';

@@ -1,4 +1,4 @@
-import type { Rule } from '../../../core/detection/rule.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { createFieldScenario, type FieldKind } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';

@@ -1,4 +1,4 @@
-import type { RunDevice, RunTransition } from '../../../core/detection/detection-run.ts';
+import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { groupBy } from './group-by.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { RunDevice } from '../../../core/detection/detection-run.ts';
+import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { CommandFailure } from '../../../scripts/process/failure.ts';
 

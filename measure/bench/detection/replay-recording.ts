@@ -1,5 +1,5 @@
-import { DetectionRun, type RunDevice, type RunTransition } from '../../../core/detection/detection-run.ts';
-import type { Rule } from '../../../core/detection/rule.ts';
+import { DetectionRun, type RunDevice, type RunTransition } from '../../../core/detection/engine/detection-run.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { createAccelerationPack } from '../../../firmware-sim/pack.ts';
 import { readRecording, type RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';

@@ -1,6 +1,6 @@
-import { DetectionRun, type RunTransition } from '../../../core/detection/detection-run.ts';
-import type { NumericReading } from '../../../core/detection/reading-evaluation.ts';
-import type { Rule } from '../../../core/detection/rule.ts';
+import { DetectionRun, type RunTransition } from '../../../core/detection/engine/detection-run.ts';
+import type { NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
 import {

@@ -1,4 +1,4 @@
-import type { RunDevice, RunTransition } from '../../../core/detection/detection-run.ts';
+import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { figure, meanAbsolute, secondsAfter, shown, type Figure } from './figures.ts';

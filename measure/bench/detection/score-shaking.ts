@@ -1,5 +1,5 @@
 /** Scores the expected shaking of an alert against what devices observed, and reports when places were warned. */
-import type { RunDevice } from '../../../core/detection/detection-run.ts';
+import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { MIN_INTENSITY, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';

@@ -1,4 +1,4 @@
-import type { Rule } from '../../../core/detection/rule.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
 import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';

@@ -1,5 +1,5 @@
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
-import type { Rule } from '../../../core/detection/rule.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { Site } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Vector } from '../../../firmware-sim/pack.ts';

@@ -1,4 +1,4 @@
-import type { Rule } from '../../../core/detection/rule.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import type { Site } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { hash32, uniformAt } from '../../../firmware-sim/random.ts';

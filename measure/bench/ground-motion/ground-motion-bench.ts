@@ -1,4 +1,4 @@
-import type { RunDevice } from '../../../core/detection/detection-run.ts';
+import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';

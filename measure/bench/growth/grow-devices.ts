@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
-import { ruleSchema } from '../../../core/detection/rule.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';

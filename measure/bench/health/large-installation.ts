@@ -6,7 +6,7 @@ import type { DeviceRecordJson } from '../../../contracts/registry.ts';
 import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/shard.ts';
 import { formatDefinition } from '../../../control/routes/stored-route.ts';
 import type { Stores } from '../../../control/stores.ts';
-import { RULE_TEMPLATES } from '../../../core/detection/rule-templates.ts';
+import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import { PIPELINE_LINKS, WORKER_STREAMS } from '../../../core/health/finding.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { parseManifest } from '../../../cli/fleet/parse-manifest.ts';
-import type { Rule } from '../../../core/detection/rule.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { Registry } from '../../../tests/support/registry.ts';

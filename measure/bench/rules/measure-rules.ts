@@ -1,6 +1,6 @@
-import { RuleIndex, type RuleTarget } from '../../../core/detection/rule-index.ts';
-import { RuleStates } from '../../../core/detection/rule-states.ts';
-import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
+import { RuleIndex, type RuleTarget } from '../../../core/detection/engine/rule-index.ts';
+import { RuleStates } from '../../../core/detection/engine/rule-states.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 
 export const DEVICES = 10_000;
 /** Of each device, one a second. */

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import { createLogger } from '../../../platform/log/logger.ts';

@@ -1,4 +1,4 @@
-import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 
 export const HEAVY_METRIC = 'heavy';
 const RULES = 120;

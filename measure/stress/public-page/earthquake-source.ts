@@ -1,5 +1,5 @@
 import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { quorumRuleSchema } from '../../../core/detection/rule.ts';
+import { quorumRuleSchema } from '../../../core/detection/rules/rule.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

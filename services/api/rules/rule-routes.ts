@@ -2,7 +2,7 @@ import { pageQuerySchema } from '../../../contracts/api/parts.ts';
 import { ruleResourceSchema, rulesSchema, ruleTemplatesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { findSeenRule, listSeenRules, listSeenVersions } from '../../../control/rules/seen-rules.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { RULE_TEMPLATES } from '../../../core/detection/rule-templates.ts';
+import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import type { Operations } from '../http/operation.ts';
 import { tellVersion } from '../http/versions.ts';
 import { namedParams } from '../zones/zone-routes.ts';

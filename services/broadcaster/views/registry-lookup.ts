@@ -1,5 +1,5 @@
 import type { Transition } from '../../../contracts/alert-transition.ts';
-import type { Rule } from '../../../core/detection/rule.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { parseZoneRecord, type DeviceRecord } from '../../../contracts/registry.ts';
-import { muteSchema, type Mute } from '../../../core/detection/in-force.ts';
-import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
+import { muteSchema, type Mute } from '../../../core/detection/rules/active-hours.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { ZoneOutline } from '../../../core/geo/zone-outline.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';

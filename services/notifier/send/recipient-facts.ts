@@ -1,5 +1,5 @@
 import type { Zones } from '../../../control/zone-scope.ts';
-import type { Rule } from '../../../core/detection/rule.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import type { Snapshot, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEnd, AlertFacts, Measurement } from '../messages/alert-facts.ts';

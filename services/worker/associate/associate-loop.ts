@@ -8,7 +8,7 @@ import { fieldOf } from '../../../contracts/stream-fields.ts';
 import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/trigger.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
 import { Quorums, type QuorumDecision } from '../../../core/detection/quorum/quorums.ts';
-import type { QuorumRule } from '../../../core/detection/rule.ts';
+import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';

@@ -1,7 +1,7 @@
 import type { PastAlertEntry } from '../../../contracts/past-alert.ts';
 import type { DeviceRecord } from '../../../contracts/registry.ts';
 import { alertIdOf } from '../../../core/alerts/alert.ts';
-import type { FoundPastAlert } from '../../../core/detection/rule-states.ts';
+import type { FoundPastAlert } from '../../../core/detection/engine/rule-states.ts';
 import { describe } from './shard-detector.ts';
 
 /** The id depends only on the readings, so the same excursion is the same alert whenever it is found. */

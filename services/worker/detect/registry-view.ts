@@ -1,7 +1,7 @@
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { parseDeviceRecord, parseRuleRecord, parseZoneRecord, type DeviceRecord } from '../../../contracts/registry.ts';
-import { readAreas, RuleIndex } from '../../../core/detection/rule-index.ts';
-import type { Rule } from '../../../core/detection/rule.ts';
+import { readAreas, RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { CallBatcher } from '../../../platform/redis/call-batcher.ts';

@@ -11,23 +11,23 @@ import {
 import type { DeviceRecord } from '../../../contracts/registry.ts';
 import { leastSerious } from '../../../core/alerts/alert.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
-import { Detector, hearingOf, noteHeard, type ArrivedPack } from '../../../core/detection/detector.ts';
-import type { RuleReport } from '../../../core/detection/ground-motion.ts';
-import { withoutLasting } from '../../../core/detection/order.ts';
+import { Detector, hearingOf, noteHeard, type ArrivedPack } from '../../../core/detection/kinds/detector.ts';
+import type { RuleReport } from '../../../core/detection/signal/ground-motion.ts';
+import { withoutLasting } from '../../../core/detection/engine/order.ts';
 import type { Heard, PlacedDevice } from '../../../core/detection/quorum/heard.ts';
 import { motionNewsOf, triggerNewsOf, type VotingDevice } from '../../../core/detection/quorum/trigger-of.ts';
-import type { RuleTransition } from '../../../core/detection/reading-evaluation.ts';
-import type { DeviceRule } from '../../../core/detection/rule.ts';
-import { ARRIVAL_GRACE_US } from '../../../core/detection/evaluate.ts';
-import type { SavedState } from '../../../core/detection/kept-states.ts';
-import type { RuleIndex, RuleTarget } from '../../../core/detection/rule-index.ts';
+import type { RuleTransition } from '../../../core/detection/engine/reading-evaluation.ts';
+import type { DeviceRule } from '../../../core/detection/rules/rule.ts';
+import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/evaluate.ts';
+import type { SavedState } from '../../../core/detection/engine/rule-state-store.ts';
+import type { RuleIndex, RuleTarget } from '../../../core/detection/engine/rule-index.ts';
 import {
   inTimeOrder,
   RuleStates,
   type CausedTransition,
   type TimedTransition,
-} from '../../../core/detection/rule-states.ts';
-import type { SenderClock } from '../../../core/detection/sender-clock.ts';
+} from '../../../core/detection/engine/rule-states.ts';
+import type { SenderClock } from '../../../core/detection/engine/sender-clock.ts';
 import type { SensorState } from '../../../core/sensor-health/sensor-monitor.ts';
 import { SensorMonitors } from '../../../core/sensor-health/sensor-monitors.ts';
 import type { TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ruleSchema } from '../../../core/detection/rule.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { numberReading } from '../../support/admitted-packs.ts';
 import { thresholdRule } from '../../support/detecting.ts';

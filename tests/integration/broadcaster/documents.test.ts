@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOMParser, type Document } from '@xmldom/xmldom';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { ruleSchema } from '../../../core/detection/rule.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';

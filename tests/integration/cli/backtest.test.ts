@@ -8,7 +8,7 @@ import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
 import { parsePastAlert } from '../../../contracts/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { shardOf } from '../../../contracts/shard.ts';
-import { ruleSchema, type Rule } from '../../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { Registry } from '../../support/registry.ts';
 import { encodePack, numberReading, positionReadings, type DevicePack } from '../../support/admitted-packs.ts';
 import { createAssociating } from '../../support/associating.ts';

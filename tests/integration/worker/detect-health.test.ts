@@ -5,7 +5,7 @@ import { redisKeys } from '../../../contracts/redis-keys.ts';
 import { shardOf } from '../../../contracts/shard.ts';
 import { readSensorProblems, readSensorState } from '../../../control/devices/sensor-health.ts';
 import { readDeviceStates } from '../../../control/health/read-device-states.ts';
-import { ruleSchema } from '../../../core/detection/rule.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { createIngestHeartbeat, readIngestUptime } from '../../../platform/redis/ingest-heartbeat.ts';
 import { encodePack, metricName, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
 import {

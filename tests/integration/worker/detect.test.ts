@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { publishedTransitionSchema } from '../../../contracts/alert-transition.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
 import { shardOf } from '../../../contracts/shard.ts';
-import { ruleSchema } from '../../../core/detection/rule.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { RegistryWatch } from '../../../platform/redis/registry-watch.ts';
 import { appendEntry, appendPack, metricName, numberReading } from '../../support/admitted-packs.ts';
 import {

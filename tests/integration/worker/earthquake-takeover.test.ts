@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis-keys.ts';
-import type { RunPack } from '../../../core/detection/detection-run.ts';
+import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { shakingAt } from '../../../core/seismology/shaking.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { createAssociating } from '../../support/associating.ts';

@@ -7,7 +7,7 @@ import { muteRule } from '../../../control/rules/mute-rule.ts';
 import { loadRulesInForce } from '../../../control/rules/rules-in-force.ts';
 import { listSeenVersions } from '../../../control/rules/seen-rules.ts';
 import { switchRule } from '../../../control/rules/switch-rule.ts';
-import type { QuorumRule } from '../../../core/detection/rule.ts';
+import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
 import { readRules } from '../../../platform/redis/read-projection.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../contracts/detect-checkpoint.ts';
-import { RuleIndex } from '../../../core/detection/rule-index.ts';
-import { RuleStates } from '../../../core/detection/rule-states.ts';
-import { ruleSchema } from '../../../core/detection/rule.ts';
+import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import { RuleStates } from '../../../core/detection/engine/rule-states.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 
 const RULES = new RuleIndex([
   ruleSchema.parse({

@@ -5,7 +5,7 @@ import { intensityClass } from '../../../seismology/intensity.ts';
 import { estimateMagnitude, MIN_SIGNAL_TO_NOISE, type StationAmplitude } from '../../../seismology/magnitude.ts';
 import type { Shaking } from '../../../seismology/shaking.ts';
 import { estimateShaking, farthestWarnedM, peakIntensity } from '../../../seismology/warned-area.ts';
-import type { QuorumRule } from '../../rule.ts';
+import type { QuorumRule } from '../../rules/rule.ts';
 import type { Origin } from '../origin.ts';
 import { delaysS, statusOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
 import { votersAmong } from '../trigger.ts';

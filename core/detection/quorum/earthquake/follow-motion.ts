@@ -1,5 +1,5 @@
 /** What a motion report changes: it grows the earthquake that caused it, or is part of a new one. */
-import type { QuorumRule } from '../../rule.ts';
+import type { QuorumRule } from '../../rules/rule.ts';
 import { publishChange, publishRaised } from '../publish-event.ts';
 import type { QuorumEvent, QuorumTransition } from '../quorum-event.ts';
 import type { Association, QuorumState } from '../quorum-state.ts';

@@ -2,7 +2,7 @@
 import { leastSerious } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { largestPeaks } from '../../../seismology/motion.ts';
-import type { QuorumRule } from '../../rule.ts';
+import type { QuorumRule } from '../../rules/rule.ts';
 import { centreOf, statusOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
 import type { MovingStation, Trigger } from '../trigger.ts';
 import {

@@ -3,7 +3,7 @@
  * none, and an S wave is picked as often as a P wave, so the largest consistent set is searched for before it is located.
  */
 import { LocalPlane } from '../../../geo/local-plane.ts';
-import type { QuorumRule } from '../../rule.ts';
+import type { QuorumRule } from '../../rules/rule.ts';
 import type { Trigger } from '../trigger.ts';
 
 /** Only near stations see an earthquake through a coda. */

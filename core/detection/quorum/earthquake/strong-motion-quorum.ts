@@ -9,8 +9,8 @@ import { leastSerious, statusOfMany } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { predominantFrequencyHz } from '../../../seismology/motion.ts';
 import { STRONG_SITES, SUSTAINED_S } from '../../../seismology/strong-motion.ts';
-import { isInForce } from '../../in-force.ts';
-import type { QuorumRule } from '../../rule.ts';
+import { isInForce } from '../../rules/active-hours.ts';
+import type { QuorumRule } from '../../rules/rule.ts';
 import type { QuorumEvent } from '../quorum-event.ts';
 import { inOrder, Votes, votersAmong, type MovingStation, type Network, type Trigger } from '../trigger.ts';
 import {

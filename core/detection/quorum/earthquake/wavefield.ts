@@ -4,7 +4,7 @@ import { distanceM, type Position } from '../../../geo/position.ts';
 import { peakAccelerationMS2 } from '../../../seismology/attenuation.ts';
 import { expectedIntensity, MIN_INTENSITY } from '../../../seismology/intensity.ts';
 import { ruptureDurationS, shakingDurationS } from '../../../seismology/magnitude.ts';
-import type { QuorumRule } from '../../rule.ts';
+import type { QuorumRule } from '../../rules/rule.ts';
 import { centreOf, delaysS, statusOf, toleranceS, type QuorumEvent } from '../quorum-event.ts';
 import type { Trigger } from '../trigger.ts';
 import { CODA_TOLERANCE_S } from './onsets-in-coda.ts';

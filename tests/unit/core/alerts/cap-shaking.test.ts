@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { writeAlertCap, type ToldTransition } from '../../../../control/alerts/alert-cap.ts';
-import { quorumRuleSchema } from '../../../../core/detection/rule.ts';
+import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { destination } from '../../../../core/geo/position.ts';
 import { covers } from '../../../../core/geo/zone-area.ts';
 import { radiusOfClassM, type Shaking } from '../../../../core/seismology/shaking.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ruleSchema } from '../../../../core/detection/rule.ts';
+import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
 import { assessRule } from '../../../../core/health/assess.ts';
 import { describeFinding } from '../../../../core/health/describe-finding.ts';
 import type { DeviceStates } from '../../../../core/health/device-states.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRules } from '../../../../cli/rules-file.ts';
-import { ruleSchema, type Rule } from '../../../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { listCases } from '../../../../measure/bench/false-alerts/cases.ts';
 import { sitesAt } from '../../../../measure/bench/false-alerts/networks.ts';
 import { countAlerts, runDisturbed } from '../../../../measure/bench/false-alerts/run-disturbed.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RunDevice, RunTransition } from '../../../../core/detection/detection-run.ts';
+import type { RunDevice, RunTransition } from '../../../../core/detection/engine/detection-run.ts';
 import type { Position } from '../../../../core/geo/position.ts';
 import { ringsOfMagnitude, type Footprint } from '../../../../core/seismology/shaking.ts';
 import type { RecordedQuake } from '../../../../measure/bench/detection/network-folder.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RunTransition } from '../../../../core/detection/detection-run.ts';
-import { quorumRuleSchema } from '../../../../core/detection/rule.ts';
+import type { RunTransition } from '../../../../core/detection/engine/detection-run.ts';
+import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { quantileOf, scoreAlerts } from '../../../../measure/bench/detection/score-alerts.ts';
 
 const RULE = quorumRuleSchema.parse({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { isOpen, mutesAt, scheduleSchema } from '../../../../core/detection/in-force.ts';
+import { isOpen, mutesAt, scheduleSchema } from '../../../../core/detection/rules/active-hours.ts';
 import { isAtLeast } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
 import { NotificationWorld, ORIGIN, OUTAGE, type Attempted } from '../../../support/notification-world.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { ruleSchema, type Rule } from '../../../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../support/harbour.ts';
 import { tellHistory, type HistoryManner, type HistoryStep } from '../../../support/shard-history.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ruleSchema, type Rule } from '../../../../core/detection/rule.ts';
+import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../support/harbour.ts';
 import { tellHistory, type HistoryStep, type HistoryWorld } from '../../../support/shard-history.ts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { numericReadingsOf, positionReadingsOf } from '../../../../contracts/pack-readings.ts';
-import { DetectionRun } from '../../../../core/detection/detection-run.ts';
-import { ruleSchema, type Rule } from '../../../../core/detection/rule.ts';
+import { DetectionRun } from '../../../../core/detection/engine/detection-run.ts';
+import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../support/harbour.ts';
 import { HISTORY_START_S, packOfStep, tellHistory, type HistoryStep } from '../../../support/shard-history.ts';
 

@@ -6,7 +6,7 @@ import { EMPTY_QUORUM, type QuorumState } from '../../../../../core/detection/qu
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
 import type { Network, TriggerNews } from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
-import type { QuorumRule } from '../../../../../core/detection/rule.ts';
+import type { QuorumRule } from '../../../../../core/detection/rules/rule.ts';
 import {
   arrivalUs,
   networkOf,

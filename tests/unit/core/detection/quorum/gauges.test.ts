@@ -5,7 +5,7 @@ import { advance, associate } from '../../../../../core/detection/quorum/associa
 import { EMPTY_QUORUM, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
 import type { TriggerNews } from '../../../../../core/detection/quorum/trigger.ts';
-import type { QuorumRule } from '../../../../../core/detection/rule.ts';
+import type { QuorumRule } from '../../../../../core/detection/rules/rule.ts';
 import { networkOf, quakeRule, raised, START_US, type TestDevice } from './wave-triggers.ts';
 
 /** A kilometre, in degrees of the equator. */

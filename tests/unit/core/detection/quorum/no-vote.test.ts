@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { explainNoVote, type Bystander } from '../../../../../core/detection/quorum/no-vote.ts';
-import { quorumRuleSchema } from '../../../../../core/detection/rule.ts';
+import { quorumRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const rule = quorumRuleSchema.parse({
   ...{ kind: 'quorum', id: 'quake', version: 1, severity: 'Severe', headline: 'Earthquake' },

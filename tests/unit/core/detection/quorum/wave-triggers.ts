@@ -1,4 +1,4 @@
-import { quorumRuleSchema, type QuorumRule } from '../../../../../core/detection/rule.ts';
+import { quorumRuleSchema, type QuorumRule } from '../../../../../core/detection/rules/rule.ts';
 import type { Listener, Network, Trigger, TriggerNews } from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM, type Position } from '../../../../../core/geo/position.ts';
 

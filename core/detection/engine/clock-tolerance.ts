@@ -1,0 +1,15 @@
+import type { DeviceRule, QuorumRule } from '../rules/rule.ts';
+
+/**
+ * How far the clock of a device may be off before its votes stop fitting those of others: two devices that are off by this much
+ * in opposite directions use up the coincidence window. Undefined if the trigger rules feed no enabled quorum.
+ */
+export function clockToleranceS(
+  quorums: readonly QuorumRule[],
+  triggerRules: readonly DeviceRule[],
+): number | undefined {
+  const tolerances = quorums
+    .filter(({ enabled, triggers }) => enabled && triggerRules.some(({ id }) => triggers.includes(id)))
+    .map(({ window_s: windowS, clock_uncertainty_s: clockS }) => Math.max(clockS, (windowS + clockS) / 2));
+  return tolerances.length === 0 ? undefined : Math.min(...tolerances);
+}

@@ -1,0 +1,99 @@
+/**
+ * An absence rule counts how long no reading of its metrics has come from a device, by the clock of the platform.
+ *
+ *                 absent_s without a reading
+ *        heard ───────────────────────────────▶ raised
+ *          ▲                                      │
+ *          └──────────────────────────────────────┘
+ *                     the next reading
+ *
+ * A reading that comes at the very end of the time is in time: the alert is raised after it. A device that was never heard is not
+ * missed.
+ */
+import type { Evidence } from '../../alerts/alert.ts';
+import { isInForce } from '../rules/active-hours.ts';
+import { lastRepeatUs, nextInForceUs } from '../rules/next-active-time.ts';
+import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
+import type { AbsenceRule } from '../rules/rule.ts';
+import type { AlertMemory } from '../engine/alert-lifecycle.ts';
+
+export interface AbsenceState {
+  readonly kind: 'absence';
+  readonly raised: boolean;
+  /** When the newest reading came, Unix microseconds by the clock of the platform; undefined before the first. */
+  readonly heardUs?: number | undefined;
+  /** The newest reading of those that came last. */
+  readonly last?: { readonly metric: string; readonly timeUs: number; readonly value: number } | undefined;
+}
+
+interface AbsenceEvaluation {
+  readonly state: AbsenceState & AlertMemory;
+  readonly transition?: RuleTransition | undefined;
+}
+
+/** A reading has come. */
+export function hearReading(
+  rule: AbsenceRule,
+  before: AbsenceState & AlertMemory,
+  { device, metric, timeUs, value }: NumericReading,
+  arrivedUs: number,
+): AbsenceEvaluation {
+  const isKnown = arrivedUs <= (before.heardUs ?? -Infinity) && timeUs <= (before.last?.timeUs ?? -Infinity);
+  if (isKnown) return { state: before };
+  const heardUs = Math.max(arrivedUs, before.heardUs ?? -Infinity);
+  // The last one need not have the latest time: the clock of a device may be set back.
+  const last = { metric, timeUs, value };
+  const state: AbsenceState = { kind: 'absence', raised: false, heardUs, last };
+  if (!before.raised || before.held === true) return { state };
+  return { state, transition: describe(rule, device, 'cleared', state, before.heardUs, arrivedUs) };
+}
+
+/** When time alone may change something, Unix microseconds. */
+export function absenceDueUs(
+  rule: AbsenceRule,
+  device: string,
+  { raised, held, heardUs, toldUs }: AbsenceState & AlertMemory,
+): number | undefined {
+  if (heardUs === undefined) return undefined;
+  if (!raised) return heardUs + Math.round(rule.absent_s * 1e6);
+  if (held === true) return nextInForceUs(rule, device, toldUs ?? heardUs);
+  if (rule.repeat_every_s === undefined) return undefined;
+  return nextInForceUs(rule, device, (toldUs ?? heardUs) + Math.round(rule.repeat_every_s * 1e6));
+}
+
+/** It is due, and nothing has come until now. */
+export function passTime(
+  rule: AbsenceRule,
+  device: string,
+  before: AbsenceState & AlertMemory,
+  dueUs: number,
+  nowUs: number,
+): AbsenceEvaluation {
+  const isTold = before.raised && before.held !== true;
+  const everyUs = Math.round((rule.repeat_every_s ?? Infinity) * 1e6);
+  const atUs = isTold ? lastRepeatUs(rule, device, dueUs, { everyUs, untilUs: nowUs - 1 }) : dueUs;
+  const state = { ...before, raised: true, toldUs: atUs };
+  if (!isInForce(rule, device, atUs)) return { state: { ...state, held: true } };
+  const kind = isTold ? 'updated' : 'raised';
+  return {
+    state: { ...state, held: undefined },
+    transition: describe(rule, device, kind, state, before.heardUs, atUs),
+  };
+}
+
+function describe(
+  rule: AbsenceRule,
+  device: string,
+  kind: 'raised' | 'updated' | 'cleared',
+  { last }: AbsenceState,
+  silentSinceUs: number | undefined,
+  atUs: number,
+): RuleTransition {
+  const evidence: Evidence = {
+    rule_version: rule.version,
+    limit: rule.absent_s,
+    ...(silentSinceUs !== undefined && { measure: (atUs - silentSinceUs) / 1e6 }),
+    readings: last === undefined ? [] : [{ device, metric: last.metric, time_us: last.timeUs, value: last.value }],
+  };
+  return { kind, atUs, severity: rule.severity, evidence };
+}

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { evaluateRule, initialState, type RuleState } from '../../../../../core/detection/engine/evaluate.ts';
+import { passQuietValues } from '../../../../../core/detection/engine/quiet-values.ts';
+import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import { RuleIndex, type RuleTarget } from '../../../../../core/detection/engine/rule-index.ts';
+import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
+import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
+
+const TARGET: RuleTarget = { device: 'dev-1', zones: [], tags: [] };
+
+const rules = fc
+  .record(
+    {
+      when: fc.constantFrom('above', 'beyond'),
+      duration_s: fc.constantFrom(0, 2),
+      clear_after_s: fc.constantFrom(0, 2),
+      unit: fc.constantFrom('Cel', 'K'),
+      lateness_s: fc.constantFrom(0, 1),
+      metrics: fc.constantFrom(['x', 'y'], ['x', 'y', 'x']),
+    },
+    { requiredKeys: ['when', 'metrics'] },
+  )
+  .map(({ metrics, ...changes }) =>
+    deviceRuleSchema.parse({
+      kind: 'threshold',
+      id: 'warm',
+      version: 1,
+      scope: { metrics },
+      severity: 'Minor',
+      headline: 'Warm',
+      limit: 9,
+      clear_limit: 5,
+      ...changes,
+    }),
+  );
+
+/** Mostly well within the limits, at times between them or beyond, late, or of a metric that the rule does not look at. */
+const samples = fc.array(
+  fc.record({
+    waitMs: fc.oneof({ weight: 20, arbitrary: fc.constant(500) }, fc.constantFrom(0, -700, 5000)),
+    metric: fc.constantFrom('x', 'x', 'y', 'z'),
+    value: fc.oneof(
+      { weight: 12, arbitrary: fc.double({ min: -4, max: 4, noNaN: true }) },
+      fc.constantFrom(7, 10, -10),
+    ),
+  }),
+  { minLength: 40, maxLength: 150 },
+);
+
+test('quiet values that are taken together come to the same as one reading after the other', () => {
+  let [packs, together] = [0, 0];
+  fc.assert(
+    fc.property(rules, samples, fc.integer({ min: 1, max: 60 }), (rule, measured, perPack) => {
+      let timeUs = 1e15;
+      const readings = measured.map(({ waitMs, metric, value }): NumericReading => {
+        timeUs += waitMs * 1000;
+        return { device: TARGET.device, metric, timeUs, value, unit: 'Cel' };
+      });
+      const index = new RuleIndex([rule]);
+      const states = new RuleStates();
+      const found: unknown[] = [];
+      let state: RuleState = initialState(rule, false);
+      const expected: unknown[] = [];
+      for (let from = 0; from < readings.length; from += perPack) {
+        const pack = readings.slice(from, from + perPack);
+        const arrivedUs = (pack.at(-1)?.timeUs ?? 0) + 1e6;
+        packs += 1;
+        if ((passQuietValues(rule, state, pack, 0, Infinity)?.next ?? 0) > 1) together += 1;
+        for (const { transition } of states.evaluate(TARGET, index, pack, arrivedUs)) found.push(transition);
+        for (const reading of pack) {
+          if (reading.metric === 'z') continue;
+          const evaluation = evaluateRule(rule, state, reading, { arrivedUs, areaOf: () => undefined });
+          state = evaluation.state;
+          expected.push(...evaluation.transitions.map(({ transition }) => transition));
+        }
+      }
+      assert.deepEqual(found, expected);
+      const kept = states.takeChanged().get('warm|dev-1') ?? initialState(rule, false);
+      assert.deepEqual(JSON.parse(JSON.stringify({ ...kept, late: undefined })), JSON.parse(JSON.stringify(state)));
+    }),
+    { numRuns: 200, seed: 26 },
+  );
+  assert.ok(together > packs / 20, `only ${together} of ${packs} packs had quiet values`);
+});

@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { doubtsOf, type KnownNames, type MetricInScope } from '../../../../../core/detection/rules/rule-warnings.ts';
+import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
+
+const KNOWN: KnownNames = {
+  devices: new Set(['boiler-1', 'boiler-2']),
+  zones: new Set(['harbour']),
+  tags: new Set(['roof']),
+  metrics: new Set(['temperature', 'pressure']),
+  rules: new Map([
+    ['shaking', true],
+    ['too-warm', false],
+  ]),
+  sentUnits: new Map(),
+};
+
+const inCelsius: MetricInScope = { metric: 'temperature', unit: 'Cel', devices: 1, example: 'boiler-1' };
+
+function rule(changes: Record<string, unknown> = {}): Rule {
+  return ruleSchema.parse({
+    ...{ kind: 'threshold', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
+    ...{ scope: { metrics: ['temperature'] }, when: 'above', limit: 30, clear_limit: 28 },
+    ...changes,
+  });
+}
+
+const geofence = (zone: string): Rule =>
+  ruleSchema.parse({
+    ...{ kind: 'geofence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
+    ...{ zone, when: 'inside' },
+  });
+
+const quorum = (triggers: readonly string[]): Rule =>
+  ruleSchema.parse({
+    ...{ kind: 'quorum', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
+    ...{ triggers, k: 2, within_m: 1000, window_s: 1 },
+  });
+
+test('a rule of what there is leaves no doubt', () => {
+  const scope = { metrics: ['temperature'], devices: ['boiler-1'], zones: ['harbour'], tags: ['roof'] };
+  assert.deepEqual(doubtsOf(rule({ scope }), [inCelsius], KNOWN), { misfits: [], doubts: [] });
+  assert.deepEqual(doubtsOf(geofence('harbour'), [], KNOWN).doubts, []);
+  assert.deepEqual(doubtsOf(quorum(['shaking']), [], KNOWN).doubts, []);
+});
+
+test('devices, zones, tags and rules that nobody knows are named once, with the one that is meant', () => {
+  const scope = { metrics: ['temperature'], devices: ['boiler-3', 'boiler-3'], zones: ['pier'], tags: ['rof'] };
+  const mutes = [{ until: '2027-01-01T00:00:00Z', devices: ['oven'] }];
+  assert.deepEqual(doubtsOf(rule({ scope, mutes }), [], KNOWN).doubts, [
+    'there is no device boiler-3 yet; is boiler-1 meant?',
+    'there is no device oven yet',
+    'there is no zone pier yet',
+    'there is no tag rof yet; is roof meant?',
+  ]);
+  assert.deepEqual(doubtsOf(geofence('habour'), [], KNOWN).doubts, ['there is no zone habour yet; is harbour meant?']);
+  assert.deepEqual(doubtsOf(quorum(['flood', 'too-warm']), [], KNOWN).doubts, [
+    'there is no rule flood yet',
+    'the rule too-warm emits no triggers: give it "emits": "trigger"',
+  ]);
+});
+
+test('a metric that no device has sent is doubted, once there are others', () => {
+  const ofMetric = (metric: string, known = KNOWN) =>
+    doubtsOf(rule({ scope: { metrics: [metric] } }), [inCelsius], known).doubts;
+  assert.deepEqual(ofMetric('temprature'), ['no device has sent the metric temprature yet; is temperature meant?']);
+  assert.deepEqual(ofMetric('pressure'), ['no device that it is for has sent pressure yet']);
+  assert.deepEqual(ofMetric('pressure', { ...KNOWN, metrics: new Set() }), []);
+});
+
+test('that nobody has sent a metric is no news where the devices are not there', () => {
+  const scope = { metrics: ['pressure'], devices: ['oven'] };
+  assert.deepEqual(doubtsOf(rule({ scope }), [], KNOWN).doubts, ['there is no device oven yet']);
+});
+
+test('a unit that fits none of the devices is refused, with those that would fit', () => {
+  const inHpa = rule({ unit: 'hPa' });
+  const explained = 'hPa does not fit temperature, which boiler-1 has in Cel: Cel, K, degF would';
+  assert.deepEqual(doubtsOf(inHpa, [inCelsius], KNOWN), { misfits: [explained], doubts: [] });
+  const many = { ...inCelsius, devices: 3 };
+  assert.deepEqual(doubtsOf(inHpa, [many], KNOWN).misfits, [
+    'hPa does not fit temperature, which 3 devices, such as boiler-1, have in Cel: Cel, K, degF would',
+  ]);
+  const inPascal = { ...inCelsius, unit: 'Pa', example: 'boiler-2' };
+  assert.deepEqual(doubtsOf(inHpa, [inCelsius, inPascal], KNOWN), { misfits: [], doubts: [explained] });
+  assert.deepEqual(doubtsOf(inHpa, [inPascal], KNOWN), { misfits: [], doubts: [] });
+});
+
+test('a metric without a unit is taken for what the rule says, which is told', () => {
+  const plain = { ...inCelsius, unit: null };
+  assert.deepEqual(doubtsOf(rule({ unit: 'Cel' }), [plain], KNOWN), {
+    misfits: [],
+    doubts: ['temperature of boiler-1 has no unit: it is taken for Cel'],
+  });
+  assert.deepEqual(doubtsOf(rule(), [plain], KNOWN).doubts, []);
+});
+
+test('limits without a unit are doubted where devices send another one than is stored', () => {
+  const known = { ...KNOWN, sentUnits: new Map([['pressure', ['hPa']]]) };
+  const inPascal = { metric: 'pressure', unit: 'Pa', devices: 1, example: 'boiler-1' };
+  const scope = { metrics: ['pressure'] };
+  assert.deepEqual(doubtsOf(rule({ scope }), [inPascal], known).doubts, [
+    'pressure is sent in hPa, and without a unit the limits are in Pa: give it "unit": "hPa"',
+  ]);
+  const ratio = { kind: 'deviation', measure: 'z_score', long_s: 60, noise_floor: 1 };
+  assert.deepEqual(doubtsOf(rule({ scope, ...ratio }), [inPascal], known).doubts, [], 'its limits have no unit');
+  assert.deepEqual(doubtsOf(rule({ scope }), [{ ...inPascal, unit: null }], known).doubts, []);
+  const silent = ruleSchema.parse({
+    ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule', scope, absent_s: 60 },
+  });
+  assert.deepEqual(doubtsOf(silent, [inPascal], known).doubts, []);
+});
+
+test('a rule without limits fits any unit, and a mute for all names no device', () => {
+  const silent = ruleSchema.parse({
+    ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
+    ...{ scope: { metrics: ['temperature'] }, absent_s: 60, mutes: [{ until: '2100-01-01T00:00:00Z' }] },
+  });
+  assert.deepEqual(doubtsOf(silent, [inCelsius], KNOWN), { misfits: [], doubts: [] });
+});
+
+test('the unit that is suggested fits the metric, also where some devices name none', () => {
+  const known = { ...KNOWN, sentUnits: new Map([['temperature', ['hPa', 'degF']]]) };
+  const { doubts } = doubtsOf(rule(), [{ ...inCelsius, unit: null }, inCelsius], known);
+  assert.match(doubts.join(), /limits are in Cel: give it "unit": "degF"/);
+});
