@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { OperatorRefusalCode } from '../contracts/operator-refusal.ts';
+import type { OperatorRefusalCode } from '../contracts/operations/operator-refusal.ts';
 import { accept, reject, type Result } from '../core/result.ts';
 
 /** One member of the input that is wrong. */

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { redisKeys } from '../contracts/redis-keys.ts';
+import { redisKeys } from '../contracts/redis/redis-keys.ts';
 import type { Redis } from '../platform/redis/open-redis.ts';
 
 const LOOK_EVERY_MS = 50;

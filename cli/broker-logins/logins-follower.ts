@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../platform/redis/redis-metrics.ts';

@@ -1,7 +1,7 @@
 import { open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mqttUserName } from '../../contracts/mqtt-login.ts';
-import { mqttTopics } from '../../contracts/mqtt-topics.ts';
+import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
+import { mqttTopics } from '../../contracts/protocol/mqtt-topics.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import type { BrokerLogin } from '../../platform/postgres/broker-logins.ts';
 

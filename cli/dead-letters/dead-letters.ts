@@ -1,7 +1,7 @@
-import { ADMITTED_PACK_FIELD } from '../../contracts/admitted-pack.ts';
-import { OWN_TIMES_FIELD } from '../../contracts/own-times.ts';
-import { parseDeadLetter } from '../../contracts/dead-letter.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { ADMITTED_PACK_FIELD } from '../../contracts/redis/admitted-pack.ts';
+import { OWN_TIMES_FIELD } from '../../contracts/redis/own-times.ts';
+import { parseDeadLetter } from '../../contracts/redis/dead-letter.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../platform/redis/script.ts';

@@ -1,5 +1,5 @@
-import { parseAdmittedPack } from '../../contracts/admitted-pack.ts';
-import { DEAD_LETTER_REASONS } from '../../contracts/dead-letter.ts';
+import { parseAdmittedPack } from '../../contracts/redis/admitted-pack.ts';
+import { DEAD_LETTER_REASONS } from '../../contracts/redis/dead-letter.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { confirm } from '../options/confirm.ts';
 import { formatJson } from '../../core/text/printable.ts';

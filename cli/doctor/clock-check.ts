@@ -1,4 +1,4 @@
-import { EARLY_SKEW_MS } from '../../contracts/shard-epoch.ts';
+import { EARLY_SKEW_MS } from '../../contracts/redis/shard-epoch.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
 
 /** What NTP holds by far. */

@@ -1,5 +1,5 @@
-import { parseDetectionLag } from '../../contracts/detection-lag.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { parseDetectionLag } from '../../contracts/redis/detection-lag.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { ok, warning, type Finding } from './finding.ts';
 

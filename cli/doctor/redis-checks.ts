@@ -1,6 +1,6 @@
 import { Cluster } from 'ioredis';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { DEFAULT_SHARD_COUNT } from '../../contracts/shard.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import {
   describeMissingRights,

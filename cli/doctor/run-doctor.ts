@@ -1,4 +1,4 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { readValues } from '../../platform/config/read-values.ts';
 import { tellResult, type OutputOptions } from '../output/tell.ts';
 import { findRetention } from '../retention/find-retention.ts';

@@ -1,6 +1,6 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseDeviceRecord } from '../../contracts/registry.ts';
-import { shardOf } from '../../contracts/shard.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { parseDeviceRecord } from '../../contracts/redis/registry.ts';
+import { shardOf } from '../../contracts/redis/shard.ts';
 import { explainDegrees, explainLetter, hasUsualUnit } from '../../core/telemetry/unit-mistake.ts';
 import { UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { confirm } from '../options/confirm.ts';

@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../contracts/http-signature.ts';
+import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../contracts/protocol/http-signature.ts';
 import { parseProblemCode } from './parse-reply.ts';
 import { readPrivateKey } from '../../platform/crypto/read-key.ts';
 import { signPack } from '../../platform/crypto/sign-pack.ts';

@@ -1,4 +1,4 @@
-import { PLACE_CREDIT } from '../../contracts/place-credit.ts';
+import { PLACE_CREDIT } from '../../contracts/api/place-credit.ts';
 import { texts } from '../texts/texts.ts';
 import './place-credit.css';
 

@@ -392,7 +392,7 @@ export const en = {
     apiKeyOnce: 'Give it to the device now: nobody can read it again.',
   },
 
-  /** Why packs are refused, and what to do: by codes of contracts/problem.ts. */
+  /** Why packs are refused, and what to do: by codes of contracts/protocol/problem.ts. */
   refusal: {
     'timestamp-skew': ['Wrong clock', 'Set it to server_time from the reply, then sign again.'],
     'replay-detected': ['Sent twice', 'Its reply was lost on the way. Nothing to do: the first one is stored.'],

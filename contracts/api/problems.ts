@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** `application/problem+json` (RFC 9457), what the API answers to all that it does not do; codes are those of contracts/problem.ts. */
+/** `application/problem+json` (RFC 9457), what the API answers to all that it does not do; codes are those of contracts/protocol/problem.ts. */
 export const apiProblemSchema = z.looseObject({
   type: z.string(),
   title: z.string(),

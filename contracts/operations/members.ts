@@ -3,7 +3,7 @@ import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { TAG } from '../../core/detection/rules/rule-parts.ts';
 import { parseDeviceName } from '../../core/identity/device-name.ts';
 import { parseDeviceId, type DeviceId } from '../../core/identity/ids.ts';
-import { PROVER } from '../prover.ts';
+import { PROVER } from '../redis/probe-device.ts';
 
 /**
  * Members of what operators ask for. What is wrong with one is said without its name, so that each way can put its own before it:

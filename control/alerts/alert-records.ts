@@ -1,5 +1,5 @@
-import { isOver, parseAlertRecord, type AlertRecord } from '../../contracts/alert-record.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { isOver, parseAlertRecord, type AlertRecord } from '../../contracts/alerts/alert-record.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { Actor } from '../actor.ts';
 

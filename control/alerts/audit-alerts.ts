@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import type { Asked, Transition } from '../../contracts/alert-transition.ts';
+import type { Asked, Transition } from '../../contracts/alerts/alert-transition.ts';
 import type { Actor } from '../actor.ts';
 import { appendAudit } from '../audit/append-audit.ts';
 import type { AuditAction } from '../audit/audit-entry.ts';

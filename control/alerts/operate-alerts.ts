@@ -1,5 +1,5 @@
-import { isOver, type AlertRecord } from '../../contracts/alert-record.ts';
-import type { Transition } from '../../contracts/alert-transition.ts';
+import { isOver, type AlertRecord } from '../../contracts/alerts/alert-record.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import type { AlertNote } from '../../contracts/operations/alerts.ts';
 import { accept } from '../../core/result.ts';
 import { AlertLog, type OperatorAction } from '../../platform/redis/alert-log/alert-log.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Stores } from '../stores.ts';
 
 /** What was told longer ago is stored, or waits for a database that nobody can read either. */

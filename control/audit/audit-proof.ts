@@ -1,5 +1,5 @@
 import { auditProofSchema, type AuditProof } from '../../contracts/api/security.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { PLATFORM } from '../actor.ts';
 import type { Stores } from '../stores.ts';

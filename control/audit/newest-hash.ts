@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { Stores } from '../stores.ts';
 

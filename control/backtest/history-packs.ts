@@ -1,5 +1,5 @@
-import type { AdmittedPack } from '../../contracts/admitted-pack.ts';
-import { numericReadingsOf, positionReadingsOf } from '../../contracts/pack-readings.ts';
+import type { AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
+import { numericReadingsOf, positionReadingsOf } from '../../contracts/redis/pack-readings.ts';
 import type { RunPack } from '../../core/detection/engine/detection-run.ts';
 import { HELD_AFTER_US, LATE_AFTER_US, parseMetricName } from '../../core/telemetry/reading.ts';
 

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { newBlockSchema } from '../../contracts/operations/blocks.ts';
-import type { BlockChange } from '../../contracts/source-block.ts';
+import type { BlockChange } from '../../contracts/redis/source-block.ts';
 import { accept } from '../../core/result.ts';
 import { insertSecurityEvents } from '../../platform/postgres/security-event-store.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';

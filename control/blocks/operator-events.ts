@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { SecurityEvent } from '../../contracts/security-event.ts';
+import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
 
 /** What operators do about blocks is told among the security events too, where they are looked for. */
 export function operatorEvent(

@@ -1,6 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { nextQuakeMs, parseDemo, SHAKE_NOW, SHAKES_WITHIN_MS, STOP_DEMO, type Demo } from '../../contracts/demo.ts';
-import { redisChannels, redisKeys } from '../../contracts/redis-keys.ts';
+import {
+  nextQuakeMs,
+  parseDemo,
+  SHAKE_NOW,
+  SHAKES_WITHIN_MS,
+  STOP_DEMO,
+  type Demo,
+} from '../../contracts/redis/demo.ts';
+import { redisChannels, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { accept } from '../../core/result.ts';
 import { channelIn } from '../../platform/redis/channel-in.ts';
 import { refuseBelow, type Actor } from '../actor.ts';

@@ -1,6 +1,6 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
-import { parseContacts } from '../../contracts/intake.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { parseContacts } from '../../contracts/redis/intake.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { judgeContact, type Contact, type Expectation } from '../../core/telemetry/contact.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { readExpectations } from '../../platform/redis/read-expectations.ts';

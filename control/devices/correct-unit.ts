@@ -1,5 +1,5 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { shardOf } from '../../contracts/shard.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../contracts/redis/shard.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
 import { nameSetAside } from '../../core/telemetry/set-aside.ts';
 import { accept } from '../../core/result.ts';

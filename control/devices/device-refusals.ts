@@ -1,5 +1,5 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseRefusals } from '../../contracts/refusal.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { parseRefusals } from '../../contracts/redis/refusal.ts';
 import { accept } from '../../core/result.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
 import type { Outcome } from '../outcome.ts';

@@ -1,7 +1,7 @@
 import type { ListedDevice, MapDevice } from '../../contracts/api/devices.ts';
 import type { Named, Point } from '../../contracts/api/parts.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseRefusals } from '../../contracts/refusal.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { parseRefusals } from '../../contracts/redis/refusal.ts';
 import type { CapStatus } from '../../core/alerts/alert.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { HeardFleet } from './contacts.ts';

@@ -1,6 +1,6 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseSensorProblems, parseSensorStates } from '../../contracts/sensor-health.ts';
-import { shardOf } from '../../contracts/shard.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { parseSensorProblems, parseSensorStates } from '../../contracts/redis/sensor-health.ts';
+import { shardOf } from '../../contracts/redis/shard.ts';
 import type { SensorState } from '../../core/sensor-health/sensor-monitor.ts';
 import type { SensorProblem } from '../../core/sensor-health/sensor-problems.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';

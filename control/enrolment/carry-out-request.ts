@@ -6,7 +6,7 @@ import {
   type RegistryRequest,
   type RequestOutcome,
   type RequestRefusal,
-} from '../../contracts/registry-request.ts';
+} from '../../contracts/redis/registry-request.ts';
 import { bumpRegistryVersion, lockRegistry } from '../../platform/postgres/registry-version.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';
 import type { Actor } from '../actor.ts';

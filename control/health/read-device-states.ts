@@ -1,6 +1,6 @@
-import { parseQuorumCheckpoint } from '../../contracts/quorum-checkpoint.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseRefusals } from '../../contracts/refusal.ts';
+import { parseQuorumCheckpoint } from '../../contracts/redis/quorum-checkpoint.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { parseRefusals } from '../../contracts/redis/refusal.ts';
 import { isQuarantined } from '../../core/detection/quorum/quarantine.ts';
 import type { DeviceStates } from '../../core/health/device-states.ts';
 import type { Finding, FleetDevice } from '../../core/health/finding.ts';

@@ -1,7 +1,7 @@
-import { POSITION_FIELD } from '../../contracts/detect-checkpoint.ts';
-import { NOTIFY_CURSOR_FIELD, parseProbeRecord } from '../../contracts/probe-record.ts';
-import { ASSOCIATE_POSITION_FIELD } from '../../contracts/quorum-checkpoint.ts';
-import { consumerGroups, redisKeys, type LeaseTag } from '../../contracts/redis-keys.ts';
+import { POSITION_FIELD } from '../../contracts/redis/detect-checkpoint.ts';
+import { NOTIFY_CURSOR_FIELD, parseProbeRecord } from '../../contracts/redis/probe-record.ts';
+import { ASSOCIATE_POSITION_FIELD } from '../../contracts/redis/quorum-checkpoint.ts';
+import { consumerGroups, redisKeys, type LeaseTag } from '../../contracts/redis/redis-keys.ts';
 import { PIPELINE_LINKS, WORKER_STREAMS } from '../../core/health/finding.ts';
 import type { PipelineState, ProbeResult } from '../../core/health/pipeline.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { PROVER } from '../../contracts/prover.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseDeviceRecord, parseRuleRecord, parseZoneRecord } from '../../contracts/registry.ts';
+import { PROVER } from '../../contracts/redis/probe-device.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { parseDeviceRecord, parseRuleRecord, parseZoneRecord } from '../../contracts/redis/registry.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../core/health/finding.ts';
 import { RuleModel } from '../../core/health/rule-model.ts';

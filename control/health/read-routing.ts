@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
-import { channelHealthField } from '../../contracts/probe-record.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { channelHealthField } from '../../contracts/redis/probe-record.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Recipients } from '../../core/health/delivery.ts';
 import type { Person, RoutingChannel } from '../../core/notifications/routing.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 

@@ -1,6 +1,6 @@
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { z } from 'zod';
-import { PROVER, PROVER_KEY } from '../../contracts/prover.ts';
+import { PROVER, PROVER_KEY } from '../../contracts/redis/probe-device.ts';
 import { accept } from '../../core/result.ts';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import type { PackSigner } from '../../platform/crypto/sign-pack.ts';

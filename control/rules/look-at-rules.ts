@@ -1,4 +1,4 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { triggerMisfits } from '../../core/detection/rules/earthquake-fields.ts';
 import { doubtsOf, type KnownNames, type RuleDoubts } from '../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';

@@ -1,4 +1,4 @@
-import { EXTENSION_FIELDS } from '../../contracts/rule-extensions.ts';
+import { EXTENSION_FIELDS } from '../../contracts/redis/rule-extensions.ts';
 
 /** SQL for a definition together with those of its extensions that this release knows. Both are SQL expressions. */
 export const withExtensions = (definition: string, extensions: string): string => `(${definition} || (

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { EXTENSION_FIELDS, splitRule } from '../../contracts/rule-extensions.ts';
+import { EXTENSION_FIELDS, splitRule } from '../../contracts/redis/rule-extensions.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import { accept } from '../../core/result.ts';
 import type { Actor } from '../actor.ts';

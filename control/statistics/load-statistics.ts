@@ -1,6 +1,6 @@
 import type { BlindSpots } from '../../contracts/api/blind-spots.ts';
 import type { Statistics } from '../../contracts/api/statistics.ts';
-import { QUARTER_S } from '../../contracts/intake.ts';
+import { QUARTER_S } from '../../contracts/redis/intake.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { accept } from '../../core/result.ts';
 import { openTimeZone, stepLengthOf, type LocalTime } from '../../core/time/local-steps.ts';

@@ -1,7 +1,7 @@
-import { parseAlertRecord } from '../../contracts/alert-record.ts';
-import type { Transition } from '../../contracts/alert-transition.ts';
+import { parseAlertRecord } from '../../contracts/alerts/alert-record.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import type { PublicAlert } from '../../contracts/api/public.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { isEarthquake, isEarthquakeRule } from '../../core/alerts/earthquake.ts';
 import type { Place } from '../../core/places/place.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';

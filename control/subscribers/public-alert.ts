@@ -1,4 +1,4 @@
-import type { Transition } from '../../contracts/alert-transition.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import type { PublicAlert } from '../../contracts/api/public.ts';
 import { toPublicView } from '../../core/alerts/public-view.ts';
 import type { Place } from '../../core/places/place.ts';

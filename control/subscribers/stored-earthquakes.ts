@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Transition } from '../../contracts/alert-transition.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import type { PublicAlert } from '../../contracts/api/public.ts';
 import { NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../core/alerts/earthquake.ts';
 import { RULE_OF_ALERT } from '../rules/whole-rules.ts';

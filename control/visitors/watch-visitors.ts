@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import type { SecurityEvent } from '../../contracts/security-event.ts';
+import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
 import {
   findAnomaly,
   type Anomaly,

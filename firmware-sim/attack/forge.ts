@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { MAX_CONTENT_BYTES } from '../../contracts/http-signature.ts';
+import { MAX_CONTENT_BYTES } from '../../contracts/protocol/http-signature.ts';
 import { createApiKey } from '../../core/identity/api-key.ts';
 import { createSigner } from '../envelope/create-signer.ts';
 import type { Encoding } from '../envelope/encoding.ts';

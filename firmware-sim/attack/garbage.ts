@@ -1,4 +1,4 @@
-import { JWS_MEDIA_TYPE } from '../../contracts/jws-envelope.ts';
+import { JWS_MEDIA_TYPE } from '../../contracts/protocol/jws-envelope.ts';
 import { createSigner } from '../envelope/create-signer.ts';
 import type { Encoding } from '../envelope/encoding.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';

@@ -1,4 +1,4 @@
-import { problemOf, type ProblemCode } from '../../contracts/problem.ts';
+import { problemOf, type ProblemCode } from '../../contracts/protocol/problem.ts';
 import { parseReply, type Reply } from '../transport/parse-reply.ts';
 
 /** An answer of the platform. `code` is the problem's, or `accepted`. */

@@ -1,6 +1,6 @@
-import { coseSigStructure, formatCoseEnvelope, formatCoseProtected } from '../../contracts/cose-envelope.ts';
-import { SENML_CBOR } from '../../contracts/envelope-claim.ts';
-import { encodeSenmlCbor } from '../../contracts/senml-cbor.ts';
+import { coseSigStructure, formatCoseEnvelope, formatCoseProtected } from '../../contracts/protocol/cose-envelope.ts';
+import { SENML_CBOR } from '../../contracts/protocol/envelope-claim.ts';
+import { encodeSenmlCbor } from '../../contracts/protocol/senml-cbor.ts';
 import type { Pack } from '../pack.ts';
 import { DeviceSigner } from './device-signer.ts';
 import { senmlRecordsOf } from './encode-senml.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { SENML_JSON } from '../../contracts/envelope-claim.ts';
-import { formatSignatureParams, signatureBase } from '../../contracts/http-signature.ts';
+import { SENML_JSON } from '../../contracts/protocol/envelope-claim.ts';
+import { formatSignatureParams, signatureBase } from '../../contracts/protocol/http-signature.ts';
 import type { Pack } from '../pack.ts';
 import { DeviceSigner } from './device-signer.ts';
 import { encodeSenml } from './encode-senml.ts';

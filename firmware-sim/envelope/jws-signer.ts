@@ -1,5 +1,5 @@
-import { SENML_JSON } from '../../contracts/envelope-claim.ts';
-import { formatJwsEnvelope, formatJwsSigningInput, JWS_MEDIA_TYPE } from '../../contracts/jws-envelope.ts';
+import { SENML_JSON } from '../../contracts/protocol/envelope-claim.ts';
+import { formatJwsEnvelope, formatJwsSigningInput, JWS_MEDIA_TYPE } from '../../contracts/protocol/jws-envelope.ts';
 import type { Pack } from '../pack.ts';
 import { DeviceSigner } from './device-signer.ts';
 import { encodeSenml } from './encode-senml.ts';

@@ -1,6 +1,6 @@
 import http, { type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import https from 'node:https';
-import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../contracts/http-signature.ts';
+import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../contracts/protocol/http-signature.ts';
 import type { Reply } from './parse-reply.ts';
 import { REPLY_TIMEOUT_MS, type Silence } from './transport.ts';
 

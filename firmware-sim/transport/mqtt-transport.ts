@@ -1,6 +1,6 @@
 import { connect, type MqttClient } from 'mqtt';
-import { mqttUserName } from '../../contracts/mqtt-login.ts';
-import { mqttTopics, receiptSchema, type Receipt } from '../../contracts/mqtt-topics.ts';
+import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
+import { mqttTopics, receiptSchema, type Receipt } from '../../contracts/protocol/mqtt-topics.ts';
 import type { Envelope } from '../envelope/envelope.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import { parseReply } from './parse-reply.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ProblemCode } from '../../contracts/problem.ts';
+import type { ProblemCode } from '../../contracts/protocol/problem.ts';
 import type { Delivery } from './transport.ts';
 
 export interface Reply {

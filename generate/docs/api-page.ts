@@ -1,4 +1,4 @@
-import { OPERATOR_REFUSALS, type OperatorRefusalCode } from '../../contracts/operator-refusal.ts';
+import { OPERATOR_REFUSALS, type OperatorRefusalCode } from '../../contracts/operations/operator-refusal.ts';
 import { createApiDocument } from './api-document.ts';
 
 const HEAD = `# API

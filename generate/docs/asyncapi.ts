@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { clientMessageSchema, serverMessageSchema, SUBPROTOCOL } from '../../contracts/alert-stream.ts';
-import { allowUnknownFields } from '../../contracts/open-schema.ts';
+import { clientMessageSchema, serverMessageSchema, SUBPROTOCOL } from '../../contracts/alerts/alert-stream.ts';
+import { allowUnknownFields } from '../../contracts/api/open-schema.ts';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
-import { DEFAULT_SHARD_COUNT } from '../../contracts/shard.ts';
+import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
 import { parseNetwork } from '../http/client-address.ts';
 
 /** Settings that several services have, composed into each service's own schema. Every value is text in the environment. */

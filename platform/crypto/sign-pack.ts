@@ -1,6 +1,6 @@
 import { createHash, sign, type KeyObject } from 'node:crypto';
-import { SENML_JSON } from '../../contracts/envelope-claim.ts';
-import { formatSignatureParams, signatureBase } from '../../contracts/http-signature.ts';
+import { SENML_JSON } from '../../contracts/protocol/envelope-claim.ts';
+import { formatSignatureParams, signatureBase } from '../../contracts/protocol/http-signature.ts';
 import { firstNonceAfterBoot } from '../../core/identity/nonce.ts';
 
 export interface PackSigner {

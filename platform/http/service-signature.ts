@@ -1,5 +1,5 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { ServiceName } from '../../contracts/services.ts';
 import type { ServiceKeys } from '../crypto/service-keys.ts';
 import type { Redis } from '../redis/open-redis.ts';

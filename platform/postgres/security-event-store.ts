@@ -1,5 +1,5 @@
 import type { Pool, PoolClient } from 'pg';
-import type { SecurityEvent } from '../../contracts/security-event.ts';
+import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
 
 /** Keeps security events in the database. Storing one again changes nothing. */
 export class SecurityEventStore {

@@ -1,10 +1,10 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import {
   encodeSecurityEvent,
   MAX_SECURITY_EVENTS,
   SECURITY_EVENT_FIELD,
   type SecurityEvent,
-} from '../../contracts/security-event.ts';
+} from '../../contracts/redis/security-event.ts';
 import type { Redis } from './open-redis.ts';
 
 /** Reports security events, all in one round trip. Rejects when any of them cannot be reported. */

@@ -1,5 +1,5 @@
 import { Cluster } from 'ioredis';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { StartupError } from '../lifecycle/startup-error.ts';
 import { findMissingRights, type NeededBy } from './missing-rights.ts';
 import type { Redis } from './open-redis.ts';

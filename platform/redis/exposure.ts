@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { z } from 'zod';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { ServiceContext } from '../lifecycle/run-service.ts';
 import type { Redis } from './open-redis.ts';
 

@@ -1,4 +1,4 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { OUTAGE_AFTER_US, type Outage } from '../../core/telemetry/downtime.ts';
 import type { Redis } from './open-redis.ts';
 import { defineScript } from './script.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { redisChannels, redisKeys } from '../../contracts/redis-keys.ts';
+import { redisChannels, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { channelIn } from './channel-in.ts';
 import type { Redis } from './open-redis.ts';
 import { defineScript } from './script.ts';

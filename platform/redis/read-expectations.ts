@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Expectation } from '../../core/telemetry/contact.ts';
 import { Downtime } from '../../core/telemetry/downtime.ts';
 import { readIngestUptime } from './ingest-heartbeat.ts';

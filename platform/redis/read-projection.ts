@@ -1,6 +1,11 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseDeviceRecord, parsePlaceRecord, parseRuleRecord, type DeviceRecord } from '../../contracts/registry.ts';
-import { joinRuleRecords } from '../../contracts/rule-extensions.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import {
+  parseDeviceRecord,
+  parsePlaceRecord,
+  parseRuleRecord,
+  type DeviceRecord,
+} from '../../contracts/redis/registry.ts';
+import { joinRuleRecords } from '../../contracts/redis/rule-extensions.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { NamedPlace } from '../../core/places/place.ts';
 import type { Redis } from './open-redis.ts';

@@ -1,4 +1,4 @@
-import { redisChannels, redisKeys } from '../../contracts/redis-keys.ts';
+import { redisChannels, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../log/logger.ts';
 import { channelIn } from './channel-in.ts';
 import { keepSubscribed } from './keep-subscribed.ts';

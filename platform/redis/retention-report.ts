@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Redis } from './open-redis.ts';
 
 export const RETENTION_REPORT_INTERVAL_MS = 20_000;

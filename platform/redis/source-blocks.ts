@@ -1,4 +1,4 @@
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import {
   BLOCK_CHANGE_FIELD,
   encodeBlockChange,
@@ -9,7 +9,7 @@ import {
   parseBlockRecord,
   type BlockChange,
   type BlockedSource,
-} from '../../contracts/source-block.ts';
+} from '../../contracts/redis/source-block.ts';
 import { decideTerm, type BlockPolicy, type BlockTerm } from '../../core/limits/block-term.ts';
 import type { Redis } from './open-redis.ts';
 import { defineScript, type Script } from './script.ts';

@@ -1,4 +1,4 @@
-import { fieldOf } from '../../contracts/stream-fields.ts';
+import { fieldOf } from '../../contracts/redis/stream-fields.ts';
 
 /** One entry of a stream: its id, the value of one field of it, and all its fields. */
 export interface StreamEntry {

@@ -1,5 +1,5 @@
-import { parseTransition, TRANSITION_FIELD } from '../../contracts/alert-transition.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { parseTransition, TRANSITION_FIELD } from '../../contracts/alerts/alert-transition.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { withRedis } from '../../cli/stores/with-stores.ts';
 
 /** Cursor of the newest transition, to count from. */

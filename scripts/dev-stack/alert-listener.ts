@@ -1,6 +1,6 @@
 import { WebSocket } from 'ws';
 import { AlertClient } from '../../clients/js/src/index.ts';
-import { alertMessageSchema, type AlertMessage } from '../../contracts/alert-stream.ts';
+import { alertMessageSchema, type AlertMessage } from '../../contracts/alerts/alert-stream.ts';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 
 const LIVE_WITHIN_MS = 20_000;

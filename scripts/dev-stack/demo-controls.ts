@@ -1,5 +1,5 @@
-import { DEMO_EXPIRES_S, SHAKE_NOW, STOP_DEMO, type Demo } from '../../contracts/demo.ts';
-import { redisChannels, redisKeys } from '../../contracts/redis-keys.ts';
+import { DEMO_EXPIRES_S, SHAKE_NOW, STOP_DEMO, type Demo } from '../../contracts/redis/demo.ts';
+import { redisChannels, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { channelIn } from '../../platform/redis/channel-in.ts';
 import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../../platform/redis/open-redis.ts';

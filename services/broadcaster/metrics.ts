@@ -1,6 +1,6 @@
 import { UNREAD } from '../../platform/metrics/unread.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
-import { gapReasonSchema } from '../../contracts/alert-stream.ts';
+import { gapReasonSchema } from '../../contracts/alerts/alert-stream.ts';
 import { MetricSet } from '../../platform/metrics/metric-set.ts';
 
 export interface BroadcasterMetrics {

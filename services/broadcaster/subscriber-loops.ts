@@ -1,4 +1,4 @@
-import type { ServerMessage } from '../../contracts/alert-stream.ts';
+import type { ServerMessage } from '../../contracts/alerts/alert-stream.ts';
 import type { ConnectionPolicy } from './access/connection-policy.ts';
 import type { FilterSet, FilterSets } from './delivery/filter-sets.ts';
 import type { AlertStream } from './stream/alert-stream.ts';

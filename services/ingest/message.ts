@@ -1,4 +1,4 @@
-import type { EnvelopeClaim, EnvelopeRefusal, StatedOrigin } from '../../contracts/envelope-claim.ts';
+import type { EnvelopeClaim, EnvelopeRefusal, StatedOrigin } from '../../contracts/protocol/envelope-claim.ts';
 import type { DeviceId } from '../../core/identity/ids.ts';
 import type { Result } from '../../core/result.ts';
 

@@ -1,4 +1,4 @@
-import type { ProblemCode, ProblemExtras } from '../../contracts/problem.ts';
+import type { ProblemCode, ProblemExtras } from '../../contracts/protocol/problem.ts';
 import type { RateLimitStatus } from '../../core/limits/rate-limit-status.ts';
 
 interface Decided {

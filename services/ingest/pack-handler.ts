@@ -1,5 +1,5 @@
-import type { EnvelopeClaim } from '../../contracts/envelope-claim.ts';
-import type { DeviceRecord } from '../../contracts/registry.ts';
+import type { EnvelopeClaim } from '../../contracts/protocol/envelope-claim.ts';
+import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
 import { MAX_ERRORS, type PackError } from '../../core/telemetry/senml-pack.ts';
 import type { Logger } from '../../platform/log/logger.ts';

@@ -1,5 +1,5 @@
-import type { StatedOrigin } from '../../contracts/envelope-claim.ts';
-import type { DeviceRecord } from '../../contracts/registry.ts';
+import type { StatedOrigin } from '../../contracts/protocol/envelope-claim.ts';
+import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { parseApiKey } from '../../core/identity/api-key.ts';
 import { failureOfClaim, failureOfProof, type FailureKind } from './hostile/failure.ts';

@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import type { SecurityEvent } from '../../contracts/security-event.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
 import { createVerifier } from '../../platform/crypto/create-verifier.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { reportBinding } from '../../platform/http/load-binding.ts';

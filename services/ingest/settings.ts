@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
-import { EARLY_SKEW_MS } from '../../contracts/shard-epoch.ts';
+import { EARLY_SKEW_MS } from '../../contracts/redis/shard-epoch.ts';
 import { integer, logSettings, networks, port, redisSettings } from '../../platform/config/fragments.ts';
 
 const ratePerS = integer(1, 1_000_000);

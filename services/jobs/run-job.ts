@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { startBacktestSchema, type JobKind, type JobResult } from '../../contracts/api/jobs.ts';
-import { joinRule, ruleFieldsSchema } from '../../contracts/rule-extensions.ts';
+import { joinRule, ruleFieldsSchema } from '../../contracts/redis/rule-extensions.ts';
 import type { Actor } from '../../control/actor.ts';
 import { backtestRule } from '../../control/backtest/backtest-rule.ts';
 import { importDevices } from '../../control/device-files/import-devices.ts';

@@ -1,6 +1,6 @@
 import type { DatabaseStore } from '../../control/stores.ts';
-import { parseCursor } from '../../contracts/cursor.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { parseCursor } from '../../contracts/alerts/cursor.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Samples } from '../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { NotifierReadings } from './metrics.ts';

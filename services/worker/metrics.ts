@@ -2,8 +2,8 @@ import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
 import { UNREAD } from '../../platform/metrics/unread.ts';
 import { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
-import { DEAD_LETTER_REASONS } from '../../contracts/dead-letter.ts';
-import type { Transition } from '../../contracts/alert-transition.ts';
+import { DEAD_LETTER_REASONS } from '../../contracts/redis/dead-letter.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { MetricSet, type Samples } from '../../platform/metrics/metric-set.ts';
 
 export interface WorkerMetrics {

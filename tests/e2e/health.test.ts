@@ -5,7 +5,7 @@ import type { Health } from '../../contracts/api/health.ts';
 import type { PublicPage } from '../../contracts/api/public.ts';
 import { newAccountSchema } from '../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { addAccount } from '../../control/accounts/add-account.ts';
 import { addChannel } from '../../control/channels/change-channels.ts';
 import { HealthMonitor } from '../../control/health/monitor.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import pg from 'pg';
 import { DATA_PLANE, SERVICES, type Service, type ServiceName } from '../../contracts/services.ts';
-import type { AlertMessage } from '../../contracts/alert-stream.ts';
+import type { AlertMessage } from '../../contracts/alerts/alert-stream.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { AlertListener } from '../../scripts/dev-stack/alert-listener.ts';
 import { findFreePort } from '../../scripts/process/free-port.ts';

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import pg from 'pg';
-import type { AlertMessage } from '../../contracts/alert-stream.ts';
+import type { AlertMessage } from '../../contracts/alerts/alert-stream.ts';
 import type { ProvedLink } from '../../contracts/api/proof.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { AlertListener } from '../../scripts/dev-stack/alert-listener.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { ADMITTED_PACK_FIELD } from '../../contracts/admitted-pack.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { formatShardEpoch } from '../../contracts/shard-epoch.ts';
+import { ADMITTED_PACK_FIELD } from '../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { formatShardEpoch } from '../../contracts/redis/shard-epoch.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import { AdmitScript, type Admission, type Admittable } from '../../services/ingest/admit/admit-script.ts';

@@ -3,9 +3,9 @@ import {
   encodeAdmittedPack,
   parseAdmittedPack,
   type AdmittedPack,
-} from '../../contracts/admitted-pack.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { shardOf } from '../../contracts/shard.ts';
+} from '../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../contracts/redis/shard.ts';
 import { parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { SHARD_COUNT } from './worker-stores.ts';

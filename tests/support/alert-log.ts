@@ -1,4 +1,4 @@
-import type { Transition } from '../../contracts/alert-transition.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import { AlertLog, type TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';

@@ -1,4 +1,4 @@
-import type { Transition } from '../../contracts/alert-transition.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import type { TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';
 
 /** What detection asks the log of alerts for; `at` orders the causes. */

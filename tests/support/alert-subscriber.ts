@@ -7,7 +7,7 @@ import {
   type AlertMessage,
   type ClientMessage,
   type ServerMessage,
-} from '../../contracts/alert-stream.ts';
+} from '../../contracts/alerts/alert-stream.ts';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { eventually } from './eventually.ts';
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import type { Role } from '../../control/actor.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { openApi as startApi, type RunningApi } from './running-api.ts';
 import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 

@@ -1,5 +1,5 @@
 import { Registry } from 'prom-client';
-import { redisKeys } from '../../contracts/redis-keys.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
-import { mqttUserName } from '../../contracts/mqtt-login.ts';
+import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { startMosquitto, type RunningMosquitto } from '../../scripts/dev-stack/start-mosquitto.ts';
 import { refreshLogins, type LoginsTarget } from '../../cli/broker-logins/refresh-logins.ts';

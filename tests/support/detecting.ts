@@ -1,8 +1,8 @@
 import { Registry } from 'prom-client';
-import type { Transition } from '../../contracts/alert-transition.ts';
-import { parseTransition, TRANSITION_FIELD } from '../../contracts/alert-transition.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import type { DeviceRecordJson } from '../../contracts/registry.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
+import { parseTransition, TRANSITION_FIELD } from '../../contracts/alerts/alert-transition.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import type { DeviceRecordJson } from '../../contracts/redis/registry.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';

@@ -1,5 +1,5 @@
 import * as oracle from 'structured-headers';
-import type { BareItem, DictionaryMember, Parameters } from '../../contracts/structured-fields.ts';
+import type { BareItem, DictionaryMember, Parameters } from '../../contracts/protocol/structured-fields.ts';
 
 /** Dictionaries in one plain form, in which ours and an independent implementation's can be compared. */
 export type Plain = unknown;

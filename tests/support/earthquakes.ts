@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Pool } from 'pg';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import type { DeviceRecordJson } from '../../contracts/registry.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import type { DeviceRecordJson } from '../../contracts/redis/registry.ts';
 import { quorumRuleSchema } from '../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../core/geo/zone-area.ts';
 import type { TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { serverMessageSchema, type ServerMessage } from '../../contracts/alert-stream.ts';
+import { serverMessageSchema, type ServerMessage } from '../../contracts/alerts/alert-stream.ts';
 import { eventually } from './eventually.ts';
 
 interface Event {

@@ -1,6 +1,6 @@
-import { ADMITTED_PACK_FIELD, parseAdmittedPack, type AdmittedPack } from '../../contracts/admitted-pack.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { shardOf } from '../../contracts/shard.ts';
+import { ADMITTED_PACK_FIELD, parseAdmittedPack, type AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../contracts/redis/shard.ts';
 import { IngestRegistry } from './ingest-registry.ts';
 import type { ServiceSettings } from './process.ts';
 import { startIngestHere, type RunningIngest } from './running-ingest.ts';

@@ -1,6 +1,6 @@
-import { formatShardEpoch, type ShardEpoch } from '../../contracts/shard-epoch.ts';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { shardOf } from '../../contracts/shard.ts';
+import { formatShardEpoch, type ShardEpoch } from '../../contracts/redis/shard-epoch.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../contracts/redis/shard.ts';
 import { bumpTrustVersion } from '../../platform/postgres/registry-version.ts';
 import { Registry } from './registry.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';

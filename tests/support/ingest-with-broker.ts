@@ -1,5 +1,5 @@
 import { connectAsync, type MqttClient } from 'mqtt';
-import { mqttTopics } from '../../contracts/mqtt-topics.ts';
+import { mqttTopics } from '../../contracts/protocol/mqtt-topics.ts';
 import { findFreePort } from '../../scripts/process/free-port.ts';
 import { eventually } from './eventually.ts';
 import { IngestRegistry } from './ingest-registry.ts';

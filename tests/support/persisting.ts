@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { parseDeadLetter } from '../../contracts/dead-letter.ts';
-import { consumerGroups, redisKeys } from '../../contracts/redis-keys.ts';
+import { parseDeadLetter } from '../../contracts/redis/dead-letter.ts';
+import { consumerGroups, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { DeviceClocks } from '../../services/worker/clocks/device-clocks.ts';
 import { MetricDirectory } from '../../services/worker/persist/metric-directory.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { redisKeys } from '../../contracts/redis-keys.ts';
-import { parseDeviceRecord, type DeviceRecord } from '../../contracts/registry.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { parseDeviceRecord, type DeviceRecord } from '../../contracts/redis/registry.ts';
 import { bumpRegistryVersion } from '../../platform/postgres/registry-version.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';
 import { Projector } from '../../services/worker/project/projector.ts';

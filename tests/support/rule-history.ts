@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../contracts/detect-checkpoint.ts';
+import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
 import { evaluateRule, initialState, type RuleState } from '../../core/detection/engine/evaluate.ts';
 import type { NumericReading, RuleTransition } from '../../core/detection/engine/reading-evaluation.ts';
 import type { DeviceRule } from '../../core/detection/rules/rule.ts';

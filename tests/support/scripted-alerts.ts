@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { clientMessageSchema, type ClientMessage, type ServerMessage } from '../../contracts/alert-stream.ts';
+import { clientMessageSchema, type ClientMessage, type ServerMessage } from '../../contracts/alerts/alert-stream.ts';
 import { createTransition } from './alert-requests.ts';
 import { eventually } from './eventually.ts';
 

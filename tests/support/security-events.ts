@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { SecurityEvent } from '../../contracts/security-event.ts';
+import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
 
 export function securityEvent(overrides: Partial<SecurityEvent> = {}): SecurityEvent {
   return {

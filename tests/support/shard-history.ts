@@ -1,6 +1,6 @@
-import type { AdmittedPack } from '../../contracts/admitted-pack.ts';
-import { parseDetectCheckpoint } from '../../contracts/detect-checkpoint.ts';
-import { parseDeviceRecord, type DeviceRecord } from '../../contracts/registry.ts';
+import type { AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
+import { parseDetectCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
+import { parseDeviceRecord, type DeviceRecord } from '../../contracts/redis/registry.ts';
 import { decideTransition, type AlertState } from '../../core/alerts/alert-state.ts';
 import { RuleIndex } from '../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';

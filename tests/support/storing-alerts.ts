@@ -1,4 +1,4 @@
-import { consumerGroups, redisKeys } from '../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { AlertStore } from '../../services/worker/alerts/alert-store.ts';
 import { StoreAlertsLoop } from '../../services/worker/alerts/store-alerts-loop.ts';

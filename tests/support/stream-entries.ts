@@ -1,5 +1,5 @@
 import type { FilteredAlert } from '../../core/alerts/alert-filter.ts';
-import type { Transition } from '../../contracts/alert-transition.ts';
+import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { AlertEntry } from '../../services/broadcaster/stream/alert-entry.ts';
 import { ActiveAlerts } from '../../services/broadcaster/stream/active-alerts.ts';
 import { AlertWindow } from '../../services/broadcaster/stream/alert-window.ts';

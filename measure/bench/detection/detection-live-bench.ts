@@ -9,7 +9,7 @@ import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import { parseManifest } from '../../../cli/fleet/parse-manifest.ts';
 import { readRules } from '../../../cli/rules-file.ts';
-import type { AlertMessage } from '../../../contracts/alert-stream.ts';
+import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../scripts/dev-stack/alert-listener.ts';
 import { compiledProgram } from '../../../scripts/dev-stack/compiled.ts';
 import { plainEnvironment } from '../../../scripts/dev-stack/environment.ts';

@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
 import { WebSocket, WebSocketServer } from 'ws';
-import { redisChannels } from '../../../contracts/redis-keys.ts';
+import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { requireSetting } from '../require-setting.ts';
 
 /** What the fan-out is compared with: a plain loop over the sockets of the package ws. */

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/health/monitor.ts';
 import { toHealth } from '../../../control/health/present.ts';
 import { createLogger } from '../../../platform/log/logger.ts';

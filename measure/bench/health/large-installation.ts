@@ -1,9 +1,9 @@
-import { formatContact } from '../../../contracts/intake.ts';
+import { formatContact } from '../../../contracts/redis/intake.ts';
 import { routeSchema } from '../../../contracts/operations/routes.ts';
-import type { ProbeRecord } from '../../../contracts/probe-record.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import type { DeviceRecordJson } from '../../../contracts/registry.ts';
-import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/shard.ts';
+import type { ProbeRecord } from '../../../contracts/redis/probe-record.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { DeviceRecordJson } from '../../../contracts/redis/registry.ts';
+import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/redis/shard.ts';
 import { formatDefinition } from '../../../control/routes/stored-route.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';

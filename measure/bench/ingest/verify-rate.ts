@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 'node:crypto';
-import { SENML_JSON } from '../../../contracts/envelope-claim.ts';
-import { formatSignatureParams, signatureBase } from '../../../contracts/http-signature.ts';
+import { SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
+import { formatSignatureParams, signatureBase } from '../../../contracts/protocol/http-signature.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 
 interface Signed {

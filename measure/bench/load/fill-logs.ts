@@ -1,6 +1,6 @@
-import { ADMITTED_PACK_FIELD, encodeAdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { ADMITTED_PACK_FIELD, encodeAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { parseMetricName, type Reading } from '../../../core/telemetry/reading.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

@@ -1,8 +1,8 @@
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript } from '../../../platform/redis/script.ts';
-import { consumerGroups, redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
-import type { ApiKeyRecord, DeviceRecordJson } from '../../../contracts/registry.ts';
-import { formatShardEpoch } from '../../../contracts/shard-epoch.ts';
+import { consumerGroups, redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { ApiKeyRecord, DeviceRecordJson } from '../../../contracts/redis/registry.ts';
+import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { apiKeyRegistration, keyRegistration } from '../../../tests/support/registrations.ts';
 import { ProjectionWrite, type Triple } from '../../../services/worker/project/projection-write.ts';

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
-import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/http-signature.ts';
+import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import type { Envelope } from '../../../firmware-sim/envelope/envelope.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { PrivateRedis } from '../private-redis.ts';
 
 const PROJECTED_WITHIN_MS = 20_000;

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { mqttTopics } from '../../../contracts/mqtt-topics.ts';
+import { mqttTopics } from '../../../contracts/protocol/mqtt-topics.ts';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { JwsSigner } from '../../../firmware-sim/envelope/jws-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { mqttTopics, receiptSchema } from '../../../contracts/mqtt-topics.ts';
+import { mqttTopics, receiptSchema } from '../../../contracts/protocol/mqtt-topics.ts';
 import { LoadConnection } from './load-connection.ts';
 
 export interface MqttEnvelope {

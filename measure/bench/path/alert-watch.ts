@@ -1,8 +1,8 @@
 import { Redis } from 'ioredis';
-import { publishedTransitionSchema } from '../../../contracts/alert-transition.ts';
-import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
-import { fieldOf } from '../../../contracts/stream-fields.ts';
-import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/trigger.ts';
+import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import { channelIn } from '../../../platform/redis/channel-in.ts';
 import type { Acknowledgement } from './sensor-load.ts';
 

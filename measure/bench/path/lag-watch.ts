@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { DEFAULT_SHARD_COUNT } from '../../../contracts/shard.ts';
+import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { DetectionLags } from '../../../services/ingest/overload/detection-lags.ts';
 import { Backlogs } from '../../../services/worker/log/backlogs.ts';

@@ -3,8 +3,8 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import Fastify from 'fastify';
 import pg from 'pg';
 import { z } from 'zod';
-import { SENML_JSON } from '../../../contracts/envelope-claim.ts';
-import { signatureBase, TELEMETRY_PATH } from '../../../contracts/http-signature.ts';
+import { SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
+import { signatureBase, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { requireSetting } from '../require-setting.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { DEFAULT_SHARD_COUNT } from '../../../contracts/shard.ts';
+import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { openBenchCluster } from '../private-database.ts';
 import { describeCost } from '../cost-by-part.ts';

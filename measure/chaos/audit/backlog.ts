@@ -1,5 +1,5 @@
-import { POSITION_FIELD } from '../../../contracts/detect-checkpoint.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readGroupBacklog } from '../../../platform/redis/group-backlog.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { DATA_PLANE } from '../../../contracts/services.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { MemberName } from '../stack/chaos-stack.ts';
 import { WAYS } from '../stack/chaos-stack.ts';
 import { readDetectionLags } from '../audit/detection-lags.ts';

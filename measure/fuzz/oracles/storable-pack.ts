@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { encodeAdmittedPack, parseAdmittedPack } from '../../../contracts/admitted-pack.ts';
+import { encodeAdmittedPack, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { MAX_RECORDS, parsePack, type PackContext } from '../../../core/telemetry/senml-pack.ts';

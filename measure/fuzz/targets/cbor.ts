@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Tagged } from 'cborg';
 import fc from 'fast-check';
-import { parseCbor } from '../../../contracts/cbor.ts';
+import { parseCbor } from '../../../contracts/protocol/cbor.ts';
 import { coseVector } from '../../../tests/support/vectors.ts';
 import { cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
 import { mutated } from '../arbitraries/mutated.ts';

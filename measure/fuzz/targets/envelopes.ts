@@ -6,9 +6,17 @@ import {
   formatCoseEnvelope,
   formatCoseProtected,
   parseCoseEnvelope,
-} from '../../../contracts/cose-envelope.ts';
-import { SIGNATURE_BYTES, type EnvelopeClaim, type EnvelopeRefusal } from '../../../contracts/envelope-claim.ts';
-import { formatJwsEnvelope, formatJwsSigningInput, parseJwsEnvelope } from '../../../contracts/jws-envelope.ts';
+} from '../../../contracts/protocol/cose-envelope.ts';
+import {
+  SIGNATURE_BYTES,
+  type EnvelopeClaim,
+  type EnvelopeRefusal,
+} from '../../../contracts/protocol/envelope-claim.ts';
+import {
+  formatJwsEnvelope,
+  formatJwsSigningInput,
+  parseJwsEnvelope,
+} from '../../../contracts/protocol/jws-envelope.ts';
 import type { Result } from '../../../core/result.ts';
 import { coseVector, envelopeVector } from '../../../tests/support/vectors.ts';
 import { cborHead, cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { MAX_HEADER_BYTES } from '../../../contracts/http-signature.ts';
+import { MAX_HEADER_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import { envelopeFormOf } from '../../../services/ingest/http/read-envelope.ts';
 import { readHeaders } from '../../../services/ingest/http/read-headers.ts';
 import { envelopeVector } from '../../../tests/support/vectors.ts';

@@ -6,7 +6,7 @@ import {
   parseSignatureClaim,
   parseSignedRequest,
   TELEMETRY_PATH,
-} from '../../../contracts/http-signature.ts';
+} from '../../../contracts/protocol/http-signature.ts';
 import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { createTarget } from '../fuzz-target.ts';

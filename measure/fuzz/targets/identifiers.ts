@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { mqttTopics, parseTelemetryTopic } from '../../../contracts/mqtt-topics.ts';
+import { mqttTopics, parseTelemetryTopic } from '../../../contracts/protocol/mqtt-topics.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { parseEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import { parseSigningKeyName } from '../../../core/identity/ids.ts';

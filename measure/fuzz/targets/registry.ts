@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { parseAdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { enrolmentRequestSchema, keyRequestSchema } from '../../../contracts/enrolment.ts';
-import { parseRegistryRequest, parseRequestState } from '../../../contracts/registry-request.ts';
+import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { enrolmentRequestSchema, keyRequestSchema } from '../../../contracts/protocol/enrolment.ts';
+import { parseRegistryRequest, parseRequestState } from '../../../contracts/redis/registry-request.ts';
 import { parseRequestBody } from '../../../services/ingest/registry-requests/parse-request-body.ts';
 import { possessionVector } from '../../../tests/support/vectors.ts';
 import { jsonBytes, jsonObjects } from '../arbitraries/json-text.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { encodeSenmlCbor, parseSenmlCbor } from '../../../contracts/senml-cbor.ts';
+import { encodeSenmlCbor, parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
 import { parsePack } from '../../../core/telemetry/senml-pack.ts';
 import { parseJson } from '../../../services/ingest/parse-json.ts';
 import { coseVector } from '../../../tests/support/vectors.ts';

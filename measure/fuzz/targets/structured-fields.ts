@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { parseDictionary } from '../../../contracts/structured-fields.ts';
+import { parseDictionary } from '../../../contracts/protocol/structured-fields.ts';
 import { oracleAnswer, plainOurs } from '../../../tests/support/dictionary-oracle.ts';
 import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';

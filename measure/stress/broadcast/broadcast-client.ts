@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { WebSocket } from 'ws';
-import { alertMessageSchema, serverMessageSchema, SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { alertMessageSchema, serverMessageSchema, SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { SOURCE_FILTERS } from '../../bench/fan-out/alert-source.ts';
 
 const LIVE_WITHIN_MS = 20_000;

@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
-import { problemOf, type ProblemCode } from '../../../contracts/problem.ts';
+import { problemOf, type ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { closeSoon } from './close-soon.ts';
 
 /** Answers what never became a request, and closes. */

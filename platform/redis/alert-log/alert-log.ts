@@ -1,7 +1,7 @@
-import { formatNextRecord, parseAlertRecord, type AlertRecord } from '../../../contracts/alert-record.ts';
-import { formatAlertState, parseAlertState } from '../../../contracts/alert-state.ts';
-import type { Asked, Transition } from '../../../contracts/alert-transition.ts';
-import { redisChannels, redisKeys, type FenceTag } from '../../../contracts/redis-keys.ts';
+import { formatNextRecord, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { formatAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
+import type { Asked, Transition } from '../../../contracts/alerts/alert-transition.ts';
+import { redisChannels, redisKeys, type FenceTag } from '../../../contracts/redis/redis-keys.ts';
 import {
   decideByOperator,
   decideTransition,

@@ -10,10 +10,10 @@
 -- ARGV[2] its state as the caller expects it, "" for none
 -- ARGV[3] its state after this transition
 -- ARGV[4] the transition, a JSON object
--- ARGV[5] channel of the transitions, contracts/alert-transition.ts
+-- ARGV[5] channel of the transitions, contracts/alerts/alert-transition.ts
 -- ARGV[6] lease under which the caller speaks, ARGV[7] its fencing token
 -- ARGV[8] record of the alert after this transition
--- ARGV[9] how an operator has asked for it, contracts/alert-transition.ts: for the stream alone, "" for none
+-- ARGV[9] how an operator has asked for it, contracts/alerts/alert-transition.ts: for the stream alone, "" for none
 --
 -- Returns {"appended", <cursor>}; or does nothing and returns {"fenced"} when somebody with a newer token has the lease, and
 -- {"changed", <state>, <record>} as they are, "" for none, when the state is not what the caller expected.

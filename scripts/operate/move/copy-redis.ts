@@ -1,4 +1,4 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis, RedisConnection } from '../../../platform/redis/open-redis.ts';
 import { CommandFailure } from '../../process/failure.ts';
 import { copyStream } from './copy-stream.ts';

@@ -2,7 +2,7 @@ import { DatabaseError, type Client } from 'pg';
 import { explainFailure } from '../../../cli/explain-failure.ts';
 import { tellAside } from '../../../cli/output/tell.ts';
 import { withRedis } from '../../../cli/stores/with-stores.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { recordMove } from '../../dev-stack/moved-marker.ts';

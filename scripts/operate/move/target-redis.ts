@@ -1,5 +1,5 @@
 import { Cluster } from 'ioredis';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { checkRedisIsSafe, UNFINISHED_MOVE } from '../../../platform/redis/check-redis.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { CommandFailure } from '../../process/failure.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { refuse, type Outcome } from '../../../control/outcome.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

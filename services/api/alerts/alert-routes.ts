@@ -16,7 +16,7 @@ import {
   type Alert,
   type AlertDetails,
 } from '../../../contracts/api/alerts.ts';
-import type { Transition } from '../../../contracts/alert-transition.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { CapSender } from '../../../control/alerts/alert-cap.ts';
 import { addComment } from '../../../control/alerts/comments.ts';
 import { countAlertDays } from '../../../control/alerts/count-alert-days.ts';

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { sendPackSchema, sentPackSchema, type SentPack } from '../../../contracts/api/packs.ts';
-import { TELEMETRY_PATH } from '../../../contracts/http-signature.ts';
-import { JWS_MEDIA_TYPE } from '../../../contracts/jws-envelope.ts';
+import { TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
+import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
 import type { Operations } from '../http/operation.ts';
 
 const ANSWER_WITHIN_MS = 5000;

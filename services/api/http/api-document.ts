@@ -2,7 +2,7 @@ import swagger from '@fastify/swagger';
 import swaggerUi from '@fastify/swagger-ui';
 import type { FastifyInstance } from 'fastify';
 import { jsonSchemaTransform, jsonSchemaTransformObject } from 'fastify-type-provider-zod';
-import { allowUnknownFields } from '../../../contracts/open-schema.ts';
+import { allowUnknownFields } from '../../../contracts/api/open-schema.ts';
 import { registerWithAccess } from './access.ts';
 
 /** Pages of the manual that explain what a group of routes is about; `console/build/manual-pages.ts` makes them. */

@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify';
-import { OPERATOR_REFUSALS } from '../../../contracts/operator-refusal.ts';
+import { OPERATOR_REFUSALS } from '../../../contracts/operations/operator-refusal.ts';
 import type { ApiProblem } from '../../../contracts/api/problems.ts';
 import type { Refusal } from '../../../control/outcome.ts';
 

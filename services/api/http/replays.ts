@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { refuse, type Outcome } from '../../../control/outcome.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';

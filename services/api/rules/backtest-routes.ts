@@ -1,5 +1,5 @@
 import { jobSchema, startBacktestSchema } from '../../../contracts/api/jobs.ts';
-import { splitRule } from '../../../contracts/rule-extensions.ts';
+import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
 import type { JobDesk } from '../../../control/jobs/job-desk.ts';
 import { parseRuleInput } from '../../../control/rules/parse-rule-input.ts';
 import type { Operations } from '../http/operation.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Registry } from 'prom-client';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { proveAudit } from '../../../control/audit/audit-proof.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { pardonVisitor } from '../../../control/visitors/block-visitor.ts';

@@ -1,4 +1,4 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Allowance, judge } from '../../../core/limits/allowance.ts';
 import type { LimitPolicy } from '../../../core/limits/gcra.ts';
 import { allowanceOf, type RateLimitStatus } from '../../../core/limits/rate-limit-status.ts';

@@ -1,5 +1,5 @@
-import type { GapReason, Place } from '../../../contracts/alert-stream.ts';
-import { compareCursors, parseCursor, type Cursor } from '../../../contracts/cursor.ts';
+import type { GapReason, Place } from '../../../contracts/alerts/alert-stream.ts';
+import { compareCursors, parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
 import { DEFAULT_FILTERS, type AlertFilters, type MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';

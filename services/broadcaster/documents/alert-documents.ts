@@ -1,5 +1,5 @@
-import { isOver, parseAlertRecord, type AlertRecord } from '../../../contracts/alert-record.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { isOver, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Recent } from '../../../control/recent.ts';
 import { concerns } from '../../../core/alerts/alert-filter.ts';
 import { writeAtom } from '../../../core/alerts/atom.ts';

@@ -1,5 +1,5 @@
-import type { GapReason, Place, ServerMessage } from '../../../contracts/alert-stream.ts';
-import type { Cursor } from '../../../contracts/cursor.ts';
+import type { GapReason, Place, ServerMessage } from '../../../contracts/alerts/alert-stream.ts';
+import type { Cursor } from '../../../contracts/alerts/cursor.ts';
 import type { AlertFilters, MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { HttpResponse } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';

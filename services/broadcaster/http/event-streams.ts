@@ -1,5 +1,5 @@
-import type { Place } from '../../../contracts/alert-stream.ts';
-import { parseCursor } from '../../../contracts/cursor.ts';
+import type { Place } from '../../../contracts/alerts/alert-stream.ts';
+import { parseCursor } from '../../../contracts/alerts/cursor.ts';
 import type { MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { TemplatedApp } from '../../../platform/http/uws.ts';

@@ -1,4 +1,4 @@
-import { proofPath } from '../../../contracts/prover.ts';
+import { proofPath } from '../../../contracts/redis/probe-device.ts';
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
 import type { HeardProofs } from '../stream/heard-proofs.ts';

@@ -1,4 +1,4 @@
-import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { SocketOpener } from '../../../platform/http/socket-opener.ts';
 import {
   compressionOf,

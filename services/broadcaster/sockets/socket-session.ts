@@ -6,8 +6,8 @@ import {
   type ErrorCode,
   type GapReason,
   type ServerMessage,
-} from '../../../contracts/alert-stream.ts';
-import type { Cursor } from '../../../contracts/cursor.ts';
+} from '../../../contracts/alerts/alert-stream.ts';
+import type { Cursor } from '../../../contracts/alerts/cursor.ts';
 import { DEFAULT_FILTERS, type MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { WebSocket } from '../../../platform/http/uws.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

@@ -1,5 +1,5 @@
-import { parseTransition, type Transition } from '../../../contracts/alert-transition.ts';
-import type { Cursor } from '../../../contracts/cursor.ts';
+import { parseTransition, type Transition } from '../../../contracts/alerts/alert-transition.ts';
+import type { Cursor } from '../../../contracts/alerts/cursor.ts';
 import { decideMatchChange, type AlertFilters, type MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { AlertFacts } from '../views/alert-facts.ts';
 import type { AlertView, AlertViews } from '../views/alert-views.ts';
@@ -45,7 +45,7 @@ export class AlertEntry {
     return facts && decideMatchChange(filters, this.previous?.for(audience)?.facts, facts, facts.isEnd);
   }
 
-  /** The frame (contracts/alert-stream.ts), shared by all subscribers with the same view and match. */
+  /** The frame (contracts/alerts/alert-stream.ts), shared by all subscribers with the same view and match. */
   message(matchChange: MatchChange, audience: Audience): string {
     const view = this.views.for(audience);
     if (view === undefined) throw new Error('a private alert must not match a public subscription');

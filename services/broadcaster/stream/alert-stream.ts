@@ -1,6 +1,10 @@
-import { parseTransition, publishedTransitionSchema, type Transition } from '../../../contracts/alert-transition.ts';
-import { compareCursors, FIRST_CURSOR, parseCursor, type Cursor } from '../../../contracts/cursor.ts';
-import { redisChannels } from '../../../contracts/redis-keys.ts';
+import {
+  parseTransition,
+  publishedTransitionSchema,
+  type Transition,
+} from '../../../contracts/alerts/alert-transition.ts';
+import { compareCursors, FIRST_CURSOR, parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
+import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { channelIn } from '../../../platform/redis/channel-in.ts';

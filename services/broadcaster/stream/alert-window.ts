@@ -1,4 +1,4 @@
-import { compareCursors, type Cursor } from '../../../contracts/cursor.ts';
+import { compareCursors, type Cursor } from '../../../contracts/alerts/cursor.ts';
 import type { AlertEntry } from './alert-entry.ts';
 
 export interface WindowLimits {

@@ -1,4 +1,4 @@
-import { redisChannels } from '../../../contracts/redis-keys.ts';
+import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { channelIn } from '../../../platform/redis/channel-in.ts';
 import { keepSubscribed } from '../../../platform/redis/keep-subscribed.ts';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { parseAlertRecord, type AlertRecord } from '../../../contracts/alert-record.ts';
-import { TRANSITION_FIELD } from '../../../contracts/alert-transition.ts';
-import { parseCursor, type Cursor } from '../../../contracts/cursor.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
+import { parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 

@@ -1,4 +1,4 @@
-import type { Transition } from '../../../contracts/alert-transition.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { FilteredAlert } from '../../../core/alerts/alert-filter.ts';
 
 /** The fields of a transition needed for filtering and ordering. */

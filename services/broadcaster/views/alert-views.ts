@@ -1,4 +1,4 @@
-import type { Transition } from '../../../contracts/alert-transition.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { factsOf, type AlertFacts } from './alert-facts.ts';
 import type { Audience } from './audience.ts';

@@ -1,4 +1,4 @@
-import type { Transition } from '../../../contracts/alert-transition.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { mayHear } from '../../../core/alerts/alert-filter.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';

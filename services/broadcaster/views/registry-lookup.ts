@@ -1,4 +1,4 @@
-import type { Transition } from '../../../contracts/alert-transition.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

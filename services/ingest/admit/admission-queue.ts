@@ -1,6 +1,6 @@
 import { Cluster } from 'ioredis';
-import { shardOf } from '../../../contracts/shard.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { CallBatcher } from '../../../platform/redis/call-batcher.ts';
 import { AdmitScript, type Admission, type AdmitOptions, type AdmitReply, type Admittable } from './admit-script.ts';

@@ -1,5 +1,5 @@
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
-import { EARLY_SKEW_MS } from '../../../contracts/shard-epoch.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { EARLY_SKEW_MS } from '../../../contracts/redis/shard-epoch.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
@@ -18,7 +18,7 @@ export interface Admittable {
   readonly createdMs: number;
   /** Empty for a request that uses its nonce and leaves nothing in the log. */
   readonly pack: string;
-  /** Which of its readings are relative, by contracts/own-times.ts; none when it is absent. */
+  /** Which of its readings are relative, by contracts/redis/own-times.ts; none when it is absent. */
   readonly relative?: string | undefined;
   /** When the pack has metrics that the registry did not have: those that it had, and the new ones. */
   readonly metrics: { readonly known: Units; readonly new: Units } | undefined;

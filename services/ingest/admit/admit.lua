@@ -18,7 +18,7 @@
 -- New metrics are empty, or when the pack has metrics that the caller does not know, JSON [known, new], each an object of
 -- name to unit, "" for none. A metric gets its unit here, from the first pack that is admitted with it.
 --
--- Relative readings are "" for none. A pack that has some gets a number, by contracts/own-times.ts: the next one of its device,
+-- Relative readings are "" for none. A pack that has some gets a number, by contracts/redis/own-times.ts: the next one of its device,
 -- whichever key signed, so that no two envelopes give their readings one time by themselves.
 --
 -- Returns for each shard one of

@@ -1,4 +1,4 @@
-import type { BlockChange, BlockedSource } from '../../../contracts/source-block.ts';
+import type { BlockChange, BlockedSource } from '../../../contracts/redis/source-block.ts';
 import type { BlockTerm } from '../../../core/limits/block-term.ts';
 
 interface AtAddress {

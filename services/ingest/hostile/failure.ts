@@ -1,5 +1,5 @@
-import type { ProblemCode } from '../../../contracts/problem.ts';
-import type { SecurityEventKind } from '../../../contracts/security-event.ts';
+import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
+import type { SecurityEventKind } from '../../../contracts/redis/security-event.ts';
 
 /** What of a refusal makes its sender suspect. */
 export type FailureKind = Extract<

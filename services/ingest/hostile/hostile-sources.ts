@@ -1,5 +1,5 @@
-import { formatBlockedSource, type BlockChange, type BlockedSource } from '../../../contracts/source-block.ts';
-import type { SecurityEvent } from '../../../contracts/security-event.ts';
+import { formatBlockedSource, type BlockChange, type BlockedSource } from '../../../contracts/redis/source-block.ts';
+import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import type { BlockPolicy, BlockTerm } from '../../../core/limits/block-term.ts';
 import type { FailurePolicy } from '../../../core/limits/failure-score.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';

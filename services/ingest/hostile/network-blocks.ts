@@ -1,5 +1,5 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseIpBlockRecord } from '../../../contracts/registry.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseIpBlockRecord } from '../../../contracts/redis/registry.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { parseAddress, parseNetwork, isInNetworks } from '../../../platform/http/client-address.ts';
 

@@ -1,4 +1,4 @@
-import { formatBlockedSource, type BlockedSource } from '../../../contracts/source-block.ts';
+import { formatBlockedSource, type BlockedSource } from '../../../contracts/redis/source-block.ts';
 import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
 
 /** Who was admitted in this time is not blocked. */

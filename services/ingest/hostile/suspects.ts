@@ -5,7 +5,7 @@ import {
   type FailurePolicy,
   type FailureScore,
 } from '../../../core/limits/failure-score.ts';
-import { formatBlockedSource, type BlockedSource } from '../../../contracts/source-block.ts';
+import { formatBlockedSource, type BlockedSource } from '../../../contracts/redis/source-block.ts';
 import { FAILURE_POINTS, type Failure } from './failure.ts';
 import type { RecentAdmissions } from './recent-admissions.ts';
 import { forgetOldest } from '../../../core/memory/forget-oldest.ts';

@@ -1,4 +1,4 @@
-import type { ProblemCode } from '../../../contracts/problem.ts';
+import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { queryOf, remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
 import { accept, reject, type Result } from '../../../core/result.ts';
 import type { OutcomeObserver } from '../outcome-observer.ts';

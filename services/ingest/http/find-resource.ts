@@ -1,5 +1,5 @@
-import { KEYS_PATH, TELEMETRY_PATH } from '../../../contracts/http-signature.ts';
-import { ENROLMENT_PATH } from '../../../contracts/possession.ts';
+import { KEYS_PATH, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
+import { ENROLMENT_PATH } from '../../../contracts/protocol/possession.ts';
 import type { RegistryRequests } from '../registry-requests/registry-requests.ts';
 import { createRequestResource } from './registry-resources.ts';
 import type { FindResource, Resource } from './resource.ts';

@@ -1,14 +1,14 @@
-import { parseCoseEnvelope } from '../../../contracts/cose-envelope.ts';
+import { parseCoseEnvelope } from '../../../contracts/protocol/cose-envelope.ts';
 import {
   SENML_CBOR,
   SENML_JSON,
   type EnvelopeClaim,
   type EnvelopeRefusal,
   type PackMediaType,
-} from '../../../contracts/envelope-claim.ts';
-import { parseHttpEnvelope } from '../../../contracts/http-signature.ts';
-import { JWS_MEDIA_TYPE, parseJwsEnvelope } from '../../../contracts/jws-envelope.ts';
-import { plainTypeOf } from '../../../contracts/media-type.ts';
+} from '../../../contracts/protocol/envelope-claim.ts';
+import { parseHttpEnvelope } from '../../../contracts/protocol/http-signature.ts';
+import { JWS_MEDIA_TYPE, parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
+import { plainTypeOf } from '../../../contracts/protocol/media-type.ts';
 import type { Result } from '../../../core/result.ts';
 import type { RequestHeaders } from '../http-request.ts';
 

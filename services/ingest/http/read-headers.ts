@@ -1,6 +1,6 @@
 import type { HttpRequest } from '../../../platform/http/uws.ts';
-import { MAX_HEADER_BYTES } from '../../../contracts/http-signature.ts';
-import type { ProblemCode } from '../../../contracts/problem.ts';
+import { MAX_HEADER_BYTES } from '../../../contracts/protocol/http-signature.ts';
+import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { accept, reject, type Result } from '../../../core/result.ts';
 import type { RequestHeaders } from '../http-request.ts';
 

@@ -1,6 +1,6 @@
-import { MAX_REQUEST_BYTES, REQUEST_MEDIA_TYPE } from '../../../contracts/enrolment.ts';
-import { plainTypeOf } from '../../../contracts/media-type.ts';
-import type { RegistryRequestKind } from '../../../contracts/registry-request.ts';
+import { MAX_REQUEST_BYTES, REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
+import { plainTypeOf } from '../../../contracts/protocol/media-type.ts';
+import type { RegistryRequestKind } from '../../../contracts/redis/registry-request.ts';
 import { accept, reject } from '../../../core/result.ts';
 import { rejected } from '../outcome.ts';
 import type { EnrolmentHandler } from '../registry-requests/enrolment-handler.ts';

@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http';
 import type { HttpResponse } from '../../../platform/http/uws.ts';
-import { problemOf } from '../../../contracts/problem.ts';
+import { problemOf } from '../../../contracts/protocol/problem.ts';
 import { formatPolicy, formatRateLimit } from '../../../core/limits/rate-limit-status.ts';
 import type { Answered, HttpOutcome, Outcome } from '../outcome.ts';
 

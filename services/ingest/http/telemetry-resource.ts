@@ -1,4 +1,4 @@
-import { MAX_CONTENT_BYTES } from '../../../contracts/http-signature.ts';
+import { MAX_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import { accept, reject } from '../../../core/result.ts';
 import type { PackHandler } from '../pack-handler.ts';
 import { rejected } from '../outcome.ts';

@@ -1,6 +1,6 @@
 import { explainFinerTime } from '../../../core/telemetry/time-unit.ts';
-import type { StatedOrigin } from '../../../contracts/envelope-claim.ts';
-import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/registry.ts';
+import type { StatedOrigin } from '../../../contracts/protocol/envelope-claim.ts';
+import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { rejected, type Rejected } from '../outcome.ts';
 
 export interface Freshness {

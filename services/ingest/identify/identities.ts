@@ -1,11 +1,11 @@
 import { hash as sha256, timingSafeEqual } from 'node:crypto';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   parseApiKeyRecord,
   parseDeviceRecord,
   type ApiKeyRecord,
   type DeviceRecord,
-} from '../../../contracts/registry.ts';
+} from '../../../contracts/redis/registry.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ProjectionCache } from '../../../platform/redis/projection-cache.ts';

@@ -1,5 +1,5 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { LimitPolicy } from '../../../core/limits/gcra.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { LimitScript } from '../../../platform/redis/limit-script.ts';

@@ -1,4 +1,4 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { tryBroker } from '../../../platform/mqtt/try-broker.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

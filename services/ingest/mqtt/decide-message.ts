@@ -1,7 +1,7 @@
-import { parseCoseEnvelope } from '../../../contracts/cose-envelope.ts';
-import type { EnvelopeClaim, EnvelopeRefusal } from '../../../contracts/envelope-claim.ts';
-import { MAX_CONTENT_BYTES } from '../../../contracts/http-signature.ts';
-import { parseJwsEnvelope } from '../../../contracts/jws-envelope.ts';
+import { parseCoseEnvelope } from '../../../contracts/protocol/cose-envelope.ts';
+import type { EnvelopeClaim, EnvelopeRefusal } from '../../../contracts/protocol/envelope-claim.ts';
+import { MAX_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
+import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import type { DeviceId } from '../../../core/identity/ids.ts';
 import { reject, type Result } from '../../../core/result.ts';
 import type { PackHandler } from '../pack-handler.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseTelemetryTopic, mqttTopics, type Receipt } from '../../../contracts/mqtt-topics.ts';
-import { problemOf } from '../../../contracts/problem.ts';
+import { parseTelemetryTopic, mqttTopics, type Receipt } from '../../../contracts/protocol/mqtt-topics.ts';
+import { problemOf } from '../../../contracts/protocol/problem.ts';
 import type { DeviceId } from '../../../core/identity/ids.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { MqttConnection, type MqttMessage } from '../../../platform/mqtt/mqtt-connection.ts';

@@ -1,5 +1,5 @@
-import { parseDetectionLag, type DetectionLag } from '../../../contracts/detection-lag.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { parseDetectionLag, type DetectionLag } from '../../../contracts/redis/detection-lag.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { getOfShards } from '../../../platform/redis/asked-together.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

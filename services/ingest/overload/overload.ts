@@ -1,5 +1,5 @@
-import type { DetectionLag } from '../../../contracts/detection-lag.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import type { DetectionLag } from '../../../contracts/redis/detection-lag.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { LoadShares } from '../../../core/limits/load-shares.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { DetectionLags } from './detection-lags.ts';

@@ -1,6 +1,6 @@
 -- Adds refusals to those of their devices: one for each code of a device, with the detail of the last one.
 --
--- KEYS[1]  hash: device to its refusals, by contracts/refusal.ts
+-- KEYS[1]  hash: device to its refusals, by contracts/redis/refusal.ts
 -- KEYS[2]  sorted set of the devices by their last refusal, Unix milliseconds
 -- ARGV[1]  how many devices are kept
 -- ARGV[2]  JSON array of [device, code, detail, Unix milliseconds of the last one, how many]

@@ -1,6 +1,6 @@
-import { quarterOf, refusalCountField } from '../../../contracts/intake.ts';
-import type { ProblemCode } from '../../../contracts/problem.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { quarterOf, refusalCountField } from '../../../contracts/redis/intake.ts';
+import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** How often each code was answered, for statistics. What Redis does not take waits for the next time. */

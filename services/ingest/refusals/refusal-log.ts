@@ -1,7 +1,7 @@
-import { PROBLEM_CODES, type ProblemCode } from '../../../contracts/problem.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { LONGEST_REFUSAL_DETAIL, MAX_REFUSED_DEVICES } from '../../../contracts/refusal.ts';
-import type { ApiKeyRecord } from '../../../contracts/registry.ts';
+import { PROBLEM_CODES, type ProblemCode } from '../../../contracts/protocol/problem.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { LONGEST_REFUSAL_DETAIL, MAX_REFUSED_DEVICES } from '../../../contracts/redis/refusal.ts';
+import type { ApiKeyRecord } from '../../../contracts/redis/registry.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';

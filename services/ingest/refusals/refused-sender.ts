@@ -1,5 +1,5 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseApiKeyRecord, type ApiKeyRecord } from '../../../contracts/registry.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseApiKeyRecord, type ApiKeyRecord } from '../../../contracts/redis/registry.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { parseSigningKeyName } from '../../../core/identity/ids.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

@@ -1,12 +1,12 @@
 import { hash as sha256, randomBytes } from 'node:crypto';
-import { enrolmentRequestSchema, type EnrolmentRequest } from '../../../contracts/enrolment.ts';
-import { enrolmentChallenge } from '../../../contracts/possession.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { enrolmentRequestSchema, type EnrolmentRequest } from '../../../contracts/protocol/enrolment.ts';
+import { enrolmentChallenge } from '../../../contracts/protocol/possession.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   parseDeviceRecord,
   parseEnrolmentTokenRecord,
   type EnrolmentTokenRecord,
-} from '../../../contracts/registry.ts';
+} from '../../../contracts/redis/registry.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { parseEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';

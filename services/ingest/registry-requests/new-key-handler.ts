@@ -1,8 +1,8 @@
 import { hash as sha256 } from 'node:crypto';
-import { keyRequestSchema, type KeyRequest } from '../../../contracts/enrolment.ts';
-import { KEYS_PATH, parseSignedRequest, type SignedRequestClaim } from '../../../contracts/http-signature.ts';
-import { keyChallenge } from '../../../contracts/possession.ts';
-import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/registry.ts';
+import { keyRequestSchema, type KeyRequest } from '../../../contracts/protocol/enrolment.ts';
+import { KEYS_PATH, parseSignedRequest, type SignedRequestClaim } from '../../../contracts/protocol/http-signature.ts';
+import { keyChallenge } from '../../../contracts/protocol/possession.ts';
+import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { hasFuture, MAX_ACTIVE_KEYS } from '../../../core/identity/key-validity.ts';
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { problemOf } from '../../../contracts/problem.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { problemOf } from '../../../contracts/protocol/problem.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   encodeRegistryRequest,
   encodeRequestState,
@@ -14,7 +14,7 @@ import {
   type RegistryRequestKind,
   type RequestOutcome,
   type RequestState,
-} from '../../../contracts/registry-request.ts';
+} from '../../../contracts/redis/registry-request.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { HostileSources } from '../hostile/hostile-sources.ts';

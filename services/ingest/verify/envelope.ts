@@ -1,7 +1,7 @@
 import type { DeviceId } from '../../../core/identity/ids.ts';
 import type { Doubt } from '../../../core/telemetry/reading.ts';
-import type { PackMediaType } from '../../../contracts/envelope-claim.ts';
-import type { ProblemCode, ProblemExtras } from '../../../contracts/problem.ts';
+import type { PackMediaType } from '../../../contracts/protocol/envelope-claim.ts';
+import type { ProblemCode, ProblemExtras } from '../../../contracts/protocol/problem.ts';
 
 /** What proving one message takes beside its bytes. It crosses to a verify thread, so it is plain data. */
 export interface EnvelopeHead {
@@ -42,7 +42,7 @@ export type Verification =
       readonly kind: 'verified';
       /** An encoded AdmittedPack. */
       readonly pack: string;
-      /** Which of its readings are relative, by contracts/own-times.ts; absent for none. */
+      /** Which of its readings are relative, by contracts/redis/own-times.ts; absent for none. */
       readonly relative?: string;
       readonly readings: number;
       readonly metrics: readonly PackMetric[];

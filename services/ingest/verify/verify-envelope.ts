@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
-import { SENML_CBOR, SENML_JSON } from '../../../contracts/envelope-claim.ts';
-import { parseSenmlCbor } from '../../../contracts/senml-cbor.ts';
-import { encodeAdmittedPack, encodeUsualPack, type PackOrigin } from '../../../contracts/admitted-pack.ts';
-import { encodeRelative } from '../../../contracts/own-times.ts';
+import { SENML_CBOR, SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
+import { parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
+import { encodeAdmittedPack, encodeUsualPack, type PackOrigin } from '../../../contracts/redis/admitted-pack.ts';
+import { encodeRelative } from '../../../contracts/redis/own-times.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { parsePack } from '../../../core/telemetry/senml-pack.ts';
 import { parseUsualPack, type UsualPack } from '../../../core/telemetry/usual-pack.ts';

@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import { Piscina, queueOptionsSymbol, type PiscinaTask } from 'piscina';
-import { shardOf } from '../../../contracts/shard.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { VerifierName } from '../../../platform/crypto/signature-verifier.ts';
 import type { Envelope, EnvelopeHead, Verification, VerifyBatch } from './envelope.ts';
 import { fromColumns, type VerifiedBatch } from './verified-batch.ts';

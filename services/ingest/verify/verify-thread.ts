@@ -1,6 +1,6 @@
 import { workerData } from 'piscina';
 import { z } from 'zod';
-import { SENML_JSON } from '../../../contracts/envelope-claim.ts';
+import { SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
 import { createVerifier } from '../../../platform/crypto/create-verifier.ts';
 import type { VerifyBatch } from './envelope.ts';
 import { toColumns, type VerifiedBatch } from './verified-batch.ts';

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import { AUDIT_HEAD, PART_QUERIES, REVISION, SUBSCRIBER_FINGERPRINTS, SUBSCRIBER_QUERY, SUBSCRIBERS } from './parts.ts';

@@ -1,5 +1,5 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { openChannel, type StoredChannel } from '../../../control/channels/stored-channel.ts';
 import { openRoute, type StoredRoute } from '../../../control/routes/stored-route.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';

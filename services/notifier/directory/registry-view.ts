@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseZoneRecord, type DeviceRecord } from '../../../contracts/registry.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseZoneRecord, type DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { muteSchema, type Mute } from '../../../core/detection/rules/active-hours.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';

@@ -1,9 +1,9 @@
-import { parseAlertRecord } from '../../../contracts/alert-record.ts';
-import { parseAlertState } from '../../../contracts/alert-state.ts';
-import { parseTransition, TOLD_WITHIN_MS, TRANSITION_FIELD } from '../../../contracts/alert-transition.ts';
-import { compareCursors, FIRST_CURSOR, parseCursor } from '../../../contracts/cursor.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { fieldOf } from '../../../contracts/stream-fields.ts';
+import { parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { parseAlertState } from '../../../contracts/redis/alert-state.ts';
+import { parseTransition, TOLD_WITHIN_MS, TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
+import { compareCursors, FIRST_CURSOR, parseCursor } from '../../../contracts/alerts/cursor.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

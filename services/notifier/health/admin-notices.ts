@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { HealthReport } from '../../../control/health/report.ts';
 import { keyOf } from '../../../core/health/finding.ts';
 import { NO_NOTICES, problemsToReport, stepNotices, type NoticeState } from '../../../core/health/notices.ts';

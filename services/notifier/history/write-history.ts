@@ -1,6 +1,6 @@
 import type { Pool, PoolClient } from 'pg';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { fieldOf } from '../../../contracts/stream-fields.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

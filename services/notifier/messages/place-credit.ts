@@ -1,4 +1,4 @@
-import { PLACE_CREDIT } from '../../../contracts/place-credit.ts';
+import { PLACE_CREDIT } from '../../../contracts/api/place-credit.ts';
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
 import type { AlertNews } from './alert-news.ts';
 import { link } from './mail-styles.ts';

@@ -1,7 +1,7 @@
 import { DatabaseError, type Pool } from 'pg';
 import type { ProvedLink } from '../../../contracts/api/proof.ts';
-import { parseProbeRecord, type ProbeRecord } from '../../../contracts/probe-record.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { parseProbeRecord, type ProbeRecord } from '../../../contracts/redis/probe-record.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { IS_FAILING } from '../../../control/channels/channel-scope.ts';
 import { readRedisClockMs } from '../../../control/health/read-pipeline.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';

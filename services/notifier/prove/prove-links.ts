@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { proofPath } from '../../../contracts/prover.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { proofPath } from '../../../contracts/redis/probe-device.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { AccountStores } from '../../../control/accounts/stored-account.ts';
 import { openProver, type ProverIdentity } from '../../../control/proof/open-prover.ts';
 import { askService } from '../../../platform/http/request-service.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/http-signature.ts';
-import { PROOF_METRIC, PROOF_UNIT } from '../../../contracts/prover.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
+import { PROOF_METRIC, PROOF_UNIT } from '../../../contracts/redis/probe-device.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ProverIdentity } from '../../../control/proof/open-prover.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

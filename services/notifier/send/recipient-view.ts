@@ -1,6 +1,6 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
-import type { DeviceRecord } from '../../../contracts/registry.ts';
+import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { describeAlert } from '../../../control/alerts/describe-alert.ts';
 import type { SeenDevices } from '../../../control/alerts/seen-devices.ts';
 import { toPublicAlert } from '../../../control/subscribers/public-alert.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { FIRST_CURSOR } from '../../../contracts/cursor.ts';
-import { channelHealthField, NOTIFY_CURSOR_FIELD } from '../../../contracts/probe-record.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
-import { fieldOf } from '../../../contracts/stream-fields.ts';
+import { FIRST_CURSOR } from '../../../contracts/alerts/cursor.ts';
+import { channelHealthField, NOTIFY_CURSOR_FIELD } from '../../../contracts/redis/probe-record.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import type { SendResult } from '../send-job.ts';

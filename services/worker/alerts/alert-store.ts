@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Asked, Transition } from '../../../contracts/alert-transition.ts';
+import type { Asked, Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { auditAlertActions } from '../../../control/alerts/audit-alerts.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 

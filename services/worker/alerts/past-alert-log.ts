@@ -1,5 +1,5 @@
-import { PAST_ALERT_FIELD, type PastAlertEntry } from '../../../contracts/past-alert.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { PAST_ALERT_FIELD, type PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 

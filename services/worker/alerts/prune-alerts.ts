@@ -1,6 +1,6 @@
-import { isOver, parseAlertRecord } from '../../../contracts/alert-record.ts';
-import { parseAlertState } from '../../../contracts/alert-state.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { isOver, parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { parseAlertState } from '../../../contracts/redis/alert-state.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 

@@ -1,6 +1,11 @@
-import { ASKED_FIELD, parseAsked, parseTransition, TRANSITION_FIELD } from '../../../contracts/alert-transition.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
-import { fieldOf } from '../../../contracts/stream-fields.ts';
+import {
+  ASKED_FIELD,
+  parseAsked,
+  parseTransition,
+  TRANSITION_FIELD,
+} from '../../../contracts/alerts/alert-transition.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
 import type { WorkerObservers } from '../observers.ts';
 import { StoreStreamLoop, type StreamConnections } from '../store-stream-loop.ts';
 import type { AlertStore, StoredTransition } from './alert-store.ts';

@@ -1,7 +1,7 @@
-import { TOLD_WITHIN_MS } from '../../../contracts/alert-transition.ts';
-import { FIRST_CURSOR } from '../../../contracts/cursor.ts';
-import { parsePastAlert } from '../../../contracts/past-alert.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { TOLD_WITHIN_MS } from '../../../contracts/alerts/alert-transition.ts';
+import { FIRST_CURSOR } from '../../../contracts/alerts/cursor.ts';
+import { parsePastAlert } from '../../../contracts/redis/past-alert.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { AlertStore } from './alert-store.ts';

@@ -2,10 +2,10 @@ import {
   ASSOCIATE_POSITION_FIELD,
   formatQuorumStates,
   parseQuorumCheckpoint,
-} from '../../../contracts/quorum-checkpoint.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { fieldOf } from '../../../contracts/stream-fields.ts';
-import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/trigger.ts';
+} from '../../../contracts/redis/quorum-checkpoint.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
 import { Quorums, type QuorumDecision } from '../../../core/detection/quorum/quorums.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';

@@ -1,5 +1,5 @@
-import { HeardReader, ruleOfHeardField } from '../../../contracts/heard.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { HeardReader, ruleOfHeardField } from '../../../contracts/redis/presence.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Heard } from '../../../core/detection/quorum/heard.ts';
 import type { HeardByRule } from '../../../core/detection/quorum/quorums.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

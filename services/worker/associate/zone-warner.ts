@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseZoneRecord } from '../../../contracts/registry.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseZoneRecord } from '../../../contracts/redis/registry.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { mergeWarnedZones, warnedRadiusM, type WarnedZones } from '../../../core/alerts/warned-area.ts';
 import { zoneAreaSchema } from '../../../core/geo/zone-area.ts';

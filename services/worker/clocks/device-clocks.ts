@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { addClockSample, estimateClockOffset, sampleClock } from '../../../core/telemetry/clock-offset.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 

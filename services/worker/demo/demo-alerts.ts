@@ -1,4 +1,4 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { activeAmong, loadAlertRecords } from '../../../control/alerts/alert-records.ts';
 import { IS_SIMULATED_ALERT } from '../../../control/demo/demo-manifest.ts';
 import { deleteAlertsWhere } from '../../../control/retention/delete-alerts.ts';

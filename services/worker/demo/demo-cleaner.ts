@@ -1,4 +1,4 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { PLATFORM } from '../../../control/actor.ts';
 import { changeRegistry } from '../../../control/change-registry.ts';
 import { listDemoRules, loadDemoRecord, setDemoState, type DemoRecord } from '../../../control/demo/demo-manifest.ts';

@@ -1,6 +1,6 @@
-import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
-import { PROVER } from '../../../contracts/prover.ts';
-import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
+import { PROVER } from '../../../contracts/redis/probe-device.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
 import { channelIn } from '../../../platform/redis/channel-in.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

@@ -1,9 +1,9 @@
-import { parseDetectCheckpoint } from '../../../contracts/detect-checkpoint.ts';
-import { HeardReader } from '../../../contracts/heard.ts';
-import { parseContacts, parseIntake } from '../../../contracts/intake.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseSensorStates } from '../../../contracts/sensor-health.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { parseDetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
+import { HeardReader } from '../../../contracts/redis/presence.ts';
+import { parseContacts, parseIntake } from '../../../contracts/redis/intake.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

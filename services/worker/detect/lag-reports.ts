@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { formatRuleWork } from '../../../contracts/detection-lag.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { formatRuleWork } from '../../../contracts/redis/detection-lag.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { askedTogether } from '../../../platform/redis/asked-together.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';

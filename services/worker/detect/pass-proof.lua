@@ -1,5 +1,5 @@
 #!lua flags=allow-oom
--- Passes a proof on, by contracts/prover.ts. Also while Redis is full, and where the user may not publish on its channel: whatever
+-- Passes a proof on, by contracts/redis/probe-device.ts. Also while Redis is full, and where the user may not publish on its channel: whatever
 -- fails here keeps the readings behind it from rules.
 --
 -- KEYS[1]  the last proof that detection has seen

@@ -1,5 +1,5 @@
-import type { PastAlertEntry } from '../../../contracts/past-alert.ts';
-import type { DeviceRecord } from '../../../contracts/registry.ts';
+import type { PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
+import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { alertIdOf } from '../../../core/alerts/alert.ts';
 import type { FoundPastAlert } from '../../../core/detection/engine/rule-states.ts';
 import { describe } from './shard-detector.ts';

@@ -1,4 +1,4 @@
-import { parseLogEntry, type AdmittedPack } from '../../../contracts/admitted-pack.ts';
+import { parseLogEntry, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import type { RegistryView } from './registry-view.ts';
 

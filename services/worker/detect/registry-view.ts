@@ -1,5 +1,10 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseDeviceRecord, parseRuleRecord, parseZoneRecord, type DeviceRecord } from '../../../contracts/registry.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import {
+  parseDeviceRecord,
+  parseRuleRecord,
+  parseZoneRecord,
+  type DeviceRecord,
+} from '../../../contracts/redis/registry.ts';
 import { readAreas, RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';

@@ -1,7 +1,7 @@
 #!lua flags=allow-oom
 -- Says how far behind detection is in each of some shards: how old the oldest entry is that rules have not seen.
 --
--- KEYS     of each shard its readings stream, and the report, by contracts/detection-lag.ts
+-- KEYS     of each shard its readings stream, and the report, by contracts/redis/detection-lag.ts
 -- ARGV[1]  milliseconds for which the reports hold
 -- ARGV     then of each shard the id of the last entry that rules have seen, and the rest of the report while a later one waits
 --

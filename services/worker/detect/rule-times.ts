@@ -1,4 +1,4 @@
-import type { RuleWork } from '../../../contracts/detection-lag.ts';
+import type { RuleWork } from '../../../contracts/redis/detection-lag.ts';
 
 /** A pack that takes rules less than this is judged by its size. */
 const MUCH_US = 1000;

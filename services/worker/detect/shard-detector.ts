@@ -1,14 +1,14 @@
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
-import type { Transition } from '../../../contracts/alert-transition.ts';
-import { formatDetectCheckpoint, type DetectCheckpoint } from '../../../contracts/detect-checkpoint.ts';
-import { formatHeard, heardField } from '../../../contracts/heard.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import { formatDetectCheckpoint, type DetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
+import { formatHeard, heardField } from '../../../contracts/redis/presence.ts';
 import {
   nonNumericMetricsOf,
   numericReadingsOf,
   positionReadingsOf,
   switchesOf,
-} from '../../../contracts/pack-readings.ts';
-import type { DeviceRecord } from '../../../contracts/registry.ts';
+} from '../../../contracts/redis/pack-readings.ts';
+import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { leastSerious } from '../../../core/alerts/alert.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
 import { Detector, hearingOf, noteHeard, type ArrivedPack } from '../../../core/detection/kinds/detector.ts';
@@ -55,7 +55,7 @@ export interface KnownBefore {
   readonly cancelled: ReadonlySet<string>;
   /** Nobody but the checkpoint knows whether such a rule is raised. */
   readonly emitsTriggers: (rule: string) => boolean;
-  /** By contracts/heard.ts. */
+  /** By contracts/redis/presence.ts. */
   readonly heard: ReadonlyMap<string, Heard>;
   /** By device. */
   readonly sensors?: ReadonlyMap<string, SensorState> | undefined;
@@ -221,7 +221,7 @@ export class ShardDetector {
     });
   }
 
-  /** Fields of who has been heard since the last call, by contracts/heard.ts. */
+  /** Fields of who has been heard since the last call, by contracts/redis/presence.ts. */
   takeHeard(): Record<string, string> {
     const fields: Record<string, string> = {};
     for (const field of this.#heardAnew) {

@@ -1,5 +1,5 @@
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { formatContact, formatIntake, intakeField, quarterOf, type Intake } from '../../../contracts/intake.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { formatContact, formatIntake, intakeField, quarterOf, type Intake } from '../../../contracts/redis/intake.ts';
 import { meet, type Contact } from '../../../core/telemetry/contact.ts';
 
 /** What waited longer is counted as if it had come then: older quarters are closed. */

@@ -1,5 +1,5 @@
-import { POSITION_FIELD } from '../../../contracts/detect-checkpoint.ts';
-import { formatSensorProblems, formatSensorState } from '../../../contracts/sensor-health.ts';
+import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { formatSensorProblems, formatSensorState } from '../../../contracts/redis/sensor-health.ts';
 import type { ShardDetector } from './shard-detector.ts';
 import type { ShardIntake } from './shard-intake.ts';
 

@@ -1,4 +1,4 @@
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 

@@ -1,5 +1,11 @@
-import { intakeField, parseContacts, parseIntake, parseRefusalCounts, type Intake } from '../../../contracts/intake.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import {
+  intakeField,
+  parseContacts,
+  parseIntake,
+  parseRefusalCounts,
+  type Intake,
+} from '../../../contracts/redis/intake.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { judgeContact } from '../../../core/telemetry/contact.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readExpectations } from '../../../platform/redis/read-expectations.ts';

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { QUARTER_S, type Intake, type RefusalCount } from '../../../contracts/intake.ts';
+import { QUARTER_S, type Intake, type RefusalCount } from '../../../contracts/redis/intake.ts';
 
 /** A device, and what was known of it when somebody looked. */
 export interface SampledDevice {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { LeaseTag } from '../../../contracts/redis-keys.ts';
+import type { LeaseTag } from '../../../contracts/redis/redis-keys.ts';
 import type { Held } from './leases.ts';
 
 /** How soon a worker that has nothing to do looks whether it has. */

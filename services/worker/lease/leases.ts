@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster } from 'ioredis';
-import { redisKeys, type LeaseTag } from '../../../contracts/redis-keys.ts';
+import { redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

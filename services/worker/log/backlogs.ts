@@ -1,4 +1,4 @@
-import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader, type BacklogReader, type StreamBacklog } from '../../../platform/redis/stream-backlog.ts';

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import { EARLY_SKEW_MS, formatShardEpoch } from '../../../contracts/shard-epoch.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { EARLY_SKEW_MS, formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { getOfShards } from '../../../platform/redis/asked-together.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

@@ -1,6 +1,6 @@
-import { TOLD_WITHIN_MS } from '../../../contracts/alert-transition.ts';
-import { POSITION_FIELD } from '../../../contracts/detect-checkpoint.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { TOLD_WITHIN_MS } from '../../../contracts/alerts/alert-transition.ts';
+import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { askedTogether } from '../../../platform/redis/asked-together.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

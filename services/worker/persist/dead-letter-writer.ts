@@ -1,5 +1,5 @@
-import { deadLetterFields, type DeadLetter, type DeadLetterReason } from '../../../contracts/dead-letter.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { deadLetterFields, type DeadLetter, type DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';

@@ -1,4 +1,4 @@
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 
 /** A pack whose metrics have numbers. */
 export interface NumberedPack {

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { nameSetAside } from '../../../core/telemetry/set-aside.ts';
 import { bumpRegistryVersion } from '../../../platform/postgres/registry-version.ts';

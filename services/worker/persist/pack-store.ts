@@ -1,5 +1,5 @@
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { PROVER } from '../../../contracts/prover.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { PROVER } from '../../../contracts/redis/probe-device.ts';
 import type { DeviceClocks } from '../clocks/device-clocks.ts';
 import type { StrayReports } from '../security/stray-reports.ts';
 import type { PositionsStore } from './positions-store.ts';

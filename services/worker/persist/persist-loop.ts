@@ -4,10 +4,10 @@ import {
   parseLogEntry,
   pickReadings,
   type AdmittedPack,
-} from '../../../contracts/admitted-pack.ts';
-import { OWN_TIMES_FIELD } from '../../../contracts/own-times.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
-import { fieldOf } from '../../../contracts/stream-fields.ts';
+} from '../../../contracts/redis/admitted-pack.ts';
+import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
 import { dataErrorOf, isTimeout } from '../../../platform/postgres/data-error.ts';
 import { GroupReader } from '../../../platform/redis/group-reader.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

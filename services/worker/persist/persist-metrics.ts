@@ -1,4 +1,4 @@
-import type { DeadLetterReason } from '../../../contracts/dead-letter.ts';
+import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
 
 interface Total {
   inc(value: number): void;

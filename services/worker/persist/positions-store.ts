@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { positionsOf } from '../../../contracts/pack-positions.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { positionsOf } from '../../../contracts/redis/pack-positions.ts';
 import type { StrayPosition } from '../security/stray-reports.ts';
 import type { Partitions } from '../../../platform/postgres/partitions.ts';
 

@@ -6,8 +6,8 @@ import {
   encodeTextArray,
   encodeTimestamptzArray,
 } from '../../../platform/postgres/binary-array.ts';
-import type { AdmittedPack } from '../../../contracts/admitted-pack.ts';
-import type { DeadLetterReason } from '../../../contracts/dead-letter.ts';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
 import { isHeld, isLate } from '../../../core/telemetry/reading.ts';
 import type { Partitions } from '../../../platform/postgres/partitions.ts';
 import { inKeyOrder, packAt, readingAt, type NumberedPack, type OrderedBatch } from './key-order.ts';

@@ -1,4 +1,4 @@
-import type { DeadLetterReason } from '../../../contracts/dead-letter.ts';
+import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
 
 /** What the thread that stores readings is asked for. Each request but `stop` and `close` has a reply. */
 export type StoringRequest =

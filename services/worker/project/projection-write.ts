@@ -1,4 +1,4 @@
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Script } from '../../../platform/redis/script.ts';
 
 export const PROJECTION_HASHES = [

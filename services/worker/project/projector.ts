@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
-import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { channelIn } from '../../../platform/redis/channel-in.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { PROOF_METRIC, PROOF_UNIT, PROVER_KEY } from '../../../contracts/prover.ts';
+import { PROOF_METRIC, PROOF_UNIT, PROVER_KEY } from '../../../contracts/redis/probe-device.ts';
 import type {
   ApiKeyRecord,
   DeviceRecordJson,
@@ -7,11 +7,11 @@ import type {
   IpBlockRecord,
   PlaceRecord,
   ZoneRecord,
-} from '../../../contracts/registry.ts';
-import type { RuleExtensionsRecord } from '../../../contracts/rule-extensions.ts';
+} from '../../../contracts/redis/registry.ts';
+import type { RuleExtensionsRecord } from '../../../contracts/redis/rule-extensions.ts';
 import { SELECT_NAMED_PLACES } from '../../../control/places/named-places.ts';
 
-/** The registry as the database holds it, in the records of contracts/registry.ts. */
+/** The registry as the database holds it, in the records of contracts/redis/registry.ts. */
 export interface RegistryRows {
   readonly devices: ReadonlyMap<string, DeviceRecordJson>;
   readonly apiKeys: ReadonlyMap<string, ApiKeyRecord>;

@@ -1,4 +1,4 @@
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   encodeRequestState,
   parseRegistryRequest,
@@ -7,7 +7,7 @@ import {
   stateOf,
   type RegistryRequest,
   type RequestOutcome,
-} from '../../../contracts/registry-request.ts';
+} from '../../../contracts/redis/registry-request.ts';
 import { carryOutRequest } from '../../../control/enrolment/carry-out-request.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

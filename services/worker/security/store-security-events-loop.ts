@@ -1,5 +1,9 @@
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseSecurityEvent, SECURITY_EVENT_FIELD, type SecurityEvent } from '../../../contracts/security-event.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import {
+  parseSecurityEvent,
+  SECURITY_EVENT_FIELD,
+  type SecurityEvent,
+} from '../../../contracts/redis/security-event.ts';
 import type { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
 import type { WorkerObservers } from '../observers.ts';
 import { StoreStreamLoop, type StreamConnections } from '../store-stream-loop.ts';

@@ -1,4 +1,4 @@
-import type { SecurityEvent } from '../../../contracts/security-event.ts';
+import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import { appendSecurityEvents } from '../../../platform/redis/append-security-events.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

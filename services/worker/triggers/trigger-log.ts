@@ -1,5 +1,5 @@
-import { formatTrigger, type LoggedTrigger } from '../../../contracts/trigger.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { formatTrigger, type LoggedTrigger } from '../../../contracts/redis/trigger.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Cause } from '../../../core/alerts/alert-state.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';

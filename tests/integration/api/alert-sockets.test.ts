@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import type { AccountChange } from '../../../contracts/operations/account.ts';
 import { changeAccount } from '../../../control/accounts/change-account.ts';
 import { openSubscriber, type AlertSubscriber } from '../../support/alert-subscriber.ts';

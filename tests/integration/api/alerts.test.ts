@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { alertDetailsSchema, alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
-import type { Transition } from '../../../contracts/alert-transition.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { quorumRule } from '../../support/associating.ts';

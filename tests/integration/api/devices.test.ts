@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type { Device, Devices, Readings } from '../../../contracts/api/devices.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
 import { numberReading } from '../../support/admitted-packs.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { AskedApi } from '../../support/asked-api.ts';
 import { openClientPage } from '../../support/chromium.ts';
 import { openApi, type Answer } from '../../support/running-api.ts';

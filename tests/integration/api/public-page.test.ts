@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { publicPageSchema, type PublicPage } from '../../../contracts/api/public.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { intensityRadiusM } from '../../../core/seismology/intensity.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { standBefore } from '../../support/cut-off-server.ts';

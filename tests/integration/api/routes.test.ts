@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Role } from '../../../control/actor.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { numberReading } from '../../support/admitted-packs.ts';

@@ -7,7 +7,7 @@ import { decodeProtectedHeader, SignJWT } from 'jose';
 import { WebSocket } from 'ws';
 import { once } from 'node:events';
 import type { ImportResult } from '../../../contracts/api/device-files.ts';
-import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
 import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { Authenticator } from '../../support/authenticator.ts';

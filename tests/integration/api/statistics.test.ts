@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { RefusalLog } from '../../../services/ingest/refusals/refusal-log.ts';
 import { rejected } from '../../../services/ingest/outcome.ts';

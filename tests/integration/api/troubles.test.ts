@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Platform, Trouble } from '../../../contracts/api/platform.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { quorumRule } from '../../support/associating.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { mayDo } from '../../../control/actor.ts';
 import { loadVoters } from '../../../control/blind-spots/load-voters.ts';
 import { Contacts } from '../../../control/devices/contacts.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
 import { openEvents } from '../../support/event-reader.ts';
 import { eventually } from '../../support/eventually.ts';

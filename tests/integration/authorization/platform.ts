@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';

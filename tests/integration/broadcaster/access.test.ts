@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { SignJWT, type JWK } from 'jose';
 import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
-import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { TokenVerifier } from '../../../services/broadcaster/access/token-verifier.ts';
 import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';

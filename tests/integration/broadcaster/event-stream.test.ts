@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
-import { compareCursors, parseCursor } from '../../../contracts/cursor.ts';
+import { compareCursors, parseCursor } from '../../../contracts/alerts/cursor.ts';
 import type { TestAlertLog } from '../../support/alert-log.ts';
 import type { BroadcasterProcess } from '../../support/running-broadcaster.ts';
 import { startAlertStream, type TestAlertStream } from '../../support/alert-stream.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { alertMessageSchema } from '../../../contracts/alert-stream.ts';
-import type { Transition } from '../../../contracts/alert-transition.ts';
-import { redisChannels } from '../../../contracts/redis-keys.ts';
+import { alertMessageSchema } from '../../../contracts/alerts/alert-stream.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AlertMessage } from '../../../contracts/alert-stream.ts';
+import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import {
   alertFiltersSchema,
   decideMatchChange,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { z } from 'zod';
-import { transitionSchema } from '../../../contracts/alert-transition.ts';
+import { transitionSchema } from '../../../contracts/alerts/alert-transition.ts';
 import { Registry } from '../../support/registry.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { runAdmin } from '../../support/command-line.ts';

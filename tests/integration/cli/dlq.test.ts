@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { appendEntry, appendPack, encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { runDeadLetters, runTelltale, runTelltaleAtTerminal } from '../../support/command-line.ts';
 import { createPersistGroups, createPersisting, persistAll, readDeadLetters } from '../../support/persisting.ts';

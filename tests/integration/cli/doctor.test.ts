@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { Registry } from '../../support/registry.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { appendEntry, encodePack, numberReading } from '../../support/admitted-packs.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { Registry } from '../../support/registry.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';

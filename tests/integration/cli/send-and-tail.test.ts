@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { alertMessageSchema } from '../../../contracts/alert-stream.ts';
+import { alertMessageSchema } from '../../../contracts/alerts/alert-stream.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';

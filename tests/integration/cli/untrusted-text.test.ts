@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { deadLetterFields } from '../../../contracts/dead-letter.ts';
-import { formatNextRecord } from '../../../contracts/alert-record.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { deadLetterFields } from '../../../contracts/redis/dead-letter.ts';
+import { formatNextRecord } from '../../../contracts/alerts/alert-record.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { createTransition } from '../../support/alert-requests.ts';
 import { runTelltale } from '../../support/command-line.ts';

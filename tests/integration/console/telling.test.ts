@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { formatContact } from '../../../contracts/intake.ts';
+import { formatContact } from '../../../contracts/redis/intake.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
 import { startDrill } from '../../../control/drills/start-drill.ts';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Pool } from 'pg';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { chainHash, formatEntry } from '../../../control/audit/audit-entry.ts';
 import { listAudit } from '../../../control/audit/list-audit.ts';
 import { keepNewestHash } from '../../../control/audit/newest-hash.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { createProgram } from '../../../cli/program.ts';
 import { runAt } from '../../../cli/terminal.ts';
-import type { OperatorRefusalCode } from '../../../contracts/operator-refusal.ts';
+import type { OperatorRefusalCode } from '../../../contracts/operations/operator-refusal.ts';
 import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { alertNoteSchema } from '../../../contracts/operations/alerts.ts';

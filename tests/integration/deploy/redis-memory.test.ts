@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { ADMITTED_PACK_FIELD, encodeAdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { ADMITTED_PACK_FIELD, encodeAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { loadIngestConfig } from '../../../services/ingest/config.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { MqttClient } from 'mqtt';
-import { mqttTopics } from '../../../contracts/mqtt-topics.ts';
+import { mqttTopics } from '../../../contracts/protocol/mqtt-topics.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { MqttConnection } from '../../../platform/mqtt/mqtt-connection.ts';

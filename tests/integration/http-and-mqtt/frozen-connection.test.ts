@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { standBefore, type CutOffServer } from '../../support/cut-off-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestWithBroker, type Answer, type IngestWithBroker } from '../../support/ingest-with-broker.ts';

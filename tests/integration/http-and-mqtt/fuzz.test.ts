@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { mutated } from '../../../measure/fuzz/arbitraries/mutated.ts';
 import { assertNoStack } from '../../support/assert-nothing-unusual.ts';
 import { eventually } from '../../support/eventually.ts';

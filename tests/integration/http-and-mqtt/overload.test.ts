@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { openInProcessIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
 import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
 import type { SignedDevice } from '../../support/signed-device.ts';

@@ -8,7 +8,7 @@ import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { createSigner, httpbis } from 'http-message-signatures';
 import { CompactSign } from 'jose';
-import { mqttTopics } from '../../../contracts/mqtt-topics.ts';
+import { mqttTopics } from '../../../contracts/protocol/mqtt-topics.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
 import { CONTENT } from '../../support/sealed-envelopes.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { constants, readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import { z } from 'zod';
-import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { SERVICE_NAMES, SERVICES } from '../../../contracts/services.ts';
 import { sumMetric } from '../../../scripts/dev-stack/read-metrics.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';

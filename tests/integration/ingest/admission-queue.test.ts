@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { formatShardEpoch } from '../../../contracts/shard-epoch.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { AdmissionQueue } from '../../../services/ingest/admit/admission-queue.ts';

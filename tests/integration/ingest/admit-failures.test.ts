@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { formatShardEpoch } from '../../../contracts/shard-epoch.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import type { AdmitReply, AdmitScript, Admittable } from '../../../services/ingest/admit/admit-script.ts';
 import {
   admitAll,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { parseSignatureClaim } from '../../../contracts/http-signature.ts';
-import { parseDeviceRecord } from '../../../contracts/registry.ts';
+import { parseSignatureClaim } from '../../../contracts/protocol/http-signature.ts';
+import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
 import { decideClaim } from '../../../services/ingest/identify/decide-claim.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseSecurityEvent, type SecurityEvent } from '../../../contracts/security-event.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseSecurityEvent, type SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { Registry } from '../../support/registry.ts';
 import { getRequest, parseAnswer } from '../../support/enrolling.ts';

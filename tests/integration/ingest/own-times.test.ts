@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
-import { OWN_TIMES_FIELD } from '../../../contracts/own-times.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
+import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   admitAll,
   CREATED_MS,

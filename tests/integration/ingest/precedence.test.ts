@@ -1,6 +1,6 @@
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertProblem } from '../../support/problem-assertions.ts';
 import { send, withExtraField, withField, type RawRequest } from '../../support/raw-http.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { redisChannels } from '../../../contracts/redis-keys.ts';
+import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';

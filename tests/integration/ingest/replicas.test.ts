@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';

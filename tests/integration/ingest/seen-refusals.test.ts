@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseRefusals, type Refusal } from '../../../contracts/refusal.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseRefusals, type Refusal } from '../../../contracts/redis/refusal.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { Registry } from '../../support/registry.ts';
 import { runTelltale } from '../../support/command-line.ts';

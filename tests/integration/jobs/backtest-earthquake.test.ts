@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
 import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { ACCELERATION_METRICS } from '../../../firmware-sim/pack.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
 import { repeatDelivery } from '../../../control/deliveries/repeat-delivery.ts';
 import { createLogger } from '../../../platform/log/logger.ts';

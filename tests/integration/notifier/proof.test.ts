@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/health/monitor.ts';
 import { toProof } from '../../../control/health/present.ts';
 import { addRoute } from '../../../control/routes/change-routes.ts';

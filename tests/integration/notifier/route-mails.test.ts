@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { findRoute } from '../../../control/routes/list-routes.ts';
 import { switchMails } from '../../../control/routes/stop-mails.ts';
 import { openBacklogReader } from '../../../platform/redis/stream-backlog.ts';

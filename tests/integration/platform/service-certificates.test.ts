@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect } from 'node:tls';
 import { once } from 'node:events';
-import { SUBPROTOCOL } from '../../../contracts/alert-stream.ts';
+import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { askService } from '../../../platform/http/request-service.ts';
 import { ServiceCertificate } from '../../../platform/http/service-certificate.ts';
 import { createLogger } from '../../../platform/log/logger.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
-import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { openJobQueue, openJobWorker } from '../../../platform/jobs/job-queues.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';

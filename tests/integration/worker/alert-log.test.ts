@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { defineScript } from '../../../platform/redis/script.ts';
 import { AlertLog, FencedError } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';

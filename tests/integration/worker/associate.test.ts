@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { publishedTransitionSchema } from '../../../contracts/alert-transition.ts';
-import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/trigger.ts';
+import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { countTriggers, createAssociating, projectQuorum, quorumRule } from '../../support/associating.ts';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
-import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { Backlogs } from '../../../services/worker/log/backlogs.ts';

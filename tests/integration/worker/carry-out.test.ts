@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { test } from 'node:test';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   encodeRegistryRequest,
   parseRegistryRequest,
   parseRequestState,
   type RegistryRequest,
   type RequestState,
-} from '../../../contracts/registry-request.ts';
+} from '../../../contracts/redis/registry-request.ts';
 import { carryOutRequest } from '../../../control/enrolment/carry-out-request.ts';
 import { giveToken } from '../../support/enrolling.ts';
 import { newApiKey, newDeviceKey } from '../../support/registrations.ts';
@@ -19,7 +19,7 @@ import { addAwaitedDevice } from '../../../control/devices/add-awaited-device.ts
 import { makeEnrolmentToken } from '../../../control/enrolment/create-enrolment-token.ts';
 import { actorWith, ADMIN, resultOf } from '../../support/control.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
-import { deviceIdSchema } from '../../../contracts/enrolment.ts';
+import { deviceIdSchema } from '../../../contracts/protocol/enrolment.ts';
 
 const base64url = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url');
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { readNewRules } from '../../../cli/rules-file.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadDemoRecord } from '../../../control/demo/demo-manifest.ts';
 import { adoptDemo, installDemo } from '../../../control/demo/install-demo.ts';
 import { previewDemoRemoval, removeDemo } from '../../../control/demo/remove-demo.ts';

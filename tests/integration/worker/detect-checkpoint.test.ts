@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { POSITION_FIELD } from '../../../contracts/detect-checkpoint.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { defineScript } from '../../../platform/redis/script.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 import { TOKEN } from '../../support/held.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PROVER } from '../../../contracts/prover.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { PROVER } from '../../../contracts/redis/probe-device.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { createDetecting, projectDevice, projectRule, thresholdRule } from '../../support/detecting.ts';
 import { EVERY_SHARD } from '../../support/held.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { readSensorProblems, readSensorState } from '../../../control/devices/sensor-health.ts';
 import { readDeviceStates } from '../../../control/health/read-device-states.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { ADMITTED_PACK_FIELD } from '../../../contracts/admitted-pack.ts';
-import type { Transition } from '../../../contracts/alert-transition.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { appendPack, encodePack, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
 import {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { publishedTransitionSchema } from '../../../contracts/alert-transition.ts';
-import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { RegistryWatch } from '../../../platform/redis/registry-watch.ts';
 import { appendEntry, appendPack, metricName, numberReading } from '../../support/admitted-packs.ts';

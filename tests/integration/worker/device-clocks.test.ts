@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pool } from 'pg';
-import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/admitted-pack.ts';
+import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { MAX_CLOCK_SAMPLES } from '../../../core/telemetry/clock-offset.ts';
 import { DeviceClocks } from '../../../services/worker/clocks/device-clocks.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { shakingAt } from '../../../core/seismology/shaking.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatHeard, heardField } from '../../../contracts/heard.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { formatHeard, heardField } from '../../../contracts/redis/presence.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Heard } from '../../../core/detection/quorum/heard.ts';
 import { HeardDevices } from '../../../services/worker/associate/heard-devices.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';

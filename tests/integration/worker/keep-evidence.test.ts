@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AlertDetails, Waveforms } from '../../../contracts/api/alerts.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { findAlert } from '../../../control/alerts/find-alert.ts';
 import { untilAlertsStored } from '../../../control/alerts/until-stored.ts';
 import { loadWaveforms } from '../../../control/alerts/witnesses.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { parseDetectionLag } from '../../../contracts/detection-lag.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { LagReports, type DetectPlace } from '../../../services/worker/detect/lag-reports.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { Registry } from 'prom-client';
-import { redisKeys, type LeaseTag } from '../../../contracts/redis-keys.ts';
+import { redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript } from '../../../platform/redis/script.ts';

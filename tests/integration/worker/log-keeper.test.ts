@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { LogKeeper } from '../../../services/worker/log/log-keeper.ts';
 import { standBefore } from '../../support/cut-off-server.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { DeadLetters } from '../../../cli/dead-letters/dead-letters.ts';
-import { ADMITTED_PACK_FIELD, parseAdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { OWN_TIMES_FIELD } from '../../../contracts/own-times.ts';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { shardOf } from '../../../contracts/shard.ts';
+import { ADMITTED_PACK_FIELD, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { createPersistGroups, createPersisting, persistAll, readDeadLetters } from '../../support/persisting.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/admitted-pack.ts';
+import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';

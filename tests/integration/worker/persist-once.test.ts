@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { appendPack, encodePack, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
 import {
   createPersistGroups,

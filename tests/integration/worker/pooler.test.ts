@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { thresholdRule } from '../../support/detecting.ts';

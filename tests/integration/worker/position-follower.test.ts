@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAdmittedPack } from '../../../contracts/admitted-pack.ts';
+import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { Registry } from '../../support/registry.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseSecurityEvent, SECURITY_EVENT_FIELD, type SecurityEvent } from '../../../contracts/security-event.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import {
+  parseSecurityEvent,
+  SECURITY_EVENT_FIELD,
+  type SecurityEvent,
+} from '../../../contracts/redis/security-event.ts';
 import { Registry } from '../../support/registry.ts';
 import { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
 import { appendPack, positionReadings } from '../../support/admitted-packs.ts';

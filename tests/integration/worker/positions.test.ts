@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
+import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
 import {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAdmittedPack } from '../../../contracts/admitted-pack.ts';
-import { redisChannels, redisKeys } from '../../../contracts/redis-keys.ts';
-import { parseApiKeyRecord, parseRuleRecord } from '../../../contracts/registry.ts';
+import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseApiKeyRecord, parseRuleRecord } from '../../../contracts/redis/registry.ts';
 import { addPlace, deletePlace } from '../../../control/places/change-places.ts';
 import { readNamedPlaces } from '../../../platform/redis/read-projection.ts';
 import { ADMIN, resultOf } from '../../support/control.ts';

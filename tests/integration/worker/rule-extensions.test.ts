@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
-import { splitRule } from '../../../contracts/rule-extensions.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
 import { listRules } from '../../../control/rules/list-rules.ts';
 import { muteRule } from '../../../control/rules/mute-rule.ts';
 import { loadRulesInForce } from '../../../control/rules/rules-in-force.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { consumerGroups, redisKeys } from '../../../contracts/redis-keys.ts';
-import type { SecurityEvent } from '../../../contracts/security-event.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
 import { appendSecurityEvents } from '../../../platform/redis/append-security-events.ts';
 import { StoreSecurityEventsLoop } from '../../../services/worker/security/store-security-events-loop.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';

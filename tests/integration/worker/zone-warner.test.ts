@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redisKeys } from '../../../contracts/redis-keys.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ZoneWarner } from '../../../services/worker/associate/zone-warner.ts';
 import { eventually } from '../../support/eventually.ts';
 import { shakingOfMagnitude } from '../../support/shaking.ts';

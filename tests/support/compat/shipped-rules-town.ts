@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { splitRule } from '../../../contracts/rule-extensions.ts';
+import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
 import { runTelltale } from '../command-line.ts';
 import { eventually } from '../eventually.ts';
 import type { TestPlatform } from '../platform.ts';

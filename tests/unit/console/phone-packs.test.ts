@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makePhoneKey, signSamples } from '../../../console/live/phone-packs.ts';
-import { parseJwsEnvelope } from '../../../contracts/jws-envelope.ts';
+import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import { parsePack } from '../../../core/telemetry/senml-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 

@@ -5,7 +5,7 @@ import { agreementOf, strongestOf, titleOf } from '../../../console/pieces/alert
 import { en } from '../../../console/texts/en.ts';
 import { es } from '../../../console/texts/es.ts';
 import type { NoVote, Witness } from '../../../contracts/api/alerts.ts';
-import { PROBLEM_CODES } from '../../../contracts/problem.ts';
+import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 
 /** Numbers stay with their units. */
 const said = (text: string | undefined): string | undefined => text?.replaceAll('\u00a0', ' ');

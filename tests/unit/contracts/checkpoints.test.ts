@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../contracts/detect-checkpoint.ts';
-import { formatQuorumStates, parseQuorumCheckpoint } from '../../../contracts/quorum-checkpoint.ts';
+import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
+import { formatQuorumStates, parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 
 const US = 1_795_252_273_000_000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nextQuakeMs, parseDemo } from '../../../contracts/demo.ts';
-import { formatRuleWork, parseDetectionLag } from '../../../contracts/detection-lag.ts';
+import { nextQuakeMs, parseDemo } from '../../../contracts/redis/demo.ts';
+import { formatRuleWork, parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import {
   formatContact,
   formatIntake,
@@ -11,8 +11,8 @@ import {
   parseRefusalCounts,
   quarterOf,
   refusalCountField,
-} from '../../../contracts/intake.ts';
-import { parseRefusals } from '../../../contracts/refusal.ts';
+} from '../../../contracts/redis/intake.ts';
+import { parseRefusals } from '../../../contracts/redis/refusal.ts';
 import type { Contact } from '../../../core/telemetry/contact.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keyRequestSchema } from '../../../contracts/enrolment.ts';
-import { statedOriginOf } from '../../../contracts/envelope-claim.ts';
-import { mqttUserName } from '../../../contracts/mqtt-login.ts';
-import { mqttTopics, parseTelemetryTopic, receiptSchema } from '../../../contracts/mqtt-topics.ts';
-import { parseRegistryRequest } from '../../../contracts/registry-request.ts';
-import { parseSecurityEvent } from '../../../contracts/security-event.ts';
-import { formatShardEpoch } from '../../../contracts/shard-epoch.ts';
-import { formatBlockedSource, parseBlockChange, parseBlockedSource } from '../../../contracts/source-block.ts';
+import { keyRequestSchema } from '../../../contracts/protocol/enrolment.ts';
+import { statedOriginOf } from '../../../contracts/protocol/envelope-claim.ts';
+import { mqttUserName } from '../../../contracts/protocol/mqtt-login.ts';
+import { mqttTopics, parseTelemetryTopic, receiptSchema } from '../../../contracts/protocol/mqtt-topics.ts';
+import { parseRegistryRequest } from '../../../contracts/redis/registry-request.ts';
+import { parseSecurityEvent } from '../../../contracts/redis/security-event.ts';
+import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import { formatBlockedSource, parseBlockChange, parseBlockedSource } from '../../../contracts/redis/source-block.ts';
 
 test('a device publishes under its name, and a topic names it', () => {
   assert.equal(mqttTopics.telemetry('dev:1'), 'telltale/v1/devices/dev:1/telemetry');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PROBLEM_CODES, problemOf } from '../../../contracts/problem.ts';
+import { PROBLEM_CODES, problemOf } from '../../../contracts/protocol/problem.ts';
 
 test('each code has the status that devices know it by, in the order in which problems are looked for', () => {
   assert.deepEqual(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseHttpEnvelope, parseSignedRequest, signatureBase } from '../../../contracts/http-signature.ts';
+import { parseHttpEnvelope, parseSignedRequest, signatureBase } from '../../../contracts/protocol/http-signature.ts';
 import { envelopeVector } from '../../support/vectors.ts';
 
 const { http } = envelopeVector;

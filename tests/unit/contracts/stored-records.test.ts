@@ -1,27 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAdmittedPack, parseLogEntry } from '../../../contracts/admitted-pack.ts';
-import { parseAlertRecord } from '../../../contracts/alert-record.ts';
-import { formatAlertState, parseAlertState } from '../../../contracts/alert-state.ts';
-import { alertMessageSchema } from '../../../contracts/alert-stream.ts';
-import { parseTransition } from '../../../contracts/alert-transition.ts';
-import { HeardReader } from '../../../contracts/heard.ts';
+import { parseAdmittedPack, parseLogEntry } from '../../../contracts/redis/admitted-pack.ts';
+import { parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { formatAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
+import { alertMessageSchema } from '../../../contracts/alerts/alert-stream.ts';
+import { parseTransition } from '../../../contracts/alerts/alert-transition.ts';
+import { HeardReader } from '../../../contracts/redis/presence.ts';
 import {
   parseApiKeyRecord,
   parseDeviceRecord,
   parseEnrolmentTokenRecord,
   parseIpBlockRecord,
   parseZoneRecord,
-} from '../../../contracts/registry.ts';
+} from '../../../contracts/redis/registry.ts';
 import {
   parseRegistryRequest,
   parseRequestOutcome,
   parseRequestState,
   stateOf,
-} from '../../../contracts/registry-request.ts';
-import { parseSecurityEvent } from '../../../contracts/security-event.ts';
-import { parseBlockChange, parseBlockRecord } from '../../../contracts/source-block.ts';
-import { formatTrigger, parseTrigger } from '../../../contracts/trigger.ts';
+} from '../../../contracts/redis/registry-request.ts';
+import { parseSecurityEvent } from '../../../contracts/redis/security-event.ts';
+import { parseBlockChange, parseBlockRecord } from '../../../contracts/redis/source-block.ts';
+import { formatTrigger, parseTrigger } from '../../../contracts/redis/trigger.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 
 const US = 1_795_252_273_000_000;

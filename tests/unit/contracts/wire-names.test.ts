@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { REQUEST_MEDIA_TYPE } from '../../../contracts/enrolment.ts';
-import { JWS_MEDIA_TYPE } from '../../../contracts/jws-envelope.ts';
-import { proofPath } from '../../../contracts/prover.ts';
-import { REGISTRY_REQUEST_FIELD } from '../../../contracts/registry-request.ts';
-import { SECURITY_EVENT_FIELD } from '../../../contracts/security-event.ts';
-import { BLOCK_CHANGE_FIELD } from '../../../contracts/source-block.ts';
-import { TRIGGER_FIELD } from '../../../contracts/trigger.ts';
+import { REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
+import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
+import { proofPath } from '../../../contracts/redis/probe-device.ts';
+import { REGISTRY_REQUEST_FIELD } from '../../../contracts/redis/registry-request.ts';
+import { SECURITY_EVENT_FIELD } from '../../../contracts/redis/security-event.ts';
+import { BLOCK_CHANGE_FIELD } from '../../../contracts/redis/source-block.ts';
+import { TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 
 test('media types stay those that devices in the field send', () => {
   assert.equal(JWS_MEDIA_TYPE, 'application/jose');

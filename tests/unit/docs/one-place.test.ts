@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { OPERATOR_REFUSALS } from '../../../contracts/operator-refusal.ts';
-import { PROBLEM_CODES } from '../../../contracts/problem.ts';
+import { OPERATOR_REFUSALS } from '../../../contracts/operations/operator-refusal.ts';
+import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 import { describeSettings } from '../../../generate/docs/configuration-table.ts';
 import { describeMetrics } from '../../../generate/docs/metrics-page.ts';
 import { findPages } from '../../support/pages.ts';

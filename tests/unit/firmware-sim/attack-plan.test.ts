@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PROBLEM_CODES } from '../../../contracts/problem.ts';
+import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 import { ATTACK_KINDS } from '../../../firmware-sim/attack/attack-kind.ts';
 import { AttackTally } from '../../../firmware-sim/attack/attack-tally.ts';
 import { FloodAllowance } from '../../../firmware-sim/attack/flood-allowance.ts';

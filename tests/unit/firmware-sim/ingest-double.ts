@@ -2,7 +2,7 @@ import { createHash, createPublicKey, verify } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { z } from 'zod';
-import { parseSignatureClaim, signatureBase } from '../../../contracts/http-signature.ts';
+import { parseSignatureClaim, signatureBase } from '../../../contracts/protocol/http-signature.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 
 export interface Answer {

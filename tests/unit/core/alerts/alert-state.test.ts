@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decideByOperator, decideTransition, type AlertState } from '../../../../core/alerts/alert-state.ts';
-import { formatAlertState, parseAlertState } from '../../../../contracts/alert-state.ts';
+import { formatAlertState, parseAlertState } from '../../../../contracts/redis/alert-state.ts';
 
 const identity = { rule: 'r', subject: 'dev-1' };
 const at = (entryMs: number, entrySeq = 0, index = 0) => ({ entryMs, entrySeq, index });

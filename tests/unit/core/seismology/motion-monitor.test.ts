@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { monitorSchema } from '../../../../contracts/motion.ts';
+import { monitorSchema } from '../../../../contracts/redis/motion.ts';
 import { monitorSamples, startMonitor, type MonitorState } from '../../../../core/seismology/motion-monitor.ts';
 import type { MotionReport } from '../../../../core/seismology/motion.ts';
 import { gaussianAt } from '../../../../firmware-sim/random.ts';

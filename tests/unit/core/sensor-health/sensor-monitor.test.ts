@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatSensorState, parseSensorStates } from '../../../../contracts/sensor-health.ts';
+import { formatSensorState, parseSensorStates } from '../../../../contracts/redis/sensor-health.ts';
 import { explainProblem } from '../../../../core/sensor-health/explain-problem.ts';
 import { noiseOf } from '../../../../core/sensor-health/motion-health.ts';
 import { SensorMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { encodeAdmittedPack, encodeUsualPack } from '../../../../contracts/admitted-pack.ts';
+import { encodeAdmittedPack, encodeUsualPack } from '../../../../contracts/redis/admitted-pack.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { parsePack } from '../../../../core/telemetry/senml-pack.ts';
 import { parseUsualPack, type UsualPack } from '../../../../core/telemetry/usual-pack.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash, createPrivateKey, createPublicKey, verify } from 'node:crypto';
 import { test } from 'node:test';
-import { parseSignatureClaim, signatureBase } from '../../../../contracts/http-signature.ts';
+import { parseSignatureClaim, signatureBase } from '../../../../contracts/protocol/http-signature.ts';
 import { createBenchFleet } from '../../../../measure/bench/load/bench-fleet.ts';
 import { signRequests } from '../../../../measure/bench/load/sign-requests.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Cursor } from '../../../../contracts/cursor.ts';
+import type { Cursor } from '../../../../contracts/alerts/cursor.ts';
 import { AlertWindow } from '../../../../services/broadcaster/stream/alert-window.ts';
 import { EntryStream } from '../../../support/stream-entries.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { numericReadingsOf, positionReadingsOf } from '../../../../contracts/pack-readings.ts';
+import { numericReadingsOf, positionReadingsOf } from '../../../../contracts/redis/pack-readings.ts';
 import { DetectionRun } from '../../../../core/detection/engine/detection-run.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../support/harbour.ts';

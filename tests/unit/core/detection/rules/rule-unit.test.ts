@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatTrigger, parseTrigger } from '../../../../../contracts/trigger.ts';
+import { formatTrigger, parseTrigger } from '../../../../../contracts/redis/trigger.ts';
 import type { RuleState } from '../../../../../core/detection/engine/evaluate.ts';
 import { describe, severityOf } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { triggerOf } from '../../../../../core/detection/quorum/trigger-of.ts';

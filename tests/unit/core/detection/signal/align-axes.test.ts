@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../../contracts/detect-checkpoint.ts';
+import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
 import { DetectionRun, type RunPack } from '../../../../../core/detection/engine/detection-run.ts';
 import { Detector } from '../../../../../core/detection/kinds/detector.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';

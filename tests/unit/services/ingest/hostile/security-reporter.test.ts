@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Registry } from 'prom-client';
-import type { SecurityEvent } from '../../../../../contracts/security-event.ts';
+import type { SecurityEvent } from '../../../../../contracts/redis/security-event.ts';
 import { createLogger } from '../../../../../platform/log/logger.ts';
 import { createHostileMetrics } from '../../../../../services/ingest/hostile/hostile-metrics.ts';
 import { SecurityReporter } from '../../../../../services/ingest/hostile/security-reporter.ts';

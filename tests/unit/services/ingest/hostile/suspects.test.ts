@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { formatBlockedSource, type BlockedSource } from '../../../../../contracts/source-block.ts';
+import { formatBlockedSource, type BlockedSource } from '../../../../../contracts/redis/source-block.ts';
 import type { FailurePolicy } from '../../../../../core/limits/failure-score.ts';
 import type { Failure, FailureKind } from '../../../../../services/ingest/hostile/failure.ts';
 import { RecentAdmissions } from '../../../../../services/ingest/hostile/recent-admissions.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DetectionLag } from '../../../../../contracts/detection-lag.ts';
+import type { DetectionLag } from '../../../../../contracts/redis/detection-lag.ts';
 import { createLogger } from '../../../../../platform/log/logger.ts';
 import { Overload } from '../../../../../services/ingest/overload/overload.ts';
 

@@ -1,0 +1,194 @@
+import { z } from 'zod';
+import { severitySchema } from '../../core/alerts/alert.ts';
+import type { SavedState } from '../../core/detection/engine/rule-state-store.ts';
+import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
+import type { MonitorState } from '../../core/seismology/motion-monitor.ts';
+import { monitorSchema } from './motion.ts';
+import { savedAdditionsSchema } from './late-checkpoint.ts';
+
+/**
+ * Fields of a shard's detect hash: `position` is the last entry evaluated, `state:<rule>|<device>` a rule's state,
+ * `motion:<rule>|<device>` its ground-motion monitor, and `clock:<device>` what its newest envelope says of its clock, a JSON array.
+ *
+ * Workers of different versions read and write them beside each other: new members are optional, and left out when unused.
+ */
+export const POSITION_FIELD = 'position';
+const STATE_PREFIX = 'state:';
+const CLOCK_PREFIX = 'clock:';
+const MOTION_PREFIX = 'motion:';
+
+const positionSchema = z.object({ lat: z.number(), lon: z.number() });
+const lastingSchema = z.object({
+  timeUs: z.int(),
+  countsUs: z.number(),
+  value: z.number(),
+  position: positionSchema.optional(),
+});
+const metricStateSchema = z.object({
+  newestUs: z.int(),
+  beyondSinceUs: z.int().optional(),
+  withinSinceUs: z.int().optional(),
+  alarmed: z.boolean().optional(),
+  lasting: lastingSchema.optional(),
+});
+const hysteresisFields = { raised: z.boolean(), metrics: z.record(z.string(), metricStateSchema) };
+const toldFields = {
+  held: z.literal(true).optional(),
+  levels: z.array(z.object(hysteresisFields)).optional(),
+  raises: z.array(z.int()).optional(),
+  toldUs: z.int().optional(),
+  untoldUs: z.int().optional(),
+  toldSeverity: severitySchema.optional(),
+};
+const waitingSchema = z.object({
+  metric: z.string(),
+  timeUs: z.int(),
+  value: z.number(),
+  unit: z.string().optional(),
+  position: positionSchema.optional(),
+});
+const holdingFields = {
+  ...hysteresisFields,
+  ...toldFields,
+  waiting: z.array(waitingSchema).optional(),
+  watermarkUs: z.number().optional(),
+  arrivedUs: z.int().optional(),
+  unit: z.string().optional(),
+  reachedUs: z.number().optional(),
+};
+const sampleSchema = z.union([
+  z.tuple([z.int(), z.number()]).readonly(),
+  z.tuple([z.int(), z.number(), z.int(), z.number()]).readonly(),
+]);
+const stateSchemas = {
+  threshold: z.object({ kind: z.literal('threshold'), ...holdingFields }),
+  geofence: z.object({ kind: z.literal('geofence'), ...holdingFields }),
+  absence: z.object({
+    kind: z.literal('absence'),
+    raised: z.boolean(),
+    ...toldFields,
+    heardUs: z.int().optional(),
+    last: z.object({ metric: z.string(), timeUs: z.int(), value: z.number() }).optional(),
+  }),
+  rate: z.object({
+    kind: z.literal('rate'),
+    ...holdingFields,
+    samples: z.record(z.string(), z.array(sampleSchema)),
+    newest: z.record(z.string(), sampleSchema).optional(),
+  }),
+  deviation: z.object({
+    kind: z.literal('deviation'),
+    ...holdingFields,
+    gathered: z.object({ timeUs: z.int(), values: z.record(z.string(), z.number()) }).optional(),
+    inputs: z.record(
+      z.string(),
+      z.object({
+        value: z.number(),
+        doubted: z.boolean().optional(),
+        passed: z.tuple([z.number(), z.number(), z.number()]).readonly().optional(),
+      }),
+    ),
+    baseline: z
+      .object({
+        measure: z.enum(['sta_lta', 'z_score']),
+        sinceUs: z.int(),
+        atUs: z.int(),
+        settled: z.boolean().optional(),
+        level: z.number(),
+        spread: z.number(),
+      })
+      .optional(),
+    burst: z.object({ onsetUs: z.int(), peak: z.number(), reported: z.number().optional() }).optional(),
+  }),
+};
+const additionsSchema = savedAdditionsSchema(stateSchemas.threshold);
+/** States without a kind are from before there were others. */
+const kindSchema = z.object({ kind: z.string().default('threshold') });
+
+export interface DetectCheckpoint {
+  /** `0` before the first entry. */
+  readonly position: string;
+  /** By `<rule>|<device>`. */
+  readonly states: ReadonlyMap<string, SavedState>;
+  /** By device. */
+  readonly clocks?: ReadonlyMap<string, SenderClock> | undefined;
+  /** By `<rule>|<device>`. */
+  readonly monitors?: ReadonlyMap<string, MonitorState> | undefined;
+  /** Keys of states that are damaged: the rest goes on without them. */
+  readonly unreadable?: readonly string[];
+}
+
+const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
+
+/** A state of a kind that a later version keeps is left out: which alerts are raised is known without it. */
+export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): DetectCheckpoint {
+  const states = new Map<string, SavedState>();
+  const clocks = new Map<string, SenderClock>();
+  const monitors = new Map<string, MonitorState>();
+  const unreadable: string[] = [];
+  for (const [field, json] of Object.entries(hash)) {
+    if (field.startsWith(CLOCK_PREFIX)) {
+      const clock = parseClock(json);
+      if (clock !== undefined) clocks.set(field.slice(CLOCK_PREFIX.length), clock);
+    }
+    if (field.startsWith(MOTION_PREFIX)) {
+      const monitor = parseMonitor(json);
+      if (monitor !== undefined) monitors.set(field.slice(MOTION_PREFIX.length), monitor);
+    }
+    if (!field.startsWith(STATE_PREFIX)) continue;
+    const key = field.slice(STATE_PREFIX.length);
+    try {
+      const state = parseState(json);
+      if (state !== undefined) states.set(key, state);
+    } catch {
+      unreadable.push(key);
+    }
+  }
+  return { position: hash[POSITION_FIELD] ?? '0', states, clocks, unreadable, ...(monitors.size > 0 && { monitors }) };
+}
+
+/** Undefined for one that cannot be read: the next envelope tells it anew. */
+function parseClock(json: string): SenderClock | undefined {
+  try {
+    const [key, nonce, createdUs] = clockSchema.parse(JSON.parse(json));
+    return { key, nonce, createdUs };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Undefined for one that cannot be read: a new one settles within seconds. */
+function parseMonitor(json: string): MonitorState | undefined {
+  try {
+    return monitorSchema.parse(JSON.parse(json));
+  } catch {
+    return undefined;
+  }
+}
+
+function parseState(json: string): SavedState | undefined {
+  const input: unknown = JSON.parse(json);
+  const { kind } = kindSchema.parse(input);
+  if (!isKnown(kind)) return undefined;
+  return { ...stateSchemas[kind].parse({ ...Object(input), kind }), ...additionsSchema.parse(input) };
+}
+
+function isKnown(kind: string): kind is keyof typeof stateSchemas {
+  return Object.hasOwn(stateSchemas, kind);
+}
+
+/** The fields to write for a position, and the states and clocks that have changed since the last checkpoint. */
+export function formatDetectCheckpoint({
+  position,
+  states,
+  clocks = new Map(),
+  monitors = new Map(),
+}: DetectCheckpoint): Record<string, string> {
+  const fields: Record<string, string> = { [POSITION_FIELD]: position };
+  for (const [key, state] of states) fields[`${STATE_PREFIX}${key}`] = JSON.stringify(state);
+  for (const [device, { key, nonce, createdUs }] of clocks) {
+    fields[`${CLOCK_PREFIX}${device}`] = JSON.stringify([key, nonce, createdUs]);
+  }
+  for (const [key, monitor] of monitors) fields[`${MOTION_PREFIX}${key}`] = JSON.stringify(monitor);
+  return fields;
+}

@@ -1,0 +1,57 @@
+/** Ground motion as it is stored in Redis: reports in the trigger stream, and the monitors in a shard's checkpoint. */
+import { z } from 'zod';
+import type { StationMotion } from '../../core/detection/quorum/trigger.ts';
+import type { MonitorState } from '../../core/seismology/motion-monitor.ts';
+
+const peakFields = { acceleration: z.number(), velocity: z.number(), displacement: z.number() };
+export const peaksSchema = z.object(peakFields);
+
+const arrivalSchema = z.object({ onsetUs: z.int(), isSharp: z.boolean(), peak: peaksSchema, background: peaksSchema });
+
+const arrivalFields = {
+  ...arrivalSchema.shape,
+  whole: arrivalSchema,
+  isPick: z.boolean(),
+  recent: peaksSchema,
+  intensity: z.number(),
+  strong: z
+    .object({ sinceUs: z.int(), intensity: z.number(), peakIntensity: z.number(), hasGrown: z.boolean() })
+    .optional(),
+  fault: z.enum(['knock', 'tilt']).optional(),
+};
+
+export const stationMotionSchema = z.object({
+  ...arrivalFields,
+  untilUs: z.int(),
+  isFixed: z.boolean(),
+}) satisfies z.ZodType<StationMotion>;
+
+const n = z.number();
+
+export const monitorSchema = z.object({
+  axes: z.array(
+    z.object({
+      metric: z.string(),
+      ...{ timeUs: n, settledUs: n, periodS: n, held: n, accepted: n, meanStep: n, offset: n },
+      integrators: z.tuple([n, n, n, n, n, n]),
+      partial: z.tuple([n, n, n, n, n]),
+    }),
+  ),
+  frames: z.array(z.object({ index: n, ...peakFields, energy: n, shift: n })),
+  tracker: z
+    .object({
+      ...{
+        disturbedUs: n,
+        untilUs: n,
+        shortEnergy: n,
+        isArmed: z.boolean(),
+        riseUs: n.optional(),
+        tiltedUs: n.optional(),
+      },
+      current: z.object({ ...peakFields, energy: n, logEnergy: n, shift: n, frames: n }),
+      seconds: z.array(z.object({ ...peakFields, energy: n, continuity: n })),
+      noise: z.object({ ...peakFields, energy: n }).optional(),
+      burst: z.object({ ...arrivalFields, firstVelocity: n, reportedUs: n, isOver: z.boolean() }).optional(),
+    })
+    .optional(),
+}) satisfies z.ZodType<MonitorState>;

@@ -1,0 +1,105 @@
+import { z } from 'zod';
+import { capStatusSchema } from '../../core/alerts/alert.ts';
+import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
+
+/** The projection of the registry in Redis, JSON in the hashes that contracts/redis/redis-keys.ts names. Times are Unix milliseconds. */
+
+const validity = {
+  not_before_ms: z.int().nullable(),
+  not_after_ms: z.int().nullable(),
+  revoked_at_ms: z.int().nullable(),
+};
+
+const deviceKeySchema = z.object({
+  /** Uncompressed SEC 1 point, 65 bytes, base64url. */
+  public_key: z.string(),
+  /** RFC 7638. */
+  thumbprint: z.string(),
+  ...validity,
+});
+export type DeviceKeyRecord = z.infer<typeof deviceKeySchema>;
+
+/** A Map, because a key named like a property of Object must be no member unless it was given. */
+const mapOf = <T extends z.ZodType>(item: T) =>
+  z.record(z.string(), item).transform((record) => new Map<string, z.output<T>>(Object.entries(record)));
+
+const deviceSchema = z.object({
+  id: z.string(),
+  /** Left out for a device without one. */
+  name: z.string().optional(),
+  class: z.string(),
+  disabled: z.boolean(),
+  site: z.string().nullable(),
+  owner: z.string().nullable(),
+  position: z.object({ lat: z.number(), lon: z.number(), alt_m: z.number().nullable() }).nullable(),
+  zones: z.array(z.string()),
+  tags: z.array(z.string()).default([]),
+  /** What alerts about it are at most. */
+  status: capStatusSchema.default('Actual'),
+  /** By key id. */
+  keys: mapOf(deviceKeySchema),
+  /** Metric name to its unit, null when the device names none. */
+  metrics: mapOf(z.string().nullable()),
+  /** Those without a unit whose first reading was a number. Left out when there is none, and where nobody has looked. */
+  numbers: z.array(z.string()).optional(),
+  /** Out of service for good; such a device is disabled too. Left out for all others. */
+  retired: z.boolean().optional(),
+});
+export type DeviceRecord = z.output<typeof deviceSchema>;
+/** As it is written. */
+export type DeviceRecordJson = z.input<typeof deviceSchema>;
+
+const apiKeySchema = z.object({
+  device: z.string(),
+  /** SHA-256 of the whole key text, base64url. */
+  hash: z.string(),
+  ...validity,
+});
+export type ApiKeyRecord = z.infer<typeof apiKeySchema>;
+
+const enrolmentTokenSchema = z.object({
+  /** The only device that it lets in; null for any. */
+  device: z.string().nullable(),
+  expires_at_ms: z.int(),
+});
+export type EnrolmentTokenRecord = z.infer<typeof enrolmentTokenSchema>;
+
+const ipBlockSchema = z.object({
+  /** Null for one without an end. */
+  expires_at_ms: z.int().nullable(),
+});
+export type IpBlockRecord = z.infer<typeof ipBlockSchema>;
+
+const zoneSchema = z.object({
+  id: z.string(),
+  name: z.string(),
+  /** GeoJSON MultiPolygon, lon before lat. */
+  area: z.unknown(),
+});
+export type ZoneRecord = z.infer<typeof zoneSchema>;
+
+const placeSchema = z.object({
+  id: z.string(),
+  name: z.string(),
+  /** Creation order. */
+  rank: z.int(),
+  position: z.object({ lat: z.number(), lon: z.number() }),
+  zones: z.array(z.string()),
+});
+export type PlaceRecord = z.infer<typeof placeSchema>;
+
+function parseWith<T>(schema: z.ZodType<T>, json: string): T {
+  return schema.parse(JSON.parse(json));
+}
+
+/** Undefined for none. */
+export function parseZoneRecord(json: string | null): ZoneRecord | undefined {
+  return json === null ? undefined : parseWith(zoneSchema, json);
+}
+
+export const parseDeviceRecord = (json: string): DeviceRecord => parseWith(deviceSchema, json);
+export const parseApiKeyRecord = (json: string): ApiKeyRecord => parseWith(apiKeySchema, json);
+export const parseEnrolmentTokenRecord = (json: string): EnrolmentTokenRecord => parseWith(enrolmentTokenSchema, json);
+export const parseIpBlockRecord = (json: string): IpBlockRecord => parseWith(ipBlockSchema, json);
+export const parsePlaceRecord = (json: string): PlaceRecord => parseWith(placeSchema, json);
+export const parseRuleRecord = (json: string): Rule => parseWith(ruleSchema, json);

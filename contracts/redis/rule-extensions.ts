@@ -1,0 +1,47 @@
+/**
+ * Release 38b2dba rejects a rule with an unknown field. Later fields are therefore stored and queued beside the definition,
+ * as its extensions. Readers ignore extensions that they do not know, so a new field only has to be listed here.
+ */
+import { z } from 'zod';
+import type { QuorumRule } from '../../core/detection/rules/rule.ts';
+
+export const EXTENSION_FIELDS: readonly string[] = [
+  'intensity_levels',
+  'strong_motion',
+  'adaptive',
+] satisfies (keyof QuorumRule)[];
+
+export const ruleFieldsSchema = z.record(z.string(), z.unknown());
+type RuleFields = Readonly<Record<string, unknown>>;
+
+export function splitRule(rule: RuleFields): { readonly definition: RuleFields; readonly extensions: RuleFields } {
+  return { definition: fieldsOf(rule, false), extensions: fieldsOf(rule, true) };
+}
+
+export function joinRule(definition: RuleFields, extensions: RuleFields = {}): RuleFields {
+  return { ...definition, ...fieldsOf(extensions, true) };
+}
+
+function fieldsOf(rule: RuleFields, areExtensions: boolean): RuleFields {
+  return Object.fromEntries(Object.entries(rule).filter(([name]) => EXTENSION_FIELDS.includes(name) === areExtensions));
+}
+
+const extensionsRecordSchema = z.object({ kind: z.string(), extensions: ruleFieldsSchema });
+/** A value of the hash `redisKeys.ruleExtensions`. */
+export type RuleExtensionsRecord = z.infer<typeof extensionsRecordSchema>;
+
+/**
+ * The JSON of a whole rule, from its two projected records. A worker of release 38b2dba updates only the first, so the
+ * extensions can be those of an earlier version for a moment. They still apply, unless the rule has changed its kind.
+ */
+export function joinRuleRecords(ruleJson: string, extensionsJson: string | null | undefined): string {
+  if (extensionsJson === null || extensionsJson === undefined) return ruleJson;
+  try {
+    const definition = ruleFieldsSchema.parse(JSON.parse(ruleJson));
+    const { kind, extensions } = extensionsRecordSchema.parse(JSON.parse(extensionsJson));
+    return kind === definition['kind'] ? JSON.stringify(joinRule(definition, extensions)) : ruleJson;
+  } catch {
+    // Damaged extensions must not disable the rule. The caller reports a damaged rule when it parses it.
+    return ruleJson;
+  }
+}

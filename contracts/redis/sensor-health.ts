@@ -1,0 +1,90 @@
+import { z } from 'zod';
+import type { SensorState } from '../../core/sensor-health/sensor-monitor.ts';
+import { MEASURED_PROBLEMS, type SensorProblem } from '../../core/sensor-health/sensor-problems.ts';
+import { SKIP_REASONS } from '../../core/sensor-health/skipped-readings.ts';
+
+/**
+ * Two hashes per shard, by device, written with the detection checkpoint: `sensors` has the state of every device, and
+ * `sensorProblems` only the devices with problems, so that reading all problems is cheap in a large fleet.
+ */
+
+const skip = { rule: z.string(), reason: z.enum(SKIP_REASONS), metric: z.string() };
+const problemsSchema = z.array(
+  z.union([
+    z.object({
+      kind: z.enum(MEASURED_PROBLEMS),
+      value: z.number(),
+      limit: z.number().optional(),
+      metric: z.string().optional(),
+      periodic: z.boolean().optional(),
+    }),
+    z.object({ kind: z.literal('skipped'), ...skip }),
+  ]),
+);
+const numbers = z.array(z.number());
+const blockSchema = z.object({
+  fromUs: z.number(),
+  quietest: z.number(),
+  gaps: z.int(),
+  missingUs: z.number(),
+  spanUs: z.number(),
+});
+const motionSchema = z.object({
+  windows: z.int(),
+  rateHz: z.number(),
+  blocks: z.array(blockSchema).min(1),
+  liveliness: z.int(),
+  mean: numbers,
+  gravity: z.number().optional(),
+  mounting: numbers.optional(),
+  tilt: z.object({ degrees: z.number(), sinceUs: z.number().optional() }).optional(),
+  clipping: z.object({ level: z.number(), atUs: z.number() }).optional(),
+});
+const reportsSchema = z.object({
+  metric: z.string(),
+  value: z.number(),
+  lastUs: z.number(),
+  gapsUs: numbers,
+  repeatUs: z.number().optional(),
+  longestUs: z.number(),
+  missed: z.int(),
+});
+const stateSchema = z.object({
+  atUs: z.number(),
+  axes: z.array(z.tuple([z.number(), z.number(), z.number(), z.number()]).nullable()).optional(),
+  motion: motionSchema.optional(),
+  cadence: z.object({ lastUs: z.number(), gapsUs: numbers }).optional(),
+  hasSwitch: z.boolean().optional(),
+  switches: z.array(z.string()).optional(),
+  reports: z.array(reportsSchema).optional(),
+  clockMs: numbers,
+  skipped: z.array(z.object({ ...skip, count: z.int(), lastUs: z.number(), streak: z.int() })),
+  problems: problemsSchema,
+});
+
+export const formatSensorState = (state: SensorState): string => JSON.stringify(state);
+
+/** An empty text removes the field. */
+export const formatSensorProblems = ({ problems }: SensorState): string =>
+  problems.length === 0 ? '' : JSON.stringify(problems);
+
+/** Unreadable states are left out: those devices are measured again. */
+export function parseSensorStates(hash: Readonly<Record<string, string>>): Map<string, SensorState> {
+  return parseFields(stateSchema, hash);
+}
+
+export function parseSensorProblems(hash: Readonly<Record<string, string>>): Map<string, readonly SensorProblem[]> {
+  return parseFields(problemsSchema, hash);
+}
+
+function parseFields<T>(schema: z.ZodType<T>, hash: Readonly<Record<string, string>>): Map<string, T> {
+  const parsed = new Map<string, T>();
+  for (const [device, json] of Object.entries(hash)) {
+    try {
+      parsed.set(device, schema.parse(JSON.parse(json)));
+    } catch {
+      continue;
+    }
+  }
+  return parsed;
+}

@@ -1,0 +1,72 @@
+import { z } from 'zod';
+import { capStatusSchema } from '../../core/alerts/alert.ts';
+import type { TriggerNews } from '../../core/detection/quorum/trigger.ts';
+import { stationMotionSchema } from './motion.ts';
+
+/** What a rule that emits triggers has found at one device. In the stream: one field, `trigger`; the entry id names it. */
+export const TRIGGER_FIELD = 'trigger';
+
+const triggerSchema = z.object({
+  /** An entry with nothing but `motion` is `cleared`, which every release ignores. */
+  kind: z.enum(['raised', 'updated', 'cleared']),
+  motion: stationMotionSchema.optional(),
+  rule: z.string(),
+  device: z.string(),
+  site: z.string().nullable(),
+  owner: z.string().nullable(),
+  position: z.object({ lat: z.number(), lon: z.number() }),
+  zones: z.array(z.string()),
+  status: capStatusSchema.default('Actual'),
+  metric: z.string(),
+  /** Unix microseconds by the device's clock. */
+  onset_us: z.int(),
+  /** In the unit of the metric. */
+  peak: z.number(),
+  unit: z.string().optional(),
+  /** The peak is a change. */
+  is_change: z.literal(true).optional(),
+  /** When ingest accepted the reading that caused it, Unix microseconds. */
+  received_us: z.int(),
+});
+
+export interface LoggedTrigger {
+  readonly news: TriggerNews;
+  readonly receivedUs: number;
+}
+
+export function formatTrigger({ news: { kind, trigger, motion }, receivedUs }: LoggedTrigger): string {
+  const { id: _given, position, onsetUs, isChange, ...rest } = trigger;
+  const { lat, lon } = position;
+  const json: z.input<typeof triggerSchema> = {
+    kind: kind === 'moving' ? 'cleared' : kind,
+    ...(motion !== undefined && { motion }),
+    ...rest,
+    zones: [...rest.zones],
+    position: { lat, lon },
+    onset_us: onsetUs,
+    received_us: receivedUs,
+    ...(isChange === true && { is_change: isChange }),
+  };
+  return JSON.stringify(json);
+}
+
+/** Undefined for an entry that this version cannot read. */
+export function parseTrigger(id: string, text: string): LoggedTrigger | undefined {
+  let input: unknown;
+  try {
+    input = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  const parsed = triggerSchema.safeParse(input);
+  if (!parsed.success) return undefined;
+  const { kind, motion, onset_us: onsetUs, received_us: receivedUs, is_change: isChange, ...trigger } = parsed.data;
+  return {
+    news: {
+      kind,
+      trigger: { id, ...trigger, onsetUs, ...(isChange === true && { isChange }) },
+      ...(motion !== undefined && { motion }),
+    },
+    receivedUs,
+  };
+}

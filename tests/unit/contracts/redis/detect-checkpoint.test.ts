@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../contracts/redis/detect-checkpoint.ts';
+import { RuleIndex } from '../../../../core/detection/engine/rule-index.ts';
+import { RuleStates } from '../../../../core/detection/engine/rule-states.ts';
+import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
+
+const RULES = new RuleIndex([
+  ruleSchema.parse({
+    ...{ kind: 'threshold', id: 'high', version: 1, scope: { metrics: ['x'] }, severity: 'Minor', headline: 'High' },
+    ...{ when: 'above', limit: 10, clear_limit: 5, duration_s: 60 },
+  }),
+]);
+
+function fieldsAfter(value: number): { readonly fields: Record<string, string>; readonly states: RuleStates } {
+  const states = new RuleStates();
+  states.follow(RULES, 0);
+  const reading = { device: 'dev-1', metric: 'x', timeUs: 1000, value };
+  states.evaluate({ device: 'dev-1', zones: [], tags: [] }, RULES, [reading], 5000);
+  return { fields: formatDetectCheckpoint({ position: '1-0', states: states.takeChanged() }), states };
+}
+
+test('a device that is quiet has no timer, and its state is as short as ever', () => {
+  const { fields, states } = fieldsAfter(1);
+  assert.equal(states.mayChange(RULES), false);
+  assert.deepEqual(fields, {
+    position: '1-0',
+    'state:high|dev-1': '{"kind":"threshold","raised":false,"metrics":{"x":{"newestUs":1000,"withinSinceUs":1000}}}',
+  });
+});
+
+test('a reading that lasts is in the checkpoint, with when it came, and so is the clock of its device', () => {
+  const { fields, states } = fieldsAfter(11);
+  assert.equal(states.mayChange(RULES), true);
+  const clocks = new Map([['dev-1', { key: 'thumbpri', nonce: 7, createdUs: 2_000_000 }]]);
+  const clockFields = formatDetectCheckpoint({ position: '1-0', states: new Map(), clocks });
+  const read = parseDetectCheckpoint({ ...fields, ...clockFields, 'clock:dev-2': 'damaged' });
+  assert.deepEqual(read.clocks, clocks);
+  const state = read.states.get('high|dev-1');
+  assert.ok(state?.kind === 'threshold');
+  assert.deepEqual(state.metrics['x']?.lasting, { timeUs: 1000, countsUs: 5000, value: 11 });
+});
