@@ -1,4 +1,4 @@
-import { describeMistakes, parseNewRules, parseRules } from '../control/rules/parse-rules.ts';
+import { describeMistakes, parseNewRules, parseRules } from '../control/alerting/rules/parse-rules.ts';
 import type { Outcome } from '../control/outcome.ts';
 import type { Rule } from '../core/detection/rules/rule.ts';
 import { readJsonFile } from '../platform/files/read-json-file.ts';

@@ -2,8 +2,8 @@ import type { Pool, PoolClient } from 'pg';
 import { accept } from '../core/result.ts';
 import { inTransaction } from '../platform/postgres/transaction.ts';
 import { refuseBelow, type Actor, type Role } from './actor.ts';
-import { appendAudit } from './audit/append-audit.ts';
-import type { AuditFact } from './audit/audit-entry.ts';
+import { appendAudit } from './security/audit/append-audit.ts';
+import type { AuditFact } from './security/audit/audit-entry.ts';
 import type { Outcome, Refusal } from './outcome.ts';
 
 export interface Change<T> {

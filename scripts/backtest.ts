@@ -1,6 +1,6 @@
 import { Command } from 'commander';
-import { backtest } from '../cli/backtest/backtest.ts';
-import { addBacktestOptions, type BacktestOptions } from '../cli/backtest/backtest-options.ts';
+import { backtest } from '../cli/alerting/backtest/backtest.ts';
+import { addBacktestOptions, type BacktestOptions } from '../cli/alerting/backtest/backtest-options.ts';
 import { runMain } from './process/failure.ts';
 
 /** `npm run backtest`: the same as `telltale backtest`. */

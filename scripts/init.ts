@@ -1,4 +1,4 @@
-import { prepareInstallation } from '../cli/installation/prepare-installation.ts';
+import { prepareInstallation } from '../cli/system/installation/prepare-installation.ts';
 import { runMain } from './process/failure.ts';
 
 await runMain(async () => {

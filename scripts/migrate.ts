@@ -1,4 +1,4 @@
-import { migrateDatabase } from '../cli/migrations/migrate-database.ts';
+import { migrateDatabase } from '../cli/system/migrations/migrate-database.ts';
 import { readDatabaseUrl } from '../cli/stores/find-stores.ts';
 import { runMain } from './process/failure.ts';
 

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
-import { mintToken } from '../cli/tokens/mint-token.ts';
-import { addTokenOptions, type TokenOptions } from '../cli/tokens/token-options.ts';
+import { mintToken } from '../cli/identity/tokens/mint-token.ts';
+import { addTokenOptions, type TokenOptions } from '../cli/identity/tokens/token-options.ts';
 import { runMain } from './process/failure.ts';
 
 /** `npm run token`: the same as `telltale token`. */

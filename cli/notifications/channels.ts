@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { channelChangeSchema, newChannelSchema, type ChannelChange } from '../../contracts/operations/channels.ts';
-import * as changes from '../../control/channels/change-channels.ts';
-import { findChannel, listChannels as list } from '../../control/channels/list-channels.ts';
-import { tryChannel } from '../../control/channels/try-channel.ts';
-import { findDelivery } from '../../control/deliveries/list-deliveries.ts';
+import * as changes from '../../control/notifications/channels/change-channels.ts';
+import { findChannel, listChannels as list } from '../../control/notifications/channels/list-channels.ts';
+import { tryChannel } from '../../control/notifications/channels/try-channel.ts';
+import { findDelivery } from '../../control/notifications/deliveries/list-deliveries.ts';
 import { parseInput } from '../../control/outcome.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
-import { withAccounts as withSealed } from '../accounts/account-stores.ts';
+import { withAccounts as withSealed } from '../identity/accounts/account-stores.ts';
 import { localOperator } from '../operator.ts';
 import { parseDuration } from '../options/duration.ts';
 import { formatTable } from '../output/table.ts';

@@ -1,9 +1,9 @@
 import type { z } from 'zod';
 import { newRouteSchema, routeSchema } from '../../contracts/operations/routes.ts';
-import { warnAboutRoute } from '../../control/health/save-warnings.ts';
+import { warnAboutRoute } from '../../control/system/health/save-warnings.ts';
 import { parseInput } from '../../control/outcome.ts';
-import * as changes from '../../control/routes/change-routes.ts';
-import { listRoutes as list } from '../../control/routes/list-routes.ts';
+import * as changes from '../../control/notifications/routes/change-routes.ts';
+import { listRoutes as list } from '../../control/notifications/routes/list-routes.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
 import { localOperator } from '../operator.ts';
 import { formatTable } from '../output/table.ts';

@@ -1,21 +1,21 @@
 import { pino } from 'pino';
 import { z } from 'zod';
-import { addAccountRoutes } from '../../services/api/accounts/account-routes.ts';
-import { addProfileRoutes } from '../../services/api/accounts/profile-routes.ts';
-import { addSecondFactorRoutes } from '../../services/api/accounts/second-factor-routes.ts';
-import { addSsoRoutes } from '../../services/api/accounts/sso-routes.ts';
-import { addAlertRoutes } from '../../services/api/alerts/alert-routes.ts';
-import { addPackRoutes } from '../../services/api/devices/pack-routes.ts';
+import { addAccountRoutes } from '../../services/api/identity/accounts/account-routes.ts';
+import { addProfileRoutes } from '../../services/api/identity/accounts/profile-routes.ts';
+import { addSecondFactorRoutes } from '../../services/api/identity/accounts/second-factor-routes.ts';
+import { addSsoRoutes } from '../../services/api/identity/accounts/sso-routes.ts';
+import { addAlertRoutes } from '../../services/api/alerting/alert-routes.ts';
+import { addPackRoutes } from '../../services/api/fleet/pack-routes.ts';
 import { describeApi } from '../../services/api/http/api-document.ts';
 import { createServer } from '../../services/api/http/create-server.ts';
 import { Operations } from '../../services/api/http/operation.ts';
-import { addQueueRoutes } from '../../services/api/jobs/queue-routes.ts';
+import { addQueueRoutes } from '../../services/api/system/jobs/queue-routes.ts';
 import { addLeaveRoutes } from '../../services/api/notifications/leave-routes.ts';
 import { addNotificationRoutes } from '../../services/api/notifications/notification-routes.ts';
-import { addPublicRoutes } from '../../services/api/public/public-routes.ts';
+import { addPublicRoutes } from '../../services/api/notifications/public/public-routes.ts';
 import { addResources } from '../../services/api/resources.ts';
-import { addSessionRoutes } from '../../services/api/sessions/session-routes.ts';
-import { addVisitorRoutes } from '../../services/api/visitors/visitor-routes.ts';
+import { addSessionRoutes } from '../../services/api/identity/sessions/session-routes.ts';
+import { addVisitorRoutes } from '../../services/api/security/traffic/visitor-routes.ts';
 
 const operationSchema = z.looseObject({
   summary: z.string(),

@@ -2,7 +2,7 @@ import { extname } from 'node:path';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { SERVICE_NAMES } from '../../contracts/services.ts';
-import { LoginsMetrics } from '../../cli/broker-logins/logins-metrics.ts';
+import { LoginsMetrics } from '../../cli/fleet/broker-logins/logins-metrics.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 
 interface Section {

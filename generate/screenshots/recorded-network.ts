@@ -1,6 +1,6 @@
-import { addPlace } from '../../control/places/change-places.ts';
-import { importZones } from '../../control/zones/import-zones.ts';
-import { parseManifest } from '../../cli/fleet/parse-manifest.ts';
+import { addPlace } from '../../control/alerting/places/change-places.ts';
+import { importZones } from '../../control/fleet/zones/import-zones.ts';
+import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
 import { readRules } from '../../cli/rules-file.ts';
 import { untilProjected } from '../../cli/stores/with-stores.ts';
 import type { DrawnZone } from '../../core/geo/zone-collection.ts';

@@ -5,7 +5,7 @@ import { parseDeviceId } from '../../core/identity/ids.ts';
 import type { FleetDevice } from '../../firmware-sim/fleet/fleet-device.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openPostgres } from '../../platform/postgres/open-postgres.ts';
-import type { DeviceRegistration } from '../../control/devices/register-devices.ts';
+import type { DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
 import { apiKeyRegistration, keyRegistration } from '../../tests/support/registrations.ts';
 import { Registry } from '../../tests/support/registry.ts';
 import { countDeadLetters, describeUnfinished } from './audit/backlog.ts';

@@ -1,6 +1,6 @@
 import type { Actor } from '../../control/actor.ts';
-import { deleteRule } from '../../control/rules/delete-rule.ts';
-import { listRules } from '../../control/rules/list-rules.ts';
+import { deleteRule } from '../../control/alerting/rules/delete-rule.ts';
+import { listRules } from '../../control/alerting/rules/list-rules.ts';
 import type { Stores } from '../../control/stores.ts';
 
 /** The demo rule of format version 1, which raises one alert per device. */

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { createLocalTokenSource } from '../../cli/tokens/sign-token.ts';
+import { createLocalTokenSource } from '../../cli/identity/tokens/sign-token.ts';
 import { makeWelcomeLink } from './welcome-link.ts';
 import { countRaised, readAlertCursor } from '../audit/raised-alerts.ts';
 import type { RunSummary } from '../audit/run-summary.ts';

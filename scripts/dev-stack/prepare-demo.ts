@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseManifest } from '../../cli/fleet/parse-manifest.ts';
+import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
 import { readNewRules } from '../../cli/rules-file.ts';
 import { untilProjected, withRedis } from '../../cli/stores/with-stores.ts';
 import { takeOutcome } from '../../cli/take-outcome.ts';
 import { createLocalOperator } from '../../control/actor.ts';
-import { loadDemoRecord } from '../../control/demo/demo-manifest.ts';
-import { adoptDemo, installDemo, type DemoManifest } from '../../control/demo/install-demo.ts';
+import { loadDemoRecord } from '../../control/system/demo/demo-manifest.ts';
+import { adoptDemo, installDemo, type DemoManifest } from '../../control/system/demo/install-demo.ts';
 import type { DatabaseStore } from '../../control/stores.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { createLogger } from '../../platform/log/logger.ts';

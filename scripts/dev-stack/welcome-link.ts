@@ -1,4 +1,4 @@
-import { createWelcomeLink } from '../../control/accounts/welcome.ts';
+import { createWelcomeLink } from '../../control/identity/accounts/welcome.ts';
 import { createLocalOperator } from '../../control/actor.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';

@@ -1,17 +1,17 @@
 import type { Command } from 'commander';
-import { acknowledgeAlert, cancelAlert, printAlerts } from '../../cli/alerts/operate-alerts.ts';
-import { revokeApiKey, rotateApiKey } from '../../cli/api-keys/change-api-keys.ts';
-import { blockNetwork, printBlocked, unblockNetwork } from '../../cli/blocks/block-network.ts';
-import { writeBrokerLogins } from '../../cli/broker-logins/write-broker-logins.ts';
-import { addDevice } from '../../cli/devices/add-device.ts';
-import { describeDevice } from '../../cli/devices/describe-device.ts';
-import { printClocks } from '../../cli/devices/print-clocks.ts';
-import { disableDevices, enableDevices, type SwitchOptions } from '../../cli/devices/switch-device.ts';
-import { printEnrolmentToken } from '../../cli/enrolment/create-enrolment-token.ts';
-import { registerFleet } from '../../cli/fleet/register-fleet.ts';
-import { revokeKey } from '../../cli/keys/change-keys.ts';
-import { applyRules } from '../../cli/rules/apply-rules.ts';
-import { muteRule, unmuteRule } from '../../cli/rules/mute-rule.ts';
+import { acknowledgeAlert, cancelAlert, printAlerts } from '../../cli/alerting/alerts/operate-alerts.ts';
+import { revokeApiKey, rotateApiKey } from '../../cli/fleet/api-keys/change-api-keys.ts';
+import { blockNetwork, printBlocked, unblockNetwork } from '../../cli/security/blocks/block-network.ts';
+import { writeBrokerLogins } from '../../cli/fleet/broker-logins/write-broker-logins.ts';
+import { addDevice } from '../../cli/fleet/devices/add-device.ts';
+import { describeDevice } from '../../cli/fleet/devices/describe-device.ts';
+import { printClocks } from '../../cli/fleet/devices/print-clocks.ts';
+import { disableDevices, enableDevices, type SwitchOptions } from '../../cli/fleet/devices/switch-device.ts';
+import { printEnrolmentToken } from '../../cli/fleet/enrolment/create-enrolment-token.ts';
+import { registerFleet } from '../../cli/fleet/manifests/register-fleet.ts';
+import { revokeKey } from '../../cli/fleet/keys/change-keys.ts';
+import { applyRules } from '../../cli/alerting/rules/apply-rules.ts';
+import { muteRule, unmuteRule } from '../../cli/alerting/rules/mute-rule.ts';
 import { createOlderProgram } from './older-program.ts';
 
 /** `npm run admin`: the names that the commands of `telltale` had before there was one. */

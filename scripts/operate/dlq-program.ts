@@ -1,5 +1,10 @@
 import type { Command } from 'commander';
-import { discardLetters, listLetters, replayLetters, showLetter } from '../../cli/dead-letters/letter-commands.ts';
+import {
+  discardLetters,
+  listLetters,
+  replayLetters,
+  showLetter,
+} from '../../cli/system/dead-letters/letter-commands.ts';
 import { createOlderProgram } from './older-program.ts';
 
 /** `npm run dlq`: the same as `telltale dlq`. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
-import { DEFAULT_PROVIDER_SESSION_MAX_AGE_S } from '../../control/sessions/open-session.ts';
+import { DEFAULT_PROVIDER_SESSION_MAX_AGE_S } from '../../control/identity/sessions/open-session.ts';
 import { isCapSender } from '../../core/alerts/cap.ts';
 import {
   foreignPrefixes,

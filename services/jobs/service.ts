@@ -1,7 +1,7 @@
-import { ONE_FOR_ALL, OWN_SESSION } from '../../control/backtest/pace.ts';
-import { jobDataSchema, type JobData } from '../../control/jobs/job-data.ts';
-import { JOB_OPTIONS } from '../../control/jobs/job-desk.ts';
-import { JobPapers } from '../../control/jobs/job-papers.ts';
+import { ONE_FOR_ALL, OWN_SESSION } from '../../control/alerting/backtest/pace.ts';
+import { jobDataSchema, type JobData } from '../../control/system/jobs/job-data.ts';
+import { JOB_OPTIONS } from '../../control/system/jobs/job-desk.ts';
+import { JobPapers } from '../../control/system/jobs/job-papers.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { openJobQueue, openJobWorker } from '../../platform/jobs/job-queues.ts';

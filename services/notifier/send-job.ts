@@ -1,4 +1,4 @@
-import type { StoredChannel } from '../../control/channels/stored-channel.ts';
+import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
 import type { Delivery, Sent } from '../../core/notifications/delivery.ts';
 import type { TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { Message } from './messages/message.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICES } from '../../contracts/services.ts';
-import { HealthMonitor } from '../../control/health/monitor.ts';
+import { HealthMonitor } from '../../control/system/health/monitor.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';

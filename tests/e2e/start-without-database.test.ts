@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { writeLogins } from '../../cli/broker-logins/write-logins.ts';
+import { writeLogins } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { loadSecret } from '../../scripts/dev-stack/secrets.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { StoredChannel } from '../../control/channels/stored-channel.ts';
+import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { ZoneOutline } from '../../core/geo/zone-outline.ts';
 import type { Position } from '../../core/geo/position.ts';
@@ -7,7 +7,7 @@ import type { SendReason } from '../../core/notifications/delivery.ts';
 import { trackChange, type AlertChange, type TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { NamedPlace } from '../../core/places/place.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
-import { placeOfEmail } from '../../control/subscribers/subscriptions.ts';
+import { placeOfEmail } from '../../control/notifications/subscribers/subscriptions.ts';
 import { writeAlertMail } from '../../services/notifier/messages/alert-mail.ts';
 import type { Language } from '../../services/notifier/messages/texts.ts';
 import { JobComposer, type ComposerContext } from '../../services/notifier/send/job-composer.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
-import { addChannel } from '../../control/channels/change-channels.ts';
+import { addChannel } from '../../control/notifications/channels/change-channels.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { findFreePort } from '../../scripts/process/free-port.ts';

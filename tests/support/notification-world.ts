@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { Registry } from 'prom-client';
 import { routeSchema } from '../../contracts/operations/routes.ts';
-import type { StoredChannel } from '../../control/channels/stored-channel.ts';
-import type { StoredRoute } from '../../control/routes/stored-route.ts';
+import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
+import type { StoredRoute } from '../../control/notifications/routes/stored-route.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import type { Mute } from '../../core/detection/rules/active-hours.ts';
 import type { Sent } from '../../core/notifications/delivery.ts';

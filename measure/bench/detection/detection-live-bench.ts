@@ -7,7 +7,7 @@ import { readRecording } from '../../../firmware-sim/replay/recording.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { Registry } from '../../../tests/support/registry.ts';
-import { parseManifest } from '../../../cli/fleet/parse-manifest.ts';
+import { parseManifest } from '../../../cli/fleet/manifests/parse-manifest.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../scripts/dev-stack/alert-listener.ts';

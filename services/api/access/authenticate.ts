@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { refuse, type Outcome } from '../../../control/outcome.ts';
-import { findSessionRights, findTokenRights, type Rights } from '../../../control/sessions/find-rights.ts';
+import { findSessionRights, findTokenRights, type Rights } from '../../../control/identity/sessions/find-rights.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Authenticate, Caller } from '../http/operation.ts';
 import type { PrivateCookie } from '../http/private-cookie.ts';

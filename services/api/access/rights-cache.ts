@@ -1,5 +1,5 @@
 import type { Outcome } from '../../../control/outcome.ts';
-import type { Rights } from '../../../control/sessions/find-rights.ts';
+import type { Rights } from '../../../control/identity/sessions/find-rights.ts';
 
 /** Whoever loses a right loses it within this time. */
 const GOOD_FOR_MS = 4000;

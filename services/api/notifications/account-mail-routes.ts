@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { recoverySchema, triedChannelSchema } from '../../../contracts/api/notifications.ts';
-import { inviteByMail, recoverByMail } from '../../../control/accounts/mail-sign-in-link.ts';
-import type { AccountStores } from '../../../control/accounts/stored-account.ts';
+import { inviteByMail, recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
+import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import type { Operations } from '../http/operation.ts';
 
 const TAG = 'Accounts';

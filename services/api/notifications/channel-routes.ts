@@ -17,16 +17,16 @@ import {
   removeChannel,
   rotateSecret,
   type KeptChannel,
-} from '../../../control/channels/change-channels.ts';
-import { findChannel, listChannels } from '../../../control/channels/list-channels.ts';
-import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
-import { tryChannel } from '../../../control/channels/try-channel.ts';
+} from '../../../control/notifications/channels/change-channels.ts';
+import { findChannel, listChannels } from '../../../control/notifications/channels/list-channels.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
+import { tryChannel } from '../../../control/notifications/channels/try-channel.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Operations } from '../http/operation.ts';
 import type { Replays } from '../http/replays.ts';
 import { readVersion, tellVersion } from '../http/versions.ts';
-import { namedParams } from '../zones/zone-routes.ts';
+import { namedParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 

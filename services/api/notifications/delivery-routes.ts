@@ -7,10 +7,14 @@ import {
   ownPushSchema,
 } from '../../../contracts/api/notifications.ts';
 import { newPushTargetSchema } from '../../../contracts/operations/channels.ts';
-import { addPushTarget, listOwnPush, removePushTarget } from '../../../control/channels/push-subscriptions.ts';
-import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
-import { findDelivery, listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
-import { repeatDelivery } from '../../../control/deliveries/repeat-delivery.ts';
+import {
+  addPushTarget,
+  listOwnPush,
+  removePushTarget,
+} from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
+import { findDelivery, listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
+import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
 import type { Operations } from '../http/operation.ts';
 
 const TAG = 'Notifications';

@@ -8,11 +8,11 @@ import {
 } from '../../../contracts/api/drills.ts';
 import { pageQuerySchema } from '../../../contracts/api/parts.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
-import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
-import { answerDrill } from '../../../control/drills/answer-drill.ts';
-import { endDrill } from '../../../control/drills/end-drill.ts';
-import { findDrill, listDrills } from '../../../control/drills/find-drills.ts';
-import { startDrill } from '../../../control/drills/start-drill.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
+import { answerDrill } from '../../../control/notifications/drills/answer-drill.ts';
+import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
+import { findDrill, listDrills } from '../../../control/notifications/drills/find-drills.ts';
+import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import type { Operations } from '../http/operation.ts';
 import type { Replays } from '../http/replays.ts';
 

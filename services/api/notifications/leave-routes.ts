@@ -1,8 +1,8 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
-import { isMailToken, switchMails } from '../../../control/routes/stop-mails.ts';
-import { endSubscription } from '../../../control/subscribers/subscriptions.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
+import { isMailToken, switchMails } from '../../../control/notifications/routes/stop-mails.ts';
+import { endSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
 import type { Operations } from '../http/operation.ts';
 
 const LEAVE = '/leave/';

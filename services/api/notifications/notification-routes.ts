@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import type { Stores } from '../../../control/stores.ts';
-import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Operations } from '../http/operation.ts';
 import { Replays } from '../http/replays.ts';
 import { addAccountMailRoutes } from './account-mail-routes.ts';

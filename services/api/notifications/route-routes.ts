@@ -12,17 +12,22 @@ import { healthQuerySchema } from '../../../contracts/api/health.ts';
 import { pageQuerySchema } from '../../../contracts/api/parts.ts';
 import { newRouteSchema, routeSchema } from '../../../contracts/operations/routes.ts';
 import type { Actor } from '../../../control/actor.ts';
-import { warnAboutRoute } from '../../../control/health/save-warnings.ts';
+import { warnAboutRoute } from '../../../control/system/health/save-warnings.ts';
 import type { Outcome } from '../../../control/outcome.ts';
-import { addRoute, changeRoute, removeRoute } from '../../../control/routes/change-routes.ts';
-import { findRoute, listRoutes, PREVIEW_DAYS, previewRoute } from '../../../control/routes/list-routes.ts';
-import type { StoredRoute } from '../../../control/routes/stored-route.ts';
+import { addRoute, changeRoute, removeRoute } from '../../../control/notifications/routes/change-routes.ts';
+import {
+  findRoute,
+  listRoutes,
+  PREVIEW_DAYS,
+  previewRoute,
+} from '../../../control/notifications/routes/list-routes.ts';
+import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
 import type { Replays } from '../http/replays.ts';
 import { readVersion, tellVersion } from '../http/versions.ts';
-import { namedParams } from '../zones/zone-routes.ts';
+import { namedParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 

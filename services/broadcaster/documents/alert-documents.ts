@@ -3,7 +3,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Recent } from '../../../control/recent.ts';
 import { concerns } from '../../../core/alerts/alert-filter.ts';
 import { writeAtom } from '../../../core/alerts/atom.ts';
-import { summarise, writeAlertCap } from '../../../control/alerts/alert-cap.ts';
+import { summarise, writeAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readRules } from '../../../platform/redis/read-projection.ts';
 import { audienceKey, type Audience } from '../views/audience.ts';

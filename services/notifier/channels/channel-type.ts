@@ -1,5 +1,5 @@
-import type { ChannelConfiguration } from '../../../control/channels/configuration.ts';
-import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
+import type { ChannelConfiguration } from '../../../control/notifications/channels/configuration.ts';
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { Message } from '../messages/message.ts';
 import { perMinute, type ChannelTraits } from './type-definition.ts';

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
-import type { ConfigurationOf } from '../../../control/channels/configuration.ts';
+import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { MailSender } from '../../../platform/sending/mail/mail-sender.ts';
 import { OAuthTokens } from '../../../platform/sending/mail/oauth-tokens.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';

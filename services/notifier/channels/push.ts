@@ -1,5 +1,5 @@
 import { generateRequestDetails, getVapidHeaders } from 'web-push';
-import type { StoredTarget } from '../../../control/channels/push-subscriptions.ts';
+import type { StoredTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { AddressTracker } from '../../../platform/sending/address-results.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';

@@ -1,5 +1,5 @@
 import { pushoverPolicy } from '../../../contracts/operations/channel-types/pushover.ts';
-import type { ConfigurationOf } from '../../../control/channels/configuration.ts';
+import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, isSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { Message } from '../messages/message.ts';

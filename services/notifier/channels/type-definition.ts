@@ -1,6 +1,6 @@
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
-import type { ConfigurationOf } from '../../../control/channels/configuration.ts';
-import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
+import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { RoutingChannel } from '../../../core/notifications/routing.ts';
 import type { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';

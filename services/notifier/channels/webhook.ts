@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import type { Preset } from '../../../contracts/operations/channel-types/webhook.ts';
-import type { WebhookSecret } from '../../../control/channels/configuration.ts';
+import type { WebhookSecret } from '../../../control/notifications/channels/configuration.ts';
 import { basicAuthOf } from '../../../platform/sending/basic-auth.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';

@@ -1,7 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { openChannel, type StoredChannel } from '../../../control/channels/stored-channel.ts';
-import { openRoute, type StoredRoute } from '../../../control/routes/stored-route.ts';
+import { openChannel, type StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
+import { openRoute, type StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

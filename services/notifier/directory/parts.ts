@@ -1,7 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import { CHANNEL_COLUMNS, type ChannelRow } from '../../../control/channels/stored-channel.ts';
-import { MAX_PUSH_TARGETS } from '../../../control/channels/push-subscriptions.ts';
-import { ROUTE_COLUMNS, type RouteRow } from '../../../control/routes/stored-route.ts';
+import { CHANNEL_COLUMNS, type ChannelRow } from '../../../control/notifications/channels/stored-channel.ts';
+import { MAX_PUSH_TARGETS } from '../../../control/notifications/channels/push-subscriptions.ts';
+import { ROUTE_COLUMNS, type RouteRow } from '../../../control/notifications/routes/stored-route.ts';
 import type { Person, Subscriber } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 

@@ -1,4 +1,4 @@
-import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Sent } from '../../../core/notifications/delivery.ts';
 
 /** How one version of a channel's settings fares. Times are Unix milliseconds. */

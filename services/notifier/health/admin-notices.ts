@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { HealthReport } from '../../../control/health/report.ts';
+import type { HealthReport } from '../../../control/system/health/report.ts';
 import { keyOf } from '../../../core/health/finding.ts';
 import { NO_NOTICES, problemsToReport, stepNotices, type NoticeState } from '../../../core/health/notices.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { placeOfEmail } from '../../../control/accounts/stored-account.ts';
-import { openPushTarget } from '../../../control/channels/push-subscriptions.ts';
-import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
+import { placeOfEmail } from '../../../control/identity/accounts/stored-account.ts';
+import { openPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { traitsOf, type ChannelSender } from '../channels/channel-type.ts';

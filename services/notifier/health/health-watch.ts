@@ -1,5 +1,5 @@
-import type { HealthMonitor } from '../../../control/health/monitor.ts';
-import type { HealthReport } from '../../../control/health/report.ts';
+import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
+import type { HealthReport } from '../../../control/system/health/report.ts';
 import { LEVELS } from '../../../core/health/finding.ts';
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
 import type { HealthReadings } from '../metrics.ts';

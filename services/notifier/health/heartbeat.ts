@@ -1,5 +1,5 @@
 import { EnvHttpProxyAgent, request } from 'undici';
-import type { HealthReport } from '../../../control/health/report.ts';
+import type { HealthReport } from '../../../control/system/health/report.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { NotifierConfig } from '../config.ts';
 

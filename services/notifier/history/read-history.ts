@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import { msOf } from '../../../control/alerts/stored-alert.ts';
-import type { StoredRoute } from '../../../control/routes/stored-route.ts';
+import { msOf } from '../../../control/alerting/alerts/stored-alert.ts';
+import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import { isNews, isRepeat, type Delivery } from '../../../core/notifications/delivery.ts';
 import type { AlertProgress, RouteProgress } from '../../../core/notifications/notification-log.ts';
 import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';

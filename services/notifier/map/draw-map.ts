@@ -1,5 +1,5 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import { findTownsAround } from '../../../control/places/gazetteer.ts';
+import { findTownsAround } from '../../../control/alerting/places/gazetteer.ts';
 import { placeLabels, type Box, type Label } from '../../../core/geo/place-labels.ts';
 import { distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';

@@ -1,5 +1,5 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
-import type { StoredTarget } from '../../../control/channels/push-subscriptions.ts';
+import type { StoredTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
 import type { AlertNews } from './alert-news.ts';
 import type { Notice } from './notice.ts';

@@ -1,7 +1,7 @@
-import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
-import type { AccountStores } from '../../../control/accounts/stored-account.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import { PLATFORM } from '../../../control/actor.ts';
-import { makeEmailCode } from '../../../control/sessions/session-secrets.ts';
+import { makeEmailCode } from '../../../control/identity/sessions/session-secrets.ts';
 import { ACCOUNT_TEXTS } from '../messages/account-texts.ts';
 import type { Notice } from '../messages/notice.ts';
 import type { OutboxMessage } from './load-outbox-message.ts';

@@ -1,7 +1,7 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
-import { loadAccounts, type KnownAccount } from '../../../control/accounts/stored-account.ts';
-import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
-import { placeOfEmail } from '../../../control/subscribers/subscriptions.ts';
+import { loadAccounts, type KnownAccount } from '../../../control/identity/accounts/stored-account.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
+import { placeOfEmail } from '../../../control/notifications/subscribers/subscriptions.ts';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
 import { accountIdOf } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';

@@ -1,7 +1,11 @@
-import { mayCarrySignInLinks } from '../../../control/channels/channel-scope.ts';
-import { loadPushTargets } from '../../../control/channels/push-subscriptions.ts';
-import { loadChannels, type ChannelStores, type StoredChannel } from '../../../control/channels/stored-channel.ts';
-import { tokenOf } from '../../../control/subscribers/subscriptions.ts';
+import { mayCarrySignInLinks } from '../../../control/notifications/channels/channel-scope.ts';
+import { loadPushTargets } from '../../../control/notifications/channels/push-subscriptions.ts';
+import {
+  loadChannels,
+  type ChannelStores,
+  type StoredChannel,
+} from '../../../control/notifications/channels/stored-channel.ts';
+import { tokenOf } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { failed } from '../../../platform/sending/sent.ts';
 import type { Message } from '../messages/message.ts';
 import type { Attempt, AttemptSend } from '../send-job.ts';

@@ -1,6 +1,6 @@
-import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
-import { receiptOf } from '../../../control/drills/receipts.ts';
-import { tokenOf } from '../../../control/subscribers/subscriptions.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
+import { receiptOf } from '../../../control/notifications/drills/receipts.ts';
+import { tokenOf } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { romanNumeral } from '../../../core/seismology/intensity.ts';
 import { levelOf } from '../messages/describe-shaking.ts';
 import { EARTHQUAKE_TEXTS } from '../messages/earthquake-texts.ts';

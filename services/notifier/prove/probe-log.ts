@@ -2,8 +2,8 @@ import { DatabaseError, type Pool } from 'pg';
 import type { ProvedLink } from '../../../contracts/api/proof.ts';
 import { parseProbeRecord, type ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { IS_FAILING } from '../../../control/channels/channel-scope.ts';
-import { readRedisClockMs } from '../../../control/health/read-pipeline.ts';
+import { IS_FAILING } from '../../../control/notifications/channels/channel-scope.ts';
+import { readRedisClockMs } from '../../../control/system/health/read-pipeline.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { proofPath } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { AccountStores } from '../../../control/accounts/stored-account.ts';
-import { openProver, type ProverIdentity } from '../../../control/proof/open-prover.ts';
+import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
+import { openProver, type ProverIdentity } from '../../../control/system/health/open-prover.ts';
 import { askService } from '../../../platform/http/request-service.ts';
 import { SERVICE_FIELD, signRequest } from '../../../platform/http/service-signature.ts';
 import type { ServiceTrust } from '../../../platform/lifecycle/open-service-trust.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { PROOF_METRIC, PROOF_UNIT } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { ProverIdentity } from '../../../control/proof/open-prover.ts';
+import type { ProverIdentity } from '../../../control/system/health/open-prover.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

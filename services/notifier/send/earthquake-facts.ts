@@ -1,6 +1,6 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import { findWarnedPlaces } from '../../../control/places/alert-places.ts';
-import { findNearestTown } from '../../../control/places/gazetteer.ts';
+import { findWarnedPlaces } from '../../../control/alerting/places/alert-places.ts';
+import { findNearestTown } from '../../../control/alerting/places/gazetteer.ts';
 import type { Zones } from '../../../control/zone-scope.ts';
 import { warnedIntensityInZones, warnedRadiusM } from '../../../core/alerts/warned-area.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';

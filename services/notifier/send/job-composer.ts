@@ -1,8 +1,11 @@
-import { placeOfEmail as placeOfAccountEmail } from '../../../control/accounts/stored-account.ts';
-import { openPushTarget } from '../../../control/channels/push-subscriptions.ts';
-import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
-import { mailTokenOf } from '../../../control/routes/stop-mails.ts';
-import { placeOfEmail as placeOfSubscriberEmail, tokenOf } from '../../../control/subscribers/subscriptions.ts';
+import { placeOfEmail as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
+import { openPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
+import { mailTokenOf } from '../../../control/notifications/routes/stop-mails.ts';
+import {
+  placeOfEmail as placeOfSubscriberEmail,
+  tokenOf,
+} from '../../../control/notifications/subscribers/subscriptions.ts';
 import { intersectZones, type Zones } from '../../../control/zone-scope.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { Position } from '../../../core/geo/position.ts';

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
-import type { ChannelStores } from '../../../control/channels/stored-channel.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { coversZones } from '../../../control/zone-scope.ts';
 import { accountIdOf, OWN_RECIPIENT } from '../../../core/notifications/routing.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

@@ -1,9 +1,9 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
-import { describeAlert } from '../../../control/alerts/describe-alert.ts';
-import type { SeenDevices } from '../../../control/alerts/seen-devices.ts';
-import { toPublicAlert } from '../../../control/subscribers/public-alert.ts';
+import { describeAlert } from '../../../control/alerting/alerts/describe-alert.ts';
+import type { SeenDevices } from '../../../control/alerting/alerts/seen-devices.ts';
+import { toPublicAlert } from '../../../control/notifications/subscribers/public-alert.ts';
 import type { Zones } from '../../../control/zone-scope.ts';
 import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { Asked, Transition } from '../../../contracts/alerts/alert-transition.ts';
-import { auditAlertActions } from '../../../control/alerts/audit-alerts.ts';
+import { auditAlertActions } from '../../../control/alerting/alerts/audit-alerts.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
 export interface StoredTransition {

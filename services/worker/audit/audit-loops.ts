@@ -1,6 +1,6 @@
 import { PLATFORM } from '../../../control/actor.ts';
-import { keepNewestHash } from '../../../control/audit/newest-hash.ts';
-import { dropPartition, listOldPartitions } from '../../../control/retention/drop-partition.ts';
+import { keepNewestHash } from '../../../control/security/audit/newest-hash.ts';
+import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 
 /** What is cut off the end of the audit within this time is not noticed. */

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { loadClocksOff } from '../../../control/devices/clocks-off.ts';
+import { loadClocksOff } from '../../../control/fleet/devices/clocks-off.ts';
 
 /** Looks how many devices have clocks that operators should set. */
 export class ClocksWatch {

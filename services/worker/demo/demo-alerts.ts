@@ -1,7 +1,7 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { activeAmong, loadAlertRecords } from '../../../control/alerts/alert-records.ts';
-import { IS_SIMULATED_ALERT } from '../../../control/demo/demo-manifest.ts';
-import { deleteAlertsWhere } from '../../../control/retention/delete-alerts.ts';
+import { activeAmong, loadAlertRecords } from '../../../control/alerting/alerts/alert-records.ts';
+import { IS_SIMULATED_ALERT } from '../../../control/system/demo/demo-manifest.ts';
+import { deleteAlertsWhere } from '../../../control/system/retention/delete-alerts.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 

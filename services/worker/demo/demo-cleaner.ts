@@ -1,8 +1,13 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { PLATFORM } from '../../../control/actor.ts';
 import { changeRegistry } from '../../../control/change-registry.ts';
-import { listDemoRules, loadDemoRecord, setDemoState, type DemoRecord } from '../../../control/demo/demo-manifest.ts';
-import { deleteRule } from '../../../control/rules/delete-rule.ts';
+import {
+  listDemoRules,
+  loadDemoRecord,
+  setDemoState,
+  type DemoRecord,
+} from '../../../control/system/demo/demo-manifest.ts';
+import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import { StoredUpTo } from '../evidence/stored-up-to.ts';

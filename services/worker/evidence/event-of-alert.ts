@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { quorumRuleSchema, type QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import type { StoredAlert } from '../../../control/alerts/stored-alert.ts';
+import type { StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import type { Span } from './measured.ts';
 
 interface Vote {

@@ -1,4 +1,4 @@
-import { isAlertSeenBy, SELECT_ALERT, type StoredAlert } from '../../../control/alerts/stored-alert.ts';
+import { isAlertSeenBy, SELECT_ALERT, type StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import { findQuorum } from './event-of-alert.ts';
 import { AFTER_MS, EvidenceKeeper, type EvidenceStores } from './keep-evidence.ts';
 import { StoredUpTo } from './stored-up-to.ts';

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { StoredAlert } from '../../../control/alerts/stored-alert.ts';
+import type { StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import type { FalseTriggers } from '../../../core/detection/quorum/quarantine.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { loadDevicesAround } from './devices-around.ts';

@@ -8,7 +8,7 @@ import {
   type RegistryRequest,
   type RequestOutcome,
 } from '../../../contracts/redis/registry-request.ts';
-import { carryOutRequest } from '../../../control/enrolment/carry-out-request.ts';
+import { carryOutRequest } from '../../../control/fleet/enrolment/carry-out-request.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { GroupReader } from '../../../platform/redis/group-reader.ts';

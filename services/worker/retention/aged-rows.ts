@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import { deleteAlertsWhere } from '../../../control/retention/delete-alerts.ts';
-import { GROWING_TABLES, type GrowingTable, type RetentionDays } from '../../../control/retention/policies.ts';
+import { deleteAlertsWhere } from '../../../control/system/retention/delete-alerts.ts';
+import { GROWING_TABLES, type GrowingTable, type RetentionDays } from '../../../control/system/retention/policies.ts';
 import type { WorkerObservers } from '../observers.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,5 +1,5 @@
-import { retentionDaysOf } from '../../../control/retention/policies.ts';
-import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/retention/storage-growth.ts';
+import { retentionDaysOf } from '../../../control/system/retention/policies.ts';
+import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/system/retention/storage-growth.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
 import { reportRetention, RETENTION_REPORT_INTERVAL_MS } from '../../../platform/redis/retention-report.ts';
 import { DemoCleaner } from '../demo/demo-cleaner.ts';

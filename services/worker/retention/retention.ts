@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { RetentionDays } from '../../../control/retention/policies.ts';
+import type { RetentionDays } from '../../../control/system/retention/policies.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import {
   dropPartition,

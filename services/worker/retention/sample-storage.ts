@@ -1,4 +1,4 @@
-import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/retention/storage-growth.ts';
+import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/system/retention/storage-growth.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 
 /** Records the database size, unless another worker has just done so. */

@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import type { AccountChange } from '../../../contracts/operations/account.ts';
-import { changeAccount } from '../../../control/accounts/change-account.ts';
+import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
 import { openSubscriber, type AlertSubscriber } from '../../support/alert-subscriber.ts';
 import { startBroadcasterProcess, type BroadcasterProcess } from '../../support/running-broadcaster.ts';
 import { expectOk, openApi, operator, type RunningApi } from '../../support/running-api.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { LoggedRequest } from '../../../contracts/api/security.ts';
-import { RequestLog, type AnsweredRequest } from '../../../services/api/visitors/request-log.ts';
+import { RequestLog, type AnsweredRequest } from '../../../services/api/security/traffic/request-log.ts';
 import { eventually } from '../../support/eventually.ts';
 import { writeMmdb } from '../../support/mmdb-file.ts';
 import { plantSecret } from '../../support/secrets.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import { after, before, test } from 'node:test';
-import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
-import { changeAccount } from '../../../control/accounts/change-account.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
 import { expectOk, openApi, operator, type Answer, type RunningApi } from '../../support/running-api.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

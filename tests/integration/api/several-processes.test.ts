@@ -5,7 +5,7 @@ import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { LimitScript } from '../../../platform/redis/limit-script.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
 import { Attempts } from '../../../services/api/access/attempts.ts';
-import { VisitorLimits } from '../../../services/api/visitors/visitor-limits.ts';
+import { VisitorLimits } from '../../../services/api/security/traffic/visitor-limits.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

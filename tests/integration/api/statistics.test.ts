@@ -6,7 +6,7 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { RefusalLog } from '../../../services/ingest/refusals/refusal-log.ts';
 import { rejected } from '../../../services/ingest/outcome.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
-import { addChannel } from '../../../control/channels/change-channels.ts';
+import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { numberReading, packOf, type DevicePack } from '../../support/admitted-packs.ts';
 import { createReadingsStore } from '../../support/persisting.ts';

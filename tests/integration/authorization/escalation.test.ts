@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { recoverByMail } from '../../../control/accounts/mail-sign-in-link.ts';
+import { recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { openPlatform, type Platform } from './platform.ts';
 import { raiseQuake, seedTwoZones } from './two-zones.ts';

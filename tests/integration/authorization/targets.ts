@@ -1,4 +1,4 @@
-import { mailTokenOf } from '../../../control/routes/stop-mails.ts';
+import { mailTokenOf } from '../../../control/notifications/routes/stop-mails.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { PUSH_KEYS } from '../../support/told-people.ts';
 import type { Platform } from './platform.ts';

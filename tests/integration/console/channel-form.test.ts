@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
-import { loadChannels } from '../../../control/channels/stored-channel.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import { loadChannels } from '../../../control/notifications/channels/stored-channel.ts';
 import { PROVIDERS, startProvider } from '../../support/channels/providers.ts';
 import {
   assertForEverybody,

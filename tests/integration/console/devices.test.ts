@@ -3,7 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { addKey } from '../../../control/keys/change-keys.ts';
+import { addKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { numberReading } from '../../support/admitted-packs.ts';
 import {
   assertForEverybody,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { PasswordHashes } from '../../../platform/crypto/password-hashes.ts';
 import { openConsoleBrowser, press, says, type ConsoleBrowser } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';

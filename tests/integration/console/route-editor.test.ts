@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
-import { changeRoute } from '../../../control/routes/change-routes.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import { changeRoute } from '../../../control/notifications/routes/change-routes.ts';
 import {
   assertForEverybody,
   openConsoleBrowser,

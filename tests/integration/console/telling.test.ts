@@ -5,8 +5,8 @@ import type { Page } from 'puppeteer-core';
 import { formatContact } from '../../../contracts/redis/intake.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
-import { startDrill } from '../../../control/drills/start-drill.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import {
   assertForEverybody,
   openConsoleBrowser,

@@ -12,89 +12,94 @@ import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
-import { addAccount } from '../../../control/accounts/add-account.ts';
-import { changeAccount } from '../../../control/accounts/change-account.ts';
-import { createSignInLink } from '../../../control/accounts/create-sign-in-link.ts';
-import { inviteByMail, recoverByMail } from '../../../control/accounts/mail-sign-in-link.ts';
-import type { PasswordStores } from '../../../control/accounts/password-stores.ts';
-import { setOwnPassword } from '../../../control/accounts/set-password.ts';
-import { joinPlatform } from '../../../control/accounts/join.ts';
+import { addAccount } from '../../../control/identity/accounts/add-account.ts';
+import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import { inviteByMail, recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
+import type { PasswordStores } from '../../../control/identity/accounts/password-stores.ts';
+import { setOwnPassword } from '../../../control/identity/accounts/set-password.ts';
+import { joinPlatform } from '../../../control/identity/accounts/join.ts';
 import {
   addInvitation,
   withdrawInvitation,
   type AddedInvitation,
-} from '../../../control/invitations/change-invitations.ts';
+} from '../../../control/identity/invitations/change-invitations.ts';
 import {
   beginSecondFactor,
   disableSecondFactor,
   enableSecondFactor,
   renewRecoveryCodes,
-} from '../../../control/second-factor/change-second-factor.ts';
-import { resealSecrets } from '../../../control/secrets/reseal.ts';
-import { changeOwnEmail, confirmOwnEmail } from '../../../control/accounts/change-own-email.ts';
-import { findOwnAccount } from '../../../control/accounts/stored-account.ts';
-import { makeEmailCode } from '../../../control/sessions/session-secrets.ts';
-import { linkOwnIdentity, unlinkOwnIdentity } from '../../../control/sso/link-identity.ts';
-import { signInByIdentity } from '../../../control/sso/sign-in-by-identity.ts';
-import { addToken, revokeToken } from '../../../control/tokens/change-tokens.ts';
-import { addComment } from '../../../control/alerts/comments.ts';
-import { addAwaitedDevice } from '../../../control/devices/add-awaited-device.ts';
-import { explainAlert } from '../../../control/alerts/explain-alert.ts';
-import { acknowledgeAlert, cancelAlert, releaseAlert } from '../../../control/alerts/operate-alerts.ts';
-import { addChannel, changeChannel, removeChannel, rotateSecret } from '../../../control/channels/change-channels.ts';
-import { addPushTarget, removePushTarget } from '../../../control/channels/push-subscriptions.ts';
-import { tryChannel } from '../../../control/channels/try-channel.ts';
-import { repeatDelivery } from '../../../control/deliveries/repeat-delivery.ts';
-import { answerDrill } from '../../../control/drills/answer-drill.ts';
-import { receiptOf } from '../../../control/drills/receipts.ts';
-import { endDrill } from '../../../control/drills/end-drill.ts';
-import { startDrill } from '../../../control/drills/start-drill.ts';
-import { openProver } from '../../../control/proof/open-prover.ts';
-import { addRoute, changeRoute, removeRoute } from '../../../control/routes/change-routes.ts';
-import { mailTokenOf, switchMails } from '../../../control/routes/stop-mails.ts';
-import { revokeApiKey, rotateApiKey } from '../../../control/api-keys/change-api-keys.ts';
-import { listAudit } from '../../../control/audit/list-audit.ts';
-import { readAudit } from '../../../control/audit/read-audit.ts';
+} from '../../../control/identity/second-factor/change-second-factor.ts';
+import { resealSecrets } from '../../../control/security/secrets/reseal.ts';
+import { changeOwnEmail, confirmOwnEmail } from '../../../control/identity/accounts/change-own-email.ts';
+import { findOwnAccount } from '../../../control/identity/accounts/stored-account.ts';
+import { makeEmailCode } from '../../../control/identity/sessions/session-secrets.ts';
+import { linkOwnIdentity, unlinkOwnIdentity } from '../../../control/identity/sso/link-identity.ts';
+import { signInByIdentity } from '../../../control/identity/sso/sign-in-by-identity.ts';
+import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
+import { addComment } from '../../../control/alerting/alerts/comments.ts';
+import { addAwaitedDevice } from '../../../control/fleet/devices/add-awaited-device.ts';
+import { explainAlert } from '../../../control/alerting/alerts/explain-alert.ts';
+import { acknowledgeAlert, cancelAlert, releaseAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import {
+  addChannel,
+  changeChannel,
+  removeChannel,
+  rotateSecret,
+} from '../../../control/notifications/channels/change-channels.ts';
+import { addPushTarget, removePushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import { tryChannel } from '../../../control/notifications/channels/try-channel.ts';
+import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
+import { answerDrill } from '../../../control/notifications/drills/answer-drill.ts';
+import { receiptOf } from '../../../control/notifications/drills/receipts.ts';
+import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
+import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
+import { openProver } from '../../../control/system/health/open-prover.ts';
+import { addRoute, changeRoute, removeRoute } from '../../../control/notifications/routes/change-routes.ts';
+import { mailTokenOf, switchMails } from '../../../control/notifications/routes/stop-mails.ts';
+import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
+import { listAudit } from '../../../control/security/audit/list-audit.ts';
+import { readAudit } from '../../../control/security/audit/read-audit.ts';
 import {
   blockNetwork,
   parseBlockedNetwork,
   parseNewBlock,
   unblockNetwork,
-} from '../../../control/blocks/block-network.ts';
-import { noteExport } from '../../../control/device-files/export-devices.ts';
-import { writeImported } from '../../../control/device-files/write-imported.ts';
-import { addDevice, addDeviceAgain } from '../../../control/devices/add-device.ts';
-import { changeDevice } from '../../../control/devices/change-device.ts';
-import { correctUnit } from '../../../control/devices/correct-unit.ts';
-import { registerDevices } from '../../../control/devices/register-devices.ts';
-import { disableDevice, enableDevice, retireDevice } from '../../../control/devices/switch-device.ts';
-import { carryOutRequest } from '../../../control/enrolment/carry-out-request.ts';
-import { makeEnrolmentToken } from '../../../control/enrolment/create-enrolment-token.ts';
-import { addKey, revokeKey, rotateKey } from '../../../control/keys/change-keys.ts';
+} from '../../../control/security/blocks/block-network.ts';
+import { noteExport } from '../../../control/fleet/device-files/export-devices.ts';
+import { writeImported } from '../../../control/fleet/device-files/write-imported.ts';
+import { addDevice, addDeviceAgain } from '../../../control/fleet/devices/add-device.ts';
+import { changeDevice } from '../../../control/fleet/devices/change-device.ts';
+import { correctUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
+import { disableDevice, enableDevice, retireDevice } from '../../../control/fleet/devices/switch-device.ts';
+import { carryOutRequest } from '../../../control/fleet/enrolment/carry-out-request.ts';
+import { makeEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput } from '../../../control/outcome.ts';
-import { blockVisitor, pardonVisitor, unblockVisitor } from '../../../control/visitors/block-visitor.ts';
-import { endSessionsOf } from '../../../control/visitors/end-sessions-of.ts';
-import { exportRequests } from '../../../control/visitors/export-requests.ts';
-import { noteCountries } from '../../../control/visitors/note-countries.ts';
-import { watchVisitors } from '../../../control/visitors/watch-visitors.ts';
-import { adoptDemo, installDemo } from '../../../control/demo/install-demo.ts';
-import { removeDemo } from '../../../control/demo/remove-demo.ts';
-import { dropPartition } from '../../../control/retention/drop-partition.ts';
-import { applyRules } from '../../../control/rules/apply-rules.ts';
-import { deleteRule } from '../../../control/rules/delete-rule.ts';
-import { muteRule, unmuteRule } from '../../../control/rules/mute-rule.ts';
-import { addPlace, changePlace, deletePlace } from '../../../control/places/change-places.ts';
-import { switchRule } from '../../../control/rules/switch-rule.ts';
-import { endSessions } from '../../../control/sessions/end-session.ts';
-import { signInByCode, signInByLink, signInByPassword } from '../../../control/sessions/sign-in.ts';
-import { deleteZone } from '../../../control/zones/delete-zone.ts';
+import { blockVisitor, pardonVisitor, unblockVisitor } from '../../../control/security/traffic/block-visitor.ts';
+import { endSessionsOf } from '../../../control/security/traffic/end-sessions-of.ts';
+import { exportRequests } from '../../../control/security/traffic/export-requests.ts';
+import { noteCountries } from '../../../control/security/traffic/note-countries.ts';
+import { watchVisitors } from '../../../control/security/traffic/watch-visitors.ts';
+import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
+import { removeDemo } from '../../../control/system/demo/remove-demo.ts';
+import { dropPartition } from '../../../control/system/retention/drop-partition.ts';
+import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
+import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
+import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
+import { switchRule } from '../../../control/alerting/rules/switch-rule.ts';
+import { endSessions } from '../../../control/identity/sessions/end-session.ts';
+import { signInByCode, signInByLink, signInByPassword } from '../../../control/identity/sessions/sign-in.ts';
+import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import {
   confirmSubscription,
   endSubscription,
   subscribe,
   tokenOf,
-} from '../../../control/subscribers/subscriptions.ts';
-import { importZones } from '../../../control/zones/import-zones.ts';
+} from '../../../control/notifications/subscribers/subscriptions.ts';
+import { importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { PasswordHashes } from '../../../platform/crypto/password-hashes.ts';

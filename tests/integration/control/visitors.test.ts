@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { watchVisitors } from '../../../control/visitors/watch-visitors.ts';
+import { watchVisitors } from '../../../control/security/traffic/watch-visitors.ts';
 import { valueOf } from '../../support/control.ts';
 import { keepRequests } from '../../support/kept-requests.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listAudit } from '../../../control/audit/list-audit.ts';
-import { importZones } from '../../../control/zones/import-zones.ts';
-import { listZones } from '../../../control/zones/list-zones.ts';
+import { listAudit } from '../../../control/security/audit/list-audit.ts';
+import { importZones } from '../../../control/fleet/zones/import-zones.ts';
+import { listZones } from '../../../control/fleet/zones/list-zones.ts';
 import { parseZoneCollection, type DrawnZone } from '../../../core/geo/zone-collection.ts';
 import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../support/control.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';

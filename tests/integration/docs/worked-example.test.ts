@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { parsePublicKey } from '../../../platform/crypto/p256-key.ts';
-import type { DeviceRegistration } from '../../../control/devices/register-devices.ts';
+import type { DeviceRegistration } from '../../../control/fleet/devices/register-devices.ts';
 import { openIngestPlatform } from '../../support/ingest-platform.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { findShellExamples, runShellExamples } from '../../support/shell-examples.ts';

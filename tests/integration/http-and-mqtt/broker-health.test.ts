@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HealthMonitor } from '../../../control/health/monitor.ts';
+import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { createBrokerCheck } from '../../../services/ingest/mqtt/broker-check.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestWithBroker } from '../../support/ingest-with-broker.ts';

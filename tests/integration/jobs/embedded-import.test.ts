@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ONE_FOR_ALL } from '../../../control/backtest/pace.ts';
-import { importDevices } from '../../../control/device-files/import-devices.ts';
+import { ONE_FOR_ALL } from '../../../control/alerting/backtest/pace.ts';
+import { importDevices } from '../../../control/fleet/device-files/import-devices.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { openEmbeddedDatabase } from '../../support/embedded-database.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inviteByMail, planAccountMail, recoverByMail } from '../../../control/accounts/mail-sign-in-link.ts';
-import { signInByLink } from '../../../control/sessions/sign-in.ts';
+import { inviteByMail, planAccountMail, recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
+import { signInByLink } from '../../../control/identity/sessions/sign-in.ts';
 import { PasswordHashes } from '../../../platform/crypto/password-hashes.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
-import { answerDrill } from '../../../control/drills/answer-drill.ts';
-import { findDrill } from '../../../control/drills/find-drills.ts';
-import { startDrill } from '../../../control/drills/start-drill.ts';
+import { answerDrill } from '../../../control/notifications/drills/answer-drill.ts';
+import { findDrill } from '../../../control/notifications/drills/find-drills.ts';
+import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';

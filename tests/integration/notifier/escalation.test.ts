@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
-import { acknowledgeAlert, releaseAlert } from '../../../control/alerts/operate-alerts.ts';
-import { listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
-import { findRoute } from '../../../control/routes/list-routes.ts';
+import { acknowledgeAlert, releaseAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
+import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
-import { repeatDelivery } from '../../../control/deliveries/repeat-delivery.ts';
+import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
+import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../scripts/process/free-port.ts';

@@ -3,8 +3,12 @@ import { createDecipheriv, createECDH, hkdfSync, randomBytes } from 'node:crypto
 import { after, before, test } from 'node:test';
 import { importJWK, jwtVerify } from 'jose';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
-import { addPushTarget, listOwnPush, removePushTarget } from '../../../control/channels/push-subscriptions.ts';
-import { startDrill } from '../../../control/drills/start-drill.ts';
+import {
+  addPushTarget,
+  listOwnPush,
+  removePushTarget,
+} from '../../../control/notifications/channels/push-subscriptions.ts';
+import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, type ReceivedPost } from '../../support/hook-receiver.ts';

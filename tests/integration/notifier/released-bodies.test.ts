@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRules } from '../../../cli/rules-file.ts';
-import { tryChannel } from '../../../control/channels/try-channel.ts';
+import { tryChannel } from '../../../control/notifications/channels/try-channel.ts';
 import { compareJson } from '../../support/compat/compare-json.ts';
 import { fixturePath, loadFixture } from '../../support/compat/fixtures.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';

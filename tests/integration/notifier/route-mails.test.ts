@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { findRoute } from '../../../control/routes/list-routes.ts';
-import { switchMails } from '../../../control/routes/stop-mails.ts';
+import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
+import { switchMails } from '../../../control/notifications/routes/stop-mails.ts';
 import { openBacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
-import { confirmSubscription, endSubscription, subscribe } from '../../../control/subscribers/subscriptions.ts';
+import {
+  confirmSubscription,
+  endSubscription,
+  subscribe,
+} from '../../../control/notifications/subscribers/subscriptions.ts';
 import { valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { headerOf, MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { Webhook } from 'standardwebhooks';
-import { rotateSecret } from '../../../control/channels/change-channels.ts';
-import { findChannel } from '../../../control/channels/list-channels.ts';
-import { listDeliveries } from '../../../control/deliveries/list-deliveries.ts';
-import { repeatDelivery } from '../../../control/deliveries/repeat-delivery.ts';
+import { rotateSecret } from '../../../control/notifications/channels/change-channels.ts';
+import { findChannel } from '../../../control/notifications/channels/list-channels.ts';
+import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
+import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { headersOf, HookReceiver, jsonOf, type ReceivedPost } from '../../support/hook-receiver.ts';

@@ -9,14 +9,14 @@ import {
   type RegistryRequest,
   type RequestState,
 } from '../../../contracts/redis/registry-request.ts';
-import { carryOutRequest } from '../../../control/enrolment/carry-out-request.ts';
+import { carryOutRequest } from '../../../control/fleet/enrolment/carry-out-request.ts';
 import { giveToken } from '../../support/enrolling.ts';
 import { newApiKey, newDeviceKey } from '../../support/registrations.ts';
 import { createCarryOut } from '../../support/registry-worker.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { TOKEN } from '../../support/held.ts';
-import { addAwaitedDevice } from '../../../control/devices/add-awaited-device.ts';
-import { makeEnrolmentToken } from '../../../control/enrolment/create-enrolment-token.ts';
+import { addAwaitedDevice } from '../../../control/fleet/devices/add-awaited-device.ts';
+import { makeEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { actorWith, ADMIN, resultOf } from '../../support/control.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { deviceIdSchema } from '../../../contracts/protocol/enrolment.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { correctUnit } from '../../../control/devices/correct-unit.ts';
+import { correctUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { ADMIN, refusalOf, resultOf } from '../../support/control.ts';
 import { createReadingsStore } from '../../support/persisting.ts';

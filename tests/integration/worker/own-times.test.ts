@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { DeadLetters } from '../../../cli/dead-letters/dead-letters.ts';
+import { DeadLetters } from '../../../cli/system/dead-letters/dead-letters.ts';
 import { ADMITTED_PACK_FIELD, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';

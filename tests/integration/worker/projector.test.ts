@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseApiKeyRecord, parseRuleRecord } from '../../../contracts/redis/registry.ts';
-import { addPlace, deletePlace } from '../../../control/places/change-places.ts';
+import { addPlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
 import { readNamedPlaces } from '../../../platform/redis/read-projection.ts';
 import { ADMIN, resultOf } from '../../support/control.ts';
 import { Registry } from '../../support/registry.ts';

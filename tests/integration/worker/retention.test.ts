@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pool } from 'pg';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
-import type { RetentionDays } from '../../../control/retention/policies.ts';
+import type { RetentionDays } from '../../../control/system/retention/policies.ts';
 import { Retention } from '../../../services/worker/retention/retention.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { eventually } from '../../support/eventually.ts';

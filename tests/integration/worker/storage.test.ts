@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
-import { checkStorage, judgeStorage } from '../../../cli/doctor/storage-check.ts';
-import { GROWING_TABLES, retentionDaysOf } from '../../../control/retention/policies.ts';
+import { checkStorage, judgeStorage } from '../../../cli/system/doctor/storage-check.ts';
+import { GROWING_TABLES, retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { keepSettings } from '../../../platform/config/fragments.ts';
 import { AgedRows } from '../../../services/worker/retention/aged-rows.ts';
 import { sampleStorage } from '../../../services/worker/retention/sample-storage.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import pg from 'pg';
 import { TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { findStoredAlert } from '../../../control/alerts/stored-alert.ts';
+import { findStoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { AlertStore } from '../../../services/worker/alerts/alert-store.ts';
 import { StoreAlertsLoop } from '../../../services/worker/alerts/store-alerts-loop.ts';

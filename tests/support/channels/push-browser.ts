@@ -1,5 +1,5 @@
 import { createDecipheriv, createECDH, hkdfSync, randomBytes } from 'node:crypto';
-import type { StoredTarget } from '../../../control/channels/push-subscriptions.ts';
+import type { StoredTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { PushBody } from '../../../services/notifier/channels/push-body.ts';
 import type { ReceivedPost } from '../hook-receiver.ts';
 

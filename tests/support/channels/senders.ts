@@ -2,8 +2,12 @@ import assert from 'node:assert/strict';
 import { createECDH, randomUUID } from 'node:crypto';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
-import { fromColumns, toColumns, type ChannelConfiguration } from '../../../control/channels/configuration.ts';
-import type { StoredChannel } from '../../../control/channels/stored-channel.ts';
+import {
+  fromColumns,
+  toColumns,
+  type ChannelConfiguration,
+} from '../../../control/notifications/channels/configuration.ts';
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeSubject } from '../../../cli/alerts/describe-subject.ts';
+import { describeSubject } from '../../../cli/alerting/alerts/describe-subject.ts';
 
 test('a quorum is printed with its position, any other alert with its device', () => {
   const position = { lat: 16.218, lon: -98.013 };

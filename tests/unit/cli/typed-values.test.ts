@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDeviceName } from '../../../core/identity/device-name.ts';
-import { parsePosition } from '../../../cli/devices/position-option.ts';
+import { parsePosition } from '../../../cli/fleet/devices/position-option.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { formatTable } from '../../../cli/output/table.ts';
-import { readApiKey } from '../../../cli/send/read-api-key.ts';
-import { measuredOf } from '../../../cli/send/typed-record.ts';
+import { readApiKey } from '../../../cli/fleet/send/read-api-key.ts';
+import { measuredOf } from '../../../cli/fleet/send/typed-record.ts';
 import { takeOutcome } from '../../../cli/take-outcome.ts';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { parseInput } from '../../../control/outcome.ts';

@@ -11,7 +11,7 @@ import { summaryOf, type Earthquake } from '../../../console/pieces/earthquake.t
 import { en } from '../../../console/texts/en.ts';
 import { es } from '../../../console/texts/es.ts';
 import type { AlertTransition } from '../../../contracts/api/alerts.ts';
-import { describeShaking } from '../../../control/places/alert-places.ts';
+import { describeShaking } from '../../../control/alerting/places/alert-places.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
 
 const EPICENTRE = { lat: 16.22, lon: -98.01 };

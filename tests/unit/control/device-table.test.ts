@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseDeviceTable } from '../../../control/device-files/device-table.ts';
+import { parseDeviceTable } from '../../../control/fleet/device-files/device-table.ts';
 
 const ids = (text: string) => parseDeviceTable(text).rows.map(({ line, device }) => [line, device.device]);
 const mistakes = (text: string) =>

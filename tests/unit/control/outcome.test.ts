@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
-import { formatEntry } from '../../../control/audit/audit-entry.ts';
+import { formatEntry } from '../../../control/security/audit/audit-entry.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { ADMIN } from '../../support/control.ts';
 

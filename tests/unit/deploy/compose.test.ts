@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { SERVICE_NAMES, SERVICES, type Service } from '../../../contracts/services.ts';
 import { commandLineSettings } from '../../../platform/config/fragments.ts';
-import { READERS } from '../../../cli/installation/secret-files.ts';
+import { READERS } from '../../../cli/system/installation/secret-files.ts';
 import { loadComposeFile, readComposeFile, type ComposeService } from '../../support/compose-file.ts';
 
 const compose = loadComposeFile();

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { CHANNEL_TYPES, newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
-import { parseRules } from '../../../control/rules/parse-rules.ts';
+import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
 import { createProgram } from '../../../cli/program.ts';
 import { walkCommands } from '../../../cli/completion/command-tree.ts';
 import { findPages } from '../../support/pages.ts';

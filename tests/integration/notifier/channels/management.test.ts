@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { z } from 'zod';
-import { checkHealth } from '../../../../cli/doctor/health-check.ts';
+import { checkHealth } from '../../../../cli/system/doctor/health-check.ts';
 import { channelChangeSchema } from '../../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
-import { changeChannel, removeChannel } from '../../../../control/channels/change-channels.ts';
-import { findChannel } from '../../../../control/channels/list-channels.ts';
-import { tryChannel } from '../../../../control/channels/try-channel.ts';
-import { findDelivery } from '../../../../control/deliveries/list-deliveries.ts';
-import { startDrill } from '../../../../control/drills/start-drill.ts';
-import { HealthMonitor } from '../../../../control/health/monitor.ts';
-import { toTroubles } from '../../../../control/health/present.ts';
+import { changeChannel, removeChannel } from '../../../../control/notifications/channels/change-channels.ts';
+import { findChannel } from '../../../../control/notifications/channels/list-channels.ts';
+import { tryChannel } from '../../../../control/notifications/channels/try-channel.ts';
+import { findDelivery } from '../../../../control/notifications/deliveries/list-deliveries.ts';
+import { startDrill } from '../../../../control/notifications/drills/start-drill.ts';
+import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
+import { toTroubles } from '../../../../control/system/health/present.ts';
 import { PROVIDERS, startProvider } from '../../../support/channels/providers.ts';
 import { runTelltale } from '../../../support/command-line.ts';
 import { ADMIN, valueOf } from '../../../support/control.ts';
@@ -34,7 +34,7 @@ const change = (id: string, fields: object) =>
   changeChannel(platform.accounts, ADMIN, id, channelChangeSchema.parse(fields));
 const find = async (id: string, actor = ADMIN) => valueOf(await findChannel(platform.accounts, actor, id));
 
-/** `configurationSchema` in control/channels/stored-channel.ts of release 38b2dba, which throws on any other row. */
+/** `configurationSchema` in control/notifications/channels/stored-channel.ts of release 38b2dba, which throws on any other row. */
 const releasedSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('email'),

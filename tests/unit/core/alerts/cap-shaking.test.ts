@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writeAlertCap, type ToldTransition } from '../../../../control/alerts/alert-cap.ts';
+import { writeAlertCap, type ToldTransition } from '../../../../control/alerting/alerts/alert-cap.ts';
 import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { destination } from '../../../../core/geo/position.ts';
 import { covers } from '../../../../core/geo/zone-area.ts';

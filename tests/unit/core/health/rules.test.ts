@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { routeSchema } from '../../../../contracts/operations/routes.ts';
-import { toRouting } from '../../../../control/health/read-routing.ts';
-import { formatDefinition } from '../../../../control/routes/stored-route.ts';
+import { toRouting } from '../../../../control/system/health/read-routing.ts';
+import { formatDefinition } from '../../../../control/notifications/routes/stored-route.ts';
 import { RULE_TEMPLATES } from '../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { DeliveryCheck } from '../../../../core/health/delivery.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeNear, findWarnedPlaces } from '../../../../control/places/alert-places.ts';
+import { describeNear, findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
 import type { Shaking } from '../../../../core/seismology/shaking.ts';
 import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';

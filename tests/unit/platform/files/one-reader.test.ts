@@ -6,13 +6,13 @@ const READS_FILES = /\b(readFile|readFileSync|createReadStream)\b/;
 
 /** What reads files by itself: they are written by programs, and not by people. */
 const BY_THEMSELVES = [
-  'cli/broker-logins/tell-broker.ts', // a process id
-  'cli/broker-logins/write-logins.ts', // what it has written itself
-  'cli/doctor/files-check.ts', // whether a file can be read at all
-  'cli/installation/prepare-installation.ts', // a password that was made for the volume
-  'cli/installation/redis-mode.ts', // what it has written itself
-  'cli/installation/secret-files.ts', // the same
-  'control/places/gazetteer.ts', // comes with the build
+  'cli/fleet/broker-logins/tell-broker.ts', // a process id
+  'cli/fleet/broker-logins/write-logins.ts', // what it has written itself
+  'cli/system/doctor/files-check.ts', // whether a file can be read at all
+  'cli/system/installation/prepare-installation.ts', // a password that was made for the volume
+  'cli/system/installation/redis-mode.ts', // what it has written itself
+  'cli/system/installation/secret-files.ts', // the same
+  'control/alerting/places/gazetteer.ts', // comes with the build
   'firmware-sim/fleet/fleet-lock.ts',
   'firmware-sim/fleet/fleet.ts',
   'firmware-sim/fleet/place-replay-fleet.ts', // with the same decoder

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FrameFollower } from '../../../../services/api/alert-sockets/frame-follower.ts';
+import { FrameFollower } from '../../../../services/api/alerting/alert-sockets/frame-follower.ts';
 
 const HEAD = Buffer.from('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n');
 

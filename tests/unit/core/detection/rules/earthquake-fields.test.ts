@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseNewRules } from '../../../../../control/rules/parse-rules.ts';
+import { parseNewRules } from '../../../../../control/alerting/rules/parse-rules.ts';
 import { shippedRules } from '../../../../support/shipped-rules.ts';
 
 const { trigger, quorum } = shippedRules();

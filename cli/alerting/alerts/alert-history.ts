@@ -1,0 +1,33 @@
+import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { localOperator } from '../../operator.ts';
+import { formatTable } from '../../output/table.ts';
+import { tellResult, type OutputOptions } from '../../output/tell.ts';
+import { withBothStores } from './operate-alerts.ts';
+
+const MAX_LIMIT = 1000;
+
+interface HistoryOptions extends OutputOptions {
+  readonly device?: string;
+  readonly rule?: string;
+  readonly limit: string;
+}
+
+export async function printHistory(options: HistoryOptions): Promise<void> {
+  const limit = Number(options.limit);
+  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT)
+    throw new UsageFailure(`--limit is from 1 to ${MAX_LIMIT}`);
+  const choice = { device: options.device, rule: options.rule, limit };
+  const { items } = await withBothStores((stores) => listAlerts(stores, localOperator(), choice));
+  const rows = items.map((alert) => [
+    alert.began_at,
+    alert.ended_at ?? '',
+    alert.past === true ? 'past' : alert.state,
+    alert.status === 'Actual' ? alert.severity : `${alert.severity} (${alert.status})`,
+    alert.headline,
+    alert.device?.id ?? '',
+    alert.id,
+  ]);
+  const heads = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id'];
+  tellResult(options, { alerts: items }, rows.length === 0 ? ['no alerts'] : formatTable(heads, rows));
+}

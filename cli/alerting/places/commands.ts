@@ -1,0 +1,35 @@
+import type { Command } from 'commander';
+import { addCommand, addGroup } from '../../command.ts';
+import type { OutputOptions } from '../../output/tell.ts';
+import type { PlaceOptions } from './places.ts';
+
+export function addPlaceCommands(program: Command): void {
+  const places = addGroup(program, 'places', 'named places, which earthquake warnings mention first');
+  addCommand(places, {
+    usage: 'add <name>',
+    description: 'name a place',
+    examples: ['places add Norcia --lat 42.792 --lon 13.093'],
+  })
+    .requiredOption('--lat <degrees>', 'latitude')
+    .requiredOption('--lon <degrees>', 'longitude')
+    .action(async (name: string, options: PlaceOptions) => (await import('./places.ts')).add(name, options));
+  addCommand(places, {
+    usage: 'change <place>',
+    description: 'rename or move a named place',
+    examples: ['places change norcia --name "Norcia centre"'],
+  })
+    .option('--name <name>', 'new name')
+    .option('--lat <degrees>', 'latitude')
+    .option('--lon <degrees>', 'longitude')
+    .action(async (id: string, options: PlaceOptions) => (await import('./places.ts')).change(id, options));
+  addCommand(places, {
+    usage: 'delete <place>',
+    description: 'delete a named place',
+    examples: ['places delete norcia'],
+  }).action(async (id: string, options: OutputOptions) => (await import('./places.ts')).remove(id, options));
+  addCommand(places, {
+    usage: 'list',
+    description: 'list named places',
+    examples: ['places list'],
+  }).action(async (options: OutputOptions) => (await import('./places.ts')).list(options));
+}

@@ -1,0 +1,51 @@
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { placeInputSchema } from '../../../contracts/operations/places.ts';
+import { parseInput } from '../../../control/outcome.ts';
+import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
+import { describeNamedPlace, listNamedPlaces, noSuchPlace } from '../../../control/alerting/places/named-places.ts';
+import { parsePosition, type PositionOptions } from '../../fleet/devices/position-option.ts';
+import { localOperator } from '../../operator.ts';
+import { formatTable } from '../../output/table.ts';
+import { tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { applyChange, withStores } from '../../stores/with-stores.ts';
+import { takeOutcome } from '../../take-outcome.ts';
+
+export interface PlaceOptions extends PositionOptions, OutputOptions {
+  readonly name?: string;
+}
+
+export async function add(name: string, options: PlaceOptions): Promise<void> {
+  const { lat, lon } = parsePosition(options);
+  const input = takeOutcome(parseInput(placeInputSchema, { name, lat, lon }), { name: 'the name' });
+  const place = await applyChange((stores) => addPlace(stores, localOperator(), input));
+  tellDone(options, toJson(place), `added the place ${place.id}`);
+}
+
+export async function change(id: string, options: PlaceOptions): Promise<void> {
+  const moved = parsePosition(options);
+  const place = await applyChange(async (stores) => {
+    const stored = (await listNamedPlaces(stores.database, localOperator())).find((each) => each.id === id);
+    if (stored === undefined) return noSuchPlace(id);
+    const { lat = stored.position.lat, lon = stored.position.lon } = moved;
+    const input = parseInput(placeInputSchema, { name: options.name ?? stored.name, lat, lon });
+    return input.ok ? await changePlace(stores, localOperator(), id, input.value) : input;
+  });
+  tellDone(options, toJson(place), `changed the place ${place.id}`);
+}
+
+export async function remove(id: string, options: OutputOptions): Promise<void> {
+  await applyChange((stores) => deletePlace(stores, localOperator(), id));
+  tellDone(options, { place: id, deleted: true }, `deleted the place ${id}`);
+}
+
+export async function list(options: OutputOptions): Promise<void> {
+  const named = await withStores(({ database }) => listNamedPlaces(database, localOperator()));
+  const places = named.map(describeNamedPlace).map(toJson);
+  const rows = places.map(({ place, name, lat, lon }) => [place, name, String(lat), String(lon)]);
+  const lines = places.length === 0 ? ['no named places'] : formatTable(['place', 'name', 'lat', 'lon'], rows);
+  tellResult(options, { places }, lines);
+}
+
+function toJson({ id, name, position: { coordinates } }: Place) {
+  return { place: id, name, lat: coordinates[1], lon: coordinates[0] };
+}

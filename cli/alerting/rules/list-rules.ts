@@ -1,0 +1,33 @@
+import { z } from 'zod';
+import { listRules as list, type ListedRule } from '../../../control/alerting/rules/list-rules.ts';
+import { muteSchema } from '../../../core/detection/rules/active-hours.ts';
+import { localOperator } from '../../operator.ts';
+import { formatTable } from '../../output/table.ts';
+import { tellResult, type OutputOptions } from '../../output/tell.ts';
+import { withStores } from '../../stores/with-stores.ts';
+
+/** The newest version of each. */
+export async function listRules(options: OutputOptions): Promise<void> {
+  const rules = await withStores((stores) => list(stores, localOperator()));
+  const rows = rules.map((rule) => [
+    rule.rule,
+    String(rule.version),
+    rule.kind,
+    stateOf(rule),
+    textOf(rule.definition['severity']),
+    textOf(rule.definition['headline']),
+    rule.applied_at,
+  ]);
+  const heads = ['rule', 'version', 'kind', 'is', 'severity', 'headline', 'applied'];
+  tellResult(options, { rules }, rules.length === 0 ? ['no rules'] : formatTable(heads, rows));
+}
+
+function stateOf({ enabled, definition }: ListedRule): string {
+  if (!enabled) return 'disabled';
+  const mutes = z.array(muteSchema).safeParse(definition['mutes']).data ?? [];
+  return mutes.some(({ until }) => Date.parse(until) > Date.now()) ? 'muted' : 'enabled';
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : '';
+}

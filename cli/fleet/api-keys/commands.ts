@@ -1,0 +1,24 @@
+import type { Command } from 'commander';
+import { addCommand, addGroup } from '../../command.ts';
+import type { OutputOptions } from '../../output/tell.ts';
+import type { rotateApiKey } from './change-api-keys.ts';
+
+export function addApiKeyCommands(program: Command): void {
+  const apiKeys = addGroup(program, 'api-keys', 'API keys, which identify devices before their signature is checked');
+  addCommand(apiKeys, {
+    usage: 'rotate <device>',
+    description: 'print a new API key for a device; it is not shown again',
+    examples: ['api-keys rotate dev-101 --overlap 1d'],
+  })
+    .option('--overlap <duration>', 'how long the old API keys stay valid', '1h')
+    .action(async (device: string, options: Parameters<typeof rotateApiKey>[1]) =>
+      (await import('./change-api-keys.ts')).rotateApiKey(device, options),
+    );
+  addCommand(apiKeys, {
+    usage: 'revoke <id>',
+    description: 'revoke an API key for good; its id is the part between the underscores',
+    examples: ['api-keys revoke 4fzK0dXy'],
+  }).action(async (id: string, options: OutputOptions) =>
+    (await import('./change-api-keys.ts')).revokeApiKey(id, options),
+  );
+}

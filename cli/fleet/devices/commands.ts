@@ -1,0 +1,132 @@
+import type { Command } from 'commander';
+import { addCommand, addGroup } from '../../command.ts';
+import type { addDevice } from './add-device.ts';
+import type { describeDevice } from './describe-device.ts';
+import type { listDevices } from './list-devices.ts';
+import type { printClocks } from './print-clocks.ts';
+import type { SwitchOptions } from './switch-device.ts';
+import type { OutputOptions } from '../../output/tell.ts';
+
+export function addDeviceCommands(program: Command): void {
+  const devices = addGroup(program, 'devices', 'devices that sign and send readings');
+  addCommand(devices, {
+    usage: 'add <device>',
+    description: 'register a device and print its API key, which is not shown again',
+    examples: [
+      'devices add dev-101 --new-key dev-101.pem --lat 19.43 --lon -99.13',
+      'devices add dev-102 --public-key public.pem --site tower --tag roof',
+    ],
+  })
+    .option('--new-key <file>', 'make a key pair and write the private key to this PEM file (0600)')
+    .option('--public-key <file>', 'PEM file with the P-256 public key of the device')
+    .option('--key-id <id>', 'key id', '1')
+    .option('--lat <degrees>', 'latitude')
+    .option('--lon <degrees>', 'longitude')
+    .option('--mobile', 'the device moves, and reports its position', false)
+    .option('--name <name>', 'display name, in any script')
+    .option('--site <site>', 'site of the device')
+    .option('--owner <owner>', 'owner of the device')
+    .option('--status <status>', 'highest status of alerts about it: Actual, Exercise or Test')
+    .option('--tag <tag...>', 'tags that rules can select')
+    .action(async (device: string, options: Parameters<typeof addDevice>[1]) =>
+      (await import('./add-device.ts')).addDevice(device, options),
+    );
+  addCommand(devices, {
+    usage: 'list',
+    description: 'list devices',
+    examples: ['devices list', 'devices list --zone harbour --limit 1000 --json'],
+  })
+    .option('--zone <zone>', 'only devices in this zone')
+    .option('--tag <tag>', 'only devices with this tag')
+    .option('--disabled', 'only disabled devices')
+    .option('--retired', 'only retired devices')
+    .option('--limit <number>', 'at most this many', '100')
+    .option('--after <device>', 'only devices after this one; pass the last one of the previous list')
+    .action(async (options: Parameters<typeof listDevices>[0]) =>
+      (await import('./list-devices.ts')).listDevices(options),
+    );
+  addCommand(devices, {
+    usage: 'import <file>',
+    description: 'register all devices of a CSV file, or none, and print their enrolment tokens',
+    examples: ['devices import devices.csv > tokens.csv'],
+  }).action(async (file: string, options: OutputOptions) =>
+    (await import('./device-files.ts')).importDeviceFile(file, options),
+  );
+  addCommand(devices, {
+    usage: 'export',
+    description: 'print all devices as CSV that can be imported again; with --json one object a line',
+    examples: ['devices export > devices.csv'],
+  }).action(async (options: OutputOptions) => (await import('./device-files.ts')).exportDeviceFile(options));
+  addCommand(devices, {
+    usage: 'show <device>',
+    description: 'show a device: position, keys, last readings, clock, sensor health, skipped readings and refusals',
+    examples: ['devices show dev-101'],
+  }).action(async (device: string, options: OutputOptions) =>
+    (await import('./show-device.ts')).showDevice(device, options),
+  );
+  addBulkCommand(devices, {
+    usage: 'disable [device...]',
+    description: 'refuse everything that these devices send',
+    examples: ['devices disable dev-101', 'devices disable --tag roof'],
+  }).action(async (ids: string[], options: SwitchOptions) =>
+    (await import('./switch-device.ts')).disableDevices(ids, options),
+  );
+  addBulkCommand(devices, {
+    usage: 'enable [device...]',
+    description: 'accept devices again',
+    examples: ['devices enable dev-101'],
+  })
+    .option('--retired', 'even if they are retired')
+    .action(async (ids: string[], options: SwitchOptions) =>
+      (await import('./switch-device.ts')).enableDevices(ids, options),
+    );
+  addBulkCommand(devices, {
+    usage: 'retire [device...]',
+    description:
+      'take devices out of service for good; their history stays, and their ids and keys cannot be used again',
+    examples: ['devices retire dev-101 dev-102', 'devices retire --prefix openeew-'],
+  })
+    .option('--yes', 'do not ask before retiring by --tag or --prefix')
+    .action(async (ids: string[], options: SwitchOptions) =>
+      (await import('./switch-device.ts')).retireDevices(ids, options),
+    );
+  addCommand(devices, {
+    usage: 'describe <device>',
+    description: 'change the name, status, tags or reporting interval of a device',
+    examples: [
+      'devices describe dev-101 --status Test --tag roof north',
+      'devices describe dev-101 --name "Tűztorony, 3. emelet"',
+    ],
+  })
+    .option('--name <name>', 'display name, in any script; "" removes it')
+    .option('--status <status>', 'highest status of alerts about it: Actual, Exercise or Test')
+    .option('--tag <tag...>', 'tags that rules can select; replaces all tags')
+    .option('--no-tags', 'remove all tags')
+    .option('--report-interval <duration>', 'how often it reports, such as 30s, 15m or 1d; "auto" learns it')
+    .action(async (device: string, options: Parameters<typeof describeDevice>[1]) =>
+      (await import('./describe-device.ts')).describeDevice(device, options),
+    );
+  addCommand(devices, {
+    usage: 'correct-unit <device> <metric> <unit>',
+    description:
+      'correct the unit of a metric whose first reading came in a wrong unit or without one; "none" for no unit',
+    examples: ['devices correct-unit dev-101 temperature Cel'],
+  }).action(async (device: string, metric: string, unit: string, options: OutputOptions) =>
+    (await import('./correct-unit.ts')).correctUnit(device, metric, unit, options),
+  );
+  addCommand(devices, {
+    usage: 'clocks',
+    description: 'list the devices whose clocks are furthest off, in milliseconds behind the platform',
+    examples: ['devices clocks --count 5'],
+  })
+    .option('--count <number>', 'how many', '20')
+    .action(async (options: Parameters<typeof printClocks>[0]) =>
+      (await import('./print-clocks.ts')).printClocks(options),
+    );
+}
+
+function addBulkCommand(...args: Parameters<typeof addCommand>): Command {
+  return addCommand(...args)
+    .option('--tag <tag>', 'instead of ids: all devices with this tag')
+    .option('--prefix <text>', 'instead of ids: all devices whose id starts with this');
+}

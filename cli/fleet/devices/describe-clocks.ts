@@ -1,0 +1,20 @@
+import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
+import type { ClocksOff } from '../../../control/fleet/devices/clocks-off.ts';
+
+export const SET_CLOCKS =
+  'set them by NTP, or by the server_time that ingest answers; "telltale devices clocks" has all of them';
+
+/** How many are named. */
+export const FURTHEST = 3;
+
+/** Undefined when there is nothing to warn of. */
+export function describeClocksOff({ count, furthest }: ClocksOff): string | undefined {
+  if (count === 0) return undefined;
+  const named = furthest.map(({ device, offsetMs }) => `${device} ${describeOffset(offsetMs)}`).join(', ');
+  const others = count > furthest.length ? ` and ${count - furthest.length} more` : '';
+  return `clocks of devices are more than ${CLOCK_OFF_MS / 1000} s off: ${named}${others}`;
+}
+
+function describeOffset(offsetMs: number): string {
+  return `${Math.round(Math.abs(offsetMs) / 1000)} s ${offsetMs > 0 ? 'behind' : 'ahead'}`;
+}

@@ -1,0 +1,102 @@
+import { describeHealth, describeProblems } from '../../../control/fleet/devices/describe-health.ts';
+import { findKnownDevice, type KnownDevice } from '../../../control/fleet/devices/device-directory.ts';
+import { listDeviceRefusals, type DeviceRefusal } from '../../../control/fleet/devices/device-refusals.ts';
+import { readSensorState } from '../../../control/fleet/devices/sensor-health.ts';
+import { SensorMonitor } from '../../../core/sensor-health/sensor-monitor.ts';
+import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { localOperator } from '../../operator.ts';
+import { formatTable } from '../../output/table.ts';
+import { tellResult, type OutputOptions } from '../../output/tell.ts';
+import { withRedis, withStores, type Stores } from '../../stores/with-stores.ts';
+import { formatHealth } from './format-health.ts';
+
+export async function showDevice(deviceId: string, options: OutputOptions): Promise<void> {
+  await withStores(async (stores) => {
+    const device = await findKnownDevice(stores, localOperator(), deviceId);
+    if (!device.ok)
+      throw new CommandFailure(`${device.error.detail}: "telltale devices list" has them`, { code: device.error.code });
+    const { refusals, sensor } = (await loadFromRedis(stores, deviceId)) ?? {};
+    const [health, problems] = [sensor && describeHealth(sensor), describeProblems(sensor?.problems ?? [])];
+    const learnedUs = sensor && new SensorMonitor(sensor).intervalUs;
+    tellResult(options, { ...device.value, refusals: refusals ?? null, health: health ?? null, problems }, [
+      ...format(device.value, learnedUs),
+      ...formatHealth(health, problems),
+      ...formatRefusals(refusals),
+    ]);
+  });
+}
+
+/** Undefined where Redis is not known, or does not answer. */
+async function loadFromRedis({ database, redisUrl }: Stores, id: string) {
+  if (redisUrl === undefined) return undefined;
+  try {
+    return await withRedis(redisUrl, async (redis) => {
+      const refusals = await listDeviceRefusals({ database, redis }, localOperator(), id);
+      return { refusals: refusals.ok ? refusals.value : [], sensor: await readSensorState(redis, id) };
+    });
+  } catch {
+    return undefined;
+  }
+}
+
+function formatRefusals(refusals: readonly DeviceRefusal[] | undefined): readonly string[] {
+  if (refusals === undefined)
+    return ['', 'why it was refused is in Redis, which does not answer or is not named by REDIS_URL'];
+  if (refusals.length === 0) return [];
+  const rows = refusals.map(({ code, detail, last, count }) => [code, String(count), last, detail]);
+  return ['', ...formatTable(['refused', 'times', 'last', 'why'], rows)];
+}
+
+function formatInterval(setS: number | null, learnedUs: number | undefined): string {
+  if (setS !== null) return `${setS} s`;
+  return learnedUs === undefined ? '-' : `${Number((learnedUs / 1e6).toFixed(1))} s (automatic)`;
+}
+
+function format(device: KnownDevice, learnedUs: number | undefined): readonly string[] {
+  const { lat, lon, clock_offset_ms: offsetMs } = device;
+  const facts = [
+    ['device', device.device],
+    ['class', device.class],
+    ['name', device.name ?? '-'],
+    [
+      'status',
+      device.retired_at === null
+        ? device.disabled
+          ? `${device.status}, disabled`
+          : device.status
+        : `retired ${device.retired_at}`,
+    ],
+    ['position', lat === null || lon === null ? '-' : `${lat}, ${lon}`],
+    ['site', device.site ?? '-'],
+    ['owner', device.owner ?? '-'],
+    ['zones', device.zones.join(' ') || '-'],
+    ['tags', device.tags.join(' ') || '-'],
+    ['heard', device.heard_at ?? 'never'],
+    ['interval', formatInterval(device.report_interval_s, learnedUs)],
+    ['clock', offsetMs === null ? '-' : `${offsetMs} ms behind ours`],
+  ];
+  const keys = [
+    ...device.keys.map((key) => ['device key', key.id, standing(key), key.not_after ?? '', key.created_at]),
+    ...device.api_keys.map((key) => ['API key', key.id, standing(key), key.not_after ?? '', key.created_at]),
+  ];
+  const metrics = device.metrics.map(({ metric, unit, time, value }) => [
+    metric,
+    value === null ? '' : String(value),
+    unit ?? '',
+    time ?? '',
+  ]);
+  return [
+    ...facts.map(([name = '', value = '']) => `${name.padEnd(10)}${value}`),
+    '',
+    ...formatTable(['key', 'id', 'is', 'until', 'since'], keys),
+    ...(metrics.length === 0 ? [] : ['', ...formatTable(['metric', 'newest', 'unit', 'time'], metrics)]),
+  ];
+}
+
+function standing(key: KnownDevice['api_keys'][number]): string {
+  const now = new Date().toISOString();
+  if (key.revoked_at !== null && key.revoked_at <= now) return 'revoked';
+  if (key.not_after !== null && key.not_after < now) return 'expired';
+  if (key.not_before !== null && key.not_before > now) return 'not yet valid';
+  return 'active';
+}

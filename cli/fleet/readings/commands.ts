@@ -1,0 +1,25 @@
+import type { Command } from 'commander';
+import { addCommand } from '../../command.ts';
+import type { printReadings } from './print-readings.ts';
+
+export function addReadingCommands(program: Command): void {
+  addCommand(program, {
+    usage: 'readings <device>',
+    description: 'print the newest stored readings of a device',
+    examples: [
+      'readings dev-101 --metric temperature --from 1h',
+      'readings dev-101 --from 2026-11-22T10:00:00Z --to 2026-11-22T11:00:00Z --limit 100000 --csv',
+    ],
+  })
+    .option('--metric <metric...>', 'only these metrics')
+    .option(
+      '--from <time>',
+      'measured at this time or later: a time with its offset, or how long ago, such as 90s, 1h or 7d',
+    )
+    .option('--to <time>', 'measured before this time')
+    .option('--limit <number>', 'at most this many', '100')
+    .option('--csv', 'print CSV that is safe to open in a spreadsheet')
+    .action(async (device: string, options: Parameters<typeof printReadings>[1]) =>
+      (await import('./print-readings.ts')).printReadings(device, options),
+    );
+}

@@ -1,0 +1,74 @@
+import { listReadings, type StoredReading } from '../../../control/fleet/readings/list-readings.ts';
+import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { localOperator } from '../../operator.ts';
+import { parseDuration } from '../../options/duration.ts';
+import { formatCsv } from '../../../core/text/format-csv.ts';
+import { formatTable } from '../../output/table.ts';
+import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { withStores } from '../../stores/with-stores.ts';
+import { takeOutcome } from '../../take-outcome.ts';
+
+const MOST_PRINTED = 100_000;
+const HEADS = ['time', 'metric', 'value', 'unit', 'received_at', 'late'];
+const TIME = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:\d{2})$/;
+
+interface ReadingOptions extends OutputOptions {
+  readonly metric?: readonly string[];
+  readonly from?: string;
+  readonly to?: string;
+  readonly limit: string;
+  readonly csv?: boolean;
+}
+
+export async function printReadings(device: string, options: ReadingOptions): Promise<void> {
+  const limit = Number(options.limit);
+  if (!Number.isInteger(limit) || limit < 1 || limit > MOST_PRINTED) {
+    throw new UsageFailure(`--limit is from 1 to ${MOST_PRINTED}`);
+  }
+  if (options.csv === true && options.json === true)
+    throw new UsageFailure('--csv and --json are both given; keep one');
+  const nowMs = Date.now();
+  const [fromUs, toUs] = [parseWhen('--from', options.from, nowMs), parseWhen('--to', options.to, nowMs)];
+  if (fromUs !== undefined && toUs !== undefined && fromUs >= toUs)
+    throw new UsageFailure('--to must be later than --from');
+  const choice = { device, metrics: options.metric, fromUs, toUs, limit };
+  const listed = await withStores((stores) => listReadings(stores, localOperator(), choice));
+  if (!listed.ok && listed.error.code === 'not-found') {
+    throw new CommandFailure(`${listed.error.detail}: "telltale devices list" has them`, { code: 'not-found' });
+  }
+  const readings = takeOutcome(listed);
+  tellResult(
+    options,
+    { device, readings },
+    options.csv === true ? formatCsv(HEADS, readings.map(cells)) : table(readings),
+  );
+  if (readings.length === limit)
+    tellAside(`showing the newest ${limit}; for older readings, raise --limit or set --to`);
+}
+
+function cells({ time, metric, value, sum, unit, received_at: receivedAt, late }: StoredReading) {
+  return [time, metric, value ?? sum, unit, receivedAt, late] as const;
+}
+
+function table(readings: readonly StoredReading[]): readonly string[] {
+  if (readings.length === 0) return ['no such reading'];
+  const rows = readings.map((reading) => [
+    reading.time.replace(/0{1,6}Z$/, 'Z').replace('.Z', 'Z'),
+    reading.metric,
+    String(reading.value ?? reading.sum),
+    reading.unit ?? '',
+    reading.late ? 'late' : '',
+  ]);
+  return formatTable(['time', 'metric', 'value', 'unit', ''], rows);
+}
+
+/** Unix microseconds. */
+function parseWhen(option: string, text: string | undefined, nowMs: number): number | undefined {
+  if (text === undefined) return undefined;
+  const ms = TIME.test(text) ? Date.parse(text) : NaN;
+  if (!Number.isNaN(ms)) return ms * 1000;
+  if (/^\d+[smhd]$/.test(text)) return (nowMs - parseDuration(text)) * 1000;
+  throw new UsageFailure(
+    `${option} ${text} is no time: write it with its offset, such as 2026-11-22T10:00:00Z, or how long ago it is, such as 1h`,
+  );
+}

@@ -1,0 +1,29 @@
+import type { Command } from 'commander';
+import { addCommand, addGroup } from '../../command.ts';
+import type { OutputOptions } from '../../output/tell.ts';
+import type { importZones } from './import-zones.ts';
+
+export function addZoneCommands(program: Command): void {
+  const zones = addGroup(program, 'zones', 'named areas for rules, subscribers and devices');
+  addCommand(zones, {
+    usage: 'import <file>',
+    description: 'add or replace all zones of a GeoJSON file, or none',
+    examples: ['zones import harbour.geojson', 'zones import wards.geojson --id-property WARD_CODE'],
+  })
+    .option('--id-property <name>', 'property to take ids from, instead of the id or name of each feature')
+    .action(async (file: string, options: Parameters<typeof importZones>[1]) =>
+      (await import('./import-zones.ts')).importZones(file, options),
+    );
+  addCommand(zones, {
+    usage: 'delete <zone>',
+    description: 'delete a zone that no rule uses',
+    examples: ['zones delete harbour'],
+  }).action(async (zone: string, options: OutputOptions) =>
+    (await import('./delete-zone.ts')).deleteZone(zone, options),
+  );
+  addCommand(zones, {
+    usage: 'list',
+    description: 'list zones with the number of devices in each',
+    examples: ['zones list'],
+  }).action(async (options: OutputOptions) => (await import('./list-zones.ts')).listZones(options));
+}

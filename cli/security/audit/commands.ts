@@ -1,0 +1,33 @@
+import type { Command } from 'commander';
+import { addCommand, addGroup } from '../../command.ts';
+import type { OutputOptions } from '../../output/tell.ts';
+import type { listEntries } from './list-entries.ts';
+
+export function addAuditCommands(program: Command): void {
+  const audit = addGroup(program, 'audit', 'who changed what');
+  addCommand(audit, {
+    usage: 'list',
+    description: 'list changes, newest first',
+    examples: [
+      'audit list',
+      'audit list --subject device:dev-101 --json',
+      'audit list --actor operator:ana --limit 20',
+    ],
+  })
+    .option('--actor <actor>', 'only changes by this actor, such as operator:ana')
+    .option('--action <action>', 'only this action, such as device.add')
+    .option(
+      '--subject <subject>',
+      'only changes to this subject, such as device:dev-101, or to a kind of subject, such as rule:',
+    )
+    .option('--before <number>', 'only entries before this number; pass the last one of the previous list')
+    .option('--limit <number>', 'at most this many', '100')
+    .action(async (options: Parameters<typeof listEntries>[0]) =>
+      (await import('./list-entries.ts')).listEntries(options),
+    );
+  addCommand(audit, {
+    usage: 'verify',
+    description: 'check that no entry was altered, removed or inserted; on exit code 1 it names the first one that was',
+    examples: ['audit verify', 'audit verify --json'],
+  }).action(async (options: OutputOptions) => (await import('./verify-entries.ts')).verifyEntries(options));
+}

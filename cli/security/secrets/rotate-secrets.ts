@@ -1,0 +1,48 @@
+import type { JobData } from '../../../control/system/jobs/job-data.ts';
+import { JOB_OPTIONS, JobDesk } from '../../../control/system/jobs/job-desk.ts';
+import { JobPapers } from '../../../control/system/jobs/job-papers.ts';
+import { resealSecrets } from '../../../control/security/secrets/reseal.ts';
+import { jobsSettings } from '../../../platform/config/fragments.ts';
+import { loadConfig } from '../../../platform/config/load-config.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import { openJobQueue } from '../../../platform/jobs/job-queues.ts';
+import { createLogger } from '../../../platform/log/logger.ts';
+import { waitForRedis } from '../../../platform/redis/open-redis.ts';
+import { withAccounts } from '../../identity/accounts/account-stores.ts';
+import { localOperator } from '../../operator.ts';
+import { tellDone, type OutputOptions } from '../../output/tell.ts';
+import { takeOutcome } from '../../take-outcome.ts';
+import { commandEnvironment } from '../../terminal.ts';
+
+const REDIS_TIMEOUT_MS = 15_000;
+
+export async function rotateSecrets(options: OutputOptions): Promise<void> {
+  await withAccounts(async (stores, redisUrl) => {
+    const resealed = await withJobs(stores.keyRing, redisUrl, async (jobs) =>
+      takeOutcome(await resealSecrets(stores, localOperator(), jobs)),
+    );
+    tellDone(
+      options,
+      resealed,
+      `re-encrypted ${resealed.secrets} ${resealed.secrets === 1 ? 'secret' : 'secrets'}; all secrets now use key ${resealed.key}`,
+    );
+  });
+}
+
+/** What jobs have found is kept beside them for a day. */
+async function withJobs<T>(
+  keyRing: KeyRing,
+  redisUrl: string | undefined,
+  use: (jobs: JobDesk | undefined) => Promise<T>,
+): Promise<T> {
+  const { TELLTALE_JOBS_REDIS_URL: own } = loadConfig(
+    { shape: jobsSettings, foreignPrefixes: ['TELLTALE_'] },
+    commandEnvironment(),
+  );
+  const url = own ?? redisUrl;
+  if (url === undefined) return await use(undefined);
+  const log = createLogger('telltale', 'silent');
+  await using jobs = openJobQueue<JobData>('people', { url, name: 'telltale' }, JOB_OPTIONS, log);
+  await waitForRedis(jobs.redis, REDIS_TIMEOUT_MS);
+  return await use(new JobDesk(jobs.queue, new JobPapers(jobs.redis, keyRing)));
+}

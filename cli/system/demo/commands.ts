@@ -1,0 +1,24 @@
+import type { Command } from 'commander';
+import { addCommand, addGroup } from '../../command.ts';
+import type { OutputOptions } from '../../output/tell.ts';
+import type { RemoveOptions } from './remove-demo.ts';
+
+export function addDemoCommands(program: Command): void {
+  const demo = addGroup(program, 'demo', 'the simulated fleet');
+  addCommand(demo, {
+    usage: 'remove',
+    description: 'delete the simulated devices with their rules, readings and alerts; shows a preview and asks first',
+    examples: ['demo remove --dry-run', 'demo remove --yes'],
+  })
+    .option('--dry-run', 'only show what would be deleted', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .action(async (options: RemoveOptions) => (await import('./remove-demo.ts')).runRemoveDemo(options));
+  addCommand(demo, {
+    usage: 'install <manifest> <rules>',
+    description:
+      'register a simulated fleet as the demo, whose data expires; npm start and Docker Compose do this for you',
+    examples: ['demo install manifest.json deploy/demo/rules.json'],
+  }).action(async (manifest: string, rules: string, options: OutputOptions) =>
+    (await import('./install-demo.ts')).runInstallDemo(manifest, rules, options),
+  );
+}

@@ -1,0 +1,10 @@
+import { describeFault, formatPlatform, loadBinding } from '../../../platform/http/load-binding.ts';
+import { ok, type Finding } from './finding.ts';
+
+/** What serves devices and subscribers. */
+export function checkBinding(): readonly Finding[] {
+  const fault = describeFault(loadBinding());
+  if (fault !== undefined) return [ok('binding', fault)];
+  const limit = 'it returns HTTP 505 if a request line is split across TCP packets';
+  return [ok('binding', `uWebSockets.js is the native binding (${formatPlatform()}); ${limit}`)];
+}

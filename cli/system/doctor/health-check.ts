@@ -1,0 +1,95 @@
+import type { Pool } from 'pg';
+import { HealthMonitor } from '../../../control/system/health/monitor.ts';
+import type { HealthReport } from '../../../control/system/health/report.ts';
+import { describeFinding } from '../../../core/health/describe-finding.ts';
+import type { Finding as HealthFinding, FindingCode } from '../../../core/health/finding.ts';
+import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
+import { counted } from '../../output/counted.ts';
+import { withRedis } from '../../stores/with-stores.ts';
+import { ok, problem, warning, type CheckName, type Finding } from './finding.ts';
+import { untilWell } from './until-well.ts';
+
+/** A lease that changes hands is taken within two seconds, or four when its worker died. */
+const HAND_OVER_MS = 5000;
+const MAX_FINDINGS = 100;
+
+/** The checks of released versions. Their lines have no title. */
+const CHECK_OF: Partial<Record<FindingCode, CheckName>> = {
+  'no-worker': 'leases',
+  'shards-unowned': 'leases',
+  'stream-unowned': 'leases',
+  'detection-behind': 'detection',
+  'storing-behind': 'backlog',
+  'alerts-unstored': 'backlog',
+  'clocks-off': 'device-clocks',
+  'channel-failing': 'channels',
+  'deliveries-stuck': 'channels',
+};
+
+/** The health model's findings, and a line for each part that has none. @param database undefined if it cannot be used */
+export async function checkHealth(
+  database: Pool | undefined,
+  redisUrl: string,
+  handOverMs = HAND_OVER_MS,
+): Promise<readonly Finding[]> {
+  return await withRedis(redisUrl, async (redis) => {
+    const monitor = new HealthMonitor({ database, redis });
+    const look = async (): Promise<readonly Finding[]> =>
+      toFindings(await monitor.invalidate().report(), database !== undefined);
+    return await untilWell(
+      handOverMs,
+      look,
+      ({ check, level }) => level === 'problem' && (check === 'leases' || check === 'backlog'),
+    );
+  });
+}
+
+function toFindings(report: HealthReport, hasDatabase: boolean): readonly Finding[] {
+  // The check of the database has already said why it cannot be used.
+  const all = report.findings.filter(({ code }) => hasDatabase || code !== 'database-down');
+  const found = all.slice(0, MAX_FINDINGS).map(toFinding);
+  const more = all.length - found.length;
+  return [
+    ...describeWorking(report, hasDatabase).filter(({ check }) => !all.some((finding) => checkOf(finding) === check)),
+    ...found,
+    ...(more > 0 ? [warning('health', `${more} more findings are not listed`, 'fix these first')] : []),
+  ];
+}
+
+function checkOf({ code, subject }: HealthFinding): CheckName {
+  return (
+    CHECK_OF[code] ??
+    (subject?.type === 'route' ? 'routes' : subject?.type === 'zone' || code === 'zone-offline' ? 'devices' : 'health')
+  );
+}
+
+const PREFIXES = { problem: '', warning: '', setup: 'set-up step: ', unknown: 'unknown: ' } as const;
+
+function toFinding(finding: HealthFinding): Finding {
+  const { title, cause, fix } = describeFinding(finding);
+  const found = finding.code in CHECK_OF ? cause : `${PREFIXES[finding.level]}${title}: ${cause}`;
+  return (finding.level === 'problem' ? problem : warning)(checkOf(finding), found, fix);
+}
+
+function describeWorking(
+  { snapshot: { pipeline, routing }, rules }: HealthReport,
+  hasDatabase: boolean,
+): readonly Finding[] {
+  if (pipeline === undefined) return [];
+  const { workers, storing } = pipeline;
+  const actual = rules.filter(({ rule }) => rule.status === 'Actual');
+  const isWorking = actual.every(
+    ({ canFire, notifies }) => canFire === 'yes' && (notifies === 'yes' || notifies === 'stream'),
+  );
+  const channels = routing?.channels.size ?? 0;
+  const waiting = `${counted(storing.entries, 'message')} waiting to be stored, the oldest for ${Math.round(storing.ageS)} s`;
+  return [
+    ok('leases', `${counted(workers, 'worker')} running; all shards and quorum evaluation are assigned`),
+    ok('backlog', storing.entries === 0 ? 'everything that was acknowledged is stored' : waiting),
+    ...(hasDatabase ? [ok('device-clocks', `no device clock is more than ${CLOCK_OFF_MS / 1000} s off`)] : []),
+    ...(channels > 0 ? [ok('channels', `${counted(channels, 'channel')} enabled, and none is failing`)] : []),
+    ...(isWorking && actual.length > 0
+      ? [ok('health', `every rule for real alerts (${actual.length}) can fire, and its alerts would be delivered`)]
+      : []),
+  ];
+}

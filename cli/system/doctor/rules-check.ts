@@ -1,0 +1,44 @@
+import type { Pool } from 'pg';
+import { mistakesOf } from '../../../core/detection/rules/rule-validation.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
+import { lookAtRules } from '../../../control/alerting/rules/look-at-rules.ts';
+import { readTriggerSources } from '../../../control/alerting/rules/trigger-sources.ts';
+import { WHOLE_RULES } from '../../../control/alerting/rules/whole-rules.ts';
+import { adviseOnEarthquakeRule } from '../../../core/detection/rules/earthquake-fields.ts';
+import { counted } from '../../output/counted.ts';
+import { withRedis } from '../../stores/with-stores.ts';
+import { ok, warning, type Finding } from './finding.ts';
+
+/** Rules that find nothing, or something else than they seem to. */
+export async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly Finding[]> {
+  const { rows } = await database.query<{ id: string; definition: object }>(
+    `SELECT id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
+     FROM (SELECT DISTINCT ON (id) * FROM ${WHOLE_RULES} ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
+  );
+  const rules: Rule[] = [];
+  const findings: Finding[] = [];
+  const doubt = (id: string, found: string): void => {
+    findings.push(warning('rules', `rule ${id}: ${found}`, 'correct it and run "telltale rules apply"'));
+  };
+  for (const { id, definition } of rows) {
+    const parsed = ruleSchema.safeParse(definition);
+    if (!parsed.success) doubt(id, 'this version cannot read it, and does not evaluate it');
+    else rules.push(parsed.data);
+  }
+  const looks = await (redisUrl === undefined
+    ? lookAtRules(rules, { database }, null)
+    : withRedis(redisUrl, (redis) => lookAtRules(rules, { database, redis }, null)));
+  for (const rule of rules) {
+    for (const { member, detail } of mistakesOf(rule)) doubt(rule.id, `${member}: ${detail}`);
+    const { misfits = [], doubts = [] } = looks.get(rule.id) ?? {};
+    for (const each of [...misfits, ...doubts]) doubt(rule.id, each);
+    if (rule.kind !== 'quorum') continue;
+    for (const { found, add } of adviseOnEarthquakeRule(rule, await readTriggerSources(database, rule, rules, null))) {
+      const fix = `add ${add} to it, in the console or with "telltale rules list --json" and "telltale rules apply"`;
+      findings.push(warning('rules', `rule ${rule.id}: ${found}`, fix));
+    }
+  }
+  return findings.length > 0
+    ? findings
+    : [ok('rules', `${counted(rules.length, 'rule')} enabled, with no configuration warnings`)];
+}

@@ -1,0 +1,116 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { SERVICES } from '../../../contracts/services.ts';
+import { isConfigError } from '../../../platform/config/load-config.ts';
+import type { Environment } from '../../../platform/config/read-values.ts';
+import {
+  dataFolderOf,
+  digestSettingsFile,
+  readSettingsFile,
+  settingsFileIn,
+} from '../../../platform/config/settings-file.ts';
+import { explainUnreadFile } from '../../../platform/config/unread-file.ts';
+import { isAlive } from '../../../platform/lifecycle/is-alive.ts';
+import { configurations } from '../../../services/configurations.ts';
+import type { StoreUrls } from '../../stores/find-stores.ts';
+import { checkFiles } from './files-check.ts';
+import { ok, problem, warning, type Finding } from './finding.ts';
+
+const EVERYWHERE = 'docs/configuration.md has all settings';
+/** Where the stores are is looked at by other checks. */
+const SOMEWHERE = { REDIS_URL: 'redis://127.0.0.1', DATABASE_URL: 'postgres://127.0.0.1' };
+
+/** What `npm start` gives the services for people by itself. */
+const MADE_BY_START = { TELLTALE_API_KEY_RING: 'made' };
+
+/** Checks the settings of the running `npm start` installation if there is one, and else those of this command. */
+export function checkSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
+  const { running } = stores;
+  if (running?.settings === undefined || !isAlive(running.pid)) return validateSettings(environment, stores);
+  const files = checkFiles(running.settings.paths);
+  const findings = files.length === 0 ? [ok('settings', 'the running services accepted their settings')] : files;
+  const folder = dataFolderOf(environment);
+  if (digestSettingsFile(folder) === running.settings.file_digest) return findings;
+  const pending = validateSettings({ ...readSettingsFile(folder), TELLTALE_DEV_DIR: folder }, stores);
+  return [
+    ...findings,
+    warning('settings', `${settingsFileIn(folder)} has changed since the start`, 'restart "npm start" to apply it'),
+    ...pending.filter(({ level }) => level !== 'ok'),
+  ];
+}
+
+/** What each service would say of this environment if it started with it. */
+function validateSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
+  const complete = completeEnvironment(environment, stores);
+  const findings = new Map<string, Finding>();
+  for (const { name, load } of configurations) {
+    // What is for people may run elsewhere, or not at all.
+    if (SERVICES[name].plane === 'people' && !hasSettings(environment, SERVICES[name].settingsPrefix)) continue;
+    for (const text of problemsOf(() => load(complete))) {
+      // Services of one machine may have environments of their own: here are no settings of the broadcaster.
+      const isElsewhere = text.startsWith('nobody could listen') && !hasSettings(environment, 'TELLTALE_BROADCASTER_');
+      // A name that nobody knows is one finding: that of the service whose setting may have been meant.
+      const [key = text] = /^\w+(?=: no such setting)/.exec(text) ?? [];
+      if (!findings.has(key) || text.includes('did you mean')) findings.set(key, describe(text, name, isElsewhere));
+    }
+  }
+  const all = [...findings.values(), ...checkFiles(complete)];
+  const unread = explainUnreadFile();
+  const notes = unread === undefined ? [] : [ok('settings', unread)];
+  return [...(all.length === 0 ? [ok('settings', 'every service starts with these settings')] : all), ...notes];
+}
+
+function completeEnvironment(environment: Environment, { running, databaseUrl, redisUrl }: StoreUrls): Environment {
+  const {
+    REDIS_URL: _redis,
+    DATABASE_URL: _database,
+    REDIS_URL_FILE: _r,
+    DATABASE_URL_FILE: _d,
+    ...rest
+  } = environment;
+  // Mirrors the defaults of `npm start`, which is the only reader of the settings file.
+  const folder = dataFolderOf(environment);
+  const isNpmStart = running !== undefined || existsSync(settingsFileIn(folder));
+  const hasDefaultAccess = isNpmStart && !hasSettings(environment, 'TELLTALE_BROADCASTER_JWKS_PATH');
+  const jwksPath = join(folder, 'tokens', 'jwks.json');
+  return {
+    ...(hasDefaultAccess && { TELLTALE_BROADCASTER_PUBLIC: 'true' }),
+    ...(hasDefaultAccess && existsSync(jwksPath) && { TELLTALE_BROADCASTER_JWKS_PATH: jwksPath }),
+    ...(isNpmStart && !hasSettings(environment, 'TELLTALE_API_KEY_RING') && MADE_BY_START),
+    ...rest,
+    REDIS_URL: redisUrl ?? SOMEWHERE.REDIS_URL,
+    DATABASE_URL: databaseUrl ?? SOMEWHERE.DATABASE_URL,
+  };
+}
+
+function problemsOf(load: () => unknown): readonly string[] {
+  try {
+    load();
+    return [];
+  } catch (error) {
+    if (isConfigError(error)) return error.problems;
+    throw error;
+  }
+}
+
+function describe(text: string, service: string, isElsewhere: boolean): Finding {
+  const [, found, fix] = /^(nobody could listen): (.*)$/.exec(text) ?? [];
+  if (found !== undefined && fix !== undefined) {
+    return isElsewhere
+      ? warning('settings', `the settings of the broadcaster are not here, and with none ${found}`, fix)
+      : problem('settings', `broadcaster: ${found}`, fix);
+  }
+  const [, unknown, hint = ''] = /^(\w+): no such setting(?:; (did you mean \w+\?))?$/.exec(text) ?? [];
+  if (unknown !== undefined) {
+    return problem(
+      'settings',
+      `${unknown} is no setting of any service`,
+      `${hint} Correct its name or remove it; ${EVERYWHERE}`.trim(),
+    );
+  }
+  return problem('settings', `${service}: ${text}`, `correct it; ${EVERYWHERE}`);
+}
+
+function hasSettings(environment: Environment, prefix: string): boolean {
+  return Object.entries(environment).some(([name, value]) => name.startsWith(prefix) && value !== '');
+}

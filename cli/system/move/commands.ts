@@ -1,0 +1,16 @@
+import type { Command } from 'commander';
+import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { addCommand } from '../../command.ts';
+
+/** scripts/move.ts supplies the action, because the image has this command line but not the embedded stores. */
+export function addMoveCommand(program: Command): void {
+  addCommand(program, {
+    usage: 'move',
+    description: 'copy a stopped npm start installation into the empty servers at DATABASE_URL and REDIS_URL',
+    examples: ['move'],
+  }).action(() => {
+    throw new CommandFailure(
+      'run "npx --no-install telltale move" where npm start ran: see docs/move-to-production.md',
+    );
+  });
+}

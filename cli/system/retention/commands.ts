@@ -1,0 +1,23 @@
+import type { Command } from 'commander';
+import { addCommand, addGroup } from '../../command.ts';
+import type { OutputOptions } from '../../output/tell.ts';
+import type { dropOld } from './drop-old.ts';
+
+export function addRetentionCommands(program: Command): void {
+  const retention = addGroup(program, 'retention', 'how long the database keeps data');
+  addCommand(retention, {
+    usage: 'show',
+    description: 'list partitions with their size, and which of them are due to be dropped',
+    examples: ['retention', 'retention show --json'],
+    isDefault: true,
+  }).action(async (options: OutputOptions) => (await import('./show-retention.ts')).showRetention(options));
+  addCommand(retention, {
+    usage: 'drop',
+    description: 'drop all partitions older than a date (UTC) now; asks first',
+    examples: ['retention drop --before 2026-01-01', 'retention drop --before 2026-01-01 --table readings --yes'],
+  })
+    .requiredOption('--before <date>', 'day, such as 2026-01-01')
+    .option('--table <table...>', 'of these tables alone')
+    .option('--yes', 'do not ask for confirmation', false)
+    .action(async (options: Parameters<typeof dropOld>[0]) => (await import('./drop-old.ts')).dropOld(options));
+}

@@ -1,0 +1,61 @@
+import {
+  dropPartition,
+  listOldPartitions,
+  type OldPartition,
+} from '../../../control/system/retention/drop-partition.ts';
+import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { PARTITIONED_TABLES } from '../../../platform/postgres/partitioned-tables.ts';
+import { localOperator } from '../../operator.ts';
+import { confirm } from '../../options/confirm.ts';
+import { openProgress } from '../../output/progress.ts';
+import { tellDone, type OutputOptions } from '../../output/tell.ts';
+import { withStores } from '../../stores/with-stores.ts';
+import { takeOutcome } from '../../take-outcome.ts';
+import { formatBytes } from './format-size.ts';
+
+interface DropOptions extends OutputOptions {
+  readonly before: string;
+  readonly table?: readonly string[];
+  readonly yes: boolean;
+}
+
+/** The audit goes only where somebody names it. */
+const TABLES = [...PARTITIONED_TABLES, 'audit_entries'] as const;
+
+export async function dropOld(options: DropOptions): Promise<void> {
+  const beforeMs = parseDay(options.before);
+  const tables = options.table?.map(parseTable) ?? PARTITIONED_TABLES;
+  await withStores(async (stores) => {
+    const old = await listOldPartitions(stores, tables, beforeMs);
+    const bytes = old.reduce((sum, partition) => sum + partition.bytes, 0);
+    const names = old.map(({ name }) => name);
+    if (old.length > 0 && !options.yes) {
+      await confirm(`drop ${names.join(', ')} (${formatBytes(bytes)})?`, 'nothing is dropped');
+    }
+    using progress = openProgress('partitions', old.length);
+    for (const partition of old) {
+      takeOutcome(await dropPartition(stores, localOperator(), partition));
+      await progress.advance();
+    }
+    progress[Symbol.dispose]();
+    const what = old.length === 0 ? `nothing is wholly older than ${options.before}` : `dropped: ${names.join(', ')}`;
+    tellDone(options, { before: options.before, dropped: names, bytes }, what);
+  });
+}
+
+function parseDay(text: string): number {
+  const ms = /^\d{4}-\d{2}-\d{2}$/.test(text) ? Date.parse(`${text}T00:00:00Z`) : NaN;
+  if (Number.isNaN(ms)) throw new UsageFailure(`--before ${text} is no day such as 2026-01-01`);
+  if (ms > Date.now()) {
+    throw new UsageFailure(
+      `--before ${text} is still to come: everything that is stored is older, and would be dropped`,
+    );
+  }
+  return ms;
+}
+
+function parseTable(text: string): OldPartition['table'] {
+  const table = TABLES.find((known) => known === text);
+  if (table === undefined) throw new UsageFailure(`--table is one of ${TABLES.join(', ')}`);
+  return table;
+}

@@ -1,0 +1,19 @@
+import { retentionDaysOf, type RetentionDays } from '../../../control/system/retention/policies.ts';
+import { keepSettings } from '../../../platform/config/fragments.ts';
+import { loadConfig } from '../../../platform/config/load-config.ts';
+import { readRetention } from '../../../platform/redis/retention-report.ts';
+import { withRedis } from '../../stores/with-stores.ts';
+import { commandEnvironment } from '../../terminal.ts';
+
+export interface FoundRetention {
+  readonly days: RetentionDays;
+  readonly source: 'worker' | 'settings';
+}
+
+/** The periods that the running worker applies, or else those in this command's settings. */
+export async function findRetention(redisUrl: string | undefined): Promise<FoundRetention> {
+  const reported = redisUrl === undefined ? undefined : await withRedis(redisUrl, readRetention).catch(() => undefined);
+  if (reported !== undefined) return { days: reported, source: 'worker' };
+  const config = loadConfig({ shape: keepSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());
+  return { days: retentionDaysOf(config), source: 'settings' };
+}

@@ -1,0 +1,65 @@
+import { listGrowingTables, type StoredTable } from '../../../control/system/retention/list-tables.ts';
+import { formatTable } from '../../output/table.ts';
+import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { withStores } from '../../stores/with-stores.ts';
+import { findRetention } from './find-retention.ts';
+import { formatBytes, isoDay } from './format-size.ts';
+
+const DAY_MS = 86_400_000;
+
+/** In the words of the wire: it is printed as it is. */
+interface ShownTable {
+  readonly table: string;
+  /** Null for ever. */
+  readonly keep_days: number | null;
+  readonly bytes: number;
+  readonly partitions: readonly ShownPartition[];
+}
+
+interface ShownPartition {
+  readonly partition: string;
+  /** The first day that is not in it. */
+  readonly ends: string;
+  readonly bytes: number;
+  readonly estimated_rows: number;
+  /** Whether the worker drops it at its next check. */
+  readonly due: boolean;
+}
+
+export async function showRetention(options: OutputOptions): Promise<void> {
+  const [stored, { days, source }] = await withStores((stores) =>
+    Promise.all([listGrowingTables(stores), findRetention(stores.redisUrl)]),
+  );
+  const tables = stored.map((table) => describe(table, days[table.table] ?? null));
+  tellResult(options, { tables }, format(tables));
+  if (source === 'settings' && options.json !== true) {
+    tellAside("note: no running worker reported its retention periods, so these are from this command's settings");
+  }
+}
+
+function describe({ table, bytes, partitions }: StoredTable, keepDays: number | null): ShownTable {
+  const endedByMs = keepDays === null ? -Infinity : Date.now() - keepDays * DAY_MS;
+  const shown = partitions.map(({ name, endMs, bytes: size, rows }) => ({
+    partition: name,
+    ends: isoDay(endMs),
+    bytes: size,
+    estimated_rows: rows,
+    due: endMs <= endedByMs,
+  }));
+  return { table, keep_days: keepDays, bytes, partitions: shown };
+}
+
+function format(tables: readonly ShownTable[]): readonly string[] {
+  const rows = tables.flatMap(({ table, keep_days: keepDays, bytes, partitions }) => [
+    [table, keepDays === null ? 'for ever' : `${keepDays} days`, '', formatBytes(bytes), '', ''],
+    ...partitions.map((each) => [
+      '',
+      '',
+      each.partition,
+      formatBytes(each.bytes),
+      String(each.estimated_rows),
+      each.due ? 'due to be dropped' : '',
+    ]),
+  ]);
+  return formatTable(['table', 'kept', 'partition', 'size', 'rows (estimate)', ''], rows);
+}

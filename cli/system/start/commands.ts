@@ -1,0 +1,18 @@
+import type { Command } from 'commander';
+import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { addCommand } from '../../command.ts';
+
+/** For help and completion: scripts/telltale.mjs starts the platform before this program is loaded. */
+export function addStartCommand(program: Command): void {
+  addCommand(program, {
+    usage: 'start',
+    description: 'run the whole platform on this machine, until Ctrl-C; the same as npm start',
+    examples: ['start', 'start --no-sim'],
+  })
+    .option('--no-sim', 'without the simulated fleet')
+    .option('--demo', 'install the demo even if it was removed or there are other devices')
+    .option('--exit-after <seconds>', 'stop by itself, counted from ready')
+    .action(() => {
+      throw new CommandFailure('here the services are started one by one: see docs/install.md');
+    });
+}

@@ -1,0 +1,22 @@
+import { isOver, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { Actor } from '../../actor.ts';
+
+/** The alerts that are active or ended a short time ago, as far as the actor may see them, by `<rule>|<subject>`. */
+export async function loadAlertRecords(
+  redis: Redis,
+  { zones }: Pick<Actor, 'zones'>,
+): Promise<ReadonlyMap<string, AlertRecord>> {
+  const records = new Map<string, AlertRecord>();
+  for (const [field, json] of Object.entries(await redis.hgetall(redisKeys.alertRecords))) {
+    const record = parseAlertRecord(json);
+    if (record === undefined) continue;
+    if (zones === null || record.transition.zones.some((zone) => zones.includes(zone))) records.set(field, record);
+  }
+  return records;
+}
+
+export function activeAmong(records: ReadonlyMap<string, AlertRecord>): readonly (readonly [string, AlertRecord])[] {
+  return [...records].filter(([, record]) => !isOver(record));
+}

@@ -1,0 +1,60 @@
+import type { Pool } from 'pg';
+import type { Evidence, Severity, TransitionKind } from '../../../core/alerts/alert.ts';
+import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { Stores } from '../../stores.ts';
+import { writeAlertCap, type CapSender } from './alert-cap.ts';
+import { noSuchAlert, type StoredAlert } from './stored-alert.ts';
+import { untilAlertsStored } from './until-stored.ts';
+import { findReadableAlert } from './warned-alert.ts';
+
+interface StoredTransition {
+  readonly version: number;
+  readonly kind: TransitionKind;
+  readonly severity: Severity;
+  readonly at_us: number;
+  readonly decided_us: number;
+  readonly note: string | null;
+  readonly evidence: Evidence;
+}
+
+/** A message refers to those before it: of a long life to the first and the last ones. */
+const MOST_EARLIER = 20;
+
+/** The CAP message of what was last told of an alert, for as long as the alert is kept. */
+export async function loadCap(stores: Stores, actor: Actor, id: string, sender: CapSender): Promise<Outcome<string>> {
+  await untilAlertsStored(stores);
+  const { database } = stores;
+  const alert = await findReadableAlert(database, actor, id);
+  if (alert === undefined) return noSuchAlert(id);
+  if (alert.past === true) return refuse('not-found', `${id} is a past alert, which has no CAP message`);
+  const transitions = await loadTransitions(database, alert);
+  const last = transitions.at(-1);
+  if (last === undefined) return noSuchAlert(id);
+  const { rule_id: rule, rule_kind: kind, subject, status, headline, lat, lon, zones } = alert;
+  const transition = {
+    ...last,
+    ...{ alert_id: id, rule, rule_kind: kind, subject, status, headline },
+    note: last.note ?? undefined,
+    ...(alert.is_outside === true && { note: undefined, evidence: toPublicEvidence(last.evidence) }),
+    position: lat === null || lon === null ? null : { lat, lon },
+    zones: zones.map((zone) => zone.id),
+  };
+  // Of an alert that another version of the platform has raised nobody may be able to read the rule.
+  const known = ruleSchema.safeParse(alert.rule).data;
+  return accept(writeAlertCap({ transition, earlier: transitions.slice(0, -1) }, known, sender));
+}
+
+async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<readonly StoredTransition[]> {
+  const { rows } = await database.query<StoredTransition>(
+    `SELECT t.version, t.kind, coalesce(t.severity, a.severity) AS severity, t.note, t.evidence,
+       extract(epoch FROM t.at)::float8 * 1000000 AS at_us, extract(epoch FROM t.decided_at)::float8 * 1000000 AS decided_us
+     FROM alert_transitions t JOIN alerts a ON a.id = t.alert_id
+     WHERE t.alert_id = $1 AND (t.version = 1 OR t.version > a.version - $2) ORDER BY t.version`,
+    [id, MOST_EARLIER],
+  );
+  return rows;
+}

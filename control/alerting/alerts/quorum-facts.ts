@@ -1,0 +1,49 @@
+import { z } from 'zod';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { Evidence } from '../../../core/alerts/alert.ts';
+import { toMoment, toPoint } from './wire.ts';
+
+/** What alerts tell of a quorum rule, as it was stored. */
+const quorumSchema = z.looseObject({
+  within_m: z.number(),
+  wave: z.looseObject({ fast_m_s: z.number(), slow_m_s: z.number() }).optional(),
+});
+
+/**
+ * Null for a single-device alert, and if the rule is no longer known.
+ *
+ * @param isVisible whether the reader may see a device. `took_s` is a voter's travel time, and so its distance from the epicentre: it
+ * is rounded to whole seconds unless all voters are visible.
+ */
+export function describeAgreement(
+  rule: unknown,
+  evidence: Evidence,
+  isVisible: (device: string) => boolean,
+): Alert['agreement'] {
+  const quorum = quorumSchema.safeParse(rule);
+  const { limit: needed, measure: votes, fraction, origin, readings } = evidence;
+  if (!quorum.success || needed === undefined || votes === undefined) return null;
+  const onsets = readings.map(({ time_us: timeUs }) => timeUs).sort((a, b) => a - b);
+  const [beganUs, enoughUs] = [origin?.time_us ?? onsets[0], onsets[needed - 1]];
+  const tookS = beganUs === undefined || enoughUs === undefined ? null : (enoughUs - beganUs) / 1e6;
+  return {
+    votes,
+    needed,
+    listening: fraction === undefined || fraction === 0 ? null : Math.round(votes / fraction),
+    within_m: quorum.data.within_m,
+    took_s: tookS === null || readings.every(({ device }) => isVisible(device)) ? tookS : Math.round(tookS),
+  };
+}
+
+export function describeWave(rule: unknown, { origin }: Evidence): Alert['wave'] {
+  const wave = quorumSchema.safeParse(rule).data?.wave;
+  if (wave === undefined || origin === undefined) return null;
+  return {
+    origin: toPoint(origin),
+    at: toMoment(origin.time_us / 1000),
+    depth_m: origin.depth_m,
+    error_m: origin.error_m,
+    fast_m_s: wave.fast_m_s,
+    slow_m_s: wave.slow_m_s,
+  };
+}

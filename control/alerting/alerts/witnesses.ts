@@ -1,0 +1,126 @@
+import type { Pool } from 'pg';
+import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { Stores } from '../../stores.ts';
+import { loadSeenDevices } from './seen-devices.ts';
+import { findStoredAlert, noSuchAlert, type StoredAlert } from './stored-alert.ts';
+import { untilAlertsStored } from './until-stored.ts';
+import { toMoment, toPoint } from './wire.ts';
+
+interface StoredWitness {
+  readonly device: string;
+  readonly lat: number | null;
+  readonly lon: number | null;
+  readonly distance_m: number | null;
+  readonly no_vote: Witness['no_vote'];
+}
+
+/**
+ * Devices around a quorum: its voters at once, and the others once the worker has stored them. Visible devices come first, nearest
+ * first, and then the redacted ones.
+ */
+export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredAlert): Promise<Witness[]> {
+  if (alert.rule_kind !== 'quorum') return [];
+  const { readings, unit } = alert.evidence;
+  const votes = new Map(
+    [...readings].sort((a, b) => a.time_us - b.time_us).map((vote, index) => [vote.device, { vote, index }]),
+  );
+  const { rows: witnesses } = await database.query<StoredWitness>(
+    `SELECT device, ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon, distance_m, no_vote
+     FROM (
+       SELECT device_id AS device, position, distance_m, no_vote FROM alert_witnesses WHERE alert_id = $1
+       UNION ALL
+       SELECT d.id, d.position, ST_Distance(d.position, a.position), NULL
+       FROM devices d JOIN alerts a ON a.id = $1
+       WHERE d.id = ANY($2) AND NOT EXISTS (SELECT FROM alert_witnesses WHERE alert_id = $1 AND device_id = d.id)
+     ) there ORDER BY CASE WHEN NOT $3 THEN distance_m END, device`,
+    [alert.id, [...votes.keys()], alert.is_coarse],
+  );
+  const seen = await loadSeenDevices(
+    database,
+    actor,
+    witnesses.map(({ device }) => device),
+  );
+  const described = witnesses.map(({ device: id, lat, lon, distance_m, no_vote }): Witness => {
+    const device = seen.get(id);
+    const voted = votes.get(id);
+    return {
+      id: device?.id ?? null,
+      name: device?.name ?? null,
+      position: device === undefined || lat === null || lon === null ? null : toPoint({ lat, lon }),
+      // Three exact distances would locate the device.
+      distance_m: alert.is_coarse ? null : distance_m,
+      vote:
+        voted === undefined
+          ? null
+          : {
+              order: voted.index + 1,
+              at: toMoment(voted.vote.time_us / 1000),
+              peak: voted.vote.value,
+              unit: unit ?? device?.units[voted.vote.metric] ?? null,
+            },
+      no_vote: voted === undefined ? no_vote : null,
+    };
+  });
+  const foreign = described.filter(({ id }) => id === null).map((witness) => redact(witness, alert));
+  return [...described.filter(({ id }) => id !== null), ...foreign.sort(byVoteThenReason)];
+}
+
+/**
+ * The allow-list for a device in another zone. A distance, trigger time or peak each put it on a circle around the epicentre, and
+ * three alerts would locate it. The schema requires `at` and `peak`, so they get placeholders that do not depend on the device.
+ */
+function redact({ vote, no_vote: noVote }: Witness, alert: StoredAlert): Witness {
+  return {
+    id: null,
+    name: null,
+    position: null,
+    distance_m: null,
+    vote: vote && { order: vote.order, at: toMoment(alert.began_ms), peak: 0, unit: null },
+    no_vote: noVote && { reason: noVote.reason, since: null, behind_ms: null },
+  };
+}
+
+/** Sorts by redacted fields only: an order by distance or id would leak them. */
+function byVoteThenReason(a: Witness, b: Witness): number {
+  const rank = ({ vote }: Witness): number => vote?.order ?? Number.MAX_SAFE_INTEGER;
+  return rank(a) - rank(b) || (a.no_vote?.reason ?? '').localeCompare(b.no_vote?.reason ?? '');
+}
+
+/** Null unless the actor sees the offline devices and all voters: the delay is measured against the voters' trigger times. */
+export async function describeDelay(
+  database: Pool,
+  actor: Actor,
+  { delay, evidence }: StoredAlert,
+): Promise<AlertDetails['delay']> {
+  if (delay === null) return null;
+  const voters = evidence.readings.map(({ device }) => device);
+  const seen = await loadSeenDevices(database, actor, [...delay.devices, ...voters]);
+  if (actor.zones !== null && !voters.every((id) => seen.has(id))) return null;
+  const devices = delay.devices.flatMap((id) => seen.get(id) ?? []).map(({ id, name }) => ({ id, name }));
+  return devices.length === delay.devices.length ? { devices, s: delay.s } : null;
+}
+
+/** What the devices have measured that the actor may see. */
+export async function loadWaveforms(stores: Stores, actor: Actor, id: string): Promise<Outcome<Waveforms>> {
+  await untilAlertsStored(stores);
+  const { database } = stores;
+  const alert = await findStoredAlert(database, actor, id);
+  if (alert === undefined) return noSuchAlert(id);
+  const { rows } = await database.query<{ readonly device: string; readonly waveform: Omit<Waveform, 'device'> }>(
+    `SELECT device_id AS device, waveform FROM alert_witnesses WHERE alert_id = $1 AND waveform IS NOT NULL
+     ORDER BY CASE WHEN NOT $2 THEN distance_m END, device_id`,
+    [id, alert.is_coarse],
+  );
+  const seen = await loadSeenDevices(
+    database,
+    actor,
+    rows.map(({ device }) => device),
+  );
+  return accept({
+    complete: alert.copied === 'kept' || alert.copied === null,
+    items: rows.filter(({ device }) => seen.has(device)).map(({ device, waveform }) => ({ device, ...waveform })),
+  });
+}

@@ -1,0 +1,48 @@
+import { leastSerious, type CapStatus, type Evidence, type Severity } from '../../../core/alerts/alert.ts';
+import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
+
+/** One line of the result; times are ISO 8601. */
+export interface BacktestTransition {
+  /** Event time. */
+  readonly at: string;
+  /** When the platform would have said it. */
+  readonly decided_at: string;
+  readonly kind: string;
+  readonly rule: string;
+  readonly rule_kind: string;
+  readonly subject: string;
+  readonly severity: Severity;
+  readonly status: CapStatus;
+  readonly position: { readonly lat: number; readonly lon: number } | null;
+  readonly evidence: Evidence;
+  /** Of an alert that was over when its readings arrived. */
+  readonly past?: true;
+}
+
+/** Undefined for what is a vote alone: a trigger alerts nobody. */
+export function describeTransition(
+  { nowUs, rule, ...rest }: RunTransition,
+  devices: ReadonlyMap<string, RunDevice>,
+): BacktestTransition | undefined {
+  if ('emits' in rule && rule.emits === 'trigger') return undefined;
+  const { transition } = rest;
+  const { kind, atUs, severity, evidence } = transition;
+  const device = 'device' in rest ? devices.get(rest.device) : undefined;
+  const position = transition.position ?? device?.position;
+  return {
+    at: isoTime(atUs),
+    decided_at: isoTime(nowUs),
+    kind,
+    rule: rule.id,
+    rule_kind: rule.kind,
+    subject: 'device' in rest ? rest.device : rest.transition.subject,
+    severity,
+    status: transition.status ?? leastSerious(rule.status, device?.status ?? 'Actual'),
+    position: position === undefined ? null : { lat: position.lat, lon: position.lon },
+    evidence,
+  };
+}
+
+function isoTime(unixUs: number): string {
+  return new Date(Math.floor(unixUs / 1000)).toISOString();
+}

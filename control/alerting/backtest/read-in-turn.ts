@@ -1,0 +1,71 @@
+import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
+import { HELD_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
+import { isSeenBy, type Actor } from '../../actor.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { HISTORY_COLUMNS, packsOf, type HistoryRow } from './history-packs.ts';
+import { askInTurn, type Pace } from './pace.ts';
+import { AHEAD_US, type OfInterest } from './read-history.ts';
+
+/** A statement reads so many readings, or a few more: nobody waits long for it. */
+const WANTED = 2000;
+const FIRST_WINDOW_US = 2_000_000;
+const SHORTEST_WINDOW_US = 100_000;
+const LONGEST_WINDOW_US = 3_600_000_000;
+
+/** By the times of the readings, each of which is looked at once. */
+const WINDOW = `
+  SELECT m.device_id, m.name, m.unit, r.*
+    FROM metrics m
+    CROSS JOIN LATERAL (
+      SELECT ${HISTORY_COLUMNS}
+        FROM readings
+       WHERE device_id = m.device_id AND metric_id = m.metric_id
+         AND time >= timestamptz 'epoch' + $1::bigint * interval '1 microsecond'
+         AND time < timestamptz 'epoch' + $2::bigint * interval '1 microsecond'
+         AND received_at >= timestamptz 'epoch' + $3::bigint * interval '1 microsecond'
+         AND received_at < timestamptz 'epoch' + $4::bigint * interval '1 microsecond'
+         AND (NOT late OR $7)
+    ) r
+   WHERE (m.name = ANY($5) OR ($6 AND m.unit IN ('lat', 'lon')))
+     AND ($8::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${isSeenBy('$8')}))`;
+
+/** As `readHistory`, in small statements with pauses between them: for a database whose one session all share. */
+export async function* readInTurn(
+  { database }: DatabaseStore,
+  { zones: own }: Actor,
+  { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
+  { metrics, positions, oldestS }: OfInterest,
+  pace: Pace,
+): AsyncGenerator<RunPack> {
+  const endUs = toUs + AHEAD_US;
+  let atUs = fromUs - HELD_AFTER_US - LATE_AFTER_US - Math.ceil(oldestS * 1e6);
+  let widthUs = FIRST_WINDOW_US;
+  /** Read, and not due yet: others that came before them may have later times. */
+  let kept: HistoryRow[] = [];
+  while (atUs < endUs) {
+    const nextUs = Math.min(endUs, Math.round(atUs + widthUs));
+    const values = [atUs, nextUs, fromUs, toUs, metrics, positions, oldestS > 0, own];
+    const { rows } = await askInTurn(pace, async () => await database.query<HistoryRow>(WINDOW, values));
+    kept.push(...rows);
+    atUs = nextUs;
+    widthUs = Math.min(LONGEST_WINDOW_US, Math.max(SHORTEST_WINDOW_US, widthUs * growthOf(rows.length)));
+    if (kept.length > 4 * WANTED || atUs >= endUs) {
+      const dueUs = atUs >= endUs ? Infinity : atUs - AHEAD_US;
+      yield* packsOf(kept.filter(({ received_us: us }) => Number(us) < dueUs).sort(byArrival));
+      kept = kept.filter(({ received_us: us }) => Number(us) >= dueUs);
+    }
+  }
+}
+
+const growthOf = (rows: number): number => Math.min(4, Math.max(0.1, WANTED / Math.max(1, rows)));
+
+function byArrival(a: HistoryRow, b: HistoryRow): number {
+  return (
+    Number(a.received_us) - Number(b.received_us) ||
+    compare(a.device_id, b.device_id) ||
+    Number(a.time_us) - Number(b.time_us) ||
+    compare(a.name, b.name)
+  );
+}
+
+const compare = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);

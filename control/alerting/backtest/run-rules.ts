@@ -1,0 +1,83 @@
+import { DetectionRun, type RunDevice, type RunPack } from '../../../core/detection/engine/detection-run.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { ZoneArea } from '../../../core/geo/zone-area.ts';
+import { describeTransition, type BacktestTransition } from './describe-transition.ts';
+
+/** What rules are run over. */
+export interface DryRun {
+  readonly rules: readonly Rule[];
+  readonly devices: readonly RunDevice[];
+  readonly areas: ReadonlyMap<string, ZoneArea>;
+  /** In the order of their arrival. */
+  readonly packs: AsyncIterable<RunPack>;
+  /** Until when nothing else comes, Unix microseconds; undefined for the arrival of the last pack. */
+  readonly toUs: number | undefined;
+}
+
+export interface DryRunResult {
+  readonly rules: number;
+  readonly devices: number;
+  readonly readings: number;
+  readonly raised: number;
+  readonly transitions: readonly BacktestTransition[];
+}
+
+/** What would have been raised, by the code that decides it live. Undefined when somebody interrupts. */
+export async function runRules(
+  { rules, devices, areas, packs, toUs }: DryRun,
+  { interrupt, onPack }: { readonly interrupt: AbortSignal; readonly onPack: (pack: RunPack) => Promise<void> },
+): Promise<DryRunResult | undefined> {
+  const run = new RuleRun({ rules, devices, areas });
+  let readings = 0;
+  let lastUs = -Infinity;
+  for await (const pack of packs) {
+    if (interrupt.aborted) return undefined;
+    readings += pack.readings.length;
+    lastUs = pack.arrivedUs;
+    run.receive(pack);
+    await onPack(pack);
+  }
+  const endUs = toUs ?? lastUs;
+  if (Number.isFinite(endUs)) run.endAt(endUs);
+  const { transitions } = run;
+  const raised = transitions.filter(({ kind }) => kind === 'raised').length;
+  return { rules: rules.length, devices: devices.length, readings, raised, transitions };
+}
+
+/** Some rules over what comes: several can follow the same packs. */
+export class RuleRun {
+  readonly #devices: ReadonlyMap<string, RunDevice>;
+  readonly #run: DetectionRun;
+  readonly transitions: BacktestTransition[] = [];
+
+  constructor({ rules, devices, areas }: Pick<DryRun, 'rules' | 'devices' | 'areas'>) {
+    this.#devices = new Map(devices.map((device) => [device.device, device]));
+    this.#run = new DetectionRun(
+      rules.map((rule) => ({ ...rule, enabled: true })),
+      devices,
+      areas,
+    );
+  }
+
+  receive(pack: RunPack): void {
+    this.#tell(this.#run.receive(pack), pack.arrivedUs);
+  }
+
+  /** Nothing else comes until then. */
+  endAt(nowUs: number): void {
+    this.#tell(this.#run.advanceTo(nowUs), nowUs);
+  }
+
+  #tell(found: ReturnType<DetectionRun['receive']>, nowUs: number): void {
+    for (const each of found) {
+      const described = describeTransition(each, this.#devices);
+      if (described !== undefined) this.transitions.push(described);
+    }
+    for (const { rule, device, raised, cleared } of this.#run.takePastAlerts()) {
+      for (const transition of [raised, cleared]) {
+        const described = describeTransition({ of: 'device', nowUs, rule, device, transition }, this.#devices);
+        if (described !== undefined) this.transitions.push({ ...described, past: true });
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+import type { ToldAlert } from '../../../contracts/api/jobs.ts';
+import { severitySchema } from '../../../core/alerts/alert.ts';
+import type { BacktestTransition } from './describe-transition.ts';
+
+/** Two versions of a rule tell the same when they tell it within this time. */
+const SAME_MS = 60_000;
+
+type Life = { -readonly [Name in keyof ToldAlert]: ToldAlert[Name] };
+
+/** One for each alert, from its transitions, in the order of their beginnings. @param rules of which alerts count */
+export function alertsOf(
+  transitions: readonly BacktestTransition[],
+  rules: ReadonlySet<string>,
+): readonly Omit<ToldAlert, 'told_in_force'>[] {
+  const told: Life[] = [];
+  const active = new Map<string, Life>();
+  for (const transition of transitions) {
+    const { at, kind, rule, rule_kind: ruleKind, subject, severity, status, evidence } = transition;
+    if (!rules.has(rule)) continue;
+    const key = `${rule}|${subject}`;
+    const strength = evidence.measure ?? strongestOf(evidence.readings.map(({ value }) => value));
+    const magnitude = evidence.shaking?.magnitude;
+    const known = active.get(key);
+    if (known === undefined) {
+      if (kind !== 'raised') continue;
+      const device = ruleKind === 'quorum' ? null : subject;
+      const unit = evidence.unit ?? null;
+      const life = {
+        at,
+        ended_at: null,
+        device,
+        severity,
+        status,
+        strongest: strength ?? null,
+        unit,
+        ...(magnitude !== undefined && { magnitude }),
+        cause: null,
+        told_in_force: false,
+      };
+      told.push(life);
+      active.set(key, life);
+      continue;
+    }
+    known.severity = worseOf(known.severity, severity);
+    if (magnitude !== undefined) known.magnitude = magnitude;
+    if (kind === 'cleared' || kind === 'cancelled') {
+      // The event time of a quorum is its origin time in every version.
+      known.ended_at = ruleKind === 'quorum' ? transition.decided_at : at;
+      active.delete(key);
+    } else known.strongest = strongestOf([known.strongest ?? undefined, strength]) ?? null;
+  }
+  return told.sort((a, b) => a.at.localeCompare(b.at));
+}
+
+/** With whether each has its counterpart among the others. */
+export function compareAlerts(
+  told: readonly Omit<ToldAlert, 'told_in_force'>[],
+  others: readonly Omit<ToldAlert, 'told_in_force'>[],
+): readonly ToldAlert[] {
+  return told.map((alert) => ({ ...alert, told_in_force: others.some((other) => isSame(alert, other)) }));
+}
+
+type Spanned = Pick<ToldAlert, 'at' | 'ended_at' | 'device'>;
+
+function isSame(a: Spanned, b: Spanned): boolean {
+  if (a.device !== b.device) return false;
+  // Quorums are matched by origin time: an aftershock during another alert is a different event.
+  const endOf = ({ at, device, ended_at: endedAt }: Spanned): number =>
+    endedAt === null ? Infinity : Date.parse(device === null ? at : endedAt);
+  return Date.parse(a.at) - SAME_MS <= endOf(b) && Date.parse(b.at) - SAME_MS <= endOf(a);
+}
+
+/** By its distance from zero. */
+function strongestOf(values: readonly (number | undefined)[]): number | undefined {
+  return values.reduce((best, value) => {
+    if (value === undefined) return best;
+    return best === undefined || Math.abs(value) > Math.abs(best) ? value : best;
+  }, undefined);
+}
+
+function worseOf(a: ToldAlert['severity'], b: ToldAlert['severity']): ToldAlert['severity'] {
+  const order = severitySchema.options;
+  return order.indexOf(a) <= order.indexOf(b) ? a : b;
+}

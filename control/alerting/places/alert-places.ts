@@ -1,0 +1,55 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { MAX_WARNED_PLACES, toWarnedPlace } from '../../../contracts/api/warned-places.ts';
+import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { choosePlaces, titlePosition, type ChosenPlace } from '../../../core/places/choose-places.ts';
+import type { Place } from '../../../core/places/place.ts';
+import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { radiusOfClassM, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import { findNearestTown, findTownsAround } from './gazetteer.ts';
+
+/** Within this distance a named place titles an earthquake, even if a town is closer. */
+const NAMED_TITLE_M = 30_000;
+
+/** `choosePlaces` with the towns of the gazetteer: the one nearest to the earthquake, then the largest. */
+export function findWarnedPlaces(
+  evidence: ShakingEvidence,
+  places: { readonly own?: Place | undefined; readonly named: readonly Place[] },
+  limit: number,
+): readonly ChosenPlace[] {
+  const { shaking } = evidence;
+  const centre = shaking && titlePosition(shaking);
+  if (shaking === undefined) return [];
+  if (centre === undefined) return choosePlaces(evidence, { ...places, towns: [] }, limit);
+  const reachM = shaking.warned.map((area) => distanceM(centre, area) + (radiusOfClassM(area, WARNING_INTENSITY) ?? 0));
+  const nearest = findNearestTown(centre);
+  const towns = [...(nearest ? [nearest] : []), ...findTownsAround([centre], Math.max(0, ...reachM))];
+  return choosePlaces(evidence, { ...places, towns }, limit);
+}
+
+/** The `shaking` and `places` of an alert in the API; neither without an estimate of shaking. */
+export function describeShaking(evidence: ShakingEvidence, named: readonly Place[]): Pick<Alert, 'shaking' | 'places'> {
+  if (evidence.shaking === undefined) return {};
+  const { warned_zones: _otherZones, ...shaking } = evidence.shaking;
+  return { shaking, places: findWarnedPlaces(evidence, { named }, MAX_WARNED_PLACES).map(toWarnedPlace) };
+}
+
+/**
+ * The place in an alert's title, and its distance from the alert's current position. An earthquake keeps its place while
+ * the epicentre is revised.
+ */
+export function describeNear(
+  { origin, shaking }: ShakingEvidence,
+  position: Position,
+  named: readonly Place[],
+): Alert['near'] {
+  const isLocatedEvent = origin !== undefined || shaking !== undefined;
+  const place = findTitlePlace((shaking && titlePosition(shaking)) ?? position, isLocatedEvent ? named : []);
+  return place === undefined ? null : { name: place.name, distance_m: Math.round(distanceM(position, place.position)) };
+}
+
+export function findTitlePlace(position: Position, named: readonly Place[]): Place | undefined {
+  const awayM = (place: Place): number => distanceM(position, place.position);
+  const town = findNearestTown(position);
+  const [nearest] = named.toSorted((a, b) => awayM(a) - awayM(b));
+  return nearest !== undefined && awayM(nearest) <= Math.max(NAMED_TITLE_M, town ? awayM(town) : 0) ? nearest : town;
+}

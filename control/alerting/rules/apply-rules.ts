@@ -1,0 +1,54 @@
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { accept } from '../../../core/result.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { refuseBelow, type Actor } from '../../actor.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import { warnAboutRules } from '../../system/health/save-warnings.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { checkScope } from './check-scope.ts';
+import { lookAtRules } from './look-at-rules.ts';
+import { writeRules, type SeenVersions } from './write-rules.ts';
+
+export interface AppliedRules {
+  readonly applied: readonly string[];
+  /** References that match nothing yet, and reasons why a rule cannot fire or would notify nobody. */
+  readonly warnings: readonly { readonly rule: string; readonly warning: string }[];
+}
+
+/**
+ * Adds each rule as the next version of its id, unless its newest version says the same: all of them, or none.
+ *
+ * @param stores Redis knows in which units metrics are sent; without it nobody is warned of them
+ * @param seen refused when somebody has changed one of the rules since
+ */
+export async function applyRules(
+  stores: DatabaseStore & { readonly redis?: Redis | undefined },
+  actor: Actor,
+  rules: readonly Rule[],
+  seen?: SeenVersions,
+): Promise<Outcome<Written<AppliedRules>>> {
+  const forbidden = refuseBelow('operator', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const found = [...(await lookAtRules(rules, stores, actor.zones))];
+  const misfits = found.flatMap(([id, each]) => each.misfits.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
+  if (misfits.length > 0) {
+    return refuse(
+      'schema-invalid',
+      misfits.map(({ pointer, detail }) => `${pointer.slice(1)}: ${detail}`).join('; '),
+      misfits,
+    );
+  }
+  const health = await warnAboutRules(stores, actor, rules);
+  const warnings = found.flatMap(([rule, { doubts }]) =>
+    [...doubts, ...(health.get(rule) ?? [])].map((warning) => ({ rule, warning })),
+  );
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
+    for (const rule of rules) {
+      const refusal = await checkScope(client, actor, rule);
+      if (refusal !== undefined) return { ok: false, error: refusal };
+    }
+    const facts = await writeRules(client, actor, rules, version, seen);
+    return facts.ok ? accept({ result: { applied: rules.map(({ id }) => id), warnings }, facts: facts.value }) : facts;
+  });
+}

@@ -1,0 +1,37 @@
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { triggerMisfits } from '../../../core/detection/rules/earthquake-fields.ts';
+import { doubtsOf, type KnownNames, type RuleDoubts } from '../../../core/detection/rules/rule-warnings.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import type { Zones } from '../../zone-scope.ts';
+import { readKnownNames, readMetricsInScope } from './rule-surroundings.ts';
+import { readTriggerSources } from './trigger-sources.ts';
+
+/** What each rule looks for and does not find. Rules that are looked at together know each other. */
+export async function lookAtRules(
+  rules: readonly Rule[],
+  { database, redis }: DatabaseStore & { readonly redis?: Redis | undefined },
+  held: Zones,
+): Promise<ReadonlyMap<string, RuleDoubts>> {
+  const known = await readKnownNames(database, held);
+  const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);
+  const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
+  const found = new Map<string, RuleDoubts>();
+  for (const rule of rules) {
+    const { misfits, doubts } = doubtsOf(rule, await readMetricsInScope(database, rule, held), names);
+    const ofTriggers =
+      rule.kind === 'quorum' ? triggerMisfits(rule, await readTriggerSources(database, rule, rules, held)) : [];
+    found.set(rule.id, { misfits: [...misfits, ...ofTriggers], doubts });
+  }
+  return found;
+}
+
+async function readSentUnits(redis: Redis | undefined): Promise<KnownNames['sentUnits']> {
+  const units = new Map<string, string[]>();
+  for (const field of redis === undefined ? [] : await redis.hkeys(redisKeys.sentUnits)) {
+    const [metric = '', unit = ''] = field.split('|');
+    units.set(metric, [...(units.get(metric) ?? []), unit]);
+  }
+  return units;
+}

@@ -1,0 +1,80 @@
+import type { PoolClient } from 'pg';
+import { z } from 'zod';
+import type { MuteRequest } from '../../../contracts/operations/rules.ts';
+import { muteSchema, type Mute } from '../../../core/detection/rules/active-hours.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
+import { accept } from '../../../core/result.ts';
+import { isSeenBy, type Actor } from '../../actor.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { findRule } from './stored-rule.ts';
+import { writeRules } from './write-rules.ts';
+
+export interface MutedRule {
+  readonly rule: string;
+  /** Null for all. */
+  readonly devices: readonly string[] | null;
+  /** Null once nothing is muted. */
+  readonly muted_until: string | null;
+  /** Of the devices, those that nobody knows yet. */
+  readonly unknown_devices: readonly string[];
+}
+
+/** Tells nobody of what a rule finds: a new version of it, with one mute more; those that are over go. */
+export async function muteRule(
+  stores: DatabaseStore,
+  actor: Actor,
+  id: string,
+  { for_s: forS, devices }: MuteRequest,
+): Promise<Outcome<Written<MutedRule>>> {
+  const now = Date.now();
+  const until = new Date(now + forS * 1000).toISOString();
+  const mute: Mute = { from: new Date(now).toISOString(), until, ...(devices !== undefined && { devices }) };
+  return await changeMutes(stores, actor, id, async (client, mutes) => {
+    const { rows } = await client.query<{ id: string }>(
+      `SELECT DISTINCT id FROM unnest($1::text[]) AS given (id)
+       WHERE NOT EXISTS (SELECT FROM devices d WHERE d.id = given.id AND ${isSeenBy('$2')})`,
+      [devices ?? [], actor.zones],
+    );
+    return {
+      mutes: [...mutes.filter((each) => Date.parse(each.until) > now), mute],
+      result: { rule: id, devices: devices ?? null, muted_until: until, unknown_devices: rows.map((row) => row.id) },
+    };
+  });
+}
+
+/** Ends all its mutes. */
+export async function unmuteRule(
+  stores: DatabaseStore,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<Written<MutedRule>>> {
+  const result = { rule: id, devices: null, muted_until: null, unknown_devices: [] };
+  return await changeMutes(stores, actor, id, () => Promise.resolve({ mutes: [], result }));
+}
+
+/** What the rule has of other members is not looked at. */
+async function changeMutes(
+  stores: DatabaseStore,
+  actor: Actor,
+  id: string,
+  change: (
+    client: PoolClient,
+    mutes: readonly Mute[],
+  ) => Promise<{ readonly mutes: readonly Mute[]; readonly result: MutedRule }>,
+): Promise<Outcome<Written<MutedRule>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+    const rule = await findRule(client, actor, id);
+    if (!rule.ok) return rule;
+    const { definition, version, enabled } = rule.value;
+    const before = z.array(muteSchema).safeParse(definition['mutes'] ?? []).data ?? [];
+    const { mutes, result } = await change(client, before);
+    const changed = ruleSchema.safeParse({ ...definition, version, enabled, mutes });
+    if (!changed.success) {
+      return refuse('schema-invalid', `the rule ${id} cannot be changed so: ${z.prettifyError(changed.error)}`);
+    }
+    const facts = await writeRules(client, actor, [changed.data], registryVersion);
+    return facts.ok ? accept({ result, facts: facts.value }) : facts;
+  });
+}

@@ -1,0 +1,59 @@
+import { z } from 'zod';
+import { explainRuleIssue } from '../../../core/detection/rules/explain-rule-issue.ts';
+import { mistakesOf } from '../../../core/detection/rules/rule-validation.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
+import { accept } from '../../../core/result.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+
+/** What `listRules` answers of each. */
+const listedSchema = z.looseObject({ definition: z.looseObject({}), enabled: z.boolean().optional() });
+const listSchema = z.strictObject({ rules: z.array(z.unknown()) });
+
+/** One rule, a list of them, or what `telltale rules list --json` prints. A version means nothing: the registry counts. */
+export function parseRules(input: unknown): Outcome<readonly Rule[]> {
+  const listed = listSchema.safeParse(input).data?.rules ?? input;
+  const given: readonly unknown[] = Array.isArray(listed) ? listed : [listed];
+  const problems: string[] = [];
+  const rules = new Map<string, Rule>();
+  for (const [index, each] of given.entries()) {
+    const definition = definitionOf(each);
+    const parsed = ruleSchema.safeParse(definition);
+    if (!parsed.success) {
+      const name = nameOf(definition, index);
+      problems.push(...parsed.error.issues.map((issue) => `${name}: ${explainRuleIssue(issue, definition)}`));
+    } else if (rules.has(parsed.data.id)) {
+      problems.push(`rule ${parsed.data.id}: the file has this id twice; give each rule one of its own`);
+    } else rules.set(parsed.data.id, parsed.data);
+  }
+  return problems.length === 0 ? accept([...rules.values()]) : refuseRules(problems);
+}
+
+/** The same for rules that are to be applied: names that nothing can have, and time zones that mean something else, are refused. */
+export function parseNewRules(input: unknown): Outcome<readonly Rule[]> {
+  const rules = parseRules(input);
+  if (!rules.ok) return rules;
+  const mistakes = rules.value.flatMap(describeMistakes);
+  return mistakes.length === 0 ? rules : refuseRules(mistakes);
+}
+
+export function describeMistakes(rule: Rule): readonly string[] {
+  return mistakesOf(rule).map(({ member, detail }) => `rule ${rule.id}: ${member}: ${detail}`);
+}
+
+function refuseRules(problems: readonly string[]): Outcome<never> {
+  const errors = problems.map((detail) => ({ pointer: '', detail }));
+  return refuse('schema-invalid', problems.join('; '), errors);
+}
+
+function definitionOf(input: unknown): unknown {
+  const listed = listedSchema.safeParse(input).data;
+  const definition = listed === undefined ? input : { ...listed.definition, enabled: listed.enabled ?? true };
+  return typeof definition === 'object' && definition !== null && !Array.isArray(definition)
+    ? { ...definition, version: 1 }
+    : definition;
+}
+
+function nameOf(definition: unknown, index: number): string {
+  const id = z.looseObject({ id: z.string() }).safeParse(definition).data?.id;
+  return id === undefined ? `rule ${index + 1} of the file` : `rule ${id.slice(0, 64)}`;
+}

@@ -1,0 +1,45 @@
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { findRule } from './stored-rule.ts';
+import { factOf } from './write-rules.ts';
+
+export interface RuleSwitch {
+  readonly enabled: boolean;
+  /** The version that the actor has seen; undefined: whatever it is. */
+  readonly seen?: number | undefined;
+}
+
+/** A new version that is evaluated or not, whatever else is in the rule. */
+export async function switchRule(
+  stores: DatabaseStore,
+  actor: Actor,
+  id: string,
+  { enabled, seen }: RuleSwitch,
+): Promise<Outcome<Written<object>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+    const rule = await findRule(client, actor, id, seen);
+    if (!rule.ok) return rule;
+    if (rule.value.enabled === enabled) return accept({ result: {}, facts: [] });
+    const next = { ...rule.value, version: rule.value.version + 1, enabled };
+    await writeNext(client, next, registryVersion);
+    const facts: readonly AuditFact[] = [factOf(rule.value, next)];
+    return accept({ result: {}, facts });
+  });
+}
+
+async function writeNext(
+  client: PoolClient,
+  { id, version, enabled }: { readonly id: string; readonly version: number; readonly enabled: boolean },
+  registryVersion: string,
+): Promise<void> {
+  await client.query(
+    `INSERT INTO rules (id, version, kind, definition, extensions, enabled, registry_version)
+     SELECT id, $2, kind, definition, extensions, $4, $3 FROM rules WHERE id = $1 AND version = $2 - 1`,
+    [id, version, registryVersion, enabled],
+  );
+}

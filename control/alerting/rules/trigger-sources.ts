@@ -1,0 +1,33 @@
+import type { Pool } from 'pg';
+import type { TriggerSource } from '../../../core/detection/rules/earthquake-fields.ts';
+import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
+import type { Zones } from '../../zone-scope.ts';
+import { readMetricsInScope } from './rule-surroundings.ts';
+import { WHOLE_RULES } from './whole-rules.ts';
+
+/**
+ * The trigger rules of a quorum, with the metrics that their devices send. None for a zone-limited caller, who cannot
+ * change a quorum and must not learn of other zones' rules.
+ *
+ * @param given rules that are applied together with the quorum; they replace stored ones
+ */
+export async function readTriggerSources(
+  database: Pool,
+  { triggers }: QuorumRule,
+  given: readonly Rule[],
+  held: Zones,
+): Promise<readonly TriggerSource[]> {
+  if (held !== null) return [];
+  const { rows } = await database.query<{ definition: unknown }>(
+    `SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version) AS definition
+     FROM ${WHOLE_RULES} WHERE id = ANY($1) ORDER BY id, version DESC`,
+    [triggers],
+  );
+  const candidates = [...given, ...rows.flatMap(({ definition }) => ruleSchema.safeParse(definition).data ?? [])];
+  const sources: TriggerSource[] = [];
+  for (const id of new Set(triggers)) {
+    const rule = candidates.find((candidate) => candidate.id === id);
+    if (rule !== undefined) sources.push({ rule, inScope: await readMetricsInScope(database, rule, held) });
+  }
+  return sources;
+}

@@ -1,0 +1,16 @@
+import { EXTENSION_FIELDS } from '../../../contracts/redis/rule-extensions.ts';
+
+/** SQL for a definition together with those of its extensions that this release knows. Both are SQL expressions. */
+export const withExtensions = (definition: string, extensions: string): string => `(${definition} || (
+  SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(${extensions})
+  WHERE key = ANY('{${EXTENSION_FIELDS.join(',')}}')))`;
+
+/** SQL to select from instead of the table `rules`, whose `definition` lacks the extensions. */
+export const WHOLE_RULES = `(
+  SELECT id, version, kind, enabled, created_at, ${withExtensions('definition', 'extensions')} AS definition FROM rules) rules`;
+
+/** SQL for the rule that raised the alert `a`, given the version `r` of `rules` that its evidence names, which may be deleted. */
+export const RULE_OF_ALERT = withExtensions(
+  'coalesce(a.rule, r.definition)',
+  'coalesce(a.rule_extensions, CASE WHEN a.rule IS NULL OR a.rule = r.definition THEN r.extensions END)',
+);

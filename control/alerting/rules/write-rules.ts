@@ -1,0 +1,76 @@
+import type { PoolClient } from 'pg';
+import { EXTENSION_FIELDS, splitRule } from '../../../contracts/redis/rule-extensions.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { compareMembers, type AuditFact } from '../../security/audit/audit-entry.ts';
+import type { Outcome } from '../../outcome.ts';
+import { refuseForeign, refuseVersion, type RuleDefinition, type StoredRule } from './stored-rule.ts';
+import { WHOLE_RULES, withExtensions } from './whole-rules.ts';
+
+/** The version of each rule that somebody has seen, 0 for one that was not there. */
+export type SeenVersions = ReadonlyMap<string, number>;
+
+interface WrittenRule {
+  readonly id: string;
+  readonly version: number;
+  readonly enabled: boolean;
+  readonly definition: RuleDefinition;
+}
+
+/** The only place where versions of rules come from: each rule becomes the next one of its id, unless the newest says the same. */
+export async function writeRules(
+  client: PoolClient,
+  actor: Actor,
+  rules: readonly Rule[],
+  registryVersion: string,
+  seen?: SeenVersions,
+): Promise<Outcome<readonly AuditFact[]>> {
+  const before = await loadNewest(
+    client,
+    rules.map(({ id }) => id),
+  );
+  for (const rule of rules) {
+    const known = before.get(rule.id);
+    const refusal =
+      refuseVersion(rule.id, known?.version ?? 0, seen?.get(rule.id)) ??
+      (known && (await refuseForeign(client, actor, rule.id, known.definition))) ??
+      (await refuseForeign(client, actor, rule.id, rule));
+    if (refusal !== undefined) return { ok: false, error: refusal };
+  }
+  const given = rules.map(({ version: _given, enabled, ...fields }) => {
+    return { id: fields.id, kind: fields.kind, enabled, ...splitRule(fields) };
+  });
+  // Extensions of a later release survive an edit, so that they apply again after the next upgrade.
+  const { rows: written } = await client.query<WrittenRule>(
+    `INSERT INTO rules (id, version, kind, definition, extensions, enabled, registry_version)
+     SELECT g.id, coalesce(n.version, 0) + 1, g.kind, g.definition, merged.extensions, g.enabled, $2
+     FROM json_to_recordset($1) AS g (id text, kind text, enabled boolean, definition jsonb, extensions jsonb)
+     LEFT JOIN LATERAL (SELECT * FROM rules r WHERE r.id = g.id ORDER BY r.version DESC LIMIT 1) n ON true
+     CROSS JOIN LATERAL (
+       SELECT CASE WHEN n.kind = g.kind THEN n.extensions - $3::text[] ELSE '{}' END || g.extensions AS extensions) merged
+     WHERE n.id IS NULL OR n.definition <> g.definition OR n.extensions <> merged.extensions OR n.enabled <> g.enabled
+     RETURNING id, version, enabled, ${withExtensions('definition', 'extensions')} AS definition`,
+    [JSON.stringify(given), registryVersion, EXTENSION_FIELDS],
+  );
+  return accept(written.map((rule) => factOf(before.get(rule.id), rule)));
+}
+
+async function loadNewest(client: PoolClient, ids: readonly string[]): Promise<ReadonlyMap<string, StoredRule>> {
+  const { rows } = await client.query<StoredRule>(
+    `SELECT DISTINCT ON (id) id, version, kind, enabled, definition FROM ${WHOLE_RULES}
+     WHERE id = ANY($1) ORDER BY id, version DESC`,
+    [ids],
+  );
+  return new Map(rows.map((row) => [row.id, row]));
+}
+
+export const subjectOfRule = (id: string): string => `rule:${id}`;
+
+/** What changed from one version to the next. */
+export function factOf(before: StoredRule | undefined, { id, ...rule }: WrittenRule): AuditFact {
+  const after = { version: rule.version, enabled: rule.enabled, ...rule.definition };
+  if (before === undefined) return { action: 'rule.add', subject: subjectOfRule(id), before: null, after };
+  const compared = compareMembers({ version: before.version, enabled: before.enabled, ...before.definition }, after);
+  return { action: 'rule.change', subject: subjectOfRule(id), before: null, after: null, ...compared };
+}

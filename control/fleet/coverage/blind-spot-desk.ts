@@ -1,0 +1,150 @@
+import { setImmediate as letOthers } from 'node:timers/promises';
+import { SOON_S, type BlindSpots } from '../../../contracts/api/blind-spots.ts';
+import { NoticeMap, type Cell } from '../../../core/detection/quorum/blind-spots.ts';
+import type { PossibleVoter } from '../../../core/detection/quorum/notice-time.ts';
+import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
+import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import type { Place } from '../../../core/places/place.ts';
+import { warningBands } from '../../../core/places/warning-times.ts';
+import type { Actor } from '../../actor.ts';
+import type { DeviceStores } from '../devices/contacts.ts';
+import { listNamedPlaces } from '../../alerting/places/named-places.ts';
+import { Recent } from '../../recent.ts';
+import type { RulesInForce } from '../../alerting/rules/rules-in-force.ts';
+import { cellsInReach, loadCells, type CellGrid } from './load-cells.ts';
+import { loadVoters, type KnownVoter } from './load-voters.ts';
+
+export interface BlindSpotStores extends DeviceStores {
+  readonly rules: RulesInForce;
+}
+
+const GOOD_FOR_MS = 30_000;
+const MOST_REPAIRS = 10;
+/** Places that are tried for a new device. */
+const MOST_PLACES = 60;
+
+/** Where the devices that are heard now would notice something too late, or never, by the rule in force. */
+export class BlindSpotDesk {
+  readonly #stores: BlindSpotStores;
+  readonly #recent = new Recent<BlindSpots>(GOOD_FOR_MS);
+
+  constructor(stores: BlindSpotStores) {
+    this.#stores = stores;
+  }
+
+  async find(actor: Pick<Actor, 'zones'>): Promise<BlindSpots> {
+    const places = await listNamedPlaces(this.#stores.database, actor);
+    // With the places in the key, one that was just added shows up at once.
+    const key = JSON.stringify([actor.zones, places]);
+    return await this.#recent.find(key, async () => await findBlindSpots(this.#stores, actor, places));
+  }
+}
+
+async function findBlindSpots(
+  stores: BlindSpotStores,
+  { zones }: Pick<Actor, 'zones'>,
+  places: readonly Place[],
+): Promise<BlindSpots> {
+  const quorums = await stores.rules.quorums();
+  // Exercises protect nobody, unless there is nothing else.
+  const found = quorums.find(({ quorum }) => quorum.status === 'Actual') ?? quorums[0];
+  if (found === undefined) return NOTHING;
+  const { quorum: rule, metrics } = found;
+  const voters = await loadVoters(stores, metrics, zones);
+  const healthy = voters.filter(({ state }) => state === 'online');
+  const grid = await loadCells(stores, zones, rule.within_m);
+  await letOthers();
+  const map = new NoticeMap(rule, grid.cells, healthy, SOON_S);
+  await letOthers();
+  // Coverage outside a zone-limited caller's zones would show where other zones have stations.
+  const reach =
+    zones === null
+      ? cellsInReach(
+          healthy.map(({ position }) => position),
+          rule.within_m,
+        )
+      : grid;
+  const reachMap = reach === grid ? map : new NoticeMap(rule, reach.cells, healthy, SOON_S);
+  const { soon, late } = reachMap.areas;
+  const placesMap = new NoticeMap(
+    rule,
+    places.map(({ position }) => ({ position, km2: 0 })),
+    healthy,
+    SOON_S,
+  );
+  return {
+    rule: { id: rule.id, headline: rule.headline, k: rule.k, within_m: rule.within_m },
+    online: healthy.length,
+    soon_s: SOON_S,
+    in_zones: grid.inZones === true,
+    area_km2: map.areas,
+    ...describeCells(grid, map),
+    coverage: { area_km2: { soon, late }, ...describeCells(reach, reachMap) },
+    places: describeWarnings(rule, places, [...reachMap.sources, ...placesMap.sources]),
+    repairs: await findRepairs(map, voters),
+    new_device: await findNewPlace(map, grid.cells, rule),
+  };
+}
+
+function describeCells({ size }: CellGrid, map: NoticeMap): Pick<BlindSpots, 'cell' | 'cells'> {
+  const cells = map.sources.map(({ position: { lat, lon }, detectedS }) => {
+    return { lon, lat, s: detectedS === Infinity ? null : Math.round(detectedS * 10) / 10 };
+  });
+  return { cell: [...size], cells };
+}
+
+function describeWarnings(
+  rule: QuorumRule,
+  places: readonly Place[],
+  sources: NoticeMap['sources'],
+): BlindSpots['places'] {
+  if (rule.wave === undefined || !isEarthquakeRule(rule)) return null;
+  const wave = { slowMS: rule.wave.slow_m_s, depthM: rule.wave.depths_m[0] ?? 0 };
+  return places.map(({ id, name, position }) => {
+    return { id, name, position: pointOf(position), warning: warningBands(position, sources, wave) };
+  });
+}
+
+const NOTHING: BlindSpots = {
+  ...{ rule: null, online: 0, soon_s: SOON_S, area_km2: { soon: 0, late: 0, never: 0 }, cell: [0, 0], cells: [] },
+  ...{ repairs: [], new_device: null, in_zones: false, places: null },
+  coverage: { area_km2: { soon: 0, late: 0 }, cell: [0, 0], cells: [] },
+};
+
+const worthOf = ({ soon, noticed }: { readonly soon: number; readonly noticed: number }): number => soon + 2 * noticed;
+const pointOf = ({ lat, lon }: { readonly lat: number; readonly lon: number }) => {
+  return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
+};
+
+async function findRepairs(map: NoticeMap, voters: readonly KnownVoter[]): Promise<BlindSpots['repairs']> {
+  const repairs: BlindSpots['repairs'] = [];
+  for (const voter of voters) {
+    // Nothing is told of devices outside one's zones.
+    if (voter.state === 'online' || !voter.isSeen) continue;
+    await letOthers();
+    const gain = map.gainOf(voter);
+    if (worthOf(gain) === 0) continue;
+    const { device: id, name, state, position } = voter;
+    repairs.push({ id, name: name ?? id, state, position: pointOf(position), gain_km2: gain });
+  }
+  return repairs.sort((a, b) => worthOf(b.gain_km2) - worthOf(a.gain_km2)).slice(0, MOST_REPAIRS);
+}
+
+async function findNewPlace(
+  map: NoticeMap,
+  cells: readonly Cell[],
+  rule: QuorumRule,
+): Promise<BlindSpots['new_device']> {
+  let best: BlindSpots['new_device'] = null;
+  const every = Math.max(1, Math.ceil(cells.length / MOST_PLACES));
+  for (let index = Math.floor(every / 2); index < cells.length; index += every) {
+    const position = cells[index]?.position;
+    if (position === undefined) continue;
+    await letOthers();
+    const voter: PossibleVoter = { device: `new-${rule.id}`, site: null, owner: null, position };
+    const gain = map.gainOf(voter);
+    if (worthOf(gain) > (best === null ? 0 : worthOf(best.gain_km2)))
+      best = { position: pointOf(position), gain_km2: gain };
+  }
+  return best;
+}

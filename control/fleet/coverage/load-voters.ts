@@ -1,0 +1,48 @@
+import type { DeviceState } from '../../../contracts/api/devices.ts';
+import type { PossibleVoter } from '../../../core/detection/quorum/notice-time.ts';
+import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
+import { isSeenBy } from '../../actor.ts';
+import type { DeviceStores } from '../devices/contacts.ts';
+
+export interface KnownVoter extends PossibleVoter {
+  readonly name: string | null;
+  readonly state: DeviceState;
+  readonly isSeen: boolean;
+}
+
+interface VoterRow {
+  readonly id: string;
+  readonly name: string | null;
+  readonly site: string | null;
+  readonly owner: string | null;
+  readonly disabled: boolean;
+  readonly lat: number;
+  readonly lon: number;
+  readonly is_seen: boolean;
+}
+
+/**
+ * Devices of all zones contribute to coverage. Hidden ones get a rounded position, because the detection times of a few cells would
+ * locate them.
+ *
+ * @param zones the caller's
+ */
+export async function loadVoters(
+  { database, contacts }: DeviceStores,
+  metrics: readonly string[],
+  zones: readonly string[] | null,
+): Promise<readonly KnownVoter[]> {
+  const fleet = await contacts.read();
+  const { rows } = await database.query<VoterRow>(
+    `SELECT d.id, d.name, d.site, d.owner, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
+            ${isSeenBy('$2')} AS is_seen
+     FROM devices d WHERE d.retired_at IS NULL AND d.position IS NOT NULL
+       AND EXISTS (SELECT 1 FROM metrics m WHERE m.device_id = d.id AND m.name = ANY($1))`,
+    [metrics, zones],
+  );
+  return rows.map(({ id, name, site, owner, disabled, lat, lon, is_seen: isSeen }) => {
+    const state = fleet.stateOf({ id, disabled });
+    const position = isSeen ? { lat, lon } : coarsenDevicePosition({ lat, lon });
+    return { device: id, name, site, owner, position, state, isSeen };
+  });
+}

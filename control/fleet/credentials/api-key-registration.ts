@@ -1,0 +1,32 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { createApiKey, parseApiKey } from '../../../core/identity/api-key.ts';
+import { accept } from '../../../core/result.ts';
+import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+
+export interface ApiKeyRegistration {
+  readonly id: string;
+  /** SHA-256 of the key's text, 32 bytes. */
+  readonly hash: Uint8Array;
+  /** The key's text as Mosquitto keeps passwords; without it the device cannot log in there. */
+  readonly brokerHash?: string | undefined;
+}
+
+/** What is kept of an API key that somebody has made. */
+export function parseApiKeyText(text: string): Outcome<ApiKeyRegistration> {
+  const apiKey = parseApiKey(text);
+  if (apiKey === undefined) {
+    return refuse('key-invalid', 'an API key has the form tt_<id>_<secret> with its checksum');
+  }
+  return accept(registrationOf(apiKey));
+}
+
+/** A new one: its text is told once, and kept nowhere. */
+export function makeApiKey(): { readonly text: string; readonly registration: ApiKeyRegistration } {
+  const apiKey = createApiKey(randomBytes);
+  return { text: apiKey.text, registration: registrationOf(apiKey) };
+}
+
+function registrationOf({ id, text }: { readonly id: string; readonly text: string }): ApiKeyRegistration {
+  return { id, hash: createHash('sha256').update(text).digest(), brokerHash: hashForMosquitto(text) };
+}

@@ -1,0 +1,68 @@
+import type { ApiKeyRotation } from '../../../contracts/operations/keys.ts';
+import { accept } from '../../../core/result.ts';
+import { isSeenBy, type Actor } from '../../actor.ts';
+import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import { findDevice } from '../devices/change-device.ts';
+import { refuseRetired } from '../devices/stored-device.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { makeApiKey } from './api-key-registration.ts';
+import { writeApiKeys } from './write-api-keys.ts';
+
+export interface MadeApiKey {
+  readonly device: string;
+  readonly api_key_id: string;
+  /** Its text, which is kept nowhere. */
+  readonly api_key: string;
+  readonly others_end_in_s: number;
+}
+
+/** A new one. The device's others expire after the overlap, or earlier if that was said before. */
+export async function rotateApiKey(
+  stores: DatabaseStore,
+  actor: Actor,
+  device: string,
+  { overlap_s: overlapS }: ApiKeyRotation,
+): Promise<Outcome<Written<MadeApiKey>>> {
+  const { text, registration } = makeApiKey();
+  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+    const known = await findDevice(client, actor, device);
+    if (!known.ok) return known;
+    if (known.value.is_retired) return refuseRetired(device);
+    await client.query(
+      `UPDATE api_keys SET not_after = least(not_after, now() + $2 * interval '1 second'), registry_version = $3
+       WHERE device_id = $1`,
+      [device, overlapS, version],
+    );
+    await writeApiKeys(client, [{ device, apiKey: registration }], version);
+    const after = { id: registration.id, others_end_in_s: overlapS };
+    return accept({
+      result: { device, api_key_id: registration.id, api_key: text, others_end_in_s: overlapS },
+      facts: [{ action: 'api-key.rotate', subject: subjectOfDevice(device), before: null, after }],
+    });
+  });
+}
+
+/** For good: at once, and again changes nothing. */
+export async function revokeApiKey(
+  stores: DatabaseStore,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<Written<{ readonly api_key_id: string; readonly device: string }>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+    const { rows } = await client.query<{ device: string; was_revoked: boolean }>(
+      `WITH before AS (
+         SELECT k.device_id, coalesce(k.revoked_at <= now(), false) AS was_revoked
+         FROM api_keys k JOIN devices d ON d.id = k.device_id WHERE k.id = $1 AND ${isSeenBy('$2')})
+       UPDATE api_keys SET revoked_at = least(revoked_at, now()), registry_version = $3 FROM before WHERE id = $1
+       RETURNING before.device_id AS device, before.was_revoked`,
+      [id, actor.zones, version],
+    );
+    const [key] = rows;
+    if (key === undefined) return refuse('not-found', `there is no API key with the id ${id}`);
+    const subject = subjectOfDevice(key.device);
+    const fact = { action: 'api-key.revoke', subject, before: { id }, after: null } as const;
+    return accept({ result: { api_key_id: id, device: key.device }, facts: key.was_revoked ? [] : [fact] });
+  });
+}

@@ -1,0 +1,107 @@
+import type { PoolClient } from 'pg';
+import type { KeyRotation, NewKey } from '../../../contracts/operations/keys.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import type { Change } from '../../change-with-audit.ts';
+import { findDevice } from '../devices/change-device.ts';
+import { refuseRetired } from '../devices/stored-device.ts';
+import { touchDevices } from '../devices/write-devices.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { refuseTooManyKeys } from './active-keys.ts';
+import { parseKeyText, type DeviceKeyRegistration } from './key-registration.ts';
+import { findStandings, insertKeys } from './write-keys.ts';
+
+export interface KeyName {
+  readonly device: string;
+  readonly key_id: string;
+}
+
+/** Beside those that the device has: two may be active at once. */
+export async function addKey(
+  stores: DatabaseStore,
+  actor: Actor,
+  device: string,
+  { key_id: keyId, public_key: publicKey }: NewKey,
+): Promise<Outcome<Written<KeyName>>> {
+  const key = parseKeyText(device, keyId, publicKey);
+  if (!key.ok) return key;
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) =>
+    writeKey(client, actor, device, key.value, version, 'key.add'),
+  );
+}
+
+/** The device's other keys expire after the overlap, or earlier if that was said before. */
+export async function rotateKey(
+  stores: DatabaseStore,
+  actor: Actor,
+  device: string,
+  { key_id: keyId, public_key: publicKey, overlap_s: overlapS }: KeyRotation,
+): Promise<Outcome<Written<KeyName>>> {
+  const key = parseKeyText(device, keyId, publicKey);
+  if (!key.ok) return key;
+  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+    await client.query(
+      `UPDATE device_keys SET not_after = least(not_after, now() + $2 * interval '1 second') WHERE device_id = $1`,
+      [device, overlapS],
+    );
+    return await writeKey(client, actor, device, key.value, version, 'key.rotate', { others_end_in_s: overlapS });
+  });
+}
+
+/** For good: at once, and again changes nothing. */
+export async function revokeKey(
+  stores: DatabaseStore,
+  actor: Actor,
+  device: string,
+  keyId: string,
+): Promise<Outcome<Written<KeyName>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+    const known = await findDevice(client, actor, device);
+    if (!known.ok) return known;
+    const { rows } = await client.query<{ was_revoked: boolean }>(
+      `WITH before AS (SELECT revoked_at <= now() AS was_revoked FROM device_keys WHERE device_id = $1 AND key_id = $2)
+       UPDATE device_keys SET revoked_at = least(revoked_at, now()) WHERE device_id = $1 AND key_id = $2
+       RETURNING coalesce((SELECT was_revoked FROM before), false) AS was_revoked`,
+      [device, keyId],
+    );
+    const [key] = rows;
+    if (key === undefined) return refuse('not-found', `${device} has no key ${keyId}`);
+    await touchDevices(client, [device], version);
+    const fact = {
+      action: 'key.revoke',
+      subject: subjectOfDevice(device),
+      before: { key: keyId },
+      after: null,
+    } as const;
+    return accept({ result: { device, key_id: keyId }, facts: key.was_revoked ? [] : [fact] });
+  });
+}
+
+async function writeKey(
+  client: PoolClient,
+  actor: Actor,
+  device: string,
+  key: DeviceKeyRegistration,
+  registryVersion: string,
+  action: AuditFact['action'],
+  more: object = {},
+): Promise<Outcome<Change<KeyName>>> {
+  const known = await findDevice(client, actor, device);
+  if (!known.ok) return known;
+  if (known.value.is_retired) return refuseRetired(device);
+  const [standing] = await findStandings(client, [{ device, key }]);
+  if (standing !== 'new') {
+    const detail = `${device}/${key.id} is a key already, or the same key is registered under another name`;
+    return refuse('key-exists', `${detail}: take another key id or key`);
+  }
+  await insertKeys(client, [{ device, key }]);
+  const tooMany = await refuseTooManyKeys(client, device);
+  if (tooMany !== undefined) return { ok: false, error: tooMany };
+  await touchDevices(client, [device], registryVersion);
+  const after = { key: key.id, thumbprint: key.thumbprint, ...more };
+  const facts = [{ action, subject: subjectOfDevice(device), before: null, after }];
+  return accept({ result: { device, key_id: key.id }, facts });
+}

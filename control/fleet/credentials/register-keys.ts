@@ -1,0 +1,52 @@
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import type { ApiKeyRegistration } from './api-key-registration.ts';
+import { writeApiKeys } from './write-api-keys.ts';
+import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { refuse, type Outcome, type Refusal } from '../../outcome.ts';
+import type { DeviceKeyRegistration } from './key-registration.ts';
+import { findStandings, insertKeys, type KeyOfDevice, type KeyStanding } from './write-keys.ts';
+
+interface DeviceWithKeys {
+  readonly id: string;
+  readonly keys: readonly DeviceKeyRegistration[];
+  readonly apiKeys: readonly ApiKeyRegistration[];
+}
+
+/** Adds those that are not there yet, and answers what the audit has to know. */
+export async function registerKeys(
+  client: PoolClient,
+  devices: readonly DeviceWithKeys[],
+  registryVersion: string,
+): Promise<Outcome<readonly AuditFact[]>> {
+  const keys = devices.flatMap((device) => device.keys.map((key): KeyOfDevice => ({ device: device.id, key })));
+  const standings = await findStandings(client, keys);
+  const refusal = keys.map((key, index) => refuseKey(key, standings[index])).find(Boolean);
+  if (refusal !== undefined) return { ok: false, error: refusal };
+  const added = keys.filter((_, index) => standings[index] === 'new');
+  await insertKeys(client, added);
+  const apiKeys = await writeApiKeys(
+    client,
+    devices.flatMap((device) => device.apiKeys.map((apiKey) => ({ device: device.id, apiKey }))),
+    registryVersion,
+  );
+  if ('taken' in apiKeys) return refuse('key-exists', `the API key ${apiKeys.taken} already exists`);
+  return accept([
+    ...added.map(({ device, key }): AuditFact => {
+      const after = { key: key.id, thumbprint: key.thumbprint };
+      return { action: 'key.add', subject: subjectOfDevice(device), before: null, after };
+    }),
+    ...apiKeys.added.map(({ device, apiKey }): AuditFact => {
+      return { action: 'api-key.add', subject: subjectOfDevice(device), before: null, after: { id: apiKey.id } };
+    }),
+  ]);
+}
+
+function refuseKey({ device, key }: KeyOfDevice, standing: KeyStanding | undefined): Refusal | undefined {
+  const name = `${device}/${key.id}`;
+  if (standing === 'name-taken') {
+    return refuse('key-exists', `the key ${name} already exists; choose another key id`).error;
+  }
+  if (standing !== 'elsewhere') return undefined;
+  return refuse('key-exists', `the key ${name} is registered for another device or under another key id`).error;
+}

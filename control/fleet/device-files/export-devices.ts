@@ -1,0 +1,59 @@
+import { DEVICE_COLUMNS, type ExportFormat } from '../../../contracts/api/device-files.ts';
+import { accept } from '../../../core/result.ts';
+import { formatCsvLine } from '../../../core/text/format-csv.ts';
+import { isSeenBy, type Actor } from '../../actor.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+interface ExportedDevice {
+  readonly id: string;
+  readonly name: string | null;
+  readonly class: string;
+  readonly status: string;
+  readonly site: string | null;
+  readonly owner: string | null;
+  readonly tags: readonly string[];
+  readonly lat: number | null;
+  readonly lon: number | null;
+  readonly altitude_m: number | null;
+}
+
+const AT_ONCE = 1000;
+
+/** Who takes all devices along is written down. */
+export async function noteExport(
+  { database }: DatabaseStore,
+  actor: Actor,
+  format: ExportFormat,
+): Promise<Outcome<object>> {
+  return await changeWithAudit(database, actor, 'viewer', () => {
+    const fact = { action: 'device.export', subject: 'device:*', before: null, after: { format } } as const;
+    return Promise.resolve(accept({ result: {}, facts: [fact] }));
+  });
+}
+
+/** All that are not retired, in the order of their ids, as an import reads them. Piece by piece: nobody waits for all of them. */
+export async function* exportDevices(
+  { database }: DatabaseStore,
+  { zones }: Actor,
+  format: ExportFormat,
+): AsyncGenerator<string> {
+  if (format === 'csv') yield `${formatCsvLine(DEVICE_COLUMNS)}\r\n`;
+  let after = '';
+  for (;;) {
+    const { rows } = await database.query<ExportedDevice>(
+      `SELECT d.id, d.name, d.class, d.status, d.site, d.owner, d.tags, ST_Y(d.position::geometry) AS lat,
+              ST_X(d.position::geometry) AS lon, d.altitude_m
+       FROM devices d WHERE d.retired_at IS NULL AND d.id > $2 AND ${isSeenBy('$1')} ORDER BY d.id LIMIT $3`,
+      [zones, after, AT_ONCE],
+    );
+    yield rows.map((row) => (format === 'csv' ? `${formatRow(row)}\r\n` : `${JSON.stringify(row)}\n`)).join('');
+    if (rows.length < AT_ONCE) return;
+    after = rows.at(-1)?.id ?? '';
+  }
+}
+
+function formatRow({ tags, ...device }: ExportedDevice): string {
+  return formatCsvLine(DEVICE_COLUMNS.map((column) => (column === 'tags' ? tags.join(' ') : device[column])));
+}

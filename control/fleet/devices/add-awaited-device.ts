@@ -1,0 +1,49 @@
+import { createHash, randomBytes } from 'node:crypto';
+import type { NewDevice } from '../../../contracts/operations/device.ts';
+import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { writeRegistrations } from './register-devices.ts';
+
+export interface AwaitedDevice {
+  readonly device: string;
+  /** Its text, which is kept nowhere. */
+  readonly token: string;
+  readonly expires_at: string;
+}
+
+const GOOD_FOR_S = 7 * 86_400;
+
+/** A device that brings its own key later, by a token that lets in nobody else. */
+export async function addAwaitedDevice(
+  stores: DatabaseStore,
+  actor: Actor,
+  { device: id, keys: _none, lat, lon, alt_m: altM, ...description }: NewDevice,
+): Promise<Outcome<Written<AwaitedDevice>>> {
+  const token = createEnrolmentToken(randomBytes);
+  const position = lat === undefined || lon === undefined ? null : { lat, lon, altM };
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+    const registration = { id, ...description, position, keys: [], apiKeys: [] };
+    const registered = await writeRegistrations(client, actor, [registration], registryVersion, 'new');
+    if (!registered.ok) return registered;
+    const { rows } = await client.query<{ expires_at: Date }>(
+      `INSERT INTO enrolment_tokens (hash, device_id, class, site, owner, position, expires_at, registry_version)
+       SELECT $1, id, class, site, owner, position, now() + $3 * interval '1 second', $4 FROM devices WHERE id = $2
+       RETURNING expires_at`,
+      [createHash('sha256').update(token).digest(), id, GOOD_FOR_S, registryVersion],
+    );
+    const expiresAt = rows[0]?.expires_at.toISOString() ?? '';
+    const after = { device: id, expires_at: expiresAt };
+    return accept({
+      result: { device: id, token, expires_at: expiresAt },
+      facts: [
+        ...registered.value.facts,
+        { action: 'enrolment-token.add', subject: subjectOfDevice(id), before: null, after } as const,
+      ],
+    });
+  });
+}

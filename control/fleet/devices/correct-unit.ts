@@ -1,0 +1,88 @@
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
+import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
+import { nameSetAside } from '../../../core/telemetry/set-aside.ts';
+import { accept } from '../../../core/result.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { Actor } from '../../actor.ts';
+import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { findDevice } from './change-device.ts';
+import { touchDevices } from './write-devices.ts';
+
+export interface CorrectedUnit {
+  readonly device: string;
+  readonly metric: string;
+  readonly unit: string | null;
+  readonly unit_before: string | null;
+  /** Under which name the readings that were stored before stay, in their unit. */
+  readonly stored_before_is_now: string;
+  /** Readings of a name that was set aside and has this unit are back under their own. */
+  readonly is_back: boolean;
+}
+
+/**
+ * From now on the metric is in another unit. What is stored keeps its number and its unit under another name, because nobody but
+ * the device knows what it meant; so does what is on its way. The trust version keeps ingest from judging by the unit before.
+ *
+ * @param unit primary SenML unit
+ */
+export async function correctUnit(
+  stores: DatabaseStore,
+  actor: Actor,
+  device: string,
+  metric: string,
+  unit: string | null,
+): Promise<Outcome<Written<CorrectedUnit>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+    const known = await findDevice(client, actor, device);
+    if (!known.ok) return known;
+    const { rows } = await client.query<{ metric_id: number; name: string; unit: string | null }>(
+      'SELECT metric_id, name, unit FROM metrics WHERE device_id = $1 ORDER BY metric_id',
+      [device],
+    );
+    const current = rows.find(({ name }) => name === metric);
+    if (current === undefined) return refuse('metric-unknown', `${device} has no metric ${metric}`);
+    if (current.unit === unit) return refuse('unit-unchanged', `${metric} of ${device} already has this unit`);
+    const names = new Set(rows.map(({ name }) => name));
+    const earlier = rows.find((row) => row.unit === unit && nameSetAside.originalOf(row.name) === metric);
+    const lastId = rows.at(-1)?.metric_id ?? 0;
+    if (earlier === undefined && lastId >= MAX_METRICS_PER_DEVICE) {
+      const detail = `${device} has as many metrics as it may have, and its readings from before need a name of their own`;
+      return refuse('too-many-metrics', detail);
+    }
+    const setAside = nameSetAside.next(metric, names);
+    const rename = 'UPDATE metrics SET name = $3 WHERE device_id = $1 AND metric_id = $2';
+    await client.query(rename, [device, current.metric_id, setAside]);
+    if (earlier !== undefined) await client.query(rename, [device, earlier.metric_id, metric]);
+    else {
+      await client.query('INSERT INTO metrics (device_id, metric_id, name, unit) VALUES ($1, $2, $3, $4)', [
+        device,
+        lastId + 1,
+        metric,
+        unit,
+      ]);
+    }
+    await touchDevices(client, [device], version);
+    const [before, after] = [{ unit: current.unit }, { unit, metric, stored_before_is_now: setAside }];
+    return accept({
+      result: {
+        device,
+        metric,
+        unit,
+        unit_before: current.unit,
+        stored_before_is_now: setAside,
+        is_back: earlier !== undefined,
+      },
+      facts: [{ action: 'metric.correct-unit', subject: subjectOfDevice(device), before, after }],
+    });
+  });
+}
+
+/** Once the change is projected: ingest settles there which unit a metric has that the registry does not know yet. */
+export async function forgetFirstUnit(redis: Redis, device: string, metric: string): Promise<void> {
+  const shards = Number(await redis.get(redisKeys.shardCount));
+  if (shards > 0) await redis.hdel(redisKeys.metrics(shardOf(device, shards), device), metric);
+}

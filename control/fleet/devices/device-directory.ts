@@ -1,0 +1,142 @@
+import { accept } from '../../../core/result.ts';
+import { isSeenBy, type Actor } from '../../actor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { noSuchDevice } from './stored-device.ts';
+
+/** What operators ask of devices; times are ISO 8601. In the words of the wire: it is printed as it is. */
+export interface ListedDevice {
+  readonly device: string;
+  /** To be named by whoever changes it. */
+  readonly version: number;
+  /** What people call it. */
+  readonly name: string | null;
+  readonly class: string;
+  readonly disabled: boolean;
+  /** When it was taken out of service for good. */
+  readonly retired_at: string | null;
+  readonly status: string;
+  readonly site: string | null;
+  readonly owner: string | null;
+  readonly lat: number | null;
+  readonly lon: number | null;
+  readonly alt_m: number | null;
+  readonly zones: readonly string[];
+  readonly tags: readonly string[];
+  /** When its last envelope was received, as far as it is stored. */
+  readonly heard_at: string | null;
+  /** How far its clock is behind ours; negative when it is ahead, null when nobody knows. */
+  readonly clock_offset_ms: number | null;
+}
+
+interface KnownKey {
+  readonly id: string;
+  readonly not_before: string | null;
+  readonly not_after: string | null;
+  readonly revoked_at: string | null;
+  readonly created_at: string;
+}
+
+export interface KnownDevice extends ListedDevice {
+  /** Null: learned from its messages. */
+  readonly report_interval_s: number | null;
+  readonly keys: readonly (KnownKey & { readonly thumbprint: string })[];
+  readonly api_keys: readonly KnownKey[];
+  readonly metrics: readonly {
+    readonly metric: string;
+    readonly unit: string | null;
+    /** Its newest reading. */
+    readonly time: string | null;
+    readonly value: number | string | boolean | null;
+  }[];
+}
+
+export interface DeviceChoice {
+  readonly zone?: string | undefined;
+  readonly tag?: string | undefined;
+  readonly disabled?: boolean | undefined;
+  /** Those that are out of service for good, and no others. */
+  readonly retired?: boolean | undefined;
+  /** Those whose id or name has this text in it, in capitals or not. */
+  readonly text?: string | undefined;
+  /** Those that nobody has heard since, Unix milliseconds. */
+  readonly silentSinceMs?: number | undefined;
+  /** Those whose ids come behind this one. */
+  readonly after?: string | undefined;
+  readonly limit: number;
+}
+
+const iso = (column: string): string => `to_char(${column} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
+
+/** $1 are the zones of the actor, who hears of no others. */
+const DEVICE = `
+  d.id AS device, d.version, d.name, d.class, d.disabled, ${iso('d.retired_at')} AS retired_at, d.status, d.site, d.owner, d.altitude_m AS alt_m, d.tags,
+  ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
+  ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry) AND ($1::text[] IS NULL OR z.id = ANY($1))
+        ORDER BY z.id) AS zones,
+  ${iso('c.updated_at')} AS heard_at, c.offset_ms AS clock_offset_ms`;
+
+/** In the order of their ids, and how many there are in all, whatever the choice. */
+export async function listDevices(
+  { database }: DatabaseStore,
+  actor: Actor,
+  choice: DeviceChoice,
+): Promise<{ readonly total: number; readonly devices: readonly ListedDevice[] }> {
+  const { zone, tag, text, disabled, retired = false, silentSinceMs, after, limit } = choice;
+  const { rows: devices } = await database.query<ListedDevice>(
+    `SELECT ${DEVICE} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
+     WHERE ${isSeenBy('$1')}
+       AND ($2::text IS NULL OR EXISTS (SELECT 1 FROM zones z WHERE z.id = $2 AND ST_Covers(z.area, d.position::geometry)))
+       AND ($3::text IS NULL OR $3 = ANY(d.tags)) AND ($4::boolean IS NULL OR d.disabled = $4)
+       AND ($5::text IS NULL OR d.id > $5) AND (d.retired_at IS NOT NULL) = $6
+       AND ($7::text IS NULL OR strpos(lower(d.id), lower($7)) > 0 OR strpos(lower(d.name), lower($7)) > 0)
+       AND ($8::float8 IS NULL OR c.updated_at IS NULL OR c.updated_at < to_timestamp($8 / 1000))
+     ORDER BY d.id LIMIT $9`,
+    [
+      ...[actor.zones, zone ?? null, tag ?? null, disabled ?? null, after ?? null, retired, text ?? null],
+      ...[silentSinceMs ?? null, limit],
+    ],
+  );
+  const { rows } = await database.query<{ total: number }>(
+    `SELECT count(*)::int AS total FROM devices d WHERE retired_at IS NULL AND ${isSeenBy('$1')}`,
+    [actor.zones],
+  );
+  return { total: rows[0]?.total ?? 0, devices };
+}
+
+/** All that the registry and the readings tell of one device. */
+export async function findKnownDevice(
+  { database }: DatabaseStore,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<KnownDevice>> {
+  const devices = await database.query<Omit<KnownDevice, 'keys' | 'api_keys' | 'metrics'>>(
+    `SELECT ${DEVICE}, d.report_interval_s
+     FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2 AND ${isSeenBy('$1')}`,
+    [actor.zones, id],
+  );
+  const [device] = devices.rows;
+  if (device === undefined) return noSuchDevice(id);
+  const keys = await database.query<KnownDevice['keys'][number]>(
+    `SELECT key_id AS id, thumbprint, ${VALIDITY} FROM device_keys WHERE device_id = $1 ORDER BY created_at, key_id`,
+    [id],
+  );
+  const apiKeys = await database.query<KnownKey>(
+    `SELECT id, ${VALIDITY} FROM api_keys WHERE device_id = $1 ORDER BY created_at, id`,
+    [id],
+  );
+  const metrics = await database.query<KnownDevice['metrics'][number]>(
+    `SELECT m.name AS metric, m.unit, ${iso('r.time')} AS time,
+            coalesce(to_jsonb(r.value), to_jsonb(r.value_string), to_jsonb(r.value_bool), to_jsonb(r.value_sum)) AS value
+     FROM metrics m LEFT JOIN LATERAL (
+       SELECT * FROM readings WHERE device_id = m.device_id AND metric_id = m.metric_id ORDER BY time DESC LIMIT 1
+     ) r ON true
+     WHERE m.device_id = $1 ORDER BY m.metric_id`,
+    [id],
+  );
+  return accept({ ...device, keys: keys.rows, api_keys: apiKeys.rows, metrics: metrics.rows });
+}
+
+const VALIDITY = ['not_before', 'not_after', 'revoked_at', 'created_at']
+  .map((column) => `${iso(column)} AS ${column}`)
+  .join(', ');

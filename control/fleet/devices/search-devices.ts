@@ -1,0 +1,96 @@
+import { z } from 'zod';
+import type { DeviceState, Devices, MapDevice } from '../../../contracts/api/devices.ts';
+import type { PageOf } from '../../../contracts/api/parts.ts';
+import { accept } from '../../../core/result.ts';
+import { isSeenBy, type Actor } from '../../actor.ts';
+import { pageOfRows, parsePlace } from '../../cursor.ts';
+import type { Outcome } from '../../outcome.ts';
+import { RANKED_STATES, rankOf, type DeviceStores } from './contacts.ts';
+import { loadOverviews } from './device-overview.ts';
+import { describeListed, LISTED, SUMMARY, summarise, type ListedRow, type SummaryRow } from './device-summary.ts';
+
+export interface DeviceSearch {
+  readonly limit: number;
+  readonly after?: string | undefined;
+  readonly zone?: string | undefined;
+  readonly tag?: string | undefined;
+  readonly text?: string | undefined;
+  readonly state?: DeviceState | undefined;
+  readonly silent_since?: string | undefined;
+  readonly retired?: boolean | undefined;
+}
+
+interface FoundRow extends ListedRow {
+  readonly rank: number;
+  readonly sorted: string;
+}
+
+type CountedRow = (FoundRow | { readonly id: null }) & { readonly counts: Readonly<Record<string, number>> | null };
+
+const placeSchema = z.tuple([z.number(), z.string(), z.string()]);
+
+/** Those that need somebody come first. */
+export async function searchDevices(
+  { database, redis, contacts }: DeviceStores,
+  actor: Actor,
+  { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false }: DeviceSearch,
+): Promise<Outcome<Devices>> {
+  const place = parsePlace(placeSchema, after);
+  if (!place.ok) return place;
+  const fleet = await contacts.read();
+  const [rank, sorted, id] = place.value ?? [null, null, null];
+  const { rows } = await database.query<CountedRow>(
+    `WITH chosen AS MATERIALIZED (
+       SELECT d.id, ${rankOf('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key
+       FROM devices d
+       WHERE ${isSeenBy('$1')} AND (d.retired_at IS NOT NULL) = $4
+         AND ($5::text IS NULL OR EXISTS (
+           SELECT 1 FROM zones z WHERE z.id = $5 AND ST_Covers(z.area, d.position::geometry) AND ($1::text[] IS NULL OR z.id = ANY($1))))
+         AND ($6::text IS NULL OR $6 = ANY(d.tags))
+         AND ($7::text IS NULL OR strpos(lower(d.id), $7) > 0 OR strpos(lower(d.name), $7) > 0
+              OR EXISTS (SELECT 1 FROM unnest(d.tags) t WHERE strpos(lower(t), $7) > 0))
+         AND ($8::text[] IS NULL OR d.id <> ALL($8))),
+     page AS (
+       SELECT * FROM chosen
+       WHERE ($9::integer IS NULL OR rank = $9) AND ($10::integer IS NULL OR (rank, sorted, key) > ($10, $11::text, $12::text))
+       ORDER BY rank, sorted, key LIMIT $13)
+     SELECT counts, found.*
+     FROM (SELECT jsonb_object_agg(rank, devices) AS counts FROM (SELECT rank, count(*) AS devices FROM chosen GROUP BY rank) c) counted
+     LEFT JOIN (
+       SELECT ${LISTED}, page.rank, page.sorted, page.key
+       FROM page JOIN devices d ON d.id = page.id LEFT JOIN device_clocks c ON c.device_id = d.id) found ON true
+     ORDER BY found.rank, found.sorted, found.key`,
+    [
+      ...[actor.zones, fleet.online, fleet.late, retired, zone ?? null, tag ?? null, text?.toLowerCase() ?? null],
+      silentSince === undefined ? null : fleet.heardSince(Date.parse(silentSince)),
+      state === undefined ? null : RANKED_STATES.indexOf(state),
+      ...[rank, sorted, id, limit + 1],
+    ],
+  );
+  const found = rows.filter((row): row is FoundRow & CountedRow => row.id !== null);
+  const page = pageOfRows(found, limit, { map: (row) => row, place: (row) => [row.rank, row.sorted, row.id] });
+  const counts = rows[0]?.counts ?? {};
+  const count = (counted: DeviceState): number => counts[RANKED_STATES.indexOf(counted)] ?? 0;
+  return accept({
+    items: await loadOverviews(database, actor, await describeListed(redis, fleet, page.items)),
+    next: page.next,
+    counts: { online: count('online'), late: count('late'), silent: count('silent'), disabled: count('disabled') },
+  });
+}
+
+/** All that are in service, in the order of their ids, with as much as a map needs. */
+export async function listMapDevices(
+  { database, contacts }: DeviceStores,
+  actor: Actor,
+  { limit, after }: { readonly limit: number; readonly after?: string | undefined },
+): Promise<Outcome<PageOf<MapDevice>>> {
+  const place = parsePlace(z.tuple([z.string()]), after);
+  if (!place.ok) return place;
+  const { rows } = await database.query<SummaryRow>(
+    `SELECT ${SUMMARY} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
+     WHERE ${isSeenBy('$1')} AND d.retired_at IS NULL AND ($2::text IS NULL OR d.id > $2) ORDER BY d.id LIMIT $3`,
+    [actor.zones, place.value?.[0] ?? null, limit + 1],
+  );
+  const fleet = await contacts.read();
+  return accept(pageOfRows(rows, limit, { map: (row) => summarise(row, fleet), place: ({ id }) => [id] }));
+}

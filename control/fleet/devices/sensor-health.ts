@@ -1,0 +1,64 @@
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseSensorProblems, parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
+import type { SensorState } from '../../../core/sensor-health/sensor-monitor.ts';
+import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+
+/**
+ * The problems of all devices that have any, as of each device's last message. The cost grows with the number of such devices,
+ * not with the fleet. Callers filter by zone and leave out disabled devices. `explainProblem` gives cause and fix.
+ */
+export async function readSensorProblems(redis: Redis): Promise<ReadonlyMap<string, readonly SensorProblem[]>> {
+  const shards = await readShardCount(redis);
+  const hashes = await Promise.all(
+    Array.from({ length: shards }, (_, shard) => redis.hgetall(redisKeys.sensorProblems(shard))),
+  );
+  return new Map(hashes.flatMap((hash) => [...parseSensorProblems(hash)]));
+}
+
+/** The same for some devices only. */
+export async function readProblemsOf(
+  redis: Redis,
+  devices: readonly string[],
+): Promise<ReadonlyMap<string, readonly SensorProblem[]>> {
+  return parseSensorProblems(await readFields(redis, redisKeys.sensorProblems, devices));
+}
+
+/** By device, the metrics whose last value was a boolean. Devices without any are left out. */
+export async function readSwitches(
+  redis: Redis,
+  devices: readonly string[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const states = parseSensorStates(await readFields(redis, redisKeys.sensors, devices));
+  return new Map(
+    [...states].flatMap(([device, { switches }]) => (switches === undefined ? [] : [[device, switches] as const])),
+  );
+}
+
+async function readFields(
+  redis: Redis,
+  keyOf: (shard: number) => string,
+  devices: readonly string[],
+): Promise<Record<string, string>> {
+  const shards = devices.length === 0 ? 0 : await readShardCount(redis);
+  const found = await Promise.all(
+    Array.from({ length: shards }, async (_, shard) => {
+      const own = devices.filter((device) => shardOf(device, shards) === shard);
+      const values = own.length === 0 ? [] : await redis.hmget(keyOf(shard), ...own);
+      return own.flatMap((device, index) => (values[index] ? [[device, values[index]] as const] : []));
+    }),
+  );
+  return Object.fromEntries(found.flat());
+}
+
+/** Undefined for a device that has not sent anything. */
+export async function readSensorState(redis: Redis, device: string): Promise<SensorState | undefined> {
+  const shards = await readShardCount(redis);
+  const json = shards === 0 ? null : await redis.hget(redisKeys.sensors(shardOf(device, shards)), device);
+  return json === null ? undefined : parseSensorStates({ [device]: json }).get(device);
+}
+
+async function readShardCount(redis: Redis): Promise<number> {
+  return Number((await redis.get(redisKeys.shardCount)) ?? 0);
+}

@@ -1,0 +1,58 @@
+import type { PoolClient } from 'pg';
+import { reject } from '../../../core/result.ts';
+import { isSeenBy, type Actor } from '../../actor.ts';
+import { refuse, type Refusal } from '../../outcome.ts';
+
+/** What operators say of a device, in the words of the wire. */
+export interface DeviceFacts {
+  readonly class: 'fixed' | 'mobile';
+  readonly name: string | null;
+  readonly site: string | null;
+  readonly owner: string | null;
+  readonly status: string;
+  readonly tags: readonly string[];
+  readonly lat: number | null;
+  readonly lon: number | null;
+  readonly alt_m: number | null;
+}
+
+export interface StoredDevice extends DeviceFacts {
+  readonly device: string;
+  readonly version: number;
+  readonly disabled: boolean;
+  readonly is_retired: boolean;
+  readonly report_interval_s: number | null;
+  /** It is where it says: whoever describes it does not move it while it is mobile. */
+  readonly reports_position: boolean;
+  /** Whether the actor may see it. */
+  readonly is_seen: boolean;
+}
+
+/** Those that there are, by their ids. */
+export async function loadStoredDevices(
+  client: PoolClient,
+  actor: Actor,
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, StoredDevice>> {
+  const { rows } = await client.query<StoredDevice>(
+    `SELECT d.id AS device, d.version, d.class, d.name, d.site, d.owner, d.status, d.tags, ST_Y(d.position::geometry) AS lat,
+            ST_X(d.position::geometry) AS lon, d.altitude_m AS alt_m, d.disabled, d.retired_at IS NOT NULL AS is_retired,
+            d.position_at IS NOT NULL AS reports_position, d.report_interval_s, ${isSeenBy('$2')} AS is_seen
+     FROM devices d WHERE d.id = ANY($1)`,
+    [ids, actor.zones],
+  );
+  return new Map(rows.map((row) => [row.device, row]));
+}
+
+export function factsOf(device: DeviceFacts): DeviceFacts {
+  const { class: kind, name, site, owner, status, tags, lat, lon, alt_m } = device;
+  return { class: kind, name, site, owner, status, tags, lat, lon, alt_m };
+}
+
+export const noSuchDevice = (id: string): { readonly ok: false; readonly error: Refusal } =>
+  refuse('not-found', `there is no device ${id}`);
+
+export function refuseRetired(id: string): { readonly ok: false; readonly error: Refusal } {
+  const detail = `${id} is retired: give the new device another id, or take the old one back`;
+  return reject({ code: 'device-retired', detail, about: id });
+}

@@ -1,0 +1,140 @@
+import type { PoolClient } from 'pg';
+import {
+  parseRequestOutcome,
+  type EnrolmentEntry,
+  type KeyEntry,
+  type RegistryRequest,
+  type RequestOutcome,
+  type RequestRefusal,
+} from '../../../contracts/redis/registry-request.ts';
+import { bumpRegistryVersion, lockRegistry } from '../../../platform/postgres/registry-version.ts';
+import { inTransaction } from '../../../platform/postgres/transaction.ts';
+import type { Actor } from '../../actor.ts';
+import { writeApiKeys } from '../credentials/write-api-keys.ts';
+import { appendAudit } from '../../security/audit/append-audit.ts';
+import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { insertDevices, touchDevices } from '../devices/write-devices.ts';
+import { refuseTooManyKeys } from '../credentials/active-keys.ts';
+import type { DeviceKeyRegistration } from '../credentials/key-registration.ts';
+import { findStandings, insertKeys } from '../credentials/write-keys.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+/** A device that has proved itself to ingest acts for itself alone. */
+const actorOf = (device: string): Actor => {
+  return { name: `device:${device}`, via: 'worker', from: null, role: 'viewer', zones: null };
+};
+
+/**
+ * Carries out what a device asks the registry to change: wholly or not at all, and once. The lock on the registry makes every check
+ * hold until the commit. Adding takes nothing away from anybody, so the trust version stays.
+ *
+ * Answers what became of the request, also when that was decided before.
+ */
+export async function carryOutRequest({ database }: DatabaseStore, request: RegistryRequest): Promise<RequestOutcome> {
+  return await inTransaction(database, async (client) => {
+    await lockRegistry(client);
+    const before = await client.query<{ outcome: unknown }>('SELECT outcome FROM registry_requests WHERE id = $1', [
+      request.id,
+    ]);
+    if (before.rows[0] !== undefined) return parseRequestOutcome(before.rows[0].outcome);
+    // A refusal is kept as well, so that only what was written for it is undone.
+    await client.query('SAVEPOINT request');
+    const changed = await (request.kind === 'enrolment' ? enrol(client, request) : addKey(client, request));
+    if (typeof changed === 'string') await client.query('ROLLBACK TO SAVEPOINT request');
+    const outcome: RequestOutcome =
+      typeof changed === 'string' ? { state: 'refused', code: changed } : { state: 'done', version: changed.version };
+    await client.query('INSERT INTO registry_requests (id, kind, outcome) VALUES ($1, $2, $3)', [
+      request.id,
+      request.kind,
+      JSON.stringify(outcome),
+    ]);
+    if (typeof changed !== 'string') await appendAudit(client, actorOf(request.device), [changed.fact]);
+    return outcome;
+  });
+}
+
+interface Change {
+  readonly version: string;
+  readonly fact: AuditFact;
+}
+
+/** What the token says of whom it lets in. */
+interface TokenRow {
+  readonly class: 'fixed' | 'mobile';
+  readonly site: string | null;
+  readonly owner: string | null;
+  readonly lat: number | null;
+  readonly lon: number | null;
+}
+
+async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Change | RequestRefusal> {
+  const token = Buffer.from(request.token, 'base64url');
+  // By the time of the request: a worker that was away must not let a token expire that ingest has accepted.
+  const { rows } = await client.query<TokenRow>(
+    `SELECT class, site, owner, ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon FROM enrolment_tokens
+     WHERE hash = $1 AND used_at IS NULL AND (device_id IS NULL OR device_id = $2)
+       AND expires_at >= timestamptz 'epoch' + $3::bigint * interval '1 millisecond'`,
+    [token, request.device, request.received_ms],
+  );
+  const [described] = rows;
+  if (described === undefined) return 'enrolment-token-invalid';
+  const { rows: known } = await client.query<{ is_awaited: boolean }>(
+    // One that an operator has added without a key waits for the token that names it. A token that is older than the device
+    // must be from the device's zones, or an operator could claim the ids that another zone is about to use.
+    `SELECT NOT disabled AND NOT EXISTS (SELECT FROM device_keys WHERE device_id = d.id)
+       AND EXISTS (SELECT FROM enrolment_tokens t WHERE hash = $2 AND device_id = d.id AND (t.created_at >= d.created_at OR NOT EXISTS (
+         SELECT FROM zones z WHERE ST_Covers(z.area, t.position::geometry) AND ST_Covers(z.area, d.position::geometry) IS NOT TRUE))
+       ) AS is_awaited FROM devices d WHERE id = $1`,
+    [request.device, token],
+  );
+  if (known[0]?.is_awaited === false) return 'device-exists';
+  const key = keyOf(request);
+  if ((await findStandings(client, [key]))[0] !== 'new') return 'key-exists';
+
+  const version = await bumpRegistryVersion(client);
+  const facts = { ...described, name: null, status: 'Actual', tags: [], alt_m: null };
+  if (known.length === 0) await insertDevices(client, [{ device: request.device, ...facts }], version);
+  else await touchDevices(client, [request.device], version);
+  await insertKeys(client, [key]);
+  const { id, hash, broker_hash: brokerHash } = request.api_key;
+  const apiKey = { id, hash: Buffer.from(hash, 'base64url'), brokerHash };
+  const written = await writeApiKeys(client, [{ device: request.device, apiKey }], version);
+  if ('taken' in written) throw new Error(`the API key ${written.taken} was made twice`);
+  await client.query(
+    'UPDATE enrolment_tokens SET used_at = now(), used_by = $2, registry_version = $3 WHERE hash = $1',
+    [token, request.device, version],
+  );
+  const after = {
+    ...(known.length === 0 && facts),
+    key: request.key.id,
+    thumbprint: request.key.thumbprint,
+    api_key_id: id,
+  };
+  return { version, fact: { action: 'device.enrol', subject: subjectOfDevice(request.device), before: null, after } };
+}
+
+async function addKey(client: PoolClient, request: KeyEntry): Promise<Change | RequestRefusal> {
+  const { device, signed_by: signedBy } = request;
+  const { rows } = await client.query<{ disabled: boolean; is_trusted: boolean }>(
+    // Who has stolen a key must not outlive its revocation by a request that waits here.
+    `SELECT disabled, EXISTS (SELECT FROM device_keys WHERE device_id = id AND key_id = $2
+       AND (revoked_at IS NULL OR revoked_at > now())) AS is_trusted FROM devices WHERE id = $1`,
+    [device, signedBy],
+  );
+  if (rows[0]?.disabled !== false) return 'device-disabled';
+  if (!rows[0].is_trusted) return 'key-revoked';
+  const key = keyOf(request);
+  if ((await findStandings(client, [key]))[0] !== 'new') return 'key-exists';
+
+  const version = await bumpRegistryVersion(client);
+  await insertKeys(client, [{ ...key, notBeforeMs: request.not_before_ms, notAfterMs: request.not_after_ms }]);
+  if ((await refuseTooManyKeys(client, device)) !== undefined) return 'too-many-keys';
+  await touchDevices(client, [device], version);
+  const after = { key: request.key.id, thumbprint: request.key.thumbprint, signed_by: signedBy };
+  return { version, fact: { action: 'key.add', subject: subjectOfDevice(device), before: null, after } };
+}
+
+function keyOf({ device, key }: RegistryRequest): { readonly device: string; readonly key: DeviceKeyRegistration } {
+  const publicKey = Buffer.from(key.public_key, 'base64url');
+  return { device, key: { id: key.id, publicKey, thumbprint: key.thumbprint } };
+}

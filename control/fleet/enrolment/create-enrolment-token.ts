@@ -1,0 +1,56 @@
+import { createHash, randomBytes } from 'node:crypto';
+import type { NewEnrolmentToken } from '../../../contracts/operations/enrolment.ts';
+import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+export interface MadeEnrolmentToken {
+  /** Its text, which is kept nowhere. */
+  readonly token: string;
+  readonly device: string | null;
+  readonly expires_at: string;
+}
+
+/** Lets one device enrol, once. */
+export async function makeEnrolmentToken(
+  stores: DatabaseStore,
+  actor: Actor,
+  { device: only, lat, lon, ttl_s: ttlS, ...described }: NewEnrolmentToken,
+): Promise<Outcome<Written<MadeEnrolmentToken>>> {
+  const device = only ?? null;
+  const token = createEnrolmentToken(randomBytes);
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+    const known = await client.query('SELECT FROM devices WHERE id = $1', [device]);
+    if (device !== null && known.rowCount !== 0) {
+      return refuse('device-exists', `the device ${device} already exists: a token cannot enrol it again`);
+    }
+    const { class: deviceClass, site, owner } = described;
+    const { rows } = await client.query<{ expires_at: Date; is_seen: boolean }>(
+      `WITH made AS (
+         INSERT INTO enrolment_tokens (hash, device_id, class, site, owner, position, expires_at, registry_version)
+         VALUES ($1, $2, $3, $4, $5, ST_SetSRID(ST_MakePoint($6, $7), 4326)::geography, now() + $8 * interval '1 second', $9)
+         RETURNING expires_at, position)
+       SELECT expires_at, $10::text[] IS NULL OR EXISTS (
+         SELECT 1 FROM zones z WHERE z.id = ANY($10) AND ST_Covers(z.area, position::geometry)) AS is_seen FROM made`,
+      [
+        ...[createHash('sha256').update(token).digest(), device, deviceClass, site, owner, lon ?? null, lat ?? null],
+        ...[ttlS, registryVersion, actor.zones],
+      ],
+    );
+    const [made] = rows;
+    if (made?.is_seen !== true) {
+      return refuse('forbidden', `the device would stand outside the zones of ${actor.name}`);
+    }
+    const expiresAt = made.expires_at.toISOString();
+    const after = { device, ...described, lat: lat ?? null, lon: lon ?? null, expires_at: expiresAt };
+    const subject = device === null ? 'device:*' : subjectOfDevice(device);
+    return accept({
+      result: { token, device, expires_at: expiresAt },
+      facts: [{ action: 'enrolment-token.add', subject, before: null, after }],
+    });
+  });
+}

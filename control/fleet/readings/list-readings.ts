@@ -1,0 +1,63 @@
+import { accept } from '../../../core/result.ts';
+import { isSeenBy, type Actor } from '../../actor.ts';
+import { noSuchDevice } from '../devices/stored-device.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+/** In the words of the wire: it is printed as it is. */
+export interface StoredReading {
+  /** ISO 8601, to the microsecond. */
+  readonly time: string;
+  readonly metric: string;
+  readonly value: number | string | boolean | null;
+  readonly sum: number | null;
+  readonly unit: string | null;
+  readonly received_at: string;
+  readonly late: boolean;
+}
+
+export interface ReadingChoice {
+  readonly device: string;
+  readonly metrics: readonly string[] | undefined;
+  /** Unix microseconds; the second one is not part of it. */
+  readonly fromUs: number | undefined;
+  readonly toUs: number | undefined;
+  readonly limit: number;
+}
+
+const iso = (column: string): string => `to_char(${column} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
+const time = (value: string): string => `timestamptz 'epoch' + ${value}::bigint * interval '1 microsecond'`;
+
+/** The newest of them, in the order of their times. A name that no metric of the device has is refused: a broken sensor has no readings either. */
+export async function listReadings(
+  { database }: DatabaseStore,
+  actor: Actor,
+  choice: ReadingChoice,
+): Promise<Outcome<readonly StoredReading[]>> {
+  const { device, metrics, fromUs, toUs, limit } = choice;
+  const known = await database.query<{ names: readonly string[] }>(
+    `SELECT ARRAY(SELECT name FROM metrics WHERE device_id = d.id ORDER BY metric_id) AS names
+     FROM devices d WHERE id = $1 AND ${isSeenBy('$2')}`,
+    [device, actor.zones],
+  );
+  const names = known.rows[0]?.names;
+  if (names === undefined) return noSuchDevice(device);
+  const unknown = metrics?.find((metric) => !names.includes(metric));
+  if (unknown !== undefined) {
+    return refuse('metric-unknown', `${device} has no metric ${unknown}: it has ${names.join(', ') || 'none yet'}`);
+  }
+  // One metric after the other by its index: all at once would be sorted as a whole.
+  const { rows } = await database.query<StoredReading>(
+    `SELECT ${iso('r.time')} AS time, m.name AS metric, m.unit, r.value_sum AS sum, r.late, ${iso('r.received_at')} AS received_at,
+            coalesce(to_jsonb(r.value), to_jsonb(r.value_string), to_jsonb(r.value_bool)) AS value
+     FROM metrics m CROSS JOIN LATERAL (
+       SELECT * FROM readings WHERE device_id = m.device_id AND metric_id = m.metric_id
+         AND time >= coalesce(${time('$3')}, '-infinity') AND time < coalesce(${time('$4')}, 'infinity')
+       ORDER BY time DESC LIMIT $5
+     ) r
+     WHERE m.device_id = $1 AND ($2::text[] IS NULL OR m.name = ANY($2))
+     ORDER BY r.time DESC, m.metric_id LIMIT $5`,
+    [device, metrics ?? null, fromUs ?? null, toUs ?? null, limit],
+  );
+  return accept(rows.reverse());
+}

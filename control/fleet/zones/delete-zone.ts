@@ -1,0 +1,42 @@
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { noSuchZone } from './seen-zones.ts';
+
+/** Takes a zone away that no rule needs. @param seen the version that the actor has seen; undefined: whatever it is */
+export async function deleteZone(
+  stores: DatabaseStore,
+  actor: Actor,
+  id: string,
+  seen?: number,
+): Promise<Outcome<Written<{ readonly zone: string }>>> {
+  return await changeRegistry(stores, actor, { needs: 'admin' }, async (client) => {
+    const { rows } = await client.query<{ version: number; name: string }>(
+      'DELETE FROM zones WHERE id = $1 AND ($2::text[] IS NULL OR id = ANY($2)) RETURNING version, name',
+      [id, actor.zones],
+    );
+    const [zone] = rows;
+    if (zone === undefined) return noSuchZone(id);
+    if (seen !== undefined && seen !== zone.version) {
+      const detail = `the zone ${id} was changed by somebody else: version ${seen} was seen, and it is ${zone.version}`;
+      return refuse('version-mismatch', detail);
+    }
+    const { rows: rules } = await client.query<{ id: string }>(
+      `SELECT id FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
+       WHERE definition->>'zone' = $1 OR definition->'scope'->'zones' ? $1 ORDER BY id`,
+      [id],
+    );
+    if (rules.length > 0) {
+      return refuse(
+        'zone-in-use',
+        `rules need the zone ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`,
+      );
+    }
+    return accept({
+      result: { zone: id },
+      facts: [{ action: 'zone.delete', subject: `zone:${id}`, before: { ...zone }, after: null }],
+    });
+  });
+}

@@ -1,0 +1,41 @@
+import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
+import { findRepeatedMember } from '../../../core/telemetry/json-members.ts';
+import { decodeText } from '../../../core/text/decode-text.ts';
+import { parseJsonText } from '../../../core/text/parse-json-text.ts';
+import type { Actor } from '../../actor.ts';
+import type { Written } from '../../change-registry.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { importZones, type ImportedZones } from './import-zones.ts';
+
+export interface ZoneFile {
+  readonly name: string;
+  readonly content: Uint8Array;
+  /** The property that ids are made of, in place of the id or the name of each feature. */
+  readonly idProperty: string | undefined;
+}
+
+/** The zones of a GeoJSON file as tools and people save it: all of them, or none. */
+export async function importZoneFile(
+  stores: DatabaseStore,
+  actor: Actor,
+  { name, content, idProperty }: ZoneFile,
+): Promise<Outcome<Written<ImportedZones>>> {
+  const text = decodeText(content);
+  if (!text.ok) return refuseFile([`the file is ${text.error}`]);
+  const json = parseJsonText(text.value);
+  if (!json.ok) return refuseFile([`the file is no JSON: ${json.error}`]);
+  const repeated = findRepeatedMember(text.value);
+  if (repeated !== undefined)
+    return refuseFile([`the file has ${JSON.stringify(repeated)} twice in one object: keep one`]);
+  const zones = parseZoneCollection(json.value, { idProperty, fileName: name.replace(/\.[^.]*$/, '') });
+  if (!zones.ok) return refuseFile(zones.error);
+  return await importZones(stores, actor, zones.value);
+}
+
+const refuseFile = (problems: readonly string[]) =>
+  refuse(
+    'schema-invalid',
+    problems.join('; '),
+    problems.map((detail) => ({ pointer: '/content', detail })),
+  );

@@ -1,0 +1,42 @@
+import type { Zone, ZoneWithArea } from '../../../contracts/api/zones-and-rules.ts';
+import type { PageOf } from '../../../contracts/api/parts.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+const ZONE = `z.id, z.name, (SELECT count(*)::int FROM devices d
+  WHERE d.retired_at IS NULL AND ST_Covers(z.area, d.position::geometry)) AS devices`;
+
+export const noSuchZone = (id: string): Outcome<never> => refuse('not-found', `there is no zone ${id}`);
+
+/** In the order of their ids; others than one's own do not exist. */
+export async function listSeenZones(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { limit, after }: PageChoice,
+): Promise<Outcome<PageOf<Zone>>> {
+  const place = parsePlace(idPlaceSchema, after);
+  if (!place.ok) return place;
+  const { rows } = await database.query<Zone>(
+    `SELECT ${ZONE} FROM zones z WHERE ($1::text[] IS NULL OR z.id = ANY($1)) AND ($2::text IS NULL OR z.id > $2)
+     ORDER BY z.id LIMIT $3`,
+    [actor.zones, place.value?.[0] ?? null, limit + 1],
+  );
+  return accept(pageOfRows(rows, limit, { map: (zone) => zone, place: ({ id }) => [id] }));
+}
+
+export async function findSeenZone(
+  { database }: DatabaseStore,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<ZoneWithArea>> {
+  const { rows } = await database.query<ZoneWithArea>(
+    `SELECT ${ZONE}, z.version, ST_AsGeoJSON(z.area)::jsonb AS area FROM zones z
+     WHERE z.id = $2 AND ($1::text[] IS NULL OR z.id = ANY($1))`,
+    [actor.zones, id],
+  );
+  const [zone] = rows;
+  return zone === undefined ? noSuchZone(id) : accept(zone);
+}

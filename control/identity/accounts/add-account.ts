@@ -1,0 +1,39 @@
+import { randomUUID } from 'node:crypto';
+import type { NewAccount } from '../../../contracts/operations/account.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { refuseUnknownZones } from './change-accounts.ts';
+import { refuseWider } from './refuse-wider.ts';
+import { findAccountBy, sealEmail, subjectOfAccount, type AccountStores, type KnownAccount } from './stored-account.ts';
+
+/** Somebody who can sign in by a link from then on: see create-sign-in-link.ts. */
+export async function addAccount(
+  { database, keyRing }: AccountStores,
+  actor: Actor,
+  { handle, name = handle, email, role, zones }: NewAccount,
+): Promise<Outcome<KnownAccount>> {
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const wider = refuseWider(actor, zones);
+    if (wider !== undefined) return { ok: false, error: wider };
+    const known = await refuseUnknownZones(client, zones);
+    if (!known.ok) return known;
+    const id = randomUUID();
+    const { sealed, hash } = sealEmail(keyRing, id, email);
+    const { rowCount } = await client.query(
+      `INSERT INTO accounts (id, handle, name, email_sealed, email_hash, role, zones) VALUES ($1, $2, $3, $4, $5, $6, $7)
+       ON CONFLICT DO NOTHING`,
+      [id, handle, name, sealed, hash, role, zones],
+    );
+    if (rowCount === 0)
+      return refuse('account-exists', `an account with the handle ${handle} or this e-mail address already exists`);
+    const result = await findAccountBy(client, keyRing, 'id', id);
+    if (result === undefined) throw new Error('an account that was written is there');
+    const after = { name, email, role, zones };
+    return accept({
+      result,
+      facts: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after }],
+    });
+  });
+}

@@ -1,0 +1,95 @@
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { reauthenticate, type Reauthentication } from '../sessions/reauthentication.ts';
+import { isEmailCode } from '../sessions/session-secrets.ts';
+import { planAccountMail } from './mail-sign-in-link.ts';
+import type { PasswordStores } from './password-stores.ts';
+import {
+  findOwnAccount,
+  lockAccount,
+  subjectOfAccount,
+  type AccountStores,
+  type KnownAccount,
+} from './stored-account.ts';
+import { writeEmail, writePendingEmail } from './write-email.ts';
+
+/**
+ * Requests a new address; the current one stays in force until the new one is confirmed.
+ *
+ * @param email null removes the address, the current one cancels a request, and the pending one resends its link
+ */
+export async function changeOwnEmail(
+  stores: PasswordStores,
+  actor: Actor,
+  email: string | null,
+  proof: Reauthentication,
+): Promise<Outcome<{ readonly confirmation_sent: boolean }>> {
+  const { database, keyRing } = stores;
+  const own = await findOwnAccount(stores, actor);
+  if (!own.ok) return own;
+  const isResend = email !== null && email === own.value.pending_email && proof.current === undefined;
+  const proved = isResend ? own : await reauthenticate(stores, own.value, proof);
+  if (!proved.ok) return proved;
+  return await changeWithAudit(database, actor, 'viewer', async (client) => {
+    const account = await lockAccount(client, keyRing, own.value.id);
+    if (account.version !== own.value.version)
+      return refuse('version-mismatch', 'the account has just changed: try again');
+    if (email === null || email === account.email) {
+      const written = await writeEmail(client, keyRing, account, email);
+      if (!written.ok) return written;
+      return accept({ result: { confirmation_sent: false }, facts: await recordChange(client, account, 'email') });
+    }
+    const mail = await writePendingEmail(client, keyRing, account, email);
+    if (mail === 'rate-limited') {
+      return refuse(
+        'quota-exceeded',
+        'too many confirmation emails: try again in an hour, or ask an admin to set the address',
+      );
+    }
+    if (!isResend && account.email !== null) await planAccountMail(client, account.id, { mail: 'email-change' });
+    return accept({
+      result: { confirmation_sent: mail === 'queued' },
+      facts: await recordChange(client, account, 'pending_email'),
+    });
+  });
+}
+
+/**
+ * Needs a session as well as the code. Otherwise the owner of a mailbox who opens an unsolicited link would attach their
+ * address, and with it their single sign-on identity, to somebody else's account.
+ */
+export async function confirmOwnEmail(
+  stores: AccountStores,
+  actor: Actor,
+  code: string,
+  nowMs: number,
+): Promise<Outcome<null>> {
+  const { database, keyRing } = stores;
+  const own = await findOwnAccount(stores, actor);
+  if (!own.ok) return own;
+  return await changeWithAudit(database, actor, 'viewer', async (client) => {
+    const account = await lockAccount(client, keyRing, own.value.id);
+    const email = account.pending_email;
+    if (email === null || !isEmailCode(keyRing, account.id, email, code, nowMs)) {
+      const detail = 'this link was used, has expired or is for another account: request a new one in your profile';
+      return refuse('schema-invalid', detail, [{ pointer: '/code', detail }]);
+    }
+    const written = await writeEmail(client, keyRing, account, email);
+    return written.ok ? accept({ result: null, facts: await recordChange(client, account, 'email') }) : written;
+  });
+}
+
+async function recordChange(
+  client: PoolClient,
+  { id, handle }: KnownAccount,
+  field: 'email' | 'pending_email',
+): Promise<readonly AuditFact[]> {
+  await client.query('UPDATE accounts SET version = version + 1 WHERE id = $1', [id]);
+  // The audit log holds only the names of contact fields.
+  const fields = { [field]: null };
+  return [{ action: 'account.change', subject: subjectOfAccount(handle), before: fields, after: fields }];
+}

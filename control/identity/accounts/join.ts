@@ -1,0 +1,37 @@
+import { explainWeakPassword } from '../../../core/access/password-rules.ts';
+import { accept } from '../../../core/result.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { accountActor, openSession, type OpenedSession, type SignInSource } from '../sessions/open-session.ts';
+import { registerAccount } from './register-account.ts';
+import type { PasswordStores } from './password-stores.ts';
+import { writePendingEmail } from './write-email.ts';
+
+export interface NewPerson {
+  readonly handle: string;
+  readonly name?: string | undefined;
+  /** Unverified, so it is stored as pending. */
+  readonly email?: string | undefined;
+  readonly password: string;
+}
+
+/** Makes an account and signs in. @param code of an invitation, good once; undefined where everybody may sign up */
+export async function joinPlatform(
+  { database, keyRing, passwords }: PasswordStores,
+  { handle, name = handle, email, password }: NewPerson,
+  code: string | undefined,
+  source: SignInSource,
+): Promise<Outcome<OpenedSession>> {
+  const weak = explainWeakPassword(password, [handle, name, email ?? '']);
+  if (weak !== undefined) return refuse('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
+  const hash = await passwords.hash(password);
+  const actor = accountActor({ handle, role: 'viewer', zones: [] }, source.address);
+  return await changeWithAudit(database, actor, 'viewer', async (client) => {
+    const added = await registerAccount(client, keyRing, { handle, name, code }, hash);
+    if (!added.ok) return added;
+    const account = added.value.result;
+    if (email !== undefined) await writePendingEmail(client, keyRing, account, email);
+    const { result, facts } = await openSession(client, account, source, 'password');
+    return accept({ result, facts: [...added.value.facts, ...facts] });
+  });
+}

@@ -1,0 +1,87 @@
+import { randomUUID } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import type { InvitationPreview } from '../../../contracts/api/sessions.ts';
+import { accept } from '../../../core/result.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { Change } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { hashOfCode } from './create-sign-in-link.ts';
+import { lockAccount, subjectOfAccount, type KnownAccount } from './stored-account.ts';
+
+export interface Registration {
+  readonly handle: string;
+  readonly name?: string | undefined;
+  /** Invitation code; undefined for open sign-up. */
+  readonly code?: string | undefined;
+}
+
+interface Grant {
+  readonly role: KnownAccount['role'];
+  readonly zones: readonly string[] | null;
+  readonly invitation: string | null;
+}
+
+/** An uninvited account sees nothing until an admin gives it zones. */
+const SIGNED_UP: Grant = { role: 'viewer', zones: [], invitation: null };
+const VALID_INVITATION = 'FROM invitations WHERE code_hash = $1 AND expires_at > now()';
+
+const refuseInvitation = () =>
+  refuse('unauthorized', 'this invitation was used or withdrawn, or has expired: ask for another one');
+const refuseHandle = (handle: string) => refuse('account-exists', `the username ${handle} is taken: choose another`);
+
+/** What an invitation grants, without using it up. */
+export async function previewInvitation(
+  { database }: DatabaseStore,
+  code: string,
+): Promise<Outcome<InvitationPreview>> {
+  const { rows } = await database.query<InvitationPreview>(
+    `SELECT role, CASE WHEN zones IS NOT NULL THEN (
+       SELECT coalesce(jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id), '[]')
+       FROM unnest(invitations.zones) own (id) LEFT JOIN zones z ON z.id = own.id) END AS zones
+     ${VALID_INVITATION}`,
+    [hashOfCode(code)],
+  );
+  return rows[0] === undefined ? refuseInvitation() : accept(rows[0]);
+}
+
+/** Reports what `registerAccount` would refuse, without using up the invitation. */
+export async function checkRegistration(
+  { database }: DatabaseStore,
+  { handle, code }: Registration,
+): Promise<Outcome<undefined>> {
+  if (code !== undefined) {
+    const invitations = await database.query(`SELECT ${VALID_INVITATION}`, [hashOfCode(code)]);
+    if (invitations.rowCount === 0) return refuseInvitation();
+  }
+  const { rowCount } = await database.query('SELECT FROM accounts WHERE handle = $1', [handle]);
+  return rowCount === 0 ? accept(undefined) : refuseHandle(handle);
+}
+
+/** Uses up the invitation and creates the account. The caller rolls back on a refusal. */
+export async function registerAccount(
+  client: PoolClient,
+  keyRing: KeyRing,
+  { handle, name = handle, code }: Registration,
+  passwordHash: string | null,
+): Promise<Outcome<Change<KnownAccount>>> {
+  const grant = code === undefined ? SIGNED_UP : await redeemInvitation(client, code);
+  if (grant === undefined) return refuseInvitation();
+  const id = randomUUID();
+  const { rowCount } = await client.query(
+    'INSERT INTO accounts (id, handle, name, role, zones, password_hash) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING',
+    [id, handle, name, grant.role, grant.zones, passwordHash],
+  );
+  if (rowCount === 0) return refuseHandle(handle);
+  return accept({
+    result: await lockAccount(client, keyRing, id),
+    facts: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after: { name, ...grant } }],
+  });
+}
+
+async function redeemInvitation(client: PoolClient, code: string): Promise<Grant | undefined> {
+  const { rows } = await client.query<Grant>(`DELETE ${VALID_INVITATION} RETURNING role, zones, id AS invitation`, [
+    hashOfCode(code),
+  ]);
+  return rows[0];
+}

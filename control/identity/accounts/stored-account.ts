@@ -1,0 +1,150 @@
+import type { PoolClient } from 'pg';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { Actor, Role } from '../../actor.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { coversZones, coversZonesSql, type Zones } from '../../zone-scope.ts';
+
+/** What accounts are kept with: their contact data is sealed. */
+export interface AccountStores extends DatabaseStore {
+  readonly keyRing: KeyRing;
+}
+
+/** An account as others may see it; in the words of the wire. */
+export interface KnownAccount {
+  readonly id: string;
+  readonly handle: string;
+  readonly name: string;
+  readonly email: string | null;
+  /** Entered by the user and not yet confirmed. */
+  readonly pending_email: string | null;
+  readonly role: Role;
+  /** Null for everywhere. */
+  readonly zones: readonly { readonly id: string; readonly name: string }[] | null;
+  readonly disabled: boolean;
+  readonly version: number;
+  readonly has_password: boolean;
+  readonly has_second_factor: boolean;
+  readonly has_sso: boolean;
+  readonly language: 'en' | 'es' | null;
+  readonly created_at: string;
+  readonly last_seen_at: string | null;
+}
+
+type AccountRow = Omit<KnownAccount, 'email' | 'pending_email' | 'created_at' | 'last_seen_at'> & {
+  readonly email_sealed: string | null;
+  readonly pending_email_sealed: string | null;
+  readonly created_at: Date;
+  readonly last_seen_at: Date | null;
+};
+
+/** A zone that is gone stays in the list by its id: its rights must not grow into those of everywhere. */
+const ACCOUNT = `
+  a.id, a.handle, a.name, a.email_sealed, a.role, a.disabled, a.version, a.password_hash IS NOT NULL AS has_password,
+  a.totp_sealed IS NOT NULL AS has_second_factor, a.language, a.created_at, a.last_seen_at,
+  a.pending_email_sealed, EXISTS (SELECT FROM account_identities i WHERE i.account_id = a.id) AS has_sso,
+  CASE WHEN a.zones IS NULL THEN NULL ELSE coalesce((
+    SELECT jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id)
+    FROM unnest(a.zones) own (id) LEFT JOIN zones z ON z.id = own.id), '[]') END AS zones`;
+
+export type AccountCondition = 'id' | 'handle' | 'email_hash';
+
+export async function findAccountBy(
+  database: Pick<PoolClient, 'query'>,
+  keyRing: KeyRing,
+  condition: AccountCondition,
+  value: string | Buffer,
+): Promise<KnownAccount | undefined> {
+  const { rows } = await database.query<AccountRow>(`SELECT ${ACCOUNT} FROM accounts a WHERE a.${condition} = $1`, [
+    value,
+  ]);
+  return rows.map((row) => openAccount(row, keyRing))[0];
+}
+
+/** Undefined also for an account with a zone that the actor does not hold. */
+export async function findAccountInScope(
+  database: Pick<PoolClient, 'query'>,
+  keyRing: KeyRing,
+  actor: Actor,
+  handle: string,
+): Promise<KnownAccount | undefined> {
+  const account = await findAccountBy(database, keyRing, 'handle', handle);
+  return coversZones(actor.zones, account?.zones?.map(({ id }) => id) ?? null) ? account : undefined;
+}
+
+export async function findOwnAccount(
+  { database, keyRing }: AccountStores,
+  actor: Actor,
+): Promise<Outcome<KnownAccount>> {
+  if (!actor.name.startsWith('operator:')) return refuse('forbidden', 'this needs an account, not a machine token');
+  const handle = actor.name.slice('operator:'.length);
+  const account = await findAccountBy(database, keyRing, 'handle', handle);
+  return account === undefined ? noSuchAccount(handle) : { ok: true, value: account };
+}
+
+/** Reads an account that is known to exist, and locks it until the transaction ends. */
+export async function lockAccount(client: PoolClient, keyRing: KeyRing, id: string): Promise<KnownAccount> {
+  await client.query('SELECT FROM accounts WHERE id = $1 FOR UPDATE', [id]);
+  const account = await findAccountBy(client, keyRing, 'id', id);
+  if (account === undefined) throw new Error(`account ${id} does not exist`);
+  return account;
+}
+
+export async function loadAccounts(
+  database: Pick<PoolClient, 'query'>,
+  keyRing: KeyRing,
+  ids: readonly string[],
+): Promise<readonly KnownAccount[]> {
+  if (ids.length === 0) return [];
+  const { rows } = await database.query<AccountRow>(`SELECT ${ACCOUNT} FROM accounts a WHERE a.id = ANY($1)`, [ids]);
+  return rows.map((row) => openAccount(row, keyRing));
+}
+
+export async function listAccountsAfter(
+  database: Pick<PoolClient, 'query'>,
+  keyRing: KeyRing,
+  { zones, after, limit }: { readonly zones: Zones; readonly after: string | undefined; readonly limit: number },
+): Promise<readonly KnownAccount[]> {
+  const { rows } = await database.query<AccountRow>(
+    `SELECT ${ACCOUNT} FROM accounts a WHERE ($1::text IS NULL OR a.handle > $1) AND ${coversZonesSql('$3', 'a.zones')}
+     ORDER BY a.handle LIMIT $2`,
+    [after ?? null, limit, zones],
+  );
+  return rows.map((row) => openAccount(row, keyRing));
+}
+
+function openAccount(row: AccountRow, keyRing: KeyRing): KnownAccount {
+  const {
+    email_sealed: sealed,
+    pending_email_sealed: pending,
+    created_at: createdAt,
+    last_seen_at: seenAt,
+    ...account
+  } = row;
+  return {
+    ...account,
+    email: sealed === null ? null : keyRing.open(sealed, placeOfEmail(row.id)),
+    pending_email: pending === null ? null : keyRing.open(pending, placeOfPendingEmail(row.id)),
+    created_at: createdAt.toISOString(),
+    last_seen_at: seenAt?.toISOString() ?? null,
+  };
+}
+
+export const placeOfPendingEmail = (id: string) => ({ table: 'accounts', column: 'pending_email_sealed', row: id });
+export const placeOfEmail = (id: string) => ({ table: 'accounts', column: 'email_sealed', row: id });
+
+/** The two columns that an address is kept in: one to read it, one to find it. */
+export function sealEmail(
+  keyRing: KeyRing,
+  id: string,
+  email: string | null,
+): { readonly sealed: string | null; readonly hash: Buffer | null } {
+  if (email === null) return { sealed: null, hash: null };
+  return { sealed: keyRing.seal(email, placeOfEmail(id)), hash: hashEmail(keyRing, email) };
+}
+
+export const hashEmail = (keyRing: KeyRing, email: string): Buffer => keyRing.hash('email', email);
+
+export const subjectOfAccount = (handle: string): string => `account:${handle}`;
+
+export const noSuchAccount = (handle: string): Outcome<never> => refuse('not-found', `there is no account ${handle}`);

@@ -1,0 +1,56 @@
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { revokeLinks } from './create-sign-in-link.ts';
+import { planAccountMail } from './mail-sign-in-link.ts';
+import { placeOfPendingEmail, sealEmail, type KnownAccount } from './stored-account.ts';
+
+/** Users choose the recipient of a confirmation email, so these limits keep the platform from relaying spam. */
+const CONFIRMATIONS_PER_HOUR = 5;
+/** For all accounts without zones together, because open sign-up creates any number of them. */
+const UNAPPROVED_CONFIRMATIONS_PER_HOUR = 100;
+
+/** Stores a trusted address, and discards the pending one and any link sent to the previous one. */
+export async function writeEmail(
+  client: PoolClient,
+  keyRing: KeyRing,
+  account: KnownAccount,
+  email: string | null,
+): Promise<Outcome<undefined>> {
+  const { sealed, hash } = sealEmail(keyRing, account.id, email);
+  const { rowCount } = await client.query('SELECT FROM accounts WHERE email_hash = $1 AND id <> $2', [
+    hash,
+    account.id,
+  ]);
+  if (rowCount !== 0) return refuse('account-exists', 'another account has this e-mail address');
+  await client.query(
+    `UPDATE accounts SET email_sealed = $2, email_hash = $3, pending_email_sealed = NULL,
+       email_changed_at = CASE WHEN email_hash IS DISTINCT FROM $3 THEN now() ELSE email_changed_at END WHERE id = $1`,
+    [account.id, sealed, hash],
+  );
+  if (account.email !== null && account.email !== email) await revokeLinks(client, account.id);
+  return accept(undefined);
+}
+
+/** Stores an unverified address and queues its confirmation link. Whether the address is taken is not revealed. */
+export async function writePendingEmail(
+  client: PoolClient,
+  keyRing: KeyRing,
+  { id, zones }: KnownAccount,
+  email: string,
+): Promise<'queued' | 'no-channel' | 'rate-limited'> {
+  await client.query('UPDATE accounts SET pending_email_sealed = $2 WHERE id = $1', [
+    id,
+    keyRing.seal(email, placeOfPendingEmail(id)),
+  ]);
+  const { rows } = await client.query<{ own: number; total: number }>(
+    `SELECT count(*) FILTER (WHERE recipient = $1)::int AS own, count(*)::int AS total FROM deliveries
+     WHERE purpose = 'account' AND about->>'mail' = 'confirm-email' AND instead_of IS NULL AND created_at > now() - interval '1 hour'`,
+    [`account:${id}`],
+  );
+  const { own = 0, total = 0 } = rows[0] ?? {};
+  if (own >= CONFIRMATIONS_PER_HOUR || (zones?.length === 0 && total >= UNAPPROVED_CONFIRMATIONS_PER_HOUR))
+    return 'rate-limited';
+  return (await planAccountMail(client, id, { mail: 'confirm-email' })) === undefined ? 'no-channel' : 'queued';
+}

@@ -1,0 +1,89 @@
+import { randomBytes, randomUUID } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import type { Invitation } from '../../../contracts/api/sessions.ts';
+import { accept } from '../../../core/result.ts';
+import { refuseUnknownZones } from '../accounts/change-accounts.ts';
+import { hashOfCode } from '../accounts/create-sign-in-link.ts';
+import { refuseWider } from '../accounts/refuse-wider.ts';
+import type { Actor, Role } from '../../actor.ts';
+import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { selectInvitations } from './find-invitations.ts';
+import { coversZonesSql } from '../../zone-scope.ts';
+
+const GOOD_FOR_DAYS = 7;
+
+export interface AddedInvitation {
+  readonly invitation: Invitation;
+  /** Stands behind the `#` of the console's address, which no log has. */
+  readonly code: string;
+}
+
+/** Lets whoever has the code make an account with these rights, once, within a week. */
+export async function addInvitation(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { role, zones }: { readonly role: Role; readonly zones: readonly string[] | null },
+): Promise<Outcome<AddedInvitation>> {
+  const code = randomBytes(24).toString('base64url');
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const wider = refuseWider(actor, zones);
+    if (wider !== undefined) return { ok: false, error: wider };
+    const known = await refuseUnknownZones(client, zones);
+    if (!known.ok) return known;
+    await client.query('DELETE FROM invitations WHERE expires_at < now()');
+    const id = randomUUID();
+    await client.query(
+      `INSERT INTO invitations (id, code_hash, role, zones, created_by, expires_at)
+       VALUES ($1, $2, $3, $4, $5, now() + $6 * interval '1 day')`,
+      [id, hashOfCode(code), role, zones, actor.name.replace(/^operator:/, ''), GOOD_FOR_DAYS],
+    );
+    const [invitation] = await selectInvitations(client, actor, { id, limit: 1 });
+    if (invitation === undefined) throw new Error('an invitation that was written is there');
+    return accept({
+      result: { invitation, code },
+      facts: [{ action: 'invitation.add', subject: subjectOf(id), before: null, after: { role, zones } }],
+    });
+  });
+}
+
+/** Nobody makes an account by it any more. */
+export async function withdrawInvitation(
+  { database }: DatabaseStore,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<undefined>> {
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const { rows } = await client.query<{ role: Role; zones: readonly string[] | null }>(
+      `DELETE FROM invitations WHERE id = $1 AND ${coversZonesSql('$2', 'zones')} RETURNING role, zones`,
+      [id, actor.zones],
+    );
+    const [before] = rows;
+    if (before === undefined) return refuse('not-found', `there is no invitation ${id}`);
+    return accept({
+      result: undefined,
+      facts: [{ action: 'invitation.withdraw', subject: subjectOf(id), before, after: null }],
+    });
+  });
+}
+
+/** Withdraws the invitations that an account could no longer create: a demoted admin could use one to regain the lost rights. */
+export async function withdrawExcessInvitations(client: PoolClient, accountId: string): Promise<readonly AuditFact[]> {
+  const { rows } = await client.query<{ id: string; role: Role; zones: readonly string[] | null }>(
+    `DELETE FROM invitations i USING accounts a
+     WHERE a.id = $1 AND (a.disabled OR a.role <> 'admin' OR NOT ${coversZonesSql('a.zones', 'i.zones')})
+       AND (i.created_by = a.handle OR i.created_by IN (SELECT 'token:' || id FROM machine_tokens WHERE account_id = a.id))
+     RETURNING i.id, i.role, i.zones`,
+    [accountId],
+  );
+  return rows.map(({ id, ...before }) => ({
+    action: 'invitation.withdraw',
+    subject: subjectOf(id),
+    before,
+    after: null,
+  }));
+}
+
+const subjectOf = (id: string): string => `invitation:${id}`;

@@ -1,0 +1,139 @@
+import { randomBytes } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import { findStep, otpauthUri, toBase32 } from '../../../core/access/one-time-codes.ts';
+import { accept } from '../../../core/result.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import {
+  findAccountBy,
+  noSuchAccount,
+  subjectOfAccount,
+  type AccountStores,
+  type KnownAccount,
+} from '../accounts/stored-account.ts';
+import type { Actor } from '../../actor.ts';
+import { changeWithAudit, type Change } from '../../change-with-audit.ts';
+import type { Outcome } from '../../outcome.ts';
+import { findRecentSignIn, refuseOldSession } from '../sessions/reauthentication.ts';
+import { checkCode, hashOfRecoveryCode, placeOfSecret, refuseCode } from './check-code.ts';
+
+const SECRET_BYTES = 20;
+const CODES = 10;
+const ISSUER = 'Telltale';
+
+export interface FactorSecret {
+  /** To be typed, where nobody can scan the other. */
+  readonly secret: string;
+  readonly uri: string;
+}
+
+/** A secret for the actor's authenticator. It counts once a code has proved that somebody has it. */
+export async function beginSecondFactor(
+  stores: AccountStores,
+  actor: Actor,
+  session?: string,
+): Promise<Outcome<FactorSecret>> {
+  const secret = randomBytes(SECRET_BYTES);
+  return await changeOwn(stores, actor, 'begin', async (client, { id, handle, has_second_factor: isReplacing }) => {
+    // A recent sign-in has passed the authenticator that is being replaced.
+    if (isReplacing && (await findRecentSignIn(client, session)) === undefined) return refuseOldSession();
+    const sealed = stores.keyRing.seal(secret.toString('base64url'), placeOfSecret('totp_next_sealed', id));
+    await client.query('UPDATE accounts SET totp_next_sealed = $2 WHERE id = $1', [id, sealed]);
+    return accept({ secret: toBase32(secret), uri: otpauthUri(secret, { issuer: ISSUER, account: handle }) });
+  });
+}
+
+/** From now on signing in asks for a code. Answers the recovery codes, which are shown only here. */
+export async function enableSecondFactor(
+  stores: AccountStores,
+  actor: Actor,
+  code: string,
+  nowMs: number,
+): Promise<Outcome<readonly string[]>> {
+  const { keyRing } = stores;
+  return await changeOwn(stores, actor, 'enable', async (client, { id }) => {
+    const { rows } = await client.query<{ sealed: string | null }>(
+      'SELECT totp_next_sealed AS sealed FROM accounts WHERE id = $1 FOR UPDATE',
+      [id],
+    );
+    const sealed = rows[0]?.sealed ?? null;
+    if (sealed === null) return refuseCode(nowMs);
+    const text = keyRing.open(sealed, placeOfSecret('totp_next_sealed', id));
+    const step = findStep(Buffer.from(text, 'base64url'), code.replaceAll(/\s/g, ''), { nowMs, usedStep: null });
+    if (step === undefined) return refuseCode(nowMs);
+    await client.query(
+      'UPDATE accounts SET totp_sealed = $2, totp_next_sealed = NULL, totp_step = $3, version = version + 1 WHERE id = $1',
+      [id, keyRing.seal(text, placeOfSecret('totp_sealed', id)), step],
+    );
+    return accept(await replaceRecoveryCodes(client, keyRing, id));
+  });
+}
+
+/** Ten new ones; the old ones count no more. */
+export async function renewRecoveryCodes(
+  stores: AccountStores,
+  actor: Actor,
+  code: string,
+  nowMs: number,
+): Promise<Outcome<readonly string[]>> {
+  const { keyRing } = stores;
+  return await changeOwn(stores, actor, 'renew', async (client, { id }) => {
+    const checked = await checkCode(client, keyRing, id, code, nowMs);
+    return checked.ok ? accept(await replaceRecoveryCodes(client, keyRing, id)) : checked;
+  });
+}
+
+/** From now on a password is enough. */
+export async function disableSecondFactor(
+  stores: AccountStores,
+  actor: Actor,
+  code: string,
+  nowMs: number,
+): Promise<Outcome<undefined>> {
+  return await changeOwn(stores, actor, 'disable', async (client, { id }) => {
+    const checked = await checkCode(client, stores.keyRing, id, code, nowMs);
+    if (!checked.ok) return checked;
+    await removeSecondFactor(client, id);
+    return accept(undefined);
+  });
+}
+
+export async function removeSecondFactor(client: PoolClient, account: string): Promise<void> {
+  await client.query('DELETE FROM recovery_codes WHERE account_id = $1', [account]);
+  await client.query(
+    'UPDATE accounts SET totp_sealed = NULL, totp_next_sealed = NULL, version = version + 1 WHERE id = $1',
+    [account],
+  );
+}
+
+type OwnChange = 'begin' | 'enable' | 'renew' | 'disable';
+
+async function changeOwn<T>(
+  { database, keyRing }: AccountStores,
+  actor: Actor,
+  what: OwnChange,
+  change: (client: PoolClient, account: KnownAccount) => Promise<Outcome<T>>,
+): Promise<Outcome<T>> {
+  const handle = actor.name.replace(/^operator:/, '');
+  return await changeWithAudit(database, actor, 'viewer', async (client): Promise<Outcome<Change<T>>> => {
+    const account = await findAccountBy(client, keyRing, 'handle', handle);
+    if (account === undefined) return noSuchAccount(handle);
+    const changed = await change(client, account);
+    if (!changed.ok) return changed;
+    const subject = subjectOfAccount(handle);
+    const fact = { action: 'account.second-factor', subject, before: null, after: { what } } as const;
+    return accept({ result: changed.value, facts: [fact] });
+  });
+}
+
+async function replaceRecoveryCodes(client: PoolClient, keyRing: KeyRing, account: string): Promise<readonly string[]> {
+  const codes = Array.from({ length: CODES }, () => {
+    const text = toBase32(randomBytes(10)).toLowerCase().slice(0, 12);
+    return `${text.slice(0, 4)}-${text.slice(4, 8)}-${text.slice(8)}`;
+  });
+  await client.query('DELETE FROM recovery_codes WHERE account_id = $1', [account]);
+  await client.query('INSERT INTO recovery_codes (account_id, code_hash) SELECT $1, unnest($2::bytea[])', [
+    account,
+    codes.map((code) => hashOfRecoveryCode(keyRing, account, code)),
+  ]);
+  return codes;
+}

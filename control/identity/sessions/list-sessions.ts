@@ -1,0 +1,37 @@
+import type { z } from 'zod';
+import type { sessionsSchema } from '../../../contracts/api/sessions.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+type Sessions = z.output<typeof sessionsSchema>;
+
+const MOST_SESSIONS = 200;
+
+type SessionRow = Omit<Sessions['items'][number], 'created_at' | 'used_at' | 'is_current'> & {
+  readonly created_at: Date;
+  readonly used_at: Date;
+};
+
+/** Where the actor is signed in. @param current the session that asks */
+export async function listSessions(
+  { database }: DatabaseStore,
+  actor: Actor,
+  current: string | undefined,
+): Promise<Outcome<Sessions>> {
+  const { rows } = await database.query<SessionRow>(
+    `SELECT s.id, s.client, s.address, s.created_at, s.refreshed_at AS used_at
+     FROM sessions s JOIN accounts a ON a.id = s.account_id
+     WHERE a.handle = $1 AND s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MOST_SESSIONS}`,
+    [actor.name.replace(/^operator:/, '')],
+  );
+  return accept({
+    items: rows.map((row) => ({
+      ...row,
+      created_at: row.created_at.toISOString(),
+      used_at: row.used_at.toISOString(),
+      is_current: row.id === current,
+    })),
+  });
+}

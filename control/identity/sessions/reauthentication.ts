@@ -1,0 +1,67 @@
+import type { PoolClient } from 'pg';
+import type { Me } from '../../../contracts/api/sessions.ts';
+import { accept } from '../../../core/result.ts';
+import type { PasswordStores } from '../accounts/password-stores.ts';
+import type { KnownAccount } from '../accounts/stored-account.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { SignInMethod } from './open-session.ts';
+
+const RECENT_MINUTES = 15;
+
+export interface Reauthentication {
+  readonly session: string | undefined;
+  /** The current password. */
+  readonly current?: string | undefined;
+}
+
+/** The method that opened the session; undefined unless that was recent. */
+export async function findRecentSignIn(
+  database: Pick<PoolClient, 'query'>,
+  session: string | undefined,
+): Promise<SignInMethod | undefined> {
+  const { rows } = await database.query<{ method: SignInMethod | null }>(
+    `SELECT method FROM sessions WHERE id = $1 AND ended_at IS NULL AND created_at > now() - $2 * interval '1 minute'`,
+    [session ?? null, RECENT_MINUTES],
+  );
+  return rows[0]?.method ?? undefined;
+}
+
+/** What a session must present before it changes how the account signs in, so that stealing it is not enough. */
+export function decideReauthentication(
+  account: KnownAccount,
+  recent: SignInMethod | undefined,
+): Me['reauthentication'] {
+  if (recent === 'link' || recent === 'reset') return 'none';
+  if (account.has_password) return 'password';
+  // With no password, address or identity, the session is the only credential that the owner has.
+  const canSignInAgain = account.email !== null || account.has_sso;
+  return recent === undefined && canSignInAgain ? 'sign-in' : 'none';
+}
+
+export const refuseOldSession = (): Outcome<never> =>
+  refuse('reauthentication-needed', `sign in again, then repeat this change within ${RECENT_MINUTES} minutes`);
+
+/** Returns the password hash in force, so that the caller can detect a concurrent change. */
+export async function reauthenticate(
+  { database, passwords }: PasswordStores,
+  account: KnownAccount,
+  { session, current }: Reauthentication,
+): Promise<Outcome<string | null>> {
+  const { rows } = await database.query<{ hash: string | null }>(
+    'SELECT password_hash AS hash FROM accounts WHERE id = $1',
+    [account.id],
+  );
+  const hash = rows[0]?.hash ?? null;
+  const needed = decideReauthentication(
+    { ...account, has_password: hash !== null },
+    await findRecentSignIn(database, session),
+  );
+  if (needed === 'sign-in') return refuseOldSession();
+  if (hash === null || (current === undefined ? needed === 'none' : await passwords.verify(hash, current)))
+    return accept(hash);
+  const detail =
+    current === undefined
+      ? 'enter your current password, or request a new password reset link'
+      : 'the current password is wrong';
+  return refuse('schema-invalid', detail, [{ pointer: '/current', detail }]);
+}

@@ -1,0 +1,71 @@
+import { randomUUID } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import { decideRefresh } from '../../../core/access/refresh-rotation.ts';
+import { accept } from '../../../core/result.ts';
+import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
+import { inTransaction } from '../../../platform/postgres/transaction.ts';
+import { appendAudit } from '../../security/audit/append-audit.ts';
+import { findAccountBy, subjectOfAccount, type AccountStores } from '../accounts/stored-account.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { accountActor, SESSION_DAYS, type ClientKind, type OpenedSession, type SignInSource } from './open-session.ts';
+import type { RefreshClaim } from './session-secrets.ts';
+
+interface SessionRow {
+  readonly account_id: string;
+  readonly client: ClientKind;
+  readonly generation: number;
+  readonly replaced_at_ms: readonly number[];
+}
+
+const refuseRefresh = () => refuse('unauthorized', 'this session has ended: sign in again');
+
+/**
+ * Replaces the newest refresh token of a session. A token that was replaced long ago is in the wrong hands: the session ends.
+ *
+ * @param source the same kind of client that has signed in: for another one the token is worth nothing
+ */
+export async function refreshSession(
+  { database, keyRing }: AccountStores,
+  { session, generation: used }: RefreshClaim,
+  { client: way, address }: SignInSource,
+  nowMs: number,
+): Promise<Outcome<OpenedSession>> {
+  return await inTransaction(database, async (client) => {
+    const row = await lockSession(client, session);
+    const account = row === undefined ? undefined : await findAccountBy(client, keyRing, 'id', row.account_id);
+    if (row?.client !== way || account === undefined || account.disabled) return refuseRefresh();
+    const { generation, replaced_at_ms: replacedAtMs, client: kind } = row;
+    const decision = decideRefresh({ generation, replacedAtMs }, used, nowMs);
+    if (decision.kind === 'stolen') {
+      await client.query(`UPDATE sessions SET ended_at = now(), ended_why = 'stolen' WHERE id = $1`, [session]);
+      const event = { kind: 'session-stolen', actor: 'api', device: null, code: null, detail: {} } as const;
+      await insertSecurityEvents(client, [{ id: randomUUID(), at_ms: nowMs, address, ...event }]);
+      const subject = subjectOfAccount(account.handle);
+      const after = { session, why: 'stolen' };
+      await appendAudit(client, accountActor(account, address), [
+        { action: 'session.end', subject, before: { session }, after },
+      ]);
+      return refuse('session-stolen', 'an old refresh token was used again: the session has ended, sign in again');
+    }
+    if (decision.kind === 'rotated') {
+      await client.query(
+        `UPDATE sessions SET generation = $2, replaced_at_ms = $3, refreshed_at = now(),
+           expires_at = least(now() + $4 * interval '1 day', max_expires_at)
+         WHERE id = $1`,
+        [session, decision.state.generation, decision.state.replacedAtMs, SESSION_DAYS],
+      );
+      await client.query('UPDATE accounts SET last_seen_at = now() WHERE id = $1', [account.id]);
+    }
+    const newest = decision.kind === 'rotated' ? decision.state.generation : generation;
+    return accept({ session, generation: newest, client: kind, account });
+  });
+}
+
+async function lockSession(client: PoolClient, id: string): Promise<SessionRow | undefined> {
+  const { rows } = await client.query<SessionRow>(
+    `SELECT account_id, client, generation, replaced_at_ms FROM sessions
+     WHERE id = $1 AND ended_at IS NULL AND least(expires_at, max_expires_at) > now() FOR UPDATE`,
+    [id],
+  );
+  return rows[0];
+}

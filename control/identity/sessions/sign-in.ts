@@ -1,0 +1,148 @@
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import { hashOfCode } from '../accounts/create-sign-in-link.ts';
+import type { PasswordStores } from '../accounts/password-stores.ts';
+import {
+  findAccountBy,
+  hashEmail,
+  subjectOfAccount,
+  type AccountStores,
+  type KnownAccount,
+} from '../accounts/stored-account.ts';
+import { changeWithAudit, type Change } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { checkCode } from '../second-factor/check-code.ts';
+import {
+  accountActor,
+  describeMethod,
+  openSession,
+  type OpenedSession,
+  type SignInMethod,
+  type SignInSource,
+} from './open-session.ts';
+import type { HalfSession } from './session-secrets.ts';
+
+/** A session, or what is proved so far where a code of the second factor has to follow. */
+export type SignedIn = { readonly opened: OpenedSession } | { readonly half: HalfSession };
+
+interface FactorRow {
+  readonly has_second_factor: boolean;
+}
+const HAS_SECOND_FACTOR = 'totp_sealed IS NOT NULL AS has_second_factor';
+
+/** One answer for an unknown account, a wrong password and an account without one: nobody learns who has an account. */
+const refuseSignIn = (account?: KnownAccount): Outcome<never> => {
+  const { error } = refuse('unauthorized', 'the name or the password is wrong');
+  return { ok: false, error: { ...error, ...(account !== undefined && { about: account.handle }) } };
+};
+
+export interface Credentials {
+  /** An e-mail address, or a handle. */
+  readonly name: string;
+  readonly password: string;
+}
+
+export async function signInByPassword(
+  { database, keyRing, passwords }: PasswordStores,
+  { name, password }: Credentials,
+  source: SignInSource,
+): Promise<Outcome<SignedIn>> {
+  const folded = name.trim().normalize('NFC').toLowerCase();
+  const account = folded.includes('@')
+    ? await findAccountBy(database, keyRing, 'email_hash', hashEmail(keyRing, folded))
+    : await findAccountBy(database, keyRing, 'handle', folded);
+  const hash = await loadPasswordHash(database, account);
+  const isRight = await passwords.verify(hash, password);
+  if (account === undefined || hash === undefined || !isRight) return refuseSignIn(account);
+  return await changeWithAudit(database, accountActor(account, source.address), 'viewer', async (client) => {
+    const { rows } = await client.query<FactorRow>(
+      `SELECT ${HAS_SECOND_FACTOR} FROM accounts WHERE id = $1 AND NOT disabled AND password_hash = $2 FOR UPDATE`,
+      [account.id, hash],
+    );
+    return rows[0] === undefined ? refuseSignIn() : accept(await proceed(client, account, source, 'password', rows[0]));
+  });
+}
+
+/** @param code of create-sign-in-link.ts, good once */
+export async function signInByLink(
+  { database, keyRing }: AccountStores,
+  code: string,
+  source: SignInSource,
+): Promise<Outcome<SignedIn>> {
+  const codeHash = hashOfCode(code);
+  const { rows } = await database.query<{ account_id: string }>(
+    'SELECT account_id FROM sign_in_links WHERE code_hash = $1',
+    [codeHash],
+  );
+  const id = rows[0]?.account_id;
+  const account = id === undefined ? undefined : await findAccountBy(database, keyRing, 'id', id);
+  if (account === undefined) return refuseLink();
+  return await changeWithAudit(database, accountActor(account, source.address), 'viewer', async (client) => {
+    const { rows: enabled } = await client.query<FactorRow>(
+      `SELECT ${HAS_SECOND_FACTOR} FROM accounts WHERE id = $1 AND NOT disabled FOR UPDATE`,
+      [account.id],
+    );
+    // Lock order: the account, then its links.
+    const { rows: used } = await client.query<{ method: SignInMethod }>(
+      'DELETE FROM sign_in_links WHERE code_hash = $1 AND expires_at > now() RETURNING method',
+      [codeHash],
+    );
+    if (used[0] === undefined || enabled[0] === undefined) return refuseLink();
+    return accept(await proceed(client, account, source, used[0].method, enabled[0]));
+  });
+}
+
+/** After the first factor: neither a password nor a link replaces the second one. */
+async function proceed(
+  client: PoolClient,
+  account: KnownAccount,
+  source: SignInSource,
+  by: HalfSession['by'],
+  { has_second_factor: hasSecondFactor }: FactorRow,
+): Promise<Change<SignedIn>> {
+  if (!hasSecondFactor) {
+    const { result, facts } = await openSession(client, account, source, by);
+    return { result: { opened: result }, facts };
+  }
+  const subject = subjectOfAccount(account.handle);
+  const fact = {
+    action: 'session.begin',
+    subject,
+    before: null,
+    after: { client: source.client, ...describeMethod(by) },
+  } as const;
+  return { result: { half: { account: account.id, by } }, facts: [fact] };
+}
+
+/** @param half what was proved before */
+export async function signInByCode(
+  { database, keyRing }: AccountStores,
+  half: HalfSession,
+  code: string,
+  source: SignInSource,
+  nowMs: number,
+): Promise<Outcome<OpenedSession>> {
+  const account = await findAccountBy(database, keyRing, 'id', half.account);
+  if (account === undefined) return refuseSignIn();
+  return await changeWithAudit(database, accountActor(account, source.address), 'viewer', async (client) => {
+    const checked = await checkCode(client, keyRing, account.id, code, nowMs);
+    return checked.ok ? accept(await openSession(client, account, source, half.by)) : checked;
+  });
+}
+
+const refuseLink = () =>
+  refuse(
+    'unauthorized',
+    'this link was used already or has expired; "Forgot password?" or "telltale accounts link <username>" makes another one',
+  );
+
+async function loadPasswordHash(
+  database: PasswordStores['database'],
+  account: KnownAccount | undefined,
+): Promise<string | undefined> {
+  const { rows } = await database.query<{ password_hash: string | null }>(
+    'SELECT password_hash FROM accounts WHERE id = $1',
+    [account?.id ?? ''],
+  );
+  return rows[0]?.password_hash ?? undefined;
+}

@@ -1,0 +1,104 @@
+import { randomUUID } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import { makeLink } from '../accounts/create-sign-in-link.ts';
+import { registerAccount, type Registration } from '../accounts/register-account.ts';
+import {
+  findAccountBy,
+  hashEmail,
+  lockAccount,
+  subjectOfAccount,
+  type AccountStores,
+  type KnownAccount,
+} from '../accounts/stored-account.ts';
+import { writeEmail, writePendingEmail } from '../accounts/write-email.ts';
+import { changeWithAudit, type Change } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { accountActor } from '../sessions/open-session.ts';
+import { addIdentity, findLinkedAccountId, type Identity } from './stored-identity.ts';
+
+/** Long enough for the browser to load the console after the callback. */
+const LINK_GOOD_FOR_S = 60;
+
+export interface IdentitySignIn {
+  readonly address: string | null;
+  /** Whether an unknown identity gets an account without zones. */
+  readonly maySignUp: boolean;
+  /** Creates this account for the identity instead of looking one up. */
+  readonly registration?: Registration | undefined;
+}
+
+type Resolved = Outcome<Change<KnownAccount>>;
+
+/** Returns a one-time sign-in code for the identity's account. Redeeming it still asks for the second factor. */
+export async function signInByIdentity(
+  { database, keyRing }: AccountStores,
+  identity: Identity,
+  { address, maySignUp, registration }: IdentitySignIn,
+): Promise<Outcome<string>> {
+  const actor = accountActor({ handle: 'provider', role: 'viewer', zones: [] }, address);
+  return await changeWithAudit(database, actor, 'viewer', async (client) => {
+    const resolved = await (registration === undefined
+      ? resolveAccount(client, keyRing, identity, maySignUp)
+      : register(client, keyRing, identity, registration));
+    if (!resolved.ok) return resolved;
+    const { result: account, facts } = resolved.value;
+    if (account.disabled) return refuse('account-disabled', `${account.handle} is disabled`);
+    const linked = await addIdentity(client, account, identity);
+    if (!linked.ok) return linked;
+    const { code } = await makeLink(client, account.id, { method: 'provider', goodForS: LINK_GOOD_FOR_S });
+    const fact = { subject: subjectOfAccount(account.handle), before: null, after: { issuer: identity.issuer } };
+    return accept({ result: code, facts: [...facts, ...linked.value, { action: 'account.link', ...fact }] });
+  });
+}
+
+async function resolveAccount(
+  client: PoolClient,
+  keyRing: KeyRing,
+  identity: Identity,
+  maySignUp: boolean,
+): Promise<Resolved> {
+  const id = await findLinkedAccountId(client, identity);
+  if (id !== undefined) return accept({ result: await lockAccount(client, keyRing, id), facts: [] });
+  const { email, issuer } = identity;
+  const match =
+    email?.isVerified === true
+      ? await findAccountBy(client, keyRing, 'email_hash', hashEmail(keyRing, email.address))
+      : undefined;
+  if (match === undefined) {
+    if (maySignUp) return await register(client, keyRing, identity, { handle: `new-${randomUUID().slice(0, 8)}` });
+    const reason =
+      email?.isVerified === true ? 'no account has its email address' : 'the provider sent no verified email address';
+    return refuse(
+      'not-found',
+      `the identity is not linked, and ${reason}: link it in the profile, or use an invitation`,
+    );
+  }
+  // Providers reassign addresses, so an address links only an account's first identity at an issuer.
+  const { rowCount } = await client.query('SELECT FROM account_identities WHERE account_id = $1 AND issuer = $2', [
+    match.id,
+    issuer,
+  ]);
+  if (rowCount === 0) return accept({ result: match, facts: [] });
+  return refuse(
+    'not-found',
+    `${match.handle} has this address but another identity: "telltale accounts set ${match.handle} --no-sso" unlinks it`,
+  );
+}
+
+async function register(
+  client: PoolClient,
+  keyRing: KeyRing,
+  { name, email }: Identity,
+  registration: Registration,
+): Promise<Resolved> {
+  const added = await registerAccount(client, keyRing, { ...registration, name: registration.name ?? name }, null);
+  if (!added.ok || email === undefined) return added;
+  if (!email.isVerified) {
+    await writePendingEmail(client, keyRing, added.value.result, email.address);
+    return added;
+  }
+  const written = await writeEmail(client, keyRing, added.value.result, email.address);
+  return written.ok ? added : written;
+}

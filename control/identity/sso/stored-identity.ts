@@ -1,0 +1,55 @@
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import { subjectOfAccount, type KnownAccount } from '../accounts/stored-account.ts';
+import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+
+/** A user of an OpenID Connect provider. Only issuer and subject identify them. */
+export interface Identity {
+  readonly issuer: string;
+  readonly subject: string;
+  /** An unverified address may be somebody else's. */
+  readonly email: { readonly address: string; readonly isVerified: boolean } | undefined;
+  readonly name: string | undefined;
+}
+
+export async function findLinkedAccountId(
+  client: PoolClient,
+  { issuer, subject }: Identity,
+): Promise<string | undefined> {
+  const { rows } = await client.query<{ id: string }>(
+    'SELECT account_id AS id FROM account_identities WHERE issuer = $1 AND subject = $2',
+    [issuer, subject],
+  );
+  return rows[0]?.id;
+}
+
+/** Links the identity, unless another account has it. Idempotent. */
+export async function addIdentity(
+  client: PoolClient,
+  account: KnownAccount,
+  identity: Identity,
+): Promise<Outcome<readonly AuditFact[]>> {
+  const { issuer, subject } = identity;
+  const { rowCount } = await client.query(
+    'INSERT INTO account_identities (issuer, subject, account_id) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING',
+    [issuer, subject, account.id],
+  );
+  if (rowCount === 0) {
+    const isOwn = (await findLinkedAccountId(client, identity)) === account.id;
+    return isOwn ? accept([]) : refuse('identity-in-use', 'this identity is linked to another account');
+  }
+  const change = { before: { sso: account.has_sso }, after: { sso: true, issuer } };
+  return accept([{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }]);
+}
+
+/** Unlinks the account's identities, and ends the sessions that they opened except `keptSession`. */
+export async function removeIdentities(client: PoolClient, account: string, keptSession?: string): Promise<void> {
+  await client.query('DELETE FROM account_identities WHERE account_id = $1', [account]);
+  await client.query(`DELETE FROM sign_in_links WHERE account_id = $1 AND method = 'provider'`, [account]);
+  await client.query(
+    `UPDATE sessions SET ended_at = now(), ended_why = 'sso-unlinked'
+     WHERE account_id = $1 AND max_expires_at IS NOT NULL AND ended_at IS NULL AND id IS DISTINCT FROM $2`,
+    [account, keptSession ?? null],
+  );
+}

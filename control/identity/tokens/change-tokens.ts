@@ -1,0 +1,96 @@
+import { createHash, randomBytes } from 'node:crypto';
+import type { Token } from '../../../contracts/api/tokens.ts';
+import type { NewToken } from '../../../contracts/operations/tokens.ts';
+import { randomBase62 } from '../../../core/identity/random-base62.ts';
+import { accept } from '../../../core/result.ts';
+import { mayDo, refuseBelow, type Actor, type Role } from '../../actor.ts';
+import { noSuchAccount } from '../accounts/stored-account.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { roleOfScopes } from '../sessions/find-rights.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { tokensSeenBy } from './find-tokens.ts';
+import { selectTokens } from './stored-token.ts';
+import { coversZones } from '../../zone-scope.ts';
+
+export interface AddedToken {
+  readonly token: Token;
+  /** `ta_<id>_<secret>`, which is kept nowhere. */
+  readonly secret: string;
+}
+
+interface AccountRow {
+  readonly id: string;
+  readonly role: Role;
+  readonly zones: readonly string[] | null;
+}
+
+const ID_LENGTH = 12;
+
+/** Lets a program in. It may never do more than its account, also when that loses rights later. */
+export async function addToken(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { name, scopes, zones: requested, expires_at: expiresAt, account = actor.name.replace(/^operator:/, '') }: NewToken,
+): Promise<Outcome<AddedToken>> {
+  if (!actor.name.startsWith('operator:')) return refuse('forbidden', 'a machine token cannot make others: sign in');
+  if (expiresAt !== null && Date.parse(expiresAt) <= Date.now()) {
+    return refuseMember('expires_at', 'lies in the past: choose a later time');
+  }
+  return await changeWithAudit(database, actor, 'viewer', async (client) => {
+    const isOwn = actor.name === `operator:${account}`;
+    const { rows } = await client.query<AccountRow>(
+      'SELECT id, role, zones FROM accounts WHERE handle = $1 AND NOT disabled FOR SHARE',
+      [account],
+    );
+    const [owner] = rows;
+    if (owner === undefined) return noSuchAccount(account);
+    if (!isOwn && !(mayDo(actor, 'admin') && coversZones(actor.zones, owner.zones))) return noSuchAccount(account);
+    // A zone admin knows the secret, so the token must not grow when its account gets more zones.
+    const zones = requested ?? (isOwn || actor.zones === null ? null : owner.zones);
+    const forbidden = refuseBelow(roleOfScopes(scopes), { ...actor, name: `operator:${account}`, role: owner.role });
+    if (forbidden !== undefined) return { ok: false, error: forbidden };
+    const unknown = await client.query<{ id: string }>(
+      `SELECT id FROM unnest($1::text[]) AS given (id)
+       WHERE NOT EXISTS (SELECT FROM zones z WHERE z.id = given.id AND ($2::text[] IS NULL OR z.id = ANY($2)))`,
+      [requested ?? [], owner.zones],
+    );
+    if (unknown.rows.length > 0) {
+      return refuseMember('zones', `has no zone of ${account}: ${unknown.rows.map(({ id }) => id).join(', ')}`);
+    }
+    const id = randomBase62(ID_LENGTH, randomBytes);
+    const secret = randomBytes(32).toString('base64url');
+    await client.query(
+      `INSERT INTO machine_tokens (id, name, secret_hash, scopes, zones, account_id, expires_at)
+       VALUES ($1, $2, $3, $4, $5, $6, $7)`,
+      [id, name, createHash('sha256').update(secret).digest(), [...new Set(scopes)], zones, owner.id, expiresAt],
+    );
+    const [token] = await selectTokens(client, { id, account: null, zones: null, limit: 1 });
+    if (token === undefined) throw new Error('a token that was written is there');
+    const after = { name, scopes, zones, account, expires_at: expiresAt };
+    return accept({
+      result: { token, secret: `ta_${id}_${secret}` },
+      facts: [{ action: 'machine-token.add', subject: subjectOfToken(id), before: null, after }],
+    });
+  });
+}
+
+/** Lets the program in no more, within seconds. */
+export async function revokeToken({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<undefined>> {
+  return await changeWithAudit(database, actor, 'viewer', async (client) => {
+    const [token] = await selectTokens(client, { id, ...tokensSeenBy(actor), limit: 1 });
+    if (token === undefined) return refuse('not-found', `there is no token ${id}`);
+    await client.query('UPDATE machine_tokens SET revoked_at = now() WHERE id = $1', [id]);
+    const { name, account } = token;
+    return accept({
+      result: undefined,
+      facts: [{ action: 'machine-token.revoke', subject: subjectOfToken(id), before: { name, account }, after: null }],
+    });
+  });
+}
+
+const subjectOfToken = (id: string): string => `machine-token:${id}`;
+
+function refuseMember(member: string, detail: string): Outcome<never> {
+  return refuse('schema-invalid', `${member} ${detail}`, [{ pointer: `/${member}`, detail }]);
+}

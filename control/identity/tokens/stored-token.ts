@@ -1,0 +1,45 @@
+import type { PoolClient } from 'pg';
+import type { Token } from '../../../contracts/api/tokens.ts';
+import { coversZonesSql, type Zones } from '../../zone-scope.ts';
+
+type TokenRow = Omit<Token, 'created_at' | 'expires_at' | 'used_at'> & {
+  readonly created_at: Date;
+  readonly expires_at: Date | null;
+  readonly used_at: Date | null;
+};
+
+/** Those that programs can use. $1 is their id and $2 the only account, both null for all; $3 and $4 say where to go on. */
+const SELECT = `
+  SELECT t.id, t.name, t.scopes, a.handle AS account, t.created_at, t.expires_at, t.used_at,
+    CASE WHEN t.zones IS NULL THEN NULL ELSE coalesce((
+      SELECT jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id)
+      FROM unnest(t.zones) own (id) LEFT JOIN zones z ON z.id = own.id), '[]') END AS zones
+  FROM machine_tokens t JOIN accounts a ON a.id = t.account_id
+  WHERE t.revoked_at IS NULL AND (t.expires_at IS NULL OR t.expires_at > now())
+    AND ($1::text IS NULL OR t.id = $1) AND ($2::text IS NULL OR a.handle = $2)
+    AND ($3::text IS NULL OR (t.name, t.id) > ($3, $4::text)) AND ${coversZonesSql('$6', 'a.zones')}
+  ORDER BY t.name, t.id LIMIT $5`;
+
+export interface TokenChoice {
+  readonly id?: string;
+  /** Handle. */
+  readonly account: string | null;
+  /** Only tokens of accounts within these zones. */
+  readonly zones: Zones;
+  readonly after?: readonly [name: string, id: string] | undefined;
+  readonly limit: number;
+}
+
+export async function selectTokens(
+  database: Pick<PoolClient, 'query'>,
+  { id, account, zones, after, limit }: TokenChoice,
+): Promise<readonly Token[]> {
+  const [name, afterId] = after ?? [null, null];
+  const { rows } = await database.query<TokenRow>(SELECT, [id ?? null, account, name, afterId, limit, zones]);
+  return rows.map((row) => ({
+    ...row,
+    created_at: row.created_at.toISOString(),
+    expires_at: row.expires_at?.toISOString() ?? null,
+    used_at: row.used_at?.toISOString() ?? null,
+  }));
+}

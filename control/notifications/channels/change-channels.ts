@@ -1,0 +1,244 @@
+import { createECDH, randomBytes } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import { newChannelSchema, type ChannelChange, type NewChannel } from '../../../contracts/operations/channels.ts';
+import { accept } from '../../../core/result.ts';
+import { idFromName } from '../../../core/text/id-from-name.ts';
+import type { Actor } from '../../actor.ts';
+import { compareMembers, type AuditedMembers } from '../../security/audit/audit-entry.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { parseInput, refuse, type Outcome } from '../../outcome.ts';
+import {
+  loadChannels,
+  noSuchChannel,
+  sealConfiguration,
+  subjectOfChannel,
+  type ChannelStores,
+  type StoredChannel,
+} from './stored-channel.ts';
+import { authorizeChannel, authorizeChannelZones } from './channel-scope.ts';
+import { isSealed, type ChannelConfiguration, type WebhookSecret } from './configuration.ts';
+import { refuseRedirect } from './refuse-redirect.ts';
+
+export interface KeptChannel {
+  readonly id: string;
+  /** What a webhook is signed with, told this once; null for other kinds. */
+  readonly secret: string | null;
+}
+
+const newSecret = (): WebhookSecret => ({ secret: `whsec_${randomBytes(32).toString('base64')}`, until_ms: null });
+
+export async function addChannel(
+  { database, keyRing }: ChannelStores,
+  actor: Actor,
+  channel: NewChannel,
+): Promise<Outcome<KeptChannel>> {
+  const { name } = channel;
+  const configuration = configure(channel);
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const { zones } = actor;
+    const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
+    if (!allowed.ok) return allowed;
+    const id = channel.id ?? (await deriveId(client, channel));
+    const { kind, settings, sealed } = sealConfiguration(keyRing, id, configuration);
+    const { rowCount } = await client.query(
+      `INSERT INTO channels (id, kind, name, settings, sealed, zones) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING`,
+      [id, kind, name, settings, sealed, zones],
+    );
+    if (rowCount === 0) return refuse('channel-exists', `the channel ${id} already exists: choose another id`);
+    const after = { name, zones, ...auditedMembers(configuration) };
+    return accept({
+      result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
+      facts: [{ action: 'channel.add', subject: subjectOfChannel(id), before: null, after }],
+    });
+  });
+}
+
+/** Ids keep only Latin letters, so different names in other scripts would collide: those get a numbered id. */
+async function deriveId(client: PoolClient, { name, kind }: NewChannel): Promise<string> {
+  const derived = idFromName(name);
+  if (derived !== 'unnamed' && !/(?!\p{Script=Latin})\p{L}/u.test(name)) return derived;
+  const base = derived === 'unnamed' ? kind : derived.slice(0, 56);
+  const { rows } = await client.query<{ id: string }>('SELECT id FROM channels WHERE starts_with(id, $1)', [base]);
+  const taken = new Set(rows.map(({ id }) => id));
+  let id = base;
+  for (let number = 2; taken.has(id); number += 1) id = `${base}-${number}`;
+  return id;
+}
+
+/** What is undefined stays. @param seen the version that the actor has seen; undefined: whatever it is */
+export async function changeChannel(
+  { database, keyRing }: ChannelStores,
+  actor: Actor,
+  id: string,
+  { disabled, zones, ...change }: ChannelChange,
+  seen?: number,
+): Promise<Outcome<KeptChannel>> {
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const locked = await lockChannel(client, keyRing, actor, id);
+    if (!locked.ok) return locked;
+    const before = locked.value;
+    if (seen !== undefined && seen !== before.version) {
+      const detail = `${id} was changed by somebody else: version ${seen} was seen, and it is ${before.version}`;
+      return refuse('version-mismatch', detail);
+    }
+    const { configuration: old } = before;
+    const merged = applyChange(before, change);
+    if (!merged.ok) return merged;
+    const { name, configuration: next } = merged.value;
+    const redirected = refuseRedirect(old, change);
+    if (redirected !== undefined) return redirected;
+    if (zones !== undefined) {
+      const allowed = await authorizeChannelZones(client, actor, { id, kind: old.kind, zones });
+      if (!allowed.ok) return allowed;
+    }
+    const oldOwner = { zones: before.zones, needs_review: before.needs_review };
+    const owner = zones === undefined ? oldOwner : { zones, needs_review: false };
+    const [was, is] = [
+      { name: before.name, disabled: before.disabled, ...oldOwner, ...auditedMembers(old) },
+      { name, disabled: disabled ?? before.disabled, ...owner, ...auditedMembers(next) },
+    ];
+    const compared = compareMembers<AuditedMembers>(was, is);
+    if (compared === undefined) return accept({ result: { id, secret: null }, facts: [] });
+    const { settings, sealed } = sealConfiguration(keyRing, id, next);
+    // Whether it works is to be seen anew.
+    await client.query(
+      `UPDATE channels SET name = $2, settings = $3, sealed = $4, disabled = $5, failing_since = NULL, failure = NULL,
+         zones = $6, needs_review = $7, version = version + 1 WHERE id = $1`,
+      [id, is.name, settings, sealed, is.disabled, is.zones, is.needs_review],
+    );
+    await client.query(
+      `UPDATE deliveries SET due_at = least(due_at, now()) WHERE channel_id = $1 AND state = 'waiting' AND attempts > 0`,
+      [id],
+    );
+    return accept({
+      result: { id, secret: null },
+      facts: [{ action: 'channel.change', subject: subjectOfChannel(id), ...compared }],
+    });
+  });
+}
+
+const GENERATED_FIELDS = new Set(['secrets', 'public_key', 'private_key']);
+
+function applyChange(
+  { name, configuration }: StoredChannel,
+  change: ChannelChange,
+): Outcome<Pick<StoredChannel, 'name' | 'configuration'>> {
+  const changed = Object.entries(change).filter(([, value]) => value !== undefined);
+  // A channel whose settings would no longer pass validation can still be disabled.
+  if (changed.length === 0) return accept({ name, configuration });
+  const stored = Object.entries({ name, ...configuration }).filter(([field]) => !GENERATED_FIELDS.has(field));
+  const merged = parseInput(newChannelSchema, Object.fromEntries([...stored, ...changed]));
+  return merged.ok
+    ? accept({ name: merged.value.name, configuration: configure(merged.value, configuration) })
+    : merged;
+}
+
+/** A new secret for a webhook. What is sent is signed with the one before too until the overlap ends. */
+export async function rotateSecret(
+  { database, keyRing }: ChannelStores,
+  actor: Actor,
+  id: string,
+  overlapS: number,
+): Promise<Outcome<KeptChannel>> {
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const locked = await lockChannel(client, keyRing, actor, id);
+    if (!locked.ok) return locked;
+    const channel = locked.value;
+    const { configuration } = channel;
+    if (configuration.kind !== 'webhook')
+      return refuse('schema-invalid', `${id} has no secret: only webhooks have one`);
+    const fresh = newSecret();
+    const nowMs = Date.now();
+    const older = configuration.secrets.map(({ secret, until_ms: untilMs }) => ({
+      secret,
+      until_ms: Math.min(untilMs ?? Infinity, nowMs + overlapS * 1000),
+    }));
+    const secrets = [fresh, ...older.filter(({ until_ms: untilMs }) => untilMs > nowMs)];
+    const { sealed } = sealConfiguration(keyRing, id, { ...configuration, secrets });
+    await client.query('UPDATE channels SET sealed = $2, version = version + 1 WHERE id = $1', [id, sealed]);
+    const after = { overlap_s: overlapS };
+    return accept({
+      result: { id, secret: fresh.secret },
+      facts: [{ action: 'channel.rotate', subject: subjectOfChannel(id), before: null, after }],
+    });
+  });
+}
+
+/** With all that was told by it. Routes have to name another one first. */
+export async function removeChannel(
+  { database, keyRing }: ChannelStores,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<null>> {
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const locked = await lockChannel(client, keyRing, actor, id);
+    if (!locked.ok) return locked;
+    const channel = locked.value;
+    const { rows } = await client.query<{ id: string }>(
+      `SELECT id FROM routes WHERE definition->'channels' ? $1
+         OR EXISTS (SELECT FROM jsonb_array_elements(definition->'escalation') step WHERE step->'channels' ? $1)
+       ORDER BY id LIMIT 5`,
+      [id],
+    );
+    if (rows.length > 0) {
+      return refuse('channel-used', `routes use it: ${rows.map((route) => route.id).join(', ')}`);
+    }
+    await client.query('DELETE FROM channels WHERE id = $1', [id]);
+    const before = { name: channel.name, ...auditedMembers(channel.configuration) };
+    return accept({
+      result: null,
+      facts: [{ action: 'channel.remove', subject: subjectOfChannel(id), before, after: null }],
+    });
+  });
+}
+
+async function lockChannel(
+  client: PoolClient,
+  keyRing: ChannelStores['keyRing'],
+  actor: Actor,
+  id: string,
+): Promise<Outcome<StoredChannel>> {
+  const allowed = await authorizeChannel(client, actor, id);
+  if (!allowed.ok) return allowed;
+  const [channel] = await loadChannels(client, keyRing, [id]);
+  return channel === undefined ? noSuchChannel(id) : accept(channel);
+}
+
+/** @param before of the same channel, whose own keys stay */
+function configure(channel: NewChannel, before?: ChannelConfiguration): ChannelConfiguration {
+  const { id: _id, name: _name, ...fields } = channel;
+  if (fields.kind === 'webhook')
+    return { ...fields, secrets: before?.kind === 'webhook' ? before.secrets : [newSecret()] };
+  if (fields.kind === 'push') return { ...fields, ...(before?.kind === 'push' ? keysOf(before) : createVapidKeys()) };
+  return fields;
+}
+
+const keysOf = ({ public_key, private_key }: ReturnType<typeof createVapidKeys>) => ({ public_key, private_key });
+
+/** RFC 8292: a point and a number of P-256, base64url. */
+function createVapidKeys(): { readonly public_key: string; readonly private_key: string } {
+  const curve = createECDH('prime256v1');
+  curve.generateKeys();
+  return {
+    public_key: curve.getPublicKey('base64url'),
+    private_key: Buffer.from(curve.getPrivateKey('hex').padStart(64, '0'), 'hex').toString('base64url'),
+  };
+}
+
+/** The audit log conceals values by the field's name, so sealed fields and addresses get such a name. */
+function auditedMembers({ kind, ...fields }: ChannelConfiguration): AuditedMembers {
+  const nameOf = (field: string): string =>
+    AUDITED_AS[`${kind}.${field}`] ??
+    (isSealed(kind, field) && !ALREADY_CONCEALED.has(field) ? `${field}_secret` : field);
+  return { kind, ...Object.fromEntries(Object.entries(fields).map(([field, value]) => [nameOf(field), value])) };
+}
+
+const ALREADY_CONCEALED = new Set(['password', 'token', 'url', 'secrets']);
+
+const AUDITED_AS: Readonly<Record<string, string>> = {
+  'email.to': 'emails',
+  'email.from': 'from_email',
+  'email.user': 'user_email',
+  'push.contact': 'contact_email',
+  'twilio.from': 'from_phone',
+};

@@ -1,0 +1,73 @@
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import { refuseUnknownZones } from '../../identity/accounts/change-accounts.ts';
+import { refuseWider } from '../../identity/accounts/refuse-wider.ts';
+import type { Actor } from '../../actor.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { channelsUsedBy, isRouteSeenBy, zonesOfRoute } from '../routes/route-scope.ts';
+import { loadRoutes } from '../routes/stored-route.ts';
+import { coversZones, type Zones } from '../../zone-scope.ts';
+import { noSuchChannel, type StoredChannel } from './stored-channel.ts';
+
+/** SQL condition on `channels`: an enabled mail server that global admins manage and that has no fixed recipients. */
+export const IS_SHARED_MAIL_SERVER = `kind = 'email' AND NOT disabled AND zones IS NULL
+  AND coalesce((settings->>'recipients')::int, 0) = 0`;
+
+const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id
+  OR EXISTS (SELECT FROM jsonb_array_elements(r.definition->'escalation') step WHERE step->'channels' ? c.id))`;
+
+/**
+ * SQL condition: the channel `c` is a problem to report. Disabling a channel by hand clears `failing_since`, so a
+ * disabled one that has it was disabled by its receiver (410). That matters for as long as a route relies on it.
+ */
+export const IS_FAILING = `c.failing_since IS NOT NULL
+  AND (NOT c.disabled OR EXISTS (SELECT FROM routes r WHERE ${IS_USED_BY_ROUTE}))`;
+
+/** Checked again at send time: the channel may have changed since the message was queued. */
+export const mayCarrySignInLinks = ({ configuration, zones, needs_review: needsReview }: StoredChannel): boolean =>
+  configuration.kind === 'email' && configuration.to.length === 0 && zones === null && !needsReview;
+
+/**
+ * SQL condition: the channel `c` is visible from the zones. A shared channel with a fixed destination (a webhook or mailing list) is
+ * hidden while only routes of other zones use it.
+ *
+ * @param zones parameter, such as `$1`
+ */
+export const isChannelSeenBy = (zones: string): string => `CASE
+  WHEN ${zones}::text[] IS NULL THEN true
+  WHEN cardinality(${zones}::text[]) = 0 THEN false
+  WHEN c.zones IS NOT NULL THEN c.zones && ${zones}::text[]
+  WHEN c.kind <> 'webhook' AND coalesce((c.settings->>'recipients')::int, 0) = 0 THEN true
+  ELSE (SELECT coalesce(bool_or(${isRouteSeenBy(zones)}), true) FROM routes r WHERE ${IS_USED_BY_ROUTE}) END`;
+
+/** Locks the channel's row, and refuses unless the actor holds all its zones. */
+export async function authorizeChannel(client: PoolClient, actor: Actor, id: string): Promise<Outcome<undefined>> {
+  const { rows } = await client.query<{ zones: Zones }>(
+    `SELECT c.zones FROM channels c WHERE c.id = $2 AND ${isChannelSeenBy('$1')} FOR UPDATE OF c`,
+    [actor.zones, id],
+  );
+  const [channel] = rows;
+  if (channel === undefined) return noSuchChannel(id);
+  if (coversZones(actor.zones, channel.zones)) return accept(undefined);
+  return refuse('forbidden', `the channel ${id} is shared with other zones: ask a global admin`);
+}
+
+/** Whether the actor may assign a channel to these zones. `id` is undefined for a new channel. */
+export async function authorizeChannelZones(
+  client: PoolClient,
+  actor: Actor,
+  { id, kind, zones }: { readonly id?: string; readonly kind: string; readonly zones: Zones },
+): Promise<Outcome<undefined>> {
+  const wider = refuseWider(actor, zones);
+  if (wider !== undefined) return { ok: false, error: wider };
+  if (zones === null) return accept(undefined);
+  if (zones.length === 0) return refuse('forbidden', `${actor.name} has no zone: ask a global admin for one`);
+  if (kind === 'push') return refuse('forbidden', 'web push is shared by all zones: only global admins manage it');
+  const route = (await loadRoutes(client, { zones: actor.zones })).find(
+    (each) => id !== undefined && channelsUsedBy(each.route).includes(id) && !coversZones(zones, zonesOfRoute(each)),
+  );
+  if (route !== undefined) {
+    return refuse('channel-used', `the route ${route.id} uses ${id} for other zones: change the route first`);
+  }
+  return actor.zones === null ? await refuseUnknownZones(client, zones) : accept(undefined);
+}

@@ -1,0 +1,113 @@
+import { z } from 'zod';
+import { formatMailbox, oauthSchema, parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
+import { limitFields } from '../../../contracts/operations/channel-types/fields.ts';
+import { PRESETS } from '../../../contracts/operations/channel-types/webhook.ts';
+import { FIELD_POLICIES, PROVIDER_SCHEMAS, type ChannelType } from '../../../contracts/operations/channels.ts';
+
+const webhookSecretSchema = z.object({
+  /** `whsec_` and base64. */
+  secret: z.string(),
+  /** Expiry in Unix milliseconds; null for the newest. */
+  until_ms: z.number().nullable(),
+});
+export type WebhookSecret = z.infer<typeof webhookSecretSchema>;
+
+/** Looser than the input schemas: rows that earlier releases accepted must stay readable. */
+const protocolSchema = z.discriminatedUnion('kind', [
+  z.object({
+    kind: z.literal('email'),
+    ...limitFields,
+    host: z.string(),
+    port: z.int(),
+    security: z.enum(['tls', 'starttls', 'none']),
+    ca: z.string().nullish(),
+    user: z.string().nullable(),
+    password: z.string().nullable(),
+    oauth: oauthSchema.strip().nullish(),
+    from: z.string(),
+    to: z.array(z.string()),
+  }),
+  z.object({
+    kind: z.literal('webhook'),
+    ...limitFields,
+    url: z.string(),
+    preset: z.enum(PRESETS),
+    token: z.string().nullable(),
+    ca: z.string().nullish(),
+    /** The newest first. */
+    secrets: z.array(webhookSecretSchema),
+  }),
+  z.object({
+    kind: z.literal('push'),
+    ...limitFields,
+    contact: z.string(),
+    public_key: z.string(),
+    private_key: z.string(),
+  }),
+]);
+
+type Unnamed<T> = T extends unknown ? Omit<T, 'id' | 'name'> : never;
+type ProviderConfiguration = Unnamed<z.output<(typeof PROVIDER_SCHEMAS)[number]>>;
+
+/** All settings of a channel, including its secrets. */
+export type ChannelConfiguration = z.infer<typeof protocolSchema> | ProviderConfiguration;
+export type ConfigurationOf<Kind extends ChannelType> = Extract<ChannelConfiguration, { kind: Kind }>;
+
+const providerSchemas = new Map<unknown, z.ZodType>(
+  PROVIDER_SCHEMAS.map(({ shape: { id: _id, name: _name, ...shape } }) => [shape.kind.value, z.object(shape)]),
+);
+
+/** The columns of `channels`, with `sealed` decrypted. */
+interface Columns {
+  readonly kind: string;
+  readonly settings: object;
+  readonly secrets: object;
+}
+
+export function isSealed(kind: ChannelType, field: string): boolean {
+  const { credentials, sealed } = FIELD_POLICIES[kind];
+  return credentials.includes(field) || sealed.includes(field);
+}
+
+/**
+ * Release 38b2dba may run beside this one. It stops notifying altogether if one row has a kind or preset that it does
+ * not know, but ignores unknown keys. So those channels are stored under the key `extended` of a webhook that it can
+ * parse and that reaches nobody (RFC 6761).
+ */
+const PLACEHOLDER = { url: 'https://needs-a-newer-release.invalid/', token: null, secrets: [] };
+const RELEASED_PRESETS: readonly string[] = ['standard', 'home-assistant', 'ntfy'];
+
+export function toColumns(configuration: ChannelConfiguration): Columns {
+  const { kind, ...fields } = configuration;
+  const pick = (sealed: boolean): object =>
+    Object.fromEntries(Object.entries(fields).filter(([field]) => isSealed(kind, field) === sealed));
+  const [settings, secrets] = [pick(false), pick(true)];
+  if (configuration.kind === 'email') {
+    const { name, address } = parseMailbox(configuration.from);
+    // SQL queries read `recipients`, as they cannot decrypt `to`.
+    const recipients = configuration.to.length;
+    return { kind, settings: { ...settings, from: address, from_name: name, recipients }, secrets };
+  }
+  if (kind === 'push' || (configuration.kind === 'webhook' && RELEASED_PRESETS.includes(configuration.preset))) {
+    return { kind, settings, secrets };
+  }
+  return {
+    kind: 'webhook',
+    settings: { preset: 'standard', extended: { kind, ...settings } },
+    secrets: { ...PLACEHOLDER, extended: secrets },
+  };
+}
+
+export function fromColumns({ kind, settings, secrets }: Columns): ChannelConfiguration {
+  const fields: Readonly<Record<string, unknown>> =
+    'extended' in settings && 'extended' in secrets
+      ? { ...(settings.extended as object), ...(secrets.extended as object) }
+      : { kind, ...settings, ...secrets };
+  const provider = providerSchemas.get(fields['kind']);
+  if (provider !== undefined) return provider.parse(fields) as ProviderConfiguration;
+  const configuration = protocolSchema.parse(fields);
+  const name = fields['from_name'];
+  return configuration.kind === 'email' && typeof name === 'string'
+    ? { ...configuration, from: formatMailbox(name, configuration.from) }
+    : configuration;
+}

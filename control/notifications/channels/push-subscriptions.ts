@@ -1,0 +1,89 @@
+import { createHash } from 'node:crypto';
+import type { Pool } from 'pg';
+import type { OwnPush } from '../../../contracts/api/notifications.ts';
+import { pushTargetSchema, type NewPushTarget, type PushTarget } from '../../../contracts/operations/channels.ts';
+import { accept } from '../../../core/result.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { Actor } from '../../actor.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import type { ChannelStores } from './stored-channel.ts';
+
+export interface StoredTarget extends PushTarget {
+  readonly id: string;
+}
+
+export const MAX_PUSH_TARGETS = 20;
+const idOf = (endpoint: string): string => createHash('sha256').update(endpoint).digest('base64url');
+const placeOf = (id: string) => ({ table: 'push_subscriptions', column: 'sealed', row: id });
+const OWN = `account_id = (SELECT id FROM accounts WHERE 'operator:' || handle = $1)`;
+
+export async function loadPushTargets(
+  database: Pool,
+  keyRing: KeyRing,
+  accountId: string,
+): Promise<readonly StoredTarget[]> {
+  const { rows } = await database.query<{ id: string; sealed: string }>(
+    'SELECT id, sealed FROM push_subscriptions WHERE account_id = $1 ORDER BY created_at DESC LIMIT $2',
+    [accountId, MAX_PUSH_TARGETS],
+  );
+  return rows.map((row) => openPushTarget(row, keyRing));
+}
+
+export const openPushTarget = (
+  { id, sealed }: { readonly id: string; readonly sealed: string },
+  keyRing: KeyRing,
+): StoredTarget => ({ id, ...pushTargetSchema.parse(JSON.parse(keyRing.open(sealed, placeOf(id)))) });
+
+/** Keys to subscribe with, and the browsers and apps that the actor has switched it on in. */
+export async function listOwnPush({ database }: DatabaseStore, { name }: Actor): Promise<Outcome<OwnPush>> {
+  const { rows: channels } = await database.query<OwnPush['channels'][number]>(
+    `SELECT id, name, settings->>'public_key' AS public_key FROM channels WHERE kind = 'push' AND NOT disabled ORDER BY id`,
+  );
+  const { rows: devices } = await database.query<{ id: string; label: string; created_at: Date }>(
+    `SELECT id, label, created_at FROM push_subscriptions WHERE ${OWN} ORDER BY created_at DESC LIMIT $2`,
+    [name, MAX_PUSH_TARGETS],
+  );
+  return accept({
+    channels,
+    devices: devices.map((device) => ({ ...device, created_at: device.created_at.toISOString() })),
+  });
+}
+
+/** A browser that is given to somebody else is theirs from then on. */
+export async function addPushTarget(
+  { database, keyRing }: ChannelStores,
+  actor: Actor,
+  { label, ...target }: NewPushTarget,
+): Promise<Outcome<{ readonly id: string }>> {
+  const id = idOf(target.endpoint);
+  return await changeWithAudit(database, actor, 'viewer', async (client) => {
+    const { rowCount } = await client.query(
+      `INSERT INTO push_subscriptions (id, account_id, sealed, label)
+       SELECT $2, id, $3, $4 FROM accounts WHERE 'operator:' || handle = $1
+       ON CONFLICT (id) DO UPDATE SET account_id = excluded.account_id, sealed = excluded.sealed, label = excluded.label`,
+      [actor.name, id, keyRing.seal(JSON.stringify(target), placeOf(id)), label],
+    );
+    if (rowCount === 0) return refuse('forbidden', 'this needs an account, not a machine token');
+    return accept({
+      result: { id },
+      facts: [{ action: 'push.add', subject: `push:${id}`, before: null, after: { label } }],
+    });
+  });
+}
+
+export async function removePushTarget({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
+  return await changeWithAudit(database, actor, 'viewer', async (client) => {
+    const { rows } = await client.query<{ label: string }>(
+      `DELETE FROM push_subscriptions WHERE ${OWN} AND id = $2 RETURNING label`,
+      [actor.name, id],
+    );
+    const [gone] = rows;
+    if (gone === undefined) return refuse('not-found', `you have no browser with the id ${id}`);
+    return accept({
+      result: null,
+      facts: [{ action: 'push.remove', subject: `push:${id}`, before: { ...gone }, after: null }],
+    });
+  });
+}

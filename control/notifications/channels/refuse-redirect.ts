@@ -1,0 +1,16 @@
+import { FIELD_POLICIES, type ChannelChange } from '../../../contracts/operations/channels.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { ChannelConfiguration } from './configuration.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Stored credentials are write-only, so they must not follow a channel to a new destination. */
+export function refuseRedirect(configuration: ChannelConfiguration, change: ChannelChange): Outcome<never> | undefined {
+  const { credentials, destination } = FIELD_POLICIES[configuration.kind];
+  const [stored, given]: readonly [Fields, Fields] = [configuration, change];
+  const changed = destination.find((field) => given[field] !== undefined && given[field] !== (stored[field] ?? null));
+  const missing = credentials.find((field) => (stored[field] ?? null) !== null && given[field] === undefined);
+  if (changed === undefined || missing === undefined) return undefined;
+  const detail = `is required when ${changed} changes: enter it again`;
+  return refuse('schema-invalid', `${missing} ${detail}`, [{ pointer: `/${missing}`, detail }]);
+}

@@ -1,0 +1,64 @@
+import type { Pool } from 'pg';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { fromColumns, toColumns, type ChannelConfiguration } from './configuration.ts';
+
+/** What channels are kept with: secrets and addresses are sealed. */
+export interface ChannelStores extends DatabaseStore {
+  readonly keyRing: KeyRing;
+}
+
+export interface StoredChannel {
+  readonly id: string;
+  readonly name: string;
+  readonly disabled: boolean;
+  readonly version: number;
+  /** Zones whose admins manage it; null for a shared channel. */
+  readonly zones: readonly string[] | null;
+  readonly needs_review: boolean;
+  readonly failing_since: Date | null;
+  readonly failure: string | null;
+  readonly configuration: ChannelConfiguration;
+}
+
+export type ChannelRow = Omit<StoredChannel, 'configuration'> & {
+  readonly kind: string;
+  readonly settings: object;
+  readonly sealed: string;
+};
+
+export const CHANNEL_COLUMNS =
+  'id, kind, name, disabled, version, zones, needs_review, failing_since, failure, settings, sealed';
+const placeOf = (id: string) => ({ table: 'channels', column: 'sealed', row: id });
+
+export async function loadChannels(
+  database: Pick<Pool, 'query'>,
+  keyRing: KeyRing,
+  ids?: readonly string[],
+): Promise<readonly StoredChannel[]> {
+  const { rows } = await database.query<ChannelRow>(
+    `SELECT ${CHANNEL_COLUMNS} FROM channels WHERE $1::text[] IS NULL OR id = ANY($1) ORDER BY id`,
+    [ids ?? null],
+  );
+  return rows.map((row) => openChannel(row, keyRing));
+}
+
+export function openChannel({ kind, settings, sealed, ...row }: ChannelRow, keyRing: KeyRing): StoredChannel {
+  const secrets = JSON.parse(keyRing.open(sealed, placeOf(row.id))) as object;
+  return { ...row, configuration: fromColumns({ kind, settings, secrets }) };
+}
+
+/** Values for the columns of `channels` that hold a configuration. */
+export function sealConfiguration(
+  keyRing: KeyRing,
+  id: string,
+  configuration: ChannelConfiguration,
+): { readonly kind: string; readonly settings: string; readonly sealed: string } {
+  const { kind, settings, secrets } = toColumns(configuration);
+  return { kind, settings: JSON.stringify(settings), sealed: keyRing.seal(JSON.stringify(secrets), placeOf(id)) };
+}
+
+export const subjectOfChannel = (id: string): string => `channel:${id}`;
+
+export const noSuchChannel = (id: string): Outcome<never> => refuse('not-found', `there is no channel ${id}`);

@@ -1,0 +1,44 @@
+import { randomUUID } from 'node:crypto';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { handleOf } from '../../alerting/alerts/stored-alert.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { noSuchChannel, subjectOfChannel } from './stored-channel.ts';
+import { authorizeChannel } from './channel-scope.ts';
+
+/**
+ * Sends a test by a channel. Its delivery says what became of it.
+ *
+ * @param to handle of who gets it, where the channel has no recipients of its own
+ */
+export async function tryChannel(
+  { database }: DatabaseStore,
+  actor: Actor,
+  id: string,
+  to = handleOf(actor),
+): Promise<Outcome<{ readonly delivery: string }>> {
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const allowed = await authorizeChannel(client, actor, id);
+    if (!allowed.ok) return allowed;
+    const { rows } = await client.query<{ disabled: boolean; recipient: string | null }>(
+      `SELECT disabled, CASE WHEN kind = 'webhook' OR coalesce((settings->>'recipients')::int, 0) > 0 THEN 'channel'
+         ELSE (SELECT 'account:' || id FROM accounts WHERE handle = $2) END AS recipient
+       FROM channels WHERE id = $1`,
+      [id, to],
+    );
+    const [channel] = rows;
+    if (channel === undefined) return noSuchChannel(id);
+    if (channel.disabled) return refuse('channel-disabled', `${id} is switched off`);
+    if (channel.recipient === null) return refuse('not-found', `there is no account ${to} to write to`);
+    const delivery = randomUUID();
+    await client.query(`INSERT INTO deliveries (id, purpose, channel_id, recipient) VALUES ($1, 'test', $2, $3)`, [
+      ...[delivery, id, channel.recipient],
+    ]);
+    return accept({
+      result: { delivery },
+      facts: [{ action: 'channel.try', subject: subjectOfChannel(id), before: null, after: { delivery } }],
+    });
+  });
+}

@@ -1,0 +1,110 @@
+import type { Pool } from 'pg';
+import { z } from 'zod';
+import type { deliveriesQuerySchema, Delivery } from '../../../contracts/api/notifications.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { isAlertSeenBy } from '../../alerting/alerts/stored-alert.ts';
+import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
+import { pageOfRows, parsePlace } from '../../cursor.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { isChannelSeenBy } from '../channels/channel-scope.ts';
+import { isRouteSeenBy } from '../routes/route-scope.ts';
+import { sharesZoneSql } from '../../zone-scope.ts';
+
+export type DeliveryChoice = Partial<Omit<z.output<typeof deliveriesQuerySchema>, 'limit'>> & {
+  readonly limit: number;
+};
+
+type DeliveryRow = Omit<Delivery, 'created_at' | 'due_at' | 'done_at' | 'attempts'> & {
+  readonly created_at: Date;
+  readonly due_at: Date;
+  readonly done_at: Date | null;
+  readonly created_us: string;
+  readonly attempts: readonly Delivery['attempts'][number][];
+};
+
+/** When it was planned, Unix microseconds, and its id. */
+const placeSchema = z.tuple([z.string().regex(/^\d{1,18}$/), z.uuid()]);
+
+/** Who was told, the newest first: of alerts that the actor may see, and what was for the actor. */
+export async function listDeliveries(
+  { database }: DatabaseStore,
+  actor: Actor,
+  choice: DeliveryChoice,
+): Promise<Outcome<{ items: Delivery[]; next: string | null }>> {
+  const place = parsePlace(placeSchema, choice.after);
+  if (!place.ok) return place;
+  const rows = await loadDeliveries(database, actor, { ...choice, limit: choice.limit + 1, before: place.value });
+  const page = pageOfRows(rows, choice.limit, {
+    map: describeDelivery,
+    place: ({ created_us: createdUs, id }) => [createdUs, id],
+  });
+  return accept(page);
+}
+
+export async function findDelivery({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<Delivery>> {
+  const [row] = z.uuid().safeParse(id).success ? await loadDeliveries(database, actor, { id, limit: 1 }) : [];
+  return row === undefined ? noSuchDelivery(id) : accept(describeDelivery(row));
+}
+
+export const noSuchDelivery = (id: string): Outcome<never> => refuse('not-found', `no message has the id ${id}`);
+
+/**
+ * $1 is the actor's zones, $2 its name. An alert may span zones, so route, channel and recipient must be visible too. Without a route
+ * (deleted, or a public subscriber) the alert must lie within the zones. Of an earthquake that only warns the zones, the warnings of visible
+ * routes are shown: an escalation could name whoever acknowledged it.
+ */
+const IS_SEEN = `CASE WHEN $1::text[] IS NULL THEN true
+  WHEN a.id IS NULL THEN 'operator:' || p.handle = $2 OR (d.purpose = 'test' AND c.zones <@ $1)
+  ELSE (${isAlertSeenBy('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${IS_WARNED_ONLY}))
+    AND ${isChannelSeenBy('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
+    AND coalesce((SELECT ${isRouteSeenBy('$1')} FROM routes r WHERE r.id = d.route_id), a.zones <@ $1) END`;
+
+interface RowChoice extends Omit<DeliveryChoice, 'after'> {
+  readonly id?: string;
+  readonly before?: readonly [string, string] | undefined;
+}
+
+async function loadDeliveries(
+  database: Pool,
+  { zones, name }: Actor,
+  { id, before, alert, channel, route, drill, state, limit }: RowChoice,
+): Promise<readonly DeliveryRow[]> {
+  const { rows } = await database.query<DeliveryRow>(
+    `SELECT d.id, d.purpose, d.route_id AS route, d.state, d.reason, d.created_at, d.due_at, d.done_at,
+       (extract(epoch FROM d.created_at) * 1000000)::bigint::text AS created_us,
+       CASE WHEN d.alert_id IS NOT NULL THEN json_build_object('id', d.alert_id, 'version', d.alert_version, 'kind', d.kind,
+         'severity', d.severity, 'headline', a.headline, 'status', a.status) END AS alert,
+       json_build_object('id', c.id, 'name', c.name, 'kind', c.kind) AS channel,
+       CASE WHEN p.id IS NOT NULL THEN json_build_object('handle', p.handle, 'name', p.name) END AS recipient,
+       left(encode(sha256(convert_to(coalesce(d.alert_id, d.id)::text
+         || coalesce(nullif(d.recipient, 'channel'), 'channel:' || c.id), 'UTF8')), 'hex'), 16) AS recipient_key,
+       (SELECT coalesce(json_agg(json_build_object('at', t.at, 'took_ms', t.took_ms, 'failure', t.failure) ORDER BY t.attempt), '[]')
+        FROM delivery_attempts t WHERE t.delivery_id = d.id) AS attempts
+     FROM deliveries d JOIN channels c ON c.id = d.channel_id LEFT JOIN alerts a ON a.id = d.alert_id
+     LEFT JOIN accounts p ON 'account:' || p.id = d.recipient
+     WHERE ${IS_SEEN}
+       AND ($3::uuid IS NULL OR d.id = $3)
+       AND ($4::bigint IS NULL OR (d.created_at, d.id) < (timestamptz 'epoch' + $4 * interval '1 microsecond', $5::uuid))
+       AND ($6::uuid IS NULL OR d.alert_id = $6) AND ($7::text IS NULL OR d.channel_id = $7)
+       AND ($8::text IS NULL OR d.route_id = $8) AND ($9::text IS NULL OR d.about->>'drill' = $9)
+       AND ($10::text IS NULL OR d.state = $10)
+     ORDER BY d.created_at DESC, d.id DESC LIMIT $11`,
+    [
+      ...[zones, name, id ?? null, before?.[0] ?? null, before?.[1] ?? null],
+      ...[alert ?? null, channel ?? null, route ?? null, drill ?? null, state ?? null, limit],
+    ],
+  );
+  return rows;
+}
+
+function describeDelivery({ created_us: _createdUs, ...row }: DeliveryRow): Delivery {
+  return {
+    ...row,
+    attempts: row.attempts.map((attempt) => ({ ...attempt, at: new Date(attempt.at).toISOString() })),
+    created_at: row.created_at.toISOString(),
+    due_at: row.state === 'waiting' ? row.due_at.toISOString() : null,
+    done_at: row.done_at?.toISOString() ?? null,
+  };
+}

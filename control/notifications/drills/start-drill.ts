@@ -1,0 +1,86 @@
+import { randomUUID } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import type { NewDrill } from '../../../contracts/operations/drills.ts';
+import { accept } from '../../../core/result.ts';
+import { ROLES } from '../../../core/roles.ts';
+import { localMomentMs } from '../../../core/time/local-moment.ts';
+import { handleOf } from '../../alerting/alerts/stored-alert.ts';
+import type { Actor } from '../../actor.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { isChannelSeenBy } from '../channels/channel-scope.ts';
+
+const NIGHT_FROM_H = 22;
+const NIGHT_TO_H = 7;
+
+export const subjectOfDrill = (id: string): string => `drill:${id}`;
+export const noSuchDrill = (id: string): Outcome<never> => refuse('not-found', `there is no drill ${id}`);
+
+/** Sends an exercise to people, now or at a time; see receipts.ts for how they answer. */
+export async function startDrill(
+  { database }: DatabaseStore,
+  actor: Actor,
+  drill: NewDrill,
+): Promise<Outcome<{ readonly id: string }>> {
+  const { name, time_zone: timeZone, at, lasts_s: lastsS, at_night: atNight, to, channels } = drill;
+  const nowMs = Date.now();
+  const startsMs = at === undefined ? nowMs : localMomentMs(at, timeZone);
+  if (startsMs < nowMs - 60_000) {
+    const detail = 'lies in the past: choose a later time';
+    return refuse('schema-invalid', `at ${detail}`, [{ pointer: '/at', detail }]);
+  }
+  if (!atNight && isNight(startsMs, timeZone)) {
+    const detail = `people sleep between ${NIGHT_FROM_H}:00 and 0${NIGHT_TO_H}:00 (${timeZone}): say at_night, or choose another time`;
+    return refuse('drill-at-night', detail);
+  }
+  const id = randomUUID();
+  return await changeWithAudit(database, actor, 'operator', async (client) => {
+    const usable = await findChannels(client, actor, channels);
+    if (usable.length === 0)
+      return refuse('no-mail', 'none of the channels writes to people: name a mail server or web push');
+    const [starts, ends] = [startsMs, startsMs + lastsS * 1000].map((ms) => new Date(ms));
+    await client.query(
+      'INSERT INTO drills (id, name, created_by, time_zone, starts_at, ends_at) VALUES ($1, $2, $3, $4, $5, $6)',
+      [id, name, handleOf(actor), timeZone, starts, ends],
+    );
+    const { rows } = await client.query<{ account_id: string }>(
+      `INSERT INTO drill_people (drill_id, account_id)
+       SELECT $1, id FROM accounts WHERE NOT disabled
+         AND (handle = ANY($2) OR role = ANY($3)) AND ($4::text[] IS NULL OR zones && $4) RETURNING account_id`,
+      [id, to.people, rolesFrom(to.roles), actor.zones],
+    );
+    if (rows.length === 0)
+      return refuse('schema-invalid', 'to names nobody', [{ pointer: '/to', detail: 'names nobody' }]);
+    await client.query(
+      `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about, wanted_at, due_at)
+       SELECT gen_random_uuid(), 'drill', $2, $3, 'account:' || account_id, $4, $5, $5 FROM unnest($1::text[]) AS p (account_id)`,
+      [rows.map((row) => row.account_id), usable[0], usable.slice(1), JSON.stringify({ drill: id, name }), starts],
+    );
+    const after = { name, people: rows.length, starts_at: starts?.toISOString(), channels: usable };
+    return accept({
+      result: { id },
+      facts: [{ action: 'drill.add', subject: subjectOfDrill(id), before: null, after }],
+    });
+  });
+}
+
+function isNight(ms: number, timeZone: string): boolean {
+  const hour = Number(new Intl.DateTimeFormat('en-US', { timeZone, hour: '2-digit', hourCycle: 'h23' }).format(ms));
+  return hour >= NIGHT_FROM_H || hour < NIGHT_TO_H;
+}
+
+/** Addressing a role also addresses every more privileged role. */
+const rolesFrom = (roles: NewDrill['to']['roles']): readonly string[] =>
+  ROLES.slice(Math.min(...roles.map((role) => ROLES.indexOf(role)), ROLES.length));
+
+/** Those that write to people, the failing ones last. */
+async function findChannels(client: PoolClient, { zones }: Actor, ids: readonly string[]): Promise<readonly string[]> {
+  const { rows } = await client.query<{ id: string }>(
+    `SELECT id FROM channels c WHERE id = ANY($1) AND NOT disabled AND kind <> 'webhook'
+       AND ${isChannelSeenBy('$2')}
+     ORDER BY failing_since IS NOT NULL, array_position($1, id)`,
+    [ids, zones],
+  );
+  return rows.map(({ id }) => id);
+}

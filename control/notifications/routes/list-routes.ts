@@ -1,0 +1,92 @@
+import type { ListedRoute } from '../../../contracts/api/notifications.ts';
+import type { Route } from '../../../contracts/operations/routes.ts';
+import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
+import { isRouted, type RoutedAlert } from '../../../core/notifications/route-match.ts';
+import { accept } from '../../../core/result.ts';
+import type { Shaking } from '../../../core/seismology/shaking.ts';
+import { refuseBelow, type Actor } from '../../actor.ts';
+import { msOf } from '../../alerting/alerts/stored-alert.ts';
+import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
+import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { loadRoutes, loadStoppedMails, noSuchRoute, type StoredRoute } from './stored-route.ts';
+import { coversZones } from '../../zone-scope.ts';
+import { loadForeignHandles, redactRoute, zonesOfRoute } from './route-scope.ts';
+
+export const PREVIEW_DAYS = 30;
+/** The newest: what a route does shows in a few. */
+const MOST_ALERTS = 5000;
+
+interface PastAlert extends RoutedAlert {
+  readonly at_ms: number;
+}
+
+/** In the order of their ids, each with how many alerts of the last 30 days it is about. */
+export async function listRoutes(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { limit, after }: PageChoice,
+): Promise<Outcome<{ items: ListedRoute[]; next: string | null }>> {
+  const forbidden = refuseBelow('operator', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const place = parsePlace(idPlaceSchema, after);
+  if (!place.ok) return place;
+  const rows = await loadRoutes(database, { zones: actor.zones, after: place.value?.[0], limit: limit + 1 });
+  if (rows.length === 0) return accept({ items: [], next: null });
+  return accept(pageOfRows(rows, limit, { map: await loadDescriber(database, actor), place: ({ id }) => [id] }));
+}
+
+export async function findRoute({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<ListedRoute>> {
+  const forbidden = refuseBelow('operator', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const [row] = await loadRoutes(database, { zones: actor.zones, id });
+  if (row === undefined) return noSuchRoute(id);
+  const describe = await loadDescriber(database, actor);
+  return accept(describe(row));
+}
+
+/** How many alerts of the last 30 days a route would have told, before anybody saves it. */
+export async function previewRoute({ database }: DatabaseStore, actor: Actor, route: Route): Promise<number> {
+  return countRouted(route, actor.zones, await loadPastAlerts(database, actor));
+}
+
+/** Returns a function that maps a stored route to what the actor may see of it. */
+async function loadDescriber(
+  database: DatabaseStore['database'],
+  actor: Actor,
+): Promise<(stored: StoredRoute) => ListedRoute> {
+  const past = await loadPastAlerts(database, actor);
+  const foreign = await loadForeignHandles(database, actor.zones);
+  const stopped = (await loadStoppedMails(database)).filter(({ handle }) => !foreign.has(handle));
+  return ({ id, version, disabled, route, reach }) => ({
+    id,
+    version,
+    disabled,
+    ...redactRoute(route, actor.zones, foreign),
+    alerts: countRouted(route, reach, past),
+    without_mails: stopped.flatMap((each) => (each.route === id ? [each.handle] : [])),
+    ...(!coversZones(actor.zones, zonesOfRoute({ route, reach })) && { read_only: true }),
+  });
+}
+
+const countRouted = (route: Route, reach: readonly string[] | null, past: readonly PastAlert[]): number =>
+  past.filter((alert) => isRouted(route, reach, alert, alert.at_ms)).length;
+
+async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Actor): Promise<readonly PastAlert[]> {
+  const { rows } = await database.query<Omit<PastAlert, 'shaking'> & { shaking: Shaking | null }>(
+    `SELECT rule_id AS rule, coalesce(rule_kind, '') AS rule_kind, severity, status, coalesce(zones, '{}') AS zones,
+       ${msOf('raised_at')} AS at_ms, shaking
+     FROM alerts a LEFT JOIN LATERAL (
+       SELECT evidence -> 'shaking' AS shaking FROM alert_transitions
+       WHERE a.rule_kind = 'quorum' AND alert_id = a.id AND evidence ? 'shaking' ORDER BY version DESC LIMIT 1) t ON true
+     WHERE raised_at > now() - interval '${PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1 OR ${IS_WARNED_ONLY})
+     ORDER BY raised_at DESC LIMIT ${MOST_ALERTS}`,
+    [zones],
+  );
+  // A zone-limited actor must not learn from a count which other zones were warned.
+  return rows.map(({ shaking, ...alert }) => {
+    const evidence = { shaking: shaking ?? undefined };
+    return { ...alert, ...(zones === null ? evidence : limitWarnedZones(evidence, zones)) };
+  });
+}

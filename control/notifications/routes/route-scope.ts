@@ -1,0 +1,39 @@
+import type { Pool } from 'pg';
+import type { Audience, Route } from '../../../contracts/operations/routes.ts';
+import { intersectZones, sharesZoneSql, type Zones } from '../../zone-scope.ts';
+
+/** Zones whose alerts a route delivers. Changing the route requires all of them. */
+export const zonesOfRoute = ({ route, reach }: { readonly route: Route; readonly reach: Zones }): Zones =>
+  intersectZones(route.zones ?? null, reach);
+
+export const channelsUsedBy = ({ channels, escalation }: Route): readonly string[] => [
+  ...channels,
+  ...escalation.flatMap((step) => step.channels ?? []),
+];
+
+/** SQL condition: the route `r` delivers alerts of one of the zones. @param zones parameter, such as `$1` */
+export const isRouteSeenBy = (zones: string): string =>
+  `(${zones}::text[] IS NULL OR (cardinality(${zones}::text[]) > 0 AND ${sharesZoneSql(zones, 'r.reach')}
+    AND (r.definition->'zones' IS NULL OR r.definition->'zones' ?| ${zones}::text[])))`;
+
+/** Handles of accounts that share no zone with the given ones. */
+export async function loadForeignHandles(database: Pool, zones: Zones): Promise<ReadonlySet<string>> {
+  if (zones === null) return new Set();
+  const { rows } = await database.query<{ handle: string }>(
+    'SELECT handle FROM accounts WHERE NOT (zones && $1 OR zones <@ $1)',
+    [zones],
+  );
+  return new Set(rows.map(({ handle }) => handle));
+}
+
+/** A route without other zones and their people. */
+export function redactRoute(route: Route, zones: Zones, foreignHandles: ReadonlySet<string>): Route {
+  if (zones === null) return route;
+  const redact = (to: Audience): Audience => ({ ...to, people: to.people.filter((each) => !foreignHandles.has(each)) });
+  return {
+    ...route,
+    ...(route.zones !== undefined && { zones: route.zones.filter((zone) => zones.includes(zone)) }),
+    to: redact(route.to),
+    escalation: route.escalation.map((step) => ({ ...step, to: redact(step.to) })),
+  };
+}

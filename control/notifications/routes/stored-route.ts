@@ -1,0 +1,77 @@
+import type { Pool } from 'pg';
+import { routeSchema, type Route } from '../../../contracts/operations/routes.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { isRouteSeenBy } from './route-scope.ts';
+
+export interface StoredRoute {
+  readonly id: string;
+  readonly route: Route & { readonly all_clear: boolean };
+  /** Zones that whoever wrote it may see; null for everywhere. */
+  readonly reach: readonly string[] | null;
+  readonly disabled: boolean;
+  readonly version: number;
+}
+
+export type RouteRow = Omit<StoredRoute, 'route'> & {
+  readonly definition: unknown;
+  readonly all_clear: boolean;
+  readonly min_intensity: number | null;
+};
+
+export const ROUTE_COLUMNS = 'id, definition, all_clear, min_intensity, reach, disabled, version';
+
+export const openRoute = ({ definition, all_clear, min_intensity, ...row }: RouteRow): StoredRoute => ({
+  ...row,
+  route: { ...routeSchema.parse(definition), all_clear, ...(typeof min_intensity === 'number' && { min_intensity }) },
+});
+
+/** Release 38b2dba rejects a definition with an unknown field, so later fields have columns of their own. */
+export const formatDefinition = ({
+  all_clear: _allClear,
+  min_intensity: _minIntensity,
+  ...definition
+}: Route): string => JSON.stringify(definition);
+
+/**
+ * In the order of their ids.
+ *
+ * @param zones of whoever asks: routes of other zones do not exist for them
+ */
+export async function loadRoutes(
+  database: Pick<Pool, 'query'>,
+  { zones, after, limit, id }: RouteChoice = {},
+): Promise<readonly StoredRoute[]> {
+  const { rows } = await database.query<RouteRow>(
+    `SELECT ${ROUTE_COLUMNS} FROM routes r WHERE ${isRouteSeenBy('$1')}
+       AND ($2::text IS NULL OR id > $2) AND ($3::text IS NULL OR id = $3) ORDER BY id LIMIT $4`,
+    [zones ?? null, after ?? null, id ?? null, limit ?? null],
+  );
+  return rows.map(openRoute);
+}
+
+export interface RouteChoice {
+  readonly zones?: readonly string[] | null;
+  readonly after?: string | undefined;
+  readonly limit?: number;
+  readonly id?: string;
+}
+
+export interface StoppedMails {
+  readonly route: string;
+  /** Its id, and its handle. */
+  readonly account: string;
+  readonly handle: string;
+}
+
+/** Who wants no more mails of which route. */
+export async function loadStoppedMails(database: Pick<Pool, 'query'>): Promise<readonly StoppedMails[]> {
+  const { rows } = await database.query<StoppedMails>(
+    `SELECT s.route_id AS route, s.account_id AS account, a.handle FROM stopped_mails s JOIN accounts a ON a.id = s.account_id
+     ORDER BY a.handle`,
+  );
+  return rows;
+}
+
+export const subjectOfRoute = (id: string): string => `route:${id}`;
+
+export const noSuchRoute = (id: string): Outcome<never> => refuse('not-found', `there is no route ${id}`);

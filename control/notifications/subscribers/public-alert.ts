@@ -1,0 +1,50 @@
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import type { PublicAlert } from '../../../contracts/api/public.ts';
+import { toPublicView } from '../../../core/alerts/public-view.ts';
+import type { Place } from '../../../core/places/place.ts';
+import { radiusOfClassM } from '../../../core/seismology/shaking.ts';
+import { describeAgreement, describeWave } from '../../alerting/alerts/quorum-facts.ts';
+import { toMoment } from '../../alerting/alerts/wire.ts';
+import { describeNear, describeShaking } from '../../alerting/places/alert-places.ts';
+
+const STRONG_INTENSITY = 6;
+
+/**
+ * The public view of an earthquake, with what the public page and subscriber emails add to it: the nearest town, wave
+ * speeds, aggregates over all devices, and the reason for a cancellation. Needs no store.
+ *
+ * @param rule its definition, possibly written by another version
+ */
+export function toPublicAlert(transition: Transition, rule: unknown, named: readonly Place[]): PublicAlert {
+  const view = toPublicView(transition);
+  const state = view.kind === 'cleared' || view.kind === 'cancelled' ? view.kind : 'active';
+  return {
+    id: view.alert_id,
+    version: view.version,
+    state,
+    severity: view.severity,
+    status: view.status,
+    headline: view.headline,
+    began_at: toMoment((view.evidence.origin?.time_us ?? view.at_us) / 1000),
+    ended_at: state === 'active' ? null : toMoment(view.decided_us / 1000),
+    near: view.position && describeNear(view.evidence, view.position, named),
+    ...describeShaking(view.evidence, named),
+    wave: describeWave(rule, view.evidence),
+    agreement: roundedAgreement(transition, rule),
+    strong_within_km: strongWithinKm(transition),
+    reason: state === 'cancelled' ? (transition.note ?? null) : null,
+  };
+}
+
+/** Whole seconds: an exact travel time would give one device's distance from the epicentre. */
+function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert['agreement'] {
+  const agreement = describeAgreement(rule, evidence, () => false);
+  if (agreement === null) return null;
+  const { votes, needed, listening, within_m, took_s } = agreement;
+  return { votes, needed, listening, within_m, took_s };
+}
+
+function strongWithinKm({ evidence: { shaking } }: Transition): number {
+  const radiusM = shaking?.source && radiusOfClassM(shaking.source, STRONG_INTENSITY);
+  return Math.round((radiusM ?? 0) / 1000);
+}

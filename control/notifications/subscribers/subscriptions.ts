@@ -1,0 +1,153 @@
+import { randomUUID } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import type { NewSubscription } from '../../../contracts/operations/subscriptions.ts';
+import { accept } from '../../../core/result.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import { hashEmail } from '../../identity/accounts/stored-account.ts';
+import { PLATFORM, type Actor } from '../../actor.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import type { ChannelStores } from '../channels/stored-channel.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
+import { listNamedPlaces } from '../../alerting/places/named-places.ts';
+import { namePlace } from './name-place.ts';
+
+const CONFIRM_WITHIN = '2 days';
+/** Nobody gets more first mails than this a day, whoever asks for them. */
+const MOST_FIRST_MAILS = 3;
+/** Of all together within an hour: a form that anybody can fill in is no way to write to the world. */
+const MOST_IN_HOUR = 500;
+const PURPOSE = 'subscription';
+
+export const placeOfEmail = (id: string) => ({ table: 'subscribers', column: 'email_sealed', row: id });
+const subjectOf = (id: string): string => `subscriber:${id}`;
+/** Whoever subscribes has no account, and is known by nothing but the mail. */
+const actorFrom = (from: string | null): Actor => ({ ...PLATFORM, via: 'api', from });
+
+/** Proves that somebody has a mail to this subscriber; kept nowhere. */
+export const tokenOf = (keyRing: KeyRing, id: string): string =>
+  `${id}.${keyRing.hash(PURPOSE, id).toString('base64url')}`;
+
+function readToken(keyRing: KeyRing, token: string): string | undefined {
+  const [id = '', proof = ''] = token.split('.');
+  return keyRing.isHash(Buffer.from(proof, 'base64url'), PURPOSE, id) ? id : undefined;
+}
+
+/** Sends a mail with a link; only who follows it is told anything from then on. What was subscribed to before holds until then. */
+export async function subscribe(
+  { database, keyRing }: ChannelStores,
+  { email, position, radius_km: radiusKm, min_intensity: minIntensity, language, time_zone: timeZone }: NewSubscription,
+  from: string | null,
+): Promise<Outcome<null>> {
+  const id = randomUUID();
+  const hash = hashEmail(keyRing, email);
+  return await changeWithAudit(database, actorFrom(from), 'admin', async (client) => {
+    await client.query(
+      `DELETE FROM subscribers WHERE confirmed_at IS NULL AND created_at < now() - interval '${CONFIRM_WITHIN}'`,
+    );
+    const channels = await findMailChannels(client);
+    if (channels.length === 0) return refuse('no-mail', 'this platform sends no mails yet');
+    const { rows } = await client.query<{ own: number; all: number }>(
+      `SELECT count(*) FILTER (WHERE email_hash = $1)::int AS own, count(*) FILTER (WHERE created_at > now() - interval '1 hour')::int AS all
+       FROM subscribers WHERE confirmed_at IS NULL`,
+      [hash],
+    );
+    const [asked = { own: 0, all: 0 }] = rows;
+    // The answer is the same: nobody learns who is subscribed.
+    if (asked.own >= MOST_FIRST_MAILS) return accept({ result: null, facts: [] });
+    if (asked.all >= MOST_IN_HOUR) {
+      return {
+        ok: false,
+        error: { code: 'quota-exceeded', detail: 'too many ask at once: try again in an hour', retryAfterS: 3600 },
+      };
+    }
+    const [lon, lat] = position.coordinates;
+    const place = namePlace({ lat, lon }, await listNamedPlaces(client, PLATFORM), language);
+    const about = { place, radius_km: radiusKm, min_intensity: minIntensity };
+    await client.query(
+      `INSERT INTO subscribers (id, email_sealed, email_hash, place, position, radius_m, language, time_zone, min_intensity)
+       VALUES ($1, $2, $3, $4, ST_SetSRID(ST_MakePoint($5, $6), 4326)::geography, $7, $8, $9, $10)`,
+      [
+        ...[id, keyRing.seal(email, placeOfEmail(id)), hash, place, lon, lat],
+        ...[Math.round(radiusKm * 1000), language, timeZone, minIntensity ?? null],
+      ],
+    );
+    await client.query(
+      `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about) VALUES ($1, 'subscription', $2, $3, $4, $5)`,
+      [randomUUID(), channels[0], channels.slice(1), `subscriber:${id}`, JSON.stringify(about)],
+    );
+    return accept({
+      result: null,
+      facts: [
+        { action: 'subscriber.add', subject: subjectOf(id), before: null, after: { place, radius_km: radiusKm } },
+      ],
+    });
+  });
+}
+
+export interface Subscription {
+  readonly place: string;
+  readonly radius_km: number;
+  readonly min_intensity?: number;
+}
+
+/** In place of every other area of the same address. */
+export async function confirmSubscription(
+  { database, keyRing }: ChannelStores,
+  token: string,
+  from: string | null,
+): Promise<Outcome<Subscription>> {
+  const id = readToken(keyRing, token);
+  return await changeWithAudit(database, actorFrom(from), 'admin', async (client) => {
+    const { rows } = await client.query<
+      Subscription & { minimum: number | null; email_hash: Buffer; was_confirmed: boolean }
+    >(
+      `UPDATE subscribers s SET confirmed_at = coalesce(s.confirmed_at, now()) FROM subscribers o
+       WHERE s.id = $1 AND o.id = s.id
+       RETURNING s.place, s.radius_m / 1000.0::float8 AS radius_km, s.min_intensity AS minimum, s.email_hash,
+         o.confirmed_at IS NOT NULL AS was_confirmed`,
+      [id ?? null],
+    );
+    const [subscriber] = rows;
+    if (id === undefined || subscriber === undefined) return noSuchSubscription();
+    const { place, radius_km, minimum, email_hash: hash, was_confirmed: wasConfirmed } = subscriber;
+    const result = { place, radius_km, ...(minimum !== null && { min_intensity: minimum }) };
+    if (wasConfirmed) return accept({ result, facts: [] });
+    await client.query('DELETE FROM subscribers WHERE email_hash = $1 AND id <> $2', [hash, id]);
+    return accept({
+      result,
+      facts: [{ action: 'subscriber.confirm', subject: subjectOf(id), before: null, after: { place, radius_km } }],
+    });
+  });
+}
+
+/** The address is gone with it; what was sent to it is kept without. */
+export async function endSubscription(
+  { database, keyRing }: ChannelStores,
+  token: string,
+  from: string | null,
+): Promise<Outcome<null>> {
+  const id = readToken(keyRing, token);
+  return await changeWithAudit(database, actorFrom(from), 'admin', async (client) => {
+    if (id === undefined) return noSuchSubscription();
+    const { rows } = await client.query<{ place: string }>('DELETE FROM subscribers WHERE id = $1 RETURNING place', [
+      id,
+    ]);
+    return accept({
+      result: null,
+      facts: rows.map((before) => ({ action: 'subscriber.remove', subject: subjectOf(id), before, after: null })),
+    });
+  });
+}
+
+const noSuchSubscription = () => refuse('not-found', 'this link has expired: subscribe again');
+
+/** Shared mail servers, the failing ones last. Those with fixed recipients are used only if there is no other. */
+async function findMailChannels(client: PoolClient): Promise<readonly string[]> {
+  const { rows } = await client.query<{ id: string; is_plain: boolean }>(
+    `SELECT id, ${IS_SHARED_MAIL_SERVER} AS is_plain FROM channels WHERE kind = 'email' AND NOT disabled AND zones IS NULL
+     ORDER BY failing_since IS NOT NULL, id`,
+  );
+  const plain = rows.filter((row) => row.is_plain);
+  return (plain.length > 0 ? plain : rows).map(({ id }) => id);
+}

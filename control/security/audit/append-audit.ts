@@ -1,0 +1,67 @@
+import type { PoolClient } from 'pg';
+import type { Actor } from '../../actor.ts';
+import { chainHash, formatEntry, type AuditFact } from './audit-entry.ts';
+
+/** Where the chain ends, under a lock until the transaction does. */
+interface AuditHead {
+  readonly seq: string;
+  readonly hash: string;
+  readonly at: string;
+  readonly month: string;
+  readonly hasPartition: boolean;
+}
+
+/** Times of entries never go back, whatever the clock does: partitions are dropped by them. */
+const LOCK_HEAD = `
+  WITH head AS (
+    INSERT INTO audit_head (seq, at, hash) VALUES (0, date_trunc('milliseconds', clock_timestamp()), '')
+    ON CONFLICT (singleton) DO UPDATE SET at = greatest(audit_head.at, excluded.at)
+    RETURNING seq, hash, at AT TIME ZONE 'UTC' AS at
+  )
+  SELECT seq::text, hash, to_char(at, 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') AS at, to_char(at, 'YYYY-MM') AS month,
+         to_regclass('audit_entries_p' || to_char(at, 'YYYYMM')) IS NOT NULL AS "hasPartition" FROM head`;
+
+/**
+ * Writes down what a transaction has done, as the last thing that it does: whoever comes next waits until it ends. The lock on the
+ * registry, where one is taken, is taken before.
+ */
+export async function appendAudit(client: PoolClient, actor: Actor, facts: readonly AuditFact[]): Promise<void> {
+  if (facts.length === 0) return;
+  const { rows } = await client.query<AuditHead>(LOCK_HEAD);
+  const [head] = rows;
+  if (head === undefined) throw new Error('an INSERT that returns answers its row');
+  if (!head.hasPartition) await makePartition(client, head.month);
+  let [seq, hash] = [Number(head.seq), head.hash];
+  const entries = facts.map((fact) => {
+    seq += 1;
+    const entry = formatEntry(seq, head.at, actor, fact);
+    hash = chainHash(hash, entry);
+    return { seq, hash, entry, fact };
+  });
+  await client.query(
+    `INSERT INTO audit_entries (seq, at, actor, action, subject, entry, hash)
+     SELECT seq, $1, $2, action, subject, entry, hash
+     FROM unnest($3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[]) AS e (seq, action, subject, entry, hash)`,
+    [
+      head.at,
+      actor.name,
+      entries.map((each) => each.seq),
+      entries.map((each) => each.fact.action),
+      entries.map((each) => each.fact.subject),
+      entries.map((each) => each.entry),
+      entries.map((each) => each.hash),
+    ],
+  );
+  await client.query('UPDATE audit_head SET seq = $1, hash = $2', [seq, hash]);
+}
+
+/** Attached, not created in its place, which would wait for everybody who reads the audit. @param month `2026-12` */
+async function makePartition(client: PoolClient, month: string): Promise<void> {
+  const name = `audit_entries_p${month.replace('-', '')}`;
+  const from = new Date(`${month}-01T00:00:00Z`);
+  const to = new Date(Date.UTC(from.getUTCFullYear(), from.getUTCMonth() + 1));
+  await client.query(`CREATE TABLE ${name} (LIKE audit_entries INCLUDING ALL)`);
+  await client.query(
+    `ALTER TABLE audit_entries ATTACH PARTITION ${name} FOR VALUES FROM ('${from.toISOString()}') TO ('${to.toISOString()}')`,
+  );
+}

@@ -1,0 +1,48 @@
+import { accept } from '../../../core/result.ts';
+import { refuseBelow, type Actor, type Role } from '../../actor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import type { AuditAction, AuditedMembers } from './audit-entry.ts';
+
+/** In the words of the wire. */
+export interface ListedEntry {
+  readonly seq: number;
+  readonly at: string;
+  readonly actor: string;
+  readonly via: string;
+  readonly from: string | null;
+  readonly role: Role;
+  readonly action: AuditAction;
+  readonly subject: string;
+  readonly before: AuditedMembers | null;
+  readonly after: AuditedMembers | null;
+}
+
+export interface AuditChoice {
+  readonly actor?: string | undefined;
+  readonly action?: AuditAction | undefined;
+  /** `device:dev-1`, or a noun with its colon for all of them. */
+  readonly subject?: string | undefined;
+  /** Those that are older than this one. */
+  readonly before?: number | undefined;
+  readonly limit: number;
+}
+
+/** The newest first. */
+export async function listAudit(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { actor: by, action, subject, before, limit }: AuditChoice,
+): Promise<Outcome<readonly ListedEntry[]>> {
+  const forbidden = refuseBelow('admin', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const { rows } = await database.query<{ entry: string }>(
+    `SELECT entry FROM audit_entries
+     WHERE ($1::text IS NULL OR actor = $1) AND ($2::text IS NULL OR action = $2)
+       AND ($3::text IS NULL OR subject = $3 OR (right($3, 1) = ':' AND starts_with(subject, $3)))
+       AND ($4::bigint IS NULL OR seq < $4)
+     ORDER BY seq DESC LIMIT $5`,
+    [by ?? null, action ?? null, subject ?? null, before ?? null, limit],
+  );
+  return accept(rows.map(({ entry }) => JSON.parse(entry) as ListedEntry));
+}

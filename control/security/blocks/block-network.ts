@@ -1,0 +1,136 @@
+import type { PoolClient } from 'pg';
+import { newBlockSchema } from '../../../contracts/operations/blocks.ts';
+import type { BlockChange } from '../../../contracts/redis/source-block.ts';
+import { accept } from '../../../core/result.ts';
+import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { SourceBlocks } from '../../../platform/redis/source-blocks.ts';
+import { refuseBelow, type Actor } from '../../actor.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import { parseInput, refuse, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { listBlockedNetworks } from './list-blocks.ts';
+import { contains, isWide, parseNetwork, type Network } from './network.ts';
+import { operatorEvent } from './operator-events.ts';
+
+export interface BlockedNetwork {
+  readonly network: string;
+  readonly reason: string | null;
+  /** Null for no end. */
+  readonly expires_at: string | null;
+}
+
+export interface UnblockedNetwork {
+  readonly network: string;
+  /** Blocks for failures that were in it. */
+  readonly ended: number;
+}
+
+/** One that may be blocked. */
+export interface ParsedBlock {
+  readonly network: Network;
+  readonly reason: string | null;
+  /** Seconds; null until it is unblocked. */
+  readonly forS: number | null;
+}
+
+/** @param input by contracts/operations/blocks.ts */
+export function parseNewBlock(input: unknown): Outcome<ParsedBlock> {
+  const parsed = parseInput(newBlockSchema, input);
+  if (!parsed.ok) return parsed;
+  const { network: text, reason, for_s: forS, even_wide: evenWide } = parsed.value;
+  const network = parseBlockedNetwork(text);
+  if (!network.ok) return network;
+  if (evenWide || !isWide(network.value)) return accept({ network: network.value, reason, forS });
+  return refuse('network-too-wide', `${network.value.text} is very wide and may shut out your own devices`);
+}
+
+export function parseBlockedNetwork(text: string): Outcome<Network> {
+  const network = parseNetwork(text);
+  if (network.ok) return network;
+  return refuse('schema-invalid', network.error, [{ pointer: '/network', detail: network.error }]);
+}
+
+const subjectOf = (network: string): string => `network:${network}`;
+
+/** Refuses all that devices send from a network, in place of an earlier block of the same one. */
+export async function blockNetwork(
+  stores: DatabaseStore,
+  actor: Actor,
+  { network, reason, forS }: ParsedBlock,
+): Promise<Outcome<Written<BlockedNetwork>>> {
+  const { text: name } = network;
+  return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
+    const { rows } = await client.query<{ expires_at: Date | null }>(
+      `INSERT INTO ip_blocks (network, reason, expires_at, registry_version)
+       VALUES ($1, $2, now() + $3 * interval '1 second', $4)
+       ON CONFLICT (network) DO UPDATE SET reason = excluded.reason, created_at = now(),
+         expires_at = excluded.expires_at, ended_at = NULL, registry_version = excluded.registry_version
+       RETURNING expires_at`,
+      [name, reason, forS, registryVersion],
+    );
+    const detail = forS === null ? {} : { seconds: forS };
+    await insertSecurityEvents(client, [operatorEvent('operator-blocked', name, null, detail)]);
+    const after = { reason, expires_at: rows[0]?.expires_at?.toISOString() ?? null };
+    return accept({
+      result: { network: name, ...after },
+      facts: [{ action: 'network.block', subject: subjectOf(name), before: null, after }],
+    });
+  });
+}
+
+/**
+ * Ends the block of a network, and all that ingest has blocked for failures in it.
+ *
+ * @param stores without Redis, what ingest has blocked stays
+ */
+export async function unblockNetwork(
+  stores: DatabaseStore & { readonly redis?: Redis | undefined },
+  actor: Actor,
+  network: Network,
+): Promise<Outcome<Written<UnblockedNetwork>>> {
+  const forbidden = refuseBelow('admin', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const { text: name } = network;
+  const ended = stores.redis === undefined ? [] : await endSourcesIn(stores.redis, network);
+  return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
+    const { rowCount } = await client.query(
+      'UPDATE ip_blocks SET ended_at = now(), registry_version = $2 WHERE network = $1 AND ended_at IS NULL',
+      [name, registryVersion],
+    );
+    if (rowCount === 0 && ended.length === 0) return refuse('not-found', await explainNothing(client, network));
+    const events = ended.map(({ address, claimant }) =>
+      operatorEvent('operator-unblocked', address, deviceOf(claimant)),
+    );
+    await insertSecurityEvents(client, [
+      ...(rowCount === 0 ? [] : [operatorEvent('operator-unblocked', name)]),
+      ...events,
+    ]);
+    const before = { sources: ended.map(({ address }) => address) };
+    return accept({
+      result: { network: name, ended: ended.length },
+      facts: [{ action: 'network.unblock', subject: subjectOf(name), before, after: null }],
+    });
+  });
+}
+
+async function endSourcesIn(redis: Redis, network: Network): Promise<readonly BlockChange[]> {
+  const blocks = (await new SourceBlocks(redis).load()).filter(({ address }) => contains(network, address));
+  await new SourceBlocks(redis).end(blocks.map(({ address, claimant }) => ({ address, claimant })));
+  return blocks.filter(({ until_ms: untilMs }) => untilMs > Date.now());
+}
+
+/** An API key's id is no device. */
+function deviceOf(claimant: string | null): string | null {
+  return claimant === null || claimant.startsWith('@') ? null : claimant;
+}
+
+async function explainNothing(client: PoolClient, { text }: Network): Promise<string> {
+  const [ip = ''] = text.split('/');
+  const around = (await listBlockedNetworks(client)).find((block) => {
+    const network = parseNetwork(block.network);
+    return network.ok && contains(network.value, ip);
+  });
+  const hint = around === undefined ? '' : `; it lies in ${around.network}, which is blocked as a whole`;
+  return `${text} is not blocked${hint}`;
+}

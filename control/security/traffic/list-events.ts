@@ -1,0 +1,49 @@
+import { z } from 'zod';
+import type { listedEventSchema, securityEventQuerySchema } from '../../../contracts/api/security.ts';
+import type { PageOf } from '../../../contracts/api/parts.ts';
+import { accept } from '../../../core/result.ts';
+import { refuseBelow, type Actor } from '../../actor.ts';
+import { parseBlockedNetwork } from '../blocks/block-network.ts';
+import { pageOfRows, parsePlace } from '../../cursor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+type ListedEvent = z.output<typeof listedEventSchema>;
+type Row = Omit<ListedEvent, 'at'> & { readonly at_ms: number };
+
+const placeSchema = z.tuple([z.number(), z.uuid()]);
+
+/** What has happened to the platform's safety, the newest first. */
+export async function listSecurityEvents(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { limit, after, kind, address, device }: z.output<typeof securityEventQuerySchema>,
+): Promise<Outcome<PageOf<ListedEvent>>> {
+  const forbidden = refuseBelow('admin', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const place = parsePlace(placeSchema, after);
+  if (!place.ok) return place;
+  const network = address === undefined ? undefined : parseBlockedNetwork(address);
+  if (network?.ok === false) return network;
+  const { rows } = await database.query<Row>(
+    `SELECT id, kind, round(extract(epoch FROM at) * 1000)::float8 AS at_ms, device_id AS device, address::text AS address, who, code, actor, detail
+     FROM security_events
+     WHERE ($1::text IS NULL OR kind = $1) AND ($2::inet IS NULL OR address <<= $2) AND ($3::text IS NULL OR device_id = $3)
+       AND ($4::float8 IS NULL OR (at, id) < (to_timestamp($4 / 1000), $5::uuid))
+     ORDER BY at DESC, id DESC LIMIT $6`,
+    [
+      kind ?? null,
+      network?.value.text ?? null,
+      device ?? null,
+      place.value?.[0] ?? null,
+      place.value?.[1] ?? null,
+      limit + 1,
+    ],
+  );
+  return accept(
+    pageOfRows(rows, limit, {
+      map: ({ at_ms: atMs, ...event }) => ({ at: new Date(atMs).toISOString(), ...event }),
+      place: ({ at_ms: atMs, id }) => [atMs, id],
+    }),
+  );
+}

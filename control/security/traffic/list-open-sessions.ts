@@ -1,0 +1,33 @@
+import type { OpenSession } from '../../../contracts/api/security.ts';
+import { accept } from '../../../core/result.ts';
+import { refuseBelow, type Actor } from '../../actor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+const MOST_SESSIONS = 500;
+
+type Row = Omit<OpenSession, 'created_at' | 'used_at' | 'country' | 'city'> & {
+  readonly created_at: Date;
+  readonly used_at: Date;
+};
+
+/** Everybody who is signed in, the one that was used last first. */
+export async function listOpenSessions(
+  { database }: DatabaseStore,
+  actor: Actor,
+): Promise<Outcome<readonly Omit<OpenSession, 'country' | 'city'>[]>> {
+  const forbidden = refuseBelow('admin', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const { rows } = await database.query<Row>(
+    `SELECT s.id, a.handle, s.client, s.address, s.created_at, s.refreshed_at AS used_at
+     FROM sessions s JOIN accounts a ON a.id = s.account_id
+     WHERE s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MOST_SESSIONS}`,
+  );
+  return accept(
+    rows.map(({ created_at: createdAt, used_at: usedAt, ...session }) => ({
+      ...session,
+      created_at: createdAt.toISOString(),
+      used_at: usedAt.toISOString(),
+    })),
+  );
+}

@@ -1,0 +1,135 @@
+import { randomUUID } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
+import {
+  findAnomaly,
+  type Anomaly,
+  type AnomalyLimits,
+  type VisitorRecord,
+} from '../../../core/access/visitor-anomalies.ts';
+import { decideTerm, type BlockPolicy, type BlockTerm } from '../../../core/limits/block-term.ts';
+import { accept } from '../../../core/result.ts';
+import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
+import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
+import { PLATFORM } from '../../actor.ts';
+import type { AuditFact } from '../audit/audit-entry.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+export interface WatchOptions {
+  readonly limits: AnomalyLimits;
+  readonly terms: BlockPolicy;
+}
+
+/** Somebody who behaves unlike others. */
+interface Suspect extends VisitorRecord {
+  readonly address: string;
+  readonly before: BlockTerm | undefined;
+}
+
+const HOUR_MS = 3_600_000;
+/** Who was answered there within this time would be shut out with a stranger at the same address. */
+const SHARED_FOR = '10 minutes';
+
+/**
+ * Looks at who was refused within the last hour, and refuses those who are beyond the limits for a time, which doubles: an account or a
+ * token at the address that it asks from, or strangers at an address, unless people are signed in there. Answers how many were blocked.
+ */
+export async function watchVisitors(
+  { database }: DatabaseStore,
+  { limits, terms }: WatchOptions,
+  nowMs: number,
+): Promise<Outcome<number>> {
+  return await changeWithAudit(database, PLATFORM, 'admin', async (client) => {
+    const facts: AuditFact[] = [];
+    for (const suspect of await findSuspects(client, limits, nowMs)) {
+      const anomaly = findAnomaly(suspect, limits);
+      if (anomaly === undefined) continue;
+      // Whoever is blocked there would be shut out with a stranger.
+      if (suspect.isShared) await insertSecurityEvents(client, [eventOf(suspect, anomaly, undefined, nowMs)]);
+      else facts.push(await block(client, suspect, anomaly, decideTerm(suspect.before, terms, nowMs), nowMs));
+    }
+    return accept({ result: facts.length, facts });
+  });
+}
+
+interface SuspectRow {
+  readonly address: string;
+  readonly who: string | null;
+  readonly refused: number;
+  readonly missing: number;
+  readonly probes: number;
+  readonly wrong_passwords: number;
+  readonly accounts: number;
+  readonly is_shared: boolean;
+  readonly offence: number | null;
+  readonly until: Date | null;
+}
+
+/** Whoever was refused more often than the lowest limit, since the last block of the same one ended; loopback is this machine itself. */
+async function findSuspects(client: PoolClient, limits: AnomalyLimits, nowMs: number): Promise<readonly Suspect[]> {
+  const { rows } = await client.query<SuspectRow>(
+    `WITH blocked AS (
+       SELECT DISTINCT ON (address, who) address, who, offence, coalesce(ended_at, expires_at, 'infinity') AS until
+       FROM api_blocks WHERE address IS NOT NULL AND created_at > to_timestamp($1::float8 / 1000) - interval '30 days'
+       ORDER BY address, who, created_at DESC),
+     suspects AS (
+       SELECT r.address, r.who, sum(times)::float8 AS refused, coalesce(sum(times) FILTER (WHERE route IS NULL), 0)::float8 AS missing,
+         coalesce(sum(times) FILTER (WHERE probe IS NOT NULL), 0)::float8 AS probes,
+         max(b.offence) AS offence, max(b.until) AS until
+       FROM api_requests r LEFT JOIN blocked b ON b.address = r.address AND b.who IS NOT DISTINCT FROM r.who
+       WHERE refused AND r.time > to_timestamp($1::float8 / 1000) - interval '1 hour' AND r.time > coalesce(b.until, '-infinity')
+         AND NOT r.address <<= '127.0.0.0/8' AND r.address <> '::/64'
+       GROUP BY r.address, r.who HAVING sum(times) > $2)
+     SELECT address::text AS address, who, refused, missing, probes, wrong_passwords, offence, CASE WHEN isfinite(until) THEN until END AS until,
+       guessed.wrong_passwords, guessed.accounts,
+       EXISTS (SELECT FROM api_requests a WHERE a.address = s.address AND a.who IS NOT NULL AND NOT a.refused
+         AND a.time > to_timestamp($1::float8 / 1000) - interval '${SHARED_FOR}') AS is_shared
+     FROM suspects s CROSS JOIN LATERAL (
+       SELECT coalesce(sum(times), 0)::float8 AS wrong_passwords, count(DISTINCT tried) FILTER (WHERE tried <> '')::int AS accounts
+       FROM api_requests r WHERE r.address = s.address AND s.who IS NULL AND r.tried IS NOT NULL
+         AND r.time > greatest(s.until, to_timestamp($1::float8 / 1000) - interval '1 hour')
+         AND NOT EXISTS (SELECT FROM api_requests a WHERE a.address = s.address AND a.who = 'operator:' || r.tried AND NOT a.refused
+           AND a.time > to_timestamp($1::float8 / 1000) - interval '1 hour')) guessed`,
+    [nowMs, Math.min(...Object.values<number>({ ...limits }))],
+  );
+  return rows.map(({ who, wrong_passwords: wrongPasswords, is_shared: isShared, offence, until, ...row }) => ({
+    ...{ ...row, who: who ?? undefined, wrongPasswords, isShared: who === null && isShared },
+    before: offence === null || until === null ? undefined : { offence, untilMs: until.getTime() },
+  }));
+}
+
+async function block(
+  client: PoolClient,
+  suspect: Suspect,
+  anomaly: Anomaly,
+  { offence, untilMs }: BlockTerm,
+  nowMs: number,
+): Promise<AuditFact> {
+  const { address, who } = suspect;
+  await client.query(
+    `INSERT INTO api_blocks (id, address, who, reason, made_by, offence, expires_at) VALUES ($1, $2, $3, $4, 'system', $5, $6)`,
+    [randomUUID(), address, who ?? null, anomaly, offence, new Date(untilMs)],
+  );
+  await insertSecurityEvents(client, [eventOf(suspect, anomaly, untilMs, nowMs)]);
+  const after = { reason: anomaly, who: who ?? null, expires_at: new Date(untilMs).toISOString() };
+  return { action: 'visitor.block', subject: `visitor:${address.replace(/\/(32|128)$/, '')}`, before: null, after };
+}
+
+/** One that is not blocked is told of once an hour. */
+function eventOf(suspect: Suspect, anomaly: Anomaly, untilMs: number | undefined, nowMs: number): SecurityEvent {
+  const { address, who, refused, missing, wrongPasswords, accounts } = suspect;
+  const counts: Readonly<Record<Anomaly, number>> = {
+    ...{ 'many-accounts': accounts, 'wrong-passwords': wrongPasswords, 'weak-spots': missing },
+    ...{ 'unknown-pages': missing, 'refused-often': refused },
+  };
+  const detail = {
+    count: counts[anomaly],
+    ...(untilMs !== undefined && { seconds: Math.round((untilMs - nowMs) / 1000) }),
+  };
+  return {
+    id: untilMs === undefined ? nameBasedId(`${anomaly}\n${address}\n${Math.floor(nowMs / HOUR_MS)}`) : randomUUID(),
+    ...{ at_ms: nowMs, kind: anomaly, device: null, address, who: who ?? null, code: null, actor: 'api', detail },
+  };
+}

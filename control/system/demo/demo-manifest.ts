@@ -1,0 +1,65 @@
+import type { Pool, PoolClient } from 'pg';
+import type { DemoState } from '../../../contracts/api/demo.ts';
+import { WHOLE_RULES } from '../../alerting/rules/whole-rules.ts';
+
+type Queryable = Pick<Pool, 'query'>;
+
+export interface DemoRecord {
+  readonly state: DemoState;
+  readonly stateChangedAt: Date;
+  readonly devices: readonly string[];
+}
+
+/** Undefined if the demo was never installed. */
+export async function loadDemoRecord(database: Queryable): Promise<DemoRecord | undefined> {
+  const { rows } = await database.query<DemoRecord>(
+    `SELECT state, state_changed_at AS "stateChangedAt", ARRAY(SELECT device_id FROM demo_devices ORDER BY 1) AS devices FROM demo`,
+  );
+  return rows[0];
+}
+
+export async function setDemoState(client: PoolClient, state: DemoState): Promise<void> {
+  await client.query(
+    `INSERT INTO demo (state) VALUES ($1)
+     ON CONFLICT (singleton) DO UPDATE SET state = $1, state_changed_at = now() WHERE demo.state <> $1`,
+    [state],
+  );
+}
+
+export interface DemoRule {
+  readonly rule: string;
+  readonly version: number;
+  readonly enabled: boolean;
+  /** Why the rule now belongs to the user; null while it is the demo's. */
+  readonly kept: 'edited' | 'in-use' | null;
+}
+
+/** The demo's rules that still exist, quorums before their triggers. Muting or disabling a rule is not an edit. */
+export async function listDemoRules(database: Queryable): Promise<readonly DemoRule[]> {
+  const { rows } = await database.query<DemoRule>(
+    `WITH newest AS (
+       SELECT DISTINCT ON (id) r.*, m.rule_id IS NOT NULL AS is_listed,
+              coalesce(r.definition - 'mutes' = m.definition - 'mutes', false) AS is_original
+       FROM (SELECT * FROM ${WHOLE_RULES}) r LEFT JOIN demo_rules m ON m.rule_id = r.id ORDER BY id, version DESC)
+     SELECT id AS rule, version, enabled, CASE
+       WHEN NOT is_original THEN 'edited'
+       WHEN EXISTS (SELECT FROM newest other WHERE NOT other.is_original AND other.definition->'triggers' ? r.id) THEN 'in-use'
+       END AS kept
+     FROM newest r WHERE is_listed ORDER BY kind <> 'quorum', id`,
+  );
+  return rows;
+}
+
+/** The devices behind `alerts a`: its subject, and every voter of any version. */
+const ALERT_SOURCES = `
+  SELECT id AS device FROM devices WHERE id = a.subject
+  UNION ALL SELECT reading->>'device'
+  FROM alert_transitions t, jsonb_array_elements(t.evidence->'readings') reading WHERE t.alert_id = a.id`;
+
+const testSources = (aggregate: 'bool_and' | 'bool_or'): string =>
+  `(SELECT ${aggregate}(device IN (TABLE demo_devices)) IS TRUE FROM (${ALERT_SOURCES}) sources)`;
+
+/** SQL: only demo devices contributed to `alerts a`. */
+export const IS_SIMULATED_ALERT = testSources('bool_and');
+/** SQL: at least one demo device contributed to `alerts a`. */
+export const INVOLVES_DEMO_DEVICE = testSources('bool_or');

@@ -1,0 +1,42 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  nextQuakeMs,
+  parseDemo,
+  SHAKE_NOW,
+  SHAKES_WITHIN_MS,
+  STOP_DEMO,
+  type Demo,
+} from '../../../contracts/redis/demo.ts';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { accept } from '../../../core/result.ts';
+import { channelIn } from '../../../platform/redis/channel-in.ts';
+import { refuseBelow, type Actor } from '../../actor.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import type { Stores } from '../../stores.ts';
+
+const STOP_TIMEOUT_MS = 8000;
+const POLL_MS = 50;
+
+/** The simulated devices beside the platform; undefined where there are none. */
+export async function findDemo({ redis }: Pick<Stores, 'redis'>): Promise<Demo | undefined> {
+  return parseDemo(await redis.get(redisKeys.demo));
+}
+
+/** Asks the simulator to stop, if one is listening, and waits a short time until it has. */
+export async function stopDemoFleet({ redis }: Pick<Stores, 'redis'>): Promise<void> {
+  await redis.publish(channelIn(redis, redisChannels.demo), STOP_DEMO);
+  const deadlineMs = performance.now() + STOP_TIMEOUT_MS;
+  while ((await redis.exists(redisKeys.demo)) === 1 && performance.now() < deadlineMs) await delay(POLL_MS);
+}
+
+/** When the next simulated earthquake begins, as far as it was planned; Unix milliseconds. */
+export const nextDemoQuakeMs = nextQuakeMs;
+
+/** Lets a simulated earthquake begin now. Nothing that is stored changes. @returns when it begins, Unix milliseconds */
+export async function shakeDemo({ redis }: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
+  const forbidden = refuseBelow('operator', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const listeners = await redis.publish(channelIn(redis, redisChannels.demo), SHAKE_NOW);
+  if (listeners === 0) return refuse('not-found', 'the demo is not running: start it with "npm start -- --demo"');
+  return accept(Date.now() + SHAKES_WITHIN_MS);
+}

@@ -1,0 +1,142 @@
+import type { PoolClient } from 'pg';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { accept } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type Written } from '../../change-registry.ts';
+import { writeRegistrations, type DeviceRegistration } from '../../fleet/devices/register-devices.ts';
+import { refuse, type Outcome } from '../../outcome.ts';
+import { WHOLE_RULES, withExtensions } from '../../alerting/rules/whole-rules.ts';
+import { writeRules } from '../../alerting/rules/write-rules.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { listDemoRules, loadDemoRecord, setDemoState } from './demo-manifest.ts';
+import { RELEASED_DEMO_RULES } from './released-rules.ts';
+
+export interface DemoManifest {
+  readonly devices: readonly DeviceRegistration[];
+  /** As shipped, without a device scope. */
+  readonly rules: readonly Rule[];
+}
+
+/** Registers the demo's devices and rules. Repeating it leaves the user's changes to them alone. */
+export async function installDemo(
+  stores: DatabaseStore,
+  actor: Actor,
+  manifest: DemoManifest,
+): Promise<Outcome<Written<object>>> {
+  const adopted = await adoptDemo(stores, actor, manifest);
+  if (!adopted.ok) return adopted;
+  return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
+    const record = await loadDemoRecord(client);
+    if (record?.state === 'removing')
+      return refuse('too-late', 'the demo is still being removed: try again when that is done');
+    const known = new Set(record?.devices);
+    // Known devices are listed again only for their keys, which change if the simulator's folder was lost.
+    const { rows: active } = await client.query<{ id: string }>(
+      'SELECT id FROM devices WHERE id IN (TABLE demo_devices) AND NOT disabled',
+    );
+    const keysOnly = manifest.devices
+      .filter(({ id }) => active.some((device) => device.id === id))
+      .map(({ id, keys, apiKeys }) => ({ id, keys, apiKeys, position: null }));
+    const rekeyed = await writeRegistrations(client, actor, keysOnly, version, 'known');
+    if (!rekeyed.ok) return rekeyed;
+    const missing = manifest.devices.filter(({ id }) => !known.has(id));
+    const added = await writeRegistrations(client, actor, missing, version, 'new');
+    if (!added.ok) return added;
+    await client.query('INSERT INTO demo_devices SELECT unnest($1::text[])', [missing.map(({ id }) => id)]);
+    await setDemoState(client, 'installed');
+    await client.query('UPDATE demo SET started_at = now()');
+    const facts = [...rekeyed.value.facts, ...added.value.facts];
+    if (missing.length === 0) return accept({ result: {}, facts });
+
+    const own = (await listDemoRules(client)).filter(({ kept }) => kept === null);
+    const { rows: taken } = await client.query<{ id: string }>('SELECT DISTINCT id FROM rules WHERE id <> ALL($1)', [
+      own.map(({ rule }) => rule),
+    ]);
+    const rules = manifest.rules.filter(({ id }) => !taken.some((rule) => rule.id === id));
+    const written = await writeScopedRules(client, actor, rules, version);
+    return written.ok ? accept({ result: {}, facts: [...facts, ...written.value] }) : written;
+  });
+}
+
+/** Records a demo that was installed without a stored manifest, and confines its rules to its devices. Deletes nothing. */
+export async function adoptDemo(
+  stores: DatabaseStore,
+  actor: Actor,
+  manifest: DemoManifest,
+): Promise<Outcome<Written<object>>> {
+  return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
+    // A device is the demo's only if it was created with the demo's key. One that merely shares its id was there before.
+    const adopted = await client.query(
+      `INSERT INTO demo_devices
+       SELECT d.id FROM devices d JOIN device_keys k ON k.device_id = d.id AND k.created_at = d.created_at
+       WHERE k.thumbprint = ANY($1) ON CONFLICT DO NOTHING`,
+      [manifest.devices.flatMap(({ keys }) => keys.map(({ thumbprint }) => thumbprint))],
+    );
+    const record = await loadDemoRecord(client);
+    const isFirst = record === undefined || adopted.rowCount !== 0;
+    const unscoped =
+      (await recordUnscopedRules(client, RELEASED_DEMO_RULES, isFirst)) +
+      (await recordUnscopedRules(client, manifest.rules, isFirst));
+    if (adopted.rowCount === 0 && unscoped === 0) return accept({ result: {}, facts: [] });
+    if (record?.state !== 'removing') await setDemoState(client, 'installed');
+    const stored = await listDemoRules(client);
+    const rules = manifest.rules.flatMap((rule) => {
+      const found = stored.find((each) => each.rule === rule.id);
+      return found?.kept === null ? [{ ...rule, enabled: found.enabled }] : [];
+    });
+    const written = await writeScopedRules(client, actor, rules, version);
+    return written.ok ? accept({ result: {}, facts: written.value }) : written;
+  });
+}
+
+/**
+ * Records the stored rules that equal these as the demo's, and returns how many. Recorded rules are matched again after a
+ * rollback, which rewrites them without their scope. Such a rewrite may keep the recorded extensions.
+ */
+async function recordUnscopedRules(client: PoolClient, rules: readonly Rule[], isFirst: boolean): Promise<number> {
+  const { rows } = await client.query(
+    `INSERT INTO demo_rules
+       SELECT DISTINCT ON (given.id) given.id, shipped.definition
+       FROM json_to_recordset($1) AS given (id text, definition jsonb)
+       LEFT JOIN demo_rules recorded ON recorded.rule_id = given.id
+       CROSS JOIN LATERAL (
+         VALUES (given.definition), (${withExtensions('given.definition', 'recorded.definition')} || given.definition)
+       ) shipped (definition)
+       JOIN (SELECT * FROM ${WHOLE_RULES}) r ON r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
+       WHERE $2 OR (recorded.rule_id IS NOT NULL AND r.version = (SELECT max(version) FROM rules WHERE id = r.id))
+       ORDER BY given.id, r.version DESC
+       ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition WHERE demo_rules.definition <> excluded.definition
+       RETURNING rule_id`,
+    [formatDefinitions(rules), isFirst],
+  );
+  return rows.length;
+}
+
+/** Writes the rules for the demo's devices only, or disabled if it has none. */
+async function writeScopedRules(
+  client: PoolClient,
+  actor: Actor,
+  rules: readonly Rule[],
+  registryVersion: string,
+): Promise<Outcome<readonly AuditFact[]>> {
+  const devices = [...((await loadDemoRecord(client))?.devices ?? [])];
+  const scoped = rules.map((rule) => (devices.length === 0 ? { ...rule, enabled: false } : scopeTo(rule, devices)));
+  await client.query(
+    `INSERT INTO demo_rules SELECT * FROM json_to_recordset($1) AS given (id text, definition jsonb)
+     ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition`,
+    [formatDefinitions(scoped)],
+  );
+  return await writeRules(client, actor, scoped, registryVersion);
+}
+
+/** A quorum has no scope of its own: it sees only what its trigger rules see. */
+function scopeTo<T extends Rule>(rule: T, devices: string[]): T {
+  return 'scope' in rule ? { ...rule, scope: { ...rule.scope, devices } } : rule;
+}
+
+function formatDefinitions(rules: readonly Rule[]): string {
+  return JSON.stringify(
+    rules.map(({ version: _version, enabled: _enabled, ...definition }) => ({ id: definition.id, definition })),
+  );
+}

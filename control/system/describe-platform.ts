@@ -1,0 +1,21 @@
+import type { Platform } from '../../contracts/api/platform.ts';
+import { isSeenBy, type Actor } from '../actor.ts';
+import { RANKED_STATES, rankOf, type DeviceStores } from '../fleet/devices/contacts.ts';
+
+/** How many devices there are in each state, of those that an actor sees. */
+export async function countDevices({ database, contacts }: DeviceStores, actor: Actor): Promise<Platform['devices']> {
+  const fleet = await contacts.read();
+  const { rows } = await database.query<{ rank: number; devices: number }>(
+    `SELECT ${rankOf('$2', '$3')} AS rank, count(*)::int AS devices FROM devices d
+     WHERE d.retired_at IS NULL AND ${isSeenBy('$1')} GROUP BY 1`,
+    [actor.zones, fleet.online, fleet.late],
+  );
+  const counts = { total: 0, online: 0, late: 0, silent: 0, disabled: 0 };
+  for (const { rank, devices } of rows) {
+    const state = RANKED_STATES[rank];
+    if (state === undefined) continue;
+    counts[state] = devices;
+    counts.total += devices;
+  }
+  return counts;
+}

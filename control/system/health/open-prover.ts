@@ -1,0 +1,82 @@
+import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
+import { z } from 'zod';
+import { PROVER, PROVER_KEY } from '../../../contracts/redis/probe-device.ts';
+import { accept } from '../../../core/result.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { PackSigner } from '../../../platform/crypto/sign-pack.ts';
+import type { AccountStores } from '../../identity/accounts/stored-account.ts';
+import { PLATFORM } from '../../actor.ts';
+import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
+import { changeRegistry } from '../../change-registry.ts';
+import { makeApiKey } from '../../fleet/credentials/api-key-registration.ts';
+import { parseKeyBytes } from '../../fleet/credentials/key-registration.ts';
+
+/** What the platform signs with when it proves its own way. */
+export interface ProverIdentity {
+  readonly signer: PackSigner;
+  readonly apiKey: string;
+  /** By which the projection knows it. */
+  readonly apiKeyId: string;
+}
+
+const PLACE = { table: 'prover', column: 'secrets_sealed', row: PROVER };
+const secretsSchema = z.object({ api_key: z.string(), private_key: z.string() });
+
+/** Made when there is none, and anew when the key ring does not open it any more. @param isLost the projection does not have it */
+export async function openProver(stores: AccountStores, isLost = false): Promise<ProverIdentity> {
+  const stored = await loadProver(stores);
+  const known = isLost ? undefined : tryOpen(stores.keyRing, stored);
+  if (known !== undefined) return known;
+  await makeProver(stores, stored);
+  const made = tryOpen(stores.keyRing, await loadProver(stores));
+  if (made === undefined) throw new Error('another notifier has another TELLTALE_API_KEY_RING: it has to be the same');
+  return made;
+}
+
+interface StoredProver {
+  readonly api_key_id: string;
+  readonly sealed: string;
+}
+
+async function loadProver({ database }: AccountStores): Promise<StoredProver | undefined> {
+  const { rows } = await database.query<StoredProver>('SELECT api_key_id, secrets_sealed AS sealed FROM prover');
+  return rows[0];
+}
+
+function tryOpen(keyRing: KeyRing, stored: StoredProver | undefined): ProverIdentity | undefined {
+  if (stored === undefined) return undefined;
+  try {
+    const { api_key: apiKey, private_key: key } = secretsSchema.parse(JSON.parse(keyRing.open(stored.sealed, PLACE)));
+    const signer = { name: `${PROVER}/${PROVER_KEY}`, key: createPrivateKey(key) };
+    return { signer, apiKey, apiKeyId: stored.api_key_id };
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param unreadable what takes its place; what another notifier has made meanwhile stays */
+async function makeProver(stores: AccountStores, unreadable: StoredProver | undefined): Promise<void> {
+  const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const key = parseKeyBytes(PROVER, PROVER_KEY, pair.publicKey.export({ type: 'spki', format: 'der' }));
+  if (!key.ok) throw new Error(key.error.detail);
+  const { text, registration } = makeApiKey();
+  const secrets = { api_key: text, private_key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) };
+  const { publicKey, thumbprint } = key.value;
+  await changeRegistry(stores, PLATFORM, { needs: 'admin' }, async (client, version) => {
+    const { rowCount } = await client.query(
+      `INSERT INTO prover (id, public_key, thumbprint, api_key_id, api_key_hash, secrets_sealed, registry_version)
+       VALUES ($1, $2, $3, $4, $5, $6, $7)
+       ON CONFLICT (id) DO UPDATE SET public_key = excluded.public_key, thumbprint = excluded.thumbprint,
+         api_key_id = excluded.api_key_id, api_key_hash = excluded.api_key_hash, secrets_sealed = excluded.secrets_sealed,
+         registry_version = excluded.registry_version
+       WHERE prover.secrets_sealed = $8`,
+      [
+        ...[PROVER, Buffer.from(publicKey), thumbprint, registration.id, Buffer.from(registration.hash)],
+        ...[stores.keyRing.seal(JSON.stringify(secrets), PLACE), version, unreadable?.sealed ?? null],
+      ],
+    );
+    const after = { key: PROVER_KEY, thumbprint };
+    const fact = { action: 'key.add', subject: subjectOfDevice(PROVER), before: null, after } as const;
+    return accept({ result: undefined, facts: rowCount === 0 ? [] : [fact] });
+  });
+}

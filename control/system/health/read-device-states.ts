@@ -1,0 +1,89 @@
+import { parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseRefusals } from '../../../contracts/redis/refusal.ts';
+import { isQuarantined } from '../../../core/detection/quorum/quarantine.ts';
+import type { DeviceStates } from '../../../core/health/device-states.ts';
+import type { Finding, FleetDevice } from '../../../core/health/finding.ts';
+import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
+import type { SkipReason } from '../../../core/sensor-health/skipped-readings.ts';
+import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { Contacts } from '../../fleet/devices/contacts.ts';
+import { readSensorProblems, readSwitches } from '../../fleet/devices/sensor-health.ts';
+
+/** With these a sensor does not trigger on an earthquake, or only on a strong one. */
+const DISABLING: ReadonlySet<SensorProblem['kind']> = new Set(['stuck', 'scale', 'low_rate', 'noisy']);
+const MAX_NAMED = 5;
+
+/** @param storedOffsetsMs from PostgreSQL: they also cover small offsets, but follow a change more slowly than sensor health */
+export async function readDeviceStates(
+  redis: Redis,
+  storedOffsetsMs: ReadonlyMap<string, number>,
+  possibleSwitches: readonly string[],
+): Promise<DeviceStates> {
+  const [fleet, problems, associate, switches] = await Promise.all([
+    new Contacts(redis).read(),
+    readSensorProblems(redis),
+    redis.hgetall(redisKeys.associate),
+    readSwitches(redis, possibleSwitches),
+  ]);
+  const { states: quorums } = parseQuorumCheckpoint(associate);
+  const [online, late] = [new Set(fleet.online), new Set(fleet.late)];
+  const nowUs = Date.now() * 1000;
+  const skipped = new Map<string, { device: string; reason: SkipReason }[]>();
+  const overdue = new Map<string, { metric: string; isPeriodic: boolean }[]>();
+  for (const [device, own] of problems) {
+    for (const problem of own) {
+      if (problem.kind === 'overdue') {
+        const { metric = '', periodic: isPeriodic = false } = problem;
+        overdue.set(device, [...(overdue.get(device) ?? []), { metric, isPeriodic }]);
+      }
+      if (problem.kind !== 'skipped') continue;
+      const ofRule = skipped.get(problem.rule) ?? [];
+      ofRule.push({ device, reason: problem.reason });
+      skipped.set(problem.rule, ofRule);
+    }
+  }
+  return {
+    connection: (device) => (online.has(device) ? 'online' : late.has(device) ? 'late' : 'offline'),
+    lastSeenMs: (device) => {
+      const contact = fleet.find(device);
+      return contact && contact.atUs / 1000;
+    },
+    clockOffsetMs: (device) => {
+      const clock = problems.get(device)?.find((problem) => problem.kind === 'clock');
+      return clock?.kind === 'clock' ? clock.value * 1000 : storedOffsetsMs.get(device);
+    },
+    isFaulty: (device) => problems.get(device)?.some(({ kind }) => DISABLING.has(kind)) ?? false,
+    isQuarantined: (rule, device) =>
+      isQuarantined(rule.quarantine, quorums.get(rule.id)?.falseTriggers ?? {}, device, nowUs),
+    skipped,
+    overdue,
+    switches,
+  };
+}
+
+/** Clocks that are far off, whatever the rules tolerate. */
+export async function findWrongClocks(
+  redis: Redis,
+  devices: readonly FleetDevice[],
+  offsetsMs: ReadonlyMap<string, number>,
+  states: DeviceStates,
+): Promise<readonly Finding[]> {
+  const wrong = devices
+    .filter(({ id }) => Math.abs(offsetsMs.get(id) ?? 0) > CLOCK_OFF_MS)
+    .map(({ id, name = id }) => ({ id, name, behindMs: offsetsMs.get(id) ?? 0 }))
+    .sort((a, b) => Math.abs(b.behindMs) - Math.abs(a.behindMs));
+  if (wrong.length === 0) return [];
+  const named = wrong.slice(0, MAX_NAMED);
+  const refusals = await redis.hmget(redisKeys.refusals, ...named.map(({ id }) => id));
+  const rejectedSinceMs = named.flatMap(({ id }, index) => {
+    const [newest] = parseRefusals(refusals[index] ?? null);
+    return newest?.code === 'timestamp-skew' && newest.at_ms > (states.lastSeenMs(id) ?? 0) ? [newest.since_ms] : [];
+  });
+  const isRejected = rejectedSinceMs.length > 0;
+  const sinceMs = isRejected ? Math.min(...rejectedSinceMs) : undefined;
+  return [
+    { code: 'clocks-off', level: 'warning', sinceMs, facts: { devices: named, total: wrong.length, isRejected } },
+  ];
+}

@@ -1,0 +1,105 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { PROVER } from '../../../contracts/redis/probe-device.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseDeviceRecord, parseRuleRecord, parseZoneRecord } from '../../../contracts/redis/registry.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { FleetDevice } from '../../../core/health/finding.ts';
+import { RuleModel } from '../../../core/health/rule-model.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
+
+const SCAN_COUNT = 1000;
+const PARSE_AT_ONCE = 250;
+
+interface Parsed<T> {
+  readonly json: string;
+  /** Undefined if this release cannot parse it. */
+  readonly value: T | undefined;
+}
+
+/** Scans in pages, so that a large fleet does not stall Redis. */
+async function scanHash(redis: Redis, key: string): Promise<ReadonlyMap<string, string>> {
+  const fields = new Map<string, string>();
+  let cursor = '0';
+  do {
+    const [next, flat] = await redis.hscan(key, cursor, 'COUNT', SCAN_COUNT);
+    for (let index = 0; index + 1 < flat.length; index += 2) fields.set(flat[index] ?? '', flat[index + 1] ?? '');
+    cursor = next;
+  } while (cursor !== '0');
+  return fields;
+}
+
+/** Parses the records of one hash. Unchanged ones are not parsed again. */
+class RecordCache<T> {
+  readonly #parse: (json: string) => T;
+  #known: ReadonlyMap<string, Parsed<T>> = new Map();
+
+  constructor(parse: (json: string) => T) {
+    this.#parse = parse;
+  }
+
+  /** Sorted by id. Yields now and then: alerts share this event loop. */
+  async parse(fields: ReadonlyMap<string, string>): Promise<readonly (readonly [string, Parsed<T>])[]> {
+    const records = new Map<string, Parsed<T>>();
+    for (const [id, json] of fields) {
+      const known = this.#known.get(id);
+      records.set(id, known?.json === json ? known : { json, value: this.#tryParse(json) });
+      if (records.size % PARSE_AT_ONCE === 0) await nextTurn();
+    }
+    this.#known = records;
+    return [...records].sort(([a], [b]) => (a < b ? -1 : 1));
+  }
+
+  #tryParse(json: string): T | undefined {
+    try {
+      return this.#parse(json);
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+/** Null for a device that no rule is meant to watch. */
+function parseDevice(json: string): (FleetDevice & { readonly disabled: boolean }) | null {
+  const { id, name, site, owner, position, zones, tags, status, metrics, numbers, disabled, retired } =
+    parseDeviceRecord(json);
+  if (retired === true || id === PROVER) return null;
+  return { id, name, site, owner, position, zones, tags, status, metrics, numbers, disabled };
+}
+
+/** Reads the projection that workers evaluate, which is also there while PostgreSQL is down. */
+export class RegistryReader {
+  readonly #redis: Redis;
+  readonly #devices = new RecordCache(parseDevice);
+  readonly #rules = new RecordCache<Rule>(parseRuleRecord);
+  readonly #zones = new RecordCache(parseZoneRecord);
+  #last: { readonly version: string; readonly model: RuleModel } | undefined;
+
+  constructor(redis: Redis) {
+    this.#redis = redis;
+  }
+
+  /** The same object until the registry changes. */
+  async read(): Promise<RuleModel> {
+    const redis = this.#redis;
+    const version = (await redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion)).join();
+    if (this.#last?.version === version) return this.#last.model;
+    const [devices, rules, zones] = await Promise.all([
+      scanHash(redis, redisKeys.devices).then((fields) => this.#devices.parse(fields)),
+      readRuleRecords(redis).then((fields) => this.#rules.parse(fields)),
+      scanHash(redis, redisKeys.zones).then((fields) => this.#zones.parse(fields)),
+    ]);
+    const fleet = devices.flatMap(([, { value }]) => value ?? []);
+    const model = new RuleModel({
+      devices: fleet.filter(({ disabled }) => !disabled),
+      disabledDevices: fleet.filter(({ disabled }) => disabled),
+      rules: rules.flatMap(([, { value }]) => value ?? []),
+      unreadableRules: rules.flatMap(([id, { json, value }]) =>
+        value === undefined && !/"enabled": ?false/.test(json) ? [id] : [],
+      ),
+      zones: new Map(zones.flatMap(([id, { value }]) => (value === undefined ? [] : [[id, value] as const]))),
+    });
+    this.#last = { version, model };
+    return model;
+  }
+}

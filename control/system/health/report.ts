@@ -1,0 +1,126 @@
+import { checkSetup, statusOf, worstFirst, type RuleHealth } from '../../../core/health/assess.ts';
+import type { Finding, Level } from '../../../core/health/finding.ts';
+import { findOfflineZones } from '../../../core/health/offline-zones.ts';
+import { mayDo, type Actor } from '../../actor.ts';
+import { isChannelSeenBy } from '../../notifications/channels/channel-scope.ts';
+import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
+import { coversZones, type Zones } from '../../zone-scope.ts';
+import { findWrongClocks } from './read-device-states.ts';
+import type { HealthStores, Snapshot } from './snapshot.ts';
+import { assessRules, modelOfZones } from './zone-view.ts';
+
+export interface HealthReport {
+  readonly status: Level | 'ok';
+  /** The worst first. */
+  readonly findings: readonly Finding[];
+  /** Also those that only follow from a fault of the platform, which `/v1/troubles` and `/v1/proof` have always had. */
+  readonly withSymptoms: readonly Finding[];
+  readonly rules: readonly RuleHealth[];
+  readonly snapshot: Snapshot;
+}
+
+export type Viewer = Pick<Actor, 'role' | 'zones'>;
+
+/** The installation's health, limited to what the viewer may see. */
+export async function writeReport(stores: HealthStores, snapshot: Snapshot, viewer: Viewer): Promise<HealthReport> {
+  const { zones } = viewer;
+  const model = modelOfZones(snapshot.model, zones);
+  const rules = assessRules(snapshot, zones);
+  const isRegistryKnown = snapshot.pipeline !== undefined && zones?.length !== 0;
+  const withSymptoms = worstFirst([
+    ...snapshot.platform,
+    ...(snapshot.routing === undefined ? [{ code: 'routing-unknown', level: 'unknown', facts: {} } as const] : []),
+    ...(isRegistryKnown ? checkSetup(rules, snapshot) : []),
+    ...model.registry.unreadableRules.map((id): Finding => ({
+      code: 'rule-unreadable',
+      level: 'problem',
+      subject: { type: 'rule', id },
+      facts: {},
+    })),
+    ...rules.flatMap((rule) => rule.findings),
+    ...(mayDo(viewer, 'operator')
+      ? [...(await checkChannels(stores, snapshot, zones)), ...checkRoutes(snapshot, zones)]
+      : []),
+    ...(zones === null && mayDo(viewer, 'admin') ? checkAddresses(snapshot) : []),
+    ...(await checkDevices(stores, snapshot, zones)),
+  ]);
+  const findings = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
+  return { status: statusOf(findings), findings, withSymptoms, rules, snapshot };
+}
+
+/** While readings do not reach the rules, every device looks offline. Without a worker, the probe stops there too. */
+function isSymptom(finding: Finding, { states, pipeline }: Snapshot): boolean {
+  if (finding.code === 'zone-offline') return states === undefined;
+  return finding.code === 'link-broken' && finding.facts.link === 'worker' && pipeline?.workers === 0;
+}
+
+/** Only a warning: a rule or route that is left without recipients has its own finding. */
+function checkAddresses({ routing }: Snapshot): readonly Finding[] {
+  const [first] = routing?.bounces ?? [];
+  if (first === undefined) return [];
+  const handles = [...new Set(routing?.bounces.map(({ handle }) => handle))];
+  return [{ code: 'address-rejected', level: 'warning', facts: { handles, failure: first.failure } }];
+}
+
+function checkRoutes({ routing, delivery, model, pipeline }: Snapshot, zones: Zones): readonly Finding[] {
+  if (routing === undefined || delivery === undefined || pipeline === undefined) return [];
+  const { rules, unreadableRules, zones: allZones } = modelOfZones(model, zones).registry;
+  const ruleIds = new Set([...rules.map(({ id }) => id), ...unreadableRules]);
+  const zoneIds = [...allZones.keys()];
+  const subjectOf = (id: string) => ({ type: 'route', id }) as const;
+  return [
+    ...(zones === null ? routing.unreadableRoutes : []).map((id): Finding => ({
+      code: 'route-unreadable',
+      level: 'problem',
+      subject: subjectOf(id),
+      facts: {},
+    })),
+    ...routing.routes
+      .filter((route) => !route.disabled && zones?.length !== 0 && coversZones(zones, zonesOfRoute(route)))
+      .flatMap((route) =>
+        delivery.checkRoute(route, ruleIds, zoneIds).map((finding) => ({ ...finding, subject: subjectOf(route.id) })),
+      ),
+  ];
+}
+
+async function checkChannels(
+  { database }: HealthStores,
+  { routing }: Snapshot,
+  zones: Zones,
+): Promise<readonly Finding[]> {
+  let failing = routing?.failingChannels ?? [];
+  if (zones !== null && failing.length > 0) {
+    const seen = await database
+      ?.query<{ id: string }>(`SELECT id FROM channels c WHERE ${isChannelSeenBy('$1')}`, [zones])
+      .catch(() => undefined);
+    failing = failing.filter(({ id }) => seen?.rows.some((row) => row.id === id));
+  }
+  return failing.map(({ id, sinceMs, ...facts }) => ({
+    code: 'channel-failing',
+    level: 'problem',
+    subject: { type: 'channel', id },
+    sinceMs,
+    facts,
+  }));
+}
+
+async function checkDevices({ redis }: HealthStores, snapshot: Snapshot, zones: Zones): Promise<readonly Finding[]> {
+  const { model, lastStates: states, clockOffsetsMs } = snapshot;
+  if (states === undefined) return [];
+  const { devices } = modelOfZones(model, zones).registry;
+  const offline = findOfflineZones({
+    ...{ devices, zones, states },
+    hasZones: model.registry.zones.size > 0,
+    nameOfZone: (zone) => model.registry.zones.get(zone)?.name ?? zone,
+    // Everybody's stations detect an earthquake; none of them is named.
+    quorums: model.alerting.flatMap((rule) =>
+      rule.kind === 'quorum' ? [{ rule, stations: model.networkOf(rule).stations }] : [],
+    ),
+  });
+  const clocks = await findWrongClocks(redis, devices, clockOffsetsMs, states).catch(() => []);
+  // During a platform outage the devices are not to blame.
+  return [
+    ...(snapshot.states === undefined ? offline.map((each): Finding => ({ ...each, level: 'warning' })) : offline),
+    ...clocks,
+  ];
+}

@@ -1,0 +1,96 @@
+/** The findings that a change causes, for whoever makes it. They never refuse the change. */
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { DeliveryCheck } from '../../../core/health/delivery.ts';
+import { describeFinding, type HealthLanguage } from '../../../core/health/describe-finding.ts';
+import type { Finding, FindingCode } from '../../../core/health/finding.ts';
+import { RuleModel } from '../../../core/health/rule-model.ts';
+import type { RoutingRoute } from '../../../core/notifications/routing.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { Actor } from '../../actor.ts';
+import { readSwitches } from '../../fleet/devices/sensor-health.ts';
+import { untilProjected } from '../../projection.ts';
+import { loadRulesInForce } from '../../alerting/rules/rules-in-force.ts';
+import { isRuleSeenBy } from '../../alerting/rules/stored-rule.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { healthOf } from './monitor.ts';
+import { loadRoutingRows, toRouting } from './read-routing.ts';
+import { assessRules } from './zone-view.ts';
+
+type KnownStores = DatabaseStore & { readonly redis?: Redis | undefined };
+
+const PROJECTED_WITHIN_MS = 3000;
+/** `lookAtRules` reports these too, and suggests the name that was probably meant. */
+const NAME_CODES: ReadonlySet<FindingCode> = new Set(['no-devices', 'zone-missing', 'unit-mismatch']);
+
+function toWarning(finding: Finding, language?: HealthLanguage): string {
+  const { title, cause, fix } = describeFinding(finding, language);
+  return `${title}: ${cause}; ${fix}`;
+}
+
+/** By id, for each of the rules as if it were saved. A trigger rule gets the warnings of its quorums. */
+export async function warnAboutRules(
+  { database, redis }: KnownStores,
+  { zones }: Actor,
+  saved: readonly Rule[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  if (redis === undefined) return new Map();
+  const snapshot = await healthOf({ database, redis }).snapshot();
+  if (snapshot.pipeline === undefined) return new Map();
+  const ids = new Set(saved.map(({ id }) => id));
+  // From PostgreSQL: a trigger rule that was saved a moment ago may not be projected yet.
+  const others = (await loadRulesInForce(database)).filter(
+    (rule) => !ids.has(rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
+  );
+  const model = new RuleModel({ ...snapshot.model.registry, rules: [...others, ...saved] });
+  const switches = await readSwitches(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
+  const states = snapshot.states && { ...snapshot.states, switches };
+  const warnings = new Map<string, readonly string[]>();
+  for (const { rule, findings } of assessRules({ ...snapshot, model, states }, zones)) {
+    const cause = ids.has(rule.id)
+      ? rule.id
+      : rule.kind === 'quorum'
+        ? rule.triggers.find((id) => ids.has(id))
+        : undefined;
+    const shown = findings.filter(
+      ({ code, level }) =>
+        (level === 'problem' || level === 'warning') && code !== 'rule-muted' && !NAME_CODES.has(code),
+    );
+    if (cause !== undefined)
+      warnings.set(cause, [...(warnings.get(cause) ?? []), ...shown.map((finding) => toWarning(finding))]);
+  }
+  return warnings;
+}
+
+export async function warnAboutRoute(
+  { database }: DatabaseStore,
+  { zones }: Actor,
+  route: RoutingRoute,
+  language?: HealthLanguage,
+): Promise<string[]> {
+  if (route.disabled) return [];
+  const { rows } = await database.query<{ rules: string[]; zones: string[] }>(
+    `SELECT ARRAY(SELECT id FROM (SELECT DISTINCT ON (id) * FROM rules ORDER BY id, version DESC) r WHERE ${isRuleSeenBy('$1')}) AS rules,
+       ARRAY(SELECT id FROM zones) AS zones`,
+    [zones],
+  );
+  const check = new DeliveryCheck(toRouting(await loadRoutingRows(database)), []);
+  return check
+    .checkRoute(route, new Set(rows[0]?.rules), rows[0]?.zones ?? [])
+    .map((finding) => toWarning({ ...finding, subject: { type: 'route', id: route.id } }, language));
+}
+
+/** After devices were imported: the quorums that they cannot reach, however well they work. */
+export async function warnAboutFleet({ database, redis }: KnownStores, { zones }: Actor): Promise<string[]> {
+  if (redis === undefined) return [];
+  const { rows } = await database.query<{ version: string }>(
+    `SELECT version::text FROM registry_state WHERE EXISTS (SELECT FROM rules WHERE kind = 'quorum')`,
+  );
+  const isProjected = rows[0] && (await untilProjected(redis, rows[0].version, PROJECTED_WITHIN_MS).catch(() => false));
+  if (isProjected !== true) return [];
+  const snapshot = await healthOf({ database, redis }).invalidate().snapshot();
+  // New devices have not sent anything yet, so only the configuration is checked.
+  return assessRules({ ...snapshot, states: undefined, delivery: undefined }, zones)
+    .filter(({ rule }) => rule.kind === 'quorum' && rule.status === 'Actual')
+    .flatMap(({ findings }) => findings.filter(({ code }) => code !== 'rule-muted' && code !== 'only-simulated'))
+    .map((finding) => toWarning(finding));
+}

@@ -1,0 +1,132 @@
+import type { RuleContext } from '../../../core/health/assess.ts';
+import { DeliveryCheck, findClosedRoutes } from '../../../core/health/delivery.ts';
+import type { DeviceStates } from '../../../core/health/device-states.ts';
+import { checkPlatform, stoppedBy, type PipelineState, type ProbeResult } from '../../../core/health/pipeline.ts';
+import { RuleModel } from '../../../core/health/rule-model.ts';
+import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { loadDatabaseState, type DatabaseState } from './read-database.ts';
+import { readDeviceStates } from './read-device-states.ts';
+import { readPipeline, readProbe } from './read-pipeline.ts';
+import { RegistryReader } from './read-registry.ts';
+import {
+  readProjectedRoutingRows,
+  toRouting,
+  withLiveFailures,
+  type HealthRouting,
+  type RoutingRows,
+} from './read-routing.ts';
+
+/** A store that takes longer counts as down. */
+const STORE_TIMEOUT_MS = 5000;
+/** Stored offsets change slowly, so those of a large fleet are loaded only every few reads. */
+const CLOCKS_PER_READ = 2500;
+const EMPTY = new RuleModel({ rules: [], unreadableRules: [], devices: [], zones: new Map() });
+
+export interface HealthStores {
+  /** Undefined if it is known to be down. */
+  readonly database: DatabaseStore['database'] | undefined;
+  readonly redis: Redis;
+}
+
+/** Everything that health is derived from, at one time. */
+export interface Snapshot extends RuleContext {
+  /** Undefined while Redis is down. */
+  readonly pipeline: PipelineState | undefined;
+  readonly probe: ProbeResult | undefined;
+  readonly routing: HealthRouting | undefined;
+  /** As `states`, even if they say more about the platform than about the devices. */
+  readonly lastStates: DeviceStates | undefined;
+  readonly clockOffsetsMs: ReadonlyMap<string, number>;
+}
+
+/** Reads snapshots. What has not changed keeps its identity, and with it the results that are cached for it. */
+export class SnapshotReader {
+  readonly #stores: HealthStores;
+  readonly #registry: RegistryReader;
+  readonly #readBacklog: BacklogReader;
+  /** At most one, so that a database that hangs does not collect queries. */
+  #query: Promise<DatabaseState | undefined> | undefined;
+  #reads = 0;
+  #model = EMPTY;
+  #clockOffsetsMs: ReadonlyMap<string, number> = new Map();
+  #routing: { readonly json: string; readonly routing: HealthRouting } | undefined;
+  #delivery: { readonly key: readonly unknown[]; readonly check: DeliveryCheck } | undefined;
+
+  constructor(stores: HealthStores) {
+    this.#stores = stores;
+    this.#registry = new RegistryReader(stores.redis);
+    this.#readBacklog = openBacklogReader(stores.redis);
+  }
+
+  /** Never rejects: a store that fails is a finding. */
+  async read(): Promise<Snapshot> {
+    const stored = await waitAtMost(STORE_TIMEOUT_MS, this.#readDatabase());
+    this.#clockOffsetsMs = stored?.clockOffsetsMs ?? this.#clockOffsetsMs;
+    const live = await waitAtMost(
+      STORE_TIMEOUT_MS,
+      this.#readRedis(stored).catch(() => undefined),
+    );
+    const { pipeline, probe, states, model = this.#model, rows = stored?.routing } = live ?? {};
+    this.#model = model;
+    const nowMs = Date.now();
+    const isDatabaseUp = stored !== undefined;
+    const platform = checkPlatform(
+      { pipeline, probe, isDatabaseUp, stuckDeliveries: stored?.stuckDeliveries ?? 0 },
+      nowMs,
+    );
+    const routing = rows && this.#routingOf(rows);
+    return {
+      ...{ pipeline, probe, platform, model, routing, nowMs, clockOffsetsMs: this.#clockOffsetsMs, lastStates: states },
+      // While readings do not reach the rules, every device looks offline.
+      states: platform.some((finding) => stoppedBy(finding) === 'rules') ? undefined : states,
+      delivery: routing && this.#deliveryOf(routing, nowMs),
+      hasChannels: (rows?.channels.length ?? 0) > 0,
+      isStreamOnly: probe?.isStreamOnly ?? false,
+    };
+  }
+
+  async #readDatabase(): Promise<DatabaseState | undefined> {
+    const { database } = this.#stores;
+    if (database === undefined) return undefined;
+    this.#reads += 1;
+    const withClocks = this.#reads % Math.max(1, Math.ceil(this.#clockOffsetsMs.size / CLOCKS_PER_READ)) === 0;
+    this.#query ??= loadDatabaseState(database, withClocks)
+      .catch(() => undefined)
+      .finally(() => (this.#query = undefined));
+    return await this.#query;
+  }
+
+  async #readRedis(stored: DatabaseState | undefined) {
+    const { redis } = this.#stores;
+    // First and alone: parsing a large registry must not age what it measures.
+    const [pipeline, probe] = await Promise.all([
+      readPipeline(redis, this.#readBacklog),
+      readProbe(redis, stored?.probeLinks ?? []),
+    ]);
+    const model = await this.#registry.read();
+    const [states, rows] = await Promise.all([
+      readDeviceStates(redis, this.#clockOffsetsMs, model.possibleSwitches),
+      stored?.routing ?? readProjectedRoutingRows(redis),
+    ]);
+    const isStale = stored === undefined || probe?.writeFailure !== undefined;
+    return { pipeline, probe, model, states, rows: rows && (await withLiveFailures(redis, rows, isStale)) };
+  }
+
+  #routingOf(rows: RoutingRows): HealthRouting {
+    const json = JSON.stringify(rows);
+    if (this.#routing?.json !== json) this.#routing = { json, routing: toRouting(rows) };
+    return this.#routing.routing;
+  }
+
+  #deliveryOf(routing: HealthRouting, nowMs: number): DeliveryCheck {
+    const closed = findClosedRoutes(routing, nowMs);
+    const key = [routing, closed.map(({ id }) => id).join()];
+    if (this.#delivery === undefined || this.#delivery.key.some((part, index) => part !== key[index])) {
+      this.#delivery = { key, check: new DeliveryCheck(routing, closed) };
+    }
+    return this.#delivery.check;
+  }
+}

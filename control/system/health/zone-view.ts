@@ -1,0 +1,79 @@
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { assessRule, type RuleHealth } from '../../../core/health/assess.ts';
+import type { Finding } from '../../../core/health/finding.ts';
+import { RuleModel } from '../../../core/health/rule-model.ts';
+import { overlapsZones } from '../../../core/notifications/route-match.ts';
+import type { Zones } from '../../zone-scope.ts';
+import type { Snapshot } from './snapshot.ts';
+
+const MAX_VIEWS = 100;
+const views = new WeakMap<RuleModel, Map<string, RuleModel>>();
+
+/** The registry as users of these zones see it: their devices, and the rules that may concern them. */
+export function modelOfZones(whole: RuleModel, zones: Zones): RuleModel {
+  if (zones === null) return whole;
+  const known = views.get(whole) ?? new Map<string, RuleModel>();
+  views.set(whole, known);
+  const key = JSON.stringify(zones);
+  let model = known.get(key);
+  if (model === undefined) {
+    const devices = whole.registry.devices.filter((device) => overlapsZones(zones, device.zones));
+    const ids = new Set(devices.map(({ id }) => id));
+    const rules = whole.registry.rules.filter((rule) => isVisible(rule, zones, ids));
+    const disabledDevices = whole.registry.disabledDevices?.filter((device) => overlapsZones(zones, device.zones));
+    model = new RuleModel({ ...whole.registry, devices, disabledDevices, rules, unreadableRules: [] });
+    if (known.size >= MAX_VIEWS) known.clear();
+    known.set(key, model);
+  }
+  return model;
+}
+
+function isVisible(rule: Rule, zones: readonly string[], devices: ReadonlySet<string>): boolean {
+  if (rule.kind === 'quorum' || zones.length === 0) return zones.length > 0;
+  return (
+    overlapsZones(rule.scope.zones ?? null, zones) &&
+    (rule.scope.devices?.some((id) => devices.has(id)) ?? true) &&
+    (rule.kind !== 'geofence' || zones.includes(rule.zone))
+  );
+}
+
+/** The health of each rule, derived only from devices in these zones. Quorums are global, so only their outcome is shown. */
+export function assessRules(snapshot: Snapshot, zones: Zones): readonly RuleHealth[] {
+  const model = modelOfZones(snapshot.model, zones);
+  if (zones === null) return model.alerting.map((rule) => assessRule(rule, snapshot));
+  return model.alerting.flatMap((rule) => {
+    if (rule.kind === 'quorum') return [redactQuorum(assessRule(rule, snapshot))];
+    // A rule for everybody need not have devices in these zones.
+    if (!model.hasDevices(rule) && rule.scope.zones === undefined && rule.scope.devices === undefined) return [];
+    const health = assessRule(rule, { ...snapshot, model });
+    return [{ ...health, findings: health.findings.map((finding) => withOwnZones(finding, zones)) }];
+  });
+}
+
+const DELIVERY_CODES: ReadonlySet<Finding['code']> = new Set([
+  'no-route',
+  'no-recipient',
+  'channels-failing',
+  'routes-closed',
+  'summary-only',
+  'rule-muted',
+]);
+
+function redactQuorum(health: RuleHealth): RuleHealth {
+  const fault = health.findings.find(({ code, level }) => !DELIVERY_CODES.has(code) && level !== 'warning');
+  const others = health.findings.filter(({ code }) => DELIVERY_CODES.has(code));
+  if (fault === undefined) return { ...health, findings: others };
+  const { level, subject } = fault;
+  return {
+    ...health,
+    findings: [level === 'unknown' ? fault : { code: 'quorum-impaired', level, subject, facts: {} }, ...others],
+  };
+}
+
+function withOwnZones(finding: Finding, own: readonly string[]): Finding {
+  const limit = (zones: readonly string[] | null) => zones && zones.filter((zone) => own.includes(zone));
+  if (finding.code === 'no-route')
+    return { ...finding, facts: { ...finding.facts, zones: limit(finding.facts.zones) } };
+  if (finding.code !== 'no-recipient' && finding.code !== 'channels-failing') return finding;
+  return { ...finding, facts: { zones: limit(finding.facts.zones) } };
+}

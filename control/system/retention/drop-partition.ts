@@ -1,0 +1,59 @@
+import type { PoolClient } from 'pg';
+import { accept } from '../../../core/result.ts';
+import {
+  listPartitions,
+  type Partition,
+  type PartitionedTable,
+} from '../../../platform/postgres/partitioned-tables.ts';
+import { inTransaction } from '../../../platform/postgres/transaction.ts';
+import { refuseBelow, type Actor } from '../../actor.ts';
+import { appendAudit } from '../../security/audit/append-audit.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+/** A drop locks the whole table: who waits for it makes everybody wait. */
+const LOCK_TIMEOUT_MS = 2000;
+
+export interface OldPartition extends Partition {
+  readonly table: PartitionedTable | 'audit_entries';
+}
+
+/** Those that have ended by then, Unix milliseconds. */
+export async function listOldPartitions(
+  { database }: DatabaseStore,
+  tables: readonly OldPartition['table'][],
+  endedByMs: number,
+): Promise<readonly OldPartition[]> {
+  const all = await Promise.all(
+    tables.map(async (table) => (await listPartitions(database, table)).map((each) => ({ ...each, table }))),
+  );
+  return all.flat().filter(({ endMs }) => endMs <= endedByMs);
+}
+
+/** For good. Rejects when somebody uses the table for longer than others may be kept waiting. */
+export async function dropPartition(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { name, table, bytes }: OldPartition,
+): Promise<Outcome<{ readonly dropped: string }>> {
+  const forbidden = refuseBelow('admin', actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  await inTransaction(database, async (client) => {
+    await client.query(`SET LOCAL lock_timeout = ${LOCK_TIMEOUT_MS}`);
+    const anchor = table === 'audit_entries' ? await keepAnchor(client, name) : {};
+    await client.query(`DROP TABLE IF EXISTS ${name}`);
+    const before = { bytes, ...anchor };
+    await appendAudit(client, actor, [{ action: 'partition.drop', subject: `partition:${name}`, before, after: null }]);
+  });
+  return accept({ dropped: name });
+}
+
+/** What is left of the audit follows from the last entry that goes. */
+async function keepAnchor(client: PoolClient, partition: string): Promise<object> {
+  const { rows } = await client.query<{ last_number: number; last_entry: string }>(
+    `UPDATE audit_head SET anchor_seq = last.seq, anchor_hash = last.hash
+     FROM (SELECT seq, hash FROM ${partition} ORDER BY seq DESC LIMIT 1) last
+     RETURNING last.seq::float8 AS last_number, last.hash AS last_entry`,
+  );
+  return rows[0] ?? {};
+}

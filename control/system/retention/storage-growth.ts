@@ -1,0 +1,35 @@
+import type { DatabaseStore } from '../../stores.ts';
+
+export const STORAGE_SAMPLE_INTERVAL_S = 120;
+/** A longer gap between samples is downtime, which would dilute the rate. */
+const MAX_GAP_S = 3 * STORAGE_SAMPLE_INTERVAL_S;
+const DAY_S = 86_400;
+
+export interface StorageGrowth {
+  readonly bytes: number;
+  /** Undefined until there are two samples. */
+  readonly rate: GrowthRate | undefined;
+}
+
+export interface GrowthRate {
+  readonly bytesPerDay: number;
+  /** Uptime that the rate is based on. */
+  readonly measuredS: number;
+  /** Measured while the demo was filling up to its cap. */
+  readonly isTemporary: boolean;
+}
+
+/** Net growth over the last 24 hours of samples, which spans one cycle of daily partition drops. */
+export async function loadStorageGrowth({ database }: DatabaseStore): Promise<StorageGrowth> {
+  const size = await database.query<{ bytes: number }>('SELECT pg_database_size(current_database())::float8 AS bytes');
+  const rates = await database.query<GrowthRate>(
+    `SELECT (sum(grown) / sum(seconds) * ${DAY_S})::float8 AS "bytesPerDay", sum(seconds)::float8 AS "measuredS",
+            demo_filling AS "isTemporary"
+     FROM (SELECT demo_filling, bytes - lag(bytes) OVER by_time AS grown, extract(epoch FROM time - lag(time) OVER by_time) AS seconds
+           FROM storage_samples WHERE time > now() - interval '24 hours' WINDOW by_time AS (ORDER BY time)) intervals
+     WHERE seconds <= $1 AND (NOT demo_filling OR EXISTS (SELECT FROM demo WHERE state = 'installed'))
+     GROUP BY demo_filling ORDER BY demo_filling LIMIT 1`,
+    [MAX_GAP_S],
+  );
+  return { bytes: size.rows[0]?.bytes ?? 0, rate: rates.rows[0] };
+}

@@ -1,0 +1,186 @@
+import type { FastifyReply } from 'fastify';
+import { z } from 'zod';
+import {
+  acknowledgeSchema,
+  addCommentSchema,
+  alertDaysQuerySchema,
+  alertDaysSchema,
+  alertDetailsSchema,
+  alertSchema,
+  alertsQuerySchema,
+  alertsSchema,
+  cancelAlertSchema,
+  commentSchema,
+  explainAlertSchema,
+  waveformsSchema,
+  type Alert,
+  type AlertDetails,
+} from '../../../contracts/api/alerts.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import type { CapSender } from '../../../control/alerting/alerts/alert-cap.ts';
+import { addComment } from '../../../control/alerting/alerts/comments.ts';
+import { countAlertDays } from '../../../control/alerting/alerts/count-alert-days.ts';
+import { explainAlert } from '../../../control/alerting/alerts/explain-alert.ts';
+import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
+import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { loadCap } from '../../../control/alerting/alerts/load-cap.ts';
+import { acknowledgeAlert, cancelAlert, releaseAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { loadWaveforms } from '../../../control/alerting/alerts/witnesses.ts';
+import type { Outcome } from '../../../control/outcome.ts';
+import type { Stores } from '../../../control/stores.ts';
+import type { Caller, Operations } from '../http/operation.ts';
+import { readVersion, tellVersion } from '../http/versions.ts';
+
+const TAG = 'Alerts';
+const params = z.object({ id: z.string().max(64) });
+
+/** @param sender of CAP messages */
+export function addAlertRoutes(operations: Operations, stores: Stores, sender: CapSender): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/alerts',
+    summary: 'List alerts, newest first',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    query: alertsQuerySchema,
+    reply: alertsSchema,
+    handle: async ({ actor }, { query }) => await listAlerts(stores, actor, query),
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/alerts/days',
+    summary: 'Count alerts by day, newest first',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    query: alertDaysQuerySchema,
+    reply: alertDaysSchema,
+    handle: async ({ actor }, { query }) => await countAlertDays(stores, actor, query),
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/alerts/:id',
+    summary: 'Get an alert with its history, the devices around it, and comments',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    params,
+    reply: alertDetailsSchema,
+    handle: async ({ actor }, { params: { id }, reply }) => tell(reply, await findAlert(stores, actor, id)),
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/alerts/:id/waveforms',
+    summary: 'Get the readings around an alert; they are kept as long as the alert',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    params,
+    reply: waveformsSchema,
+    handle: async ({ actor }, { params: { id } }) => await loadWaveforms(stores, actor, id),
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/alerts/:id/cap',
+    summary: 'Get the last change of an alert as a CAP 1.2 message',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    params,
+    reply: z.string(),
+    type: 'application/cap+xml',
+    handle: async ({ actor }, { params: { id } }) => await loadCap(stores, actor, id, sender),
+  });
+
+  /** What was done to it is on the alert stream; the answer is the alert as it is then. */
+  const answer = async (
+    { actor }: Caller,
+    { reply, done }: { readonly reply: FastifyReply; readonly done: Outcome<Transition> },
+  ): Promise<Outcome<Alert>> => (done.ok ? tell(reply, await findAlert(stores, actor, done.value.alert_id)) : done);
+
+  operations.add({
+    method: 'PUT',
+    path: '/v1/alerts/:id/acknowledgement',
+    summary: 'Acknowledge an alert; subscribers see who is looking after it',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params,
+    body: acknowledgeSchema,
+    reply: alertSchema,
+    handle: async (caller, { params: { id }, body, request, reply }) =>
+      await answer(caller, {
+        reply,
+        done: await acknowledgeAlert(stores, caller.actor, id, body, readVersion(request)),
+      }),
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/alerts/:id/acknowledgement',
+    summary: 'Give up an alert that you acknowledged',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params,
+    reply: alertSchema,
+    handle: async (caller, { params: { id }, request, reply }) =>
+      await answer(caller, { reply, done: await releaseAlert(stores, caller.actor, id, readVersion(request)) }),
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/alerts/:id/comments',
+    summary: 'Comment on an alert; only colleagues see it',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params,
+    body: addCommentSchema,
+    reply: commentSchema,
+    status: 201,
+    handle: async ({ actor }, { params: { id }, body }) => await addComment(stores, actor, id, body),
+  });
+
+  operations.add({
+    method: 'PUT',
+    path: '/v1/alerts/:id/cause',
+    summary: 'Record the cause of an alert, such as "lorry", also after it has ended',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params,
+    body: explainAlertSchema,
+    reply: alertSchema,
+    handle: async ({ actor }, { params: { id }, body: { text }, reply }) => {
+      const explained = await explainAlert(stores, actor, id, text);
+      return explained.ok ? tell(reply, await findAlert(stores, actor, id)) : explained;
+    },
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/alerts/:id/cancellation',
+    summary: 'Cancel a false alert; subscribers see the reason',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params,
+    body: cancelAlertSchema,
+    reply: alertSchema,
+    handle: async (caller, { params: { id }, body, request, reply }) => {
+      const done = await cancelAlert(stores, caller.actor, id, { note: body.reason }, readVersion(request));
+      return await answer(caller, { reply, done });
+    },
+  });
+}
+
+function tell(reply: FastifyReply, found: Outcome<AlertDetails>): Outcome<AlertDetails> {
+  if (found.ok) tellVersion(reply, found.value.version);
+  return found;
+}

@@ -1,0 +1,29 @@
+import { jobSchema, startBacktestSchema } from '../../../contracts/api/jobs.ts';
+import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
+import type { JobDesk } from '../../../control/system/jobs/job-desk.ts';
+import { parseRuleInput } from '../../../control/alerting/rules/parse-rule-input.ts';
+import type { Operations } from '../http/operation.ts';
+
+export function addBacktestRoutes(operations: Operations, desk: JobDesk): void {
+  operations.add({
+    method: 'POST',
+    path: '/v1/rules/backtests',
+    summary: 'Back-test a rule against the version in force; nobody is alerted',
+    tag: 'Rules',
+    needs: 'operator',
+    scope: 'zone',
+    body: startBacktestSchema,
+    reply: jobSchema,
+    status: 202,
+    handle: async ({ actor }, { body: { rule: given, period } }) => {
+      const rule = parseRuleInput(given, '/rule');
+      if (!rule.ok) return rule;
+      const { definition, extensions } = splitRule(rule.value);
+      return await desk.start(actor, {
+        kind: 'rule-backtest',
+        about: rule.value.id,
+        input: { rule: definition, rule_extensions: extensions, period },
+      });
+    },
+  });
+}

@@ -1,0 +1,87 @@
+import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { placeSchema, placesSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { placeInputSchema } from '../../../contracts/operations/places.ts';
+import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
+import { Places } from '../../../control/alerting/places/list-places.ts';
+import { describeNamedPlace, listNamedPlaces } from '../../../control/alerting/places/named-places.ts';
+import type { DatabaseStore } from '../../../control/stores.ts';
+import { accept } from '../../../core/result.ts';
+import type { Operations } from '../http/operation.ts';
+import { namedParams } from '../fleet/zone-routes.ts';
+
+export function addPlaceRoutes(operations: Operations, stores: DatabaseStore): void {
+  const places = new Places();
+  operations.add({
+    method: 'GET',
+    path: '/v1/places',
+    summary: 'List named places, then the towns around your devices, largest first',
+    tag: 'Places',
+    needs: 'viewer',
+    scope: 'zone',
+    query: pageQuerySchema,
+    reply: placesSchema,
+    handle: async ({ actor }, { query }) => {
+      const page = await places.list(stores, actor, query);
+      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/named-places',
+    summary: 'List the named places in your zones',
+    tag: 'Places',
+    needs: 'viewer',
+    scope: 'zone',
+    reply: placesSchema,
+    handle: async ({ actor }) =>
+      accept({ items: (await listNamedPlaces(stores.database, actor)).map(describeNamedPlace), next: null }),
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/named-places',
+    summary: 'Name a place, which earthquake warnings then mention first',
+    tag: 'Places',
+    needs: 'operator',
+    scope: 'global',
+    body: placeInputSchema,
+    status: 201,
+    reply: placeSchema,
+    handle: async ({ actor }, { body }) => {
+      const written = await addPlace(stores, actor, body);
+      return written.ok ? accept(written.value.result) : written;
+    },
+  });
+
+  operations.add({
+    method: 'PUT',
+    path: '/v1/named-places/:id',
+    summary: 'Rename or move a named place',
+    tag: 'Places',
+    needs: 'operator',
+    scope: 'global',
+    params: namedParams,
+    body: placeInputSchema,
+    reply: placeSchema,
+    handle: async ({ actor }, { params, body }) => {
+      const written = await changePlace(stores, actor, params.id, body);
+      return written.ok ? accept(written.value.result) : written;
+    },
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/named-places/:id',
+    summary: 'Delete a named place',
+    tag: 'Places',
+    needs: 'operator',
+    scope: 'global',
+    params: namedParams,
+    reply: placeSchema,
+    handle: async ({ actor }, { params }) => {
+      const written = await deletePlace(stores, actor, params.id);
+      return written.ok ? accept(written.value.result) : written;
+    },
+  });
+}

@@ -1,0 +1,172 @@
+import type { z } from 'zod';
+import {
+  deletedRuleSchema,
+  mutedRuleSchema,
+  ruleCheckSchema,
+  ruleDefinitionSchema,
+  ruleResourceSchema,
+  savedRuleSchema,
+  switchRuleSchema,
+  type SavedRule,
+} from '../../../contracts/api/zones-and-rules.ts';
+import { muteRequestSchema } from '../../../contracts/operations/rules.ts';
+import type { Actor } from '../../../control/actor.ts';
+import { refuse, type Outcome } from '../../../control/outcome.ts';
+import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
+import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { parseRuleInput } from '../../../control/alerting/rules/parse-rule-input.ts';
+import { checkRule, saveRule } from '../../../control/alerting/rules/save-rule.ts';
+import { findSeenRule } from '../../../control/alerting/rules/seen-rules.ts';
+import { switchRule } from '../../../control/alerting/rules/switch-rule.ts';
+import type { Stores } from '../../../control/stores.ts';
+import { accept } from '../../../core/result.ts';
+import type { Operations } from '../http/operation.ts';
+import type { Replays } from '../http/replays.ts';
+import { readVersion, tellVersion } from '../http/versions.ts';
+import { namedParams } from '../fleet/zone-routes.ts';
+
+const TAG = 'Rules';
+
+export interface RuleChangeStores extends Stores {
+  readonly replays: Replays;
+}
+
+export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeStores): void {
+  operations.add({
+    method: 'POST',
+    path: '/v1/rules',
+    summary: 'Add a rule',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    body: ruleDefinitionSchema,
+    reply: savedRuleSchema,
+    status: 201,
+    handle: async ({ actor }, { body, request, reply }) => {
+      const added = await stores.replays.once(request, reply, actor, async () => await save(stores, actor, body, 0));
+      if (!added.ok) return added;
+      tellVersion(reply, added.value.version);
+      void reply.header('location', `/v1/rules/${added.value.id}`);
+      return added;
+    },
+  });
+
+  operations.add({
+    method: 'PUT',
+    path: '/v1/rules/:id',
+    summary: 'Change a rule',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params: namedParams,
+    body: ruleDefinitionSchema,
+    reply: savedRuleSchema,
+    handle: async ({ actor }, { params: { id }, body, request, reply }) => {
+      const known = await findSeenRule(stores, actor, id);
+      if (!known.ok) return known;
+      if ((body['id'] ?? id) !== id) {
+        const detail = `is ${id}: a rule keeps its id`;
+        return refuse('schema-invalid', `id ${detail}`, [{ pointer: '/id', detail }]);
+      }
+      const saved = await save(stores, actor, { ...body, id }, readVersion(request));
+      if (saved.ok) tellVersion(reply, saved.value.version);
+      return saved;
+    },
+  });
+
+  operations.add({
+    method: 'PATCH',
+    path: '/v1/rules/:id',
+    summary: 'Switch a rule on or off; switching it off cancels its alerts',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params: namedParams,
+    body: switchRuleSchema,
+    reply: ruleResourceSchema,
+    handle: async ({ actor }, { params: { id }, body: { enabled }, request, reply }) => {
+      const switched = await switchRule(stores, actor, id, { enabled, seen: readVersion(request) });
+      if (!switched.ok) return switched;
+      const rule = await findSeenRule(stores, actor, id);
+      if (rule.ok) tellVersion(reply, rule.value.version);
+      return rule;
+    },
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/rules/:id',
+    summary: 'Delete a rule and cancel its alerts',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params: namedParams,
+    reply: deletedRuleSchema,
+    handle: async ({ actor }, { params: { id }, request }) => {
+      const deleted = await deleteRule(stores, actor, id, readVersion(request));
+      return deleted.ok ? accept(deleted.value.result) : deleted;
+    },
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/rules/checks',
+    summary: 'Check a rule without saving it',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    body: ruleDefinitionSchema,
+    reply: ruleCheckSchema,
+    handle: async ({ actor }, { body }) => {
+      const rule = parseRuleInput(body);
+      if (!rule.ok) return accept({ errors: [...(rule.error.errors ?? [])], warnings: [] });
+      const { errors, warnings } = await checkRule(stores, actor, rule.value);
+      return accept({ errors: [...errors], warnings: [...warnings] });
+    },
+  });
+
+  addMuteRoutes(operations, stores);
+}
+
+function addMuteRoutes(operations: Operations, stores: Stores): void {
+  const shared = { tag: TAG, needs: 'operator', scope: 'zone', params: namedParams, reply: mutedRuleSchema } as const;
+  const path = '/v1/rules/:id/mutes';
+  const tell = (muted: Awaited<ReturnType<typeof muteRule>>): Outcome<z.input<typeof mutedRuleSchema>> => {
+    if (!muted.ok) return muted;
+    const { devices, unknown_devices: unknown, ...rest } = muted.value.result;
+    return accept({ ...rest, devices: devices && [...devices], unknown_devices: [...unknown] });
+  };
+
+  operations.add({
+    ...shared,
+    method: 'POST',
+    path,
+    summary: 'Mute a rule for a time',
+    body: muteRequestSchema,
+    status: 201,
+    handle: async ({ actor }, { params: { id }, body }) => tell(await muteRule(stores, actor, id, body)),
+  });
+
+  operations.add({
+    ...shared,
+    method: 'DELETE',
+    path,
+    summary: 'End all mutes of a rule',
+    handle: async ({ actor }, { params: { id } }) => tell(await unmuteRule(stores, actor, id)),
+  });
+}
+
+/** @param seen 0 for a rule that is new */
+async function save(
+  stores: Stores,
+  actor: Actor,
+  given: Readonly<Record<string, unknown>>,
+  seen: number | undefined,
+): Promise<Outcome<SavedRule>> {
+  const rule = parseRuleInput(given);
+  if (!rule.ok) return rule;
+  const warnings = await saveRule(stores, actor, rule.value, seen);
+  if (!warnings.ok) return warnings;
+  const saved = await findSeenRule(stores, actor, rule.value.id);
+  return saved.ok ? accept({ ...saved.value, warnings: [...warnings.value] }) : saved;
+}

@@ -1,0 +1,73 @@
+import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { ruleResourceSchema, rulesSchema, ruleTemplatesSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { findSeenRule, listSeenRules, listSeenVersions } from '../../../control/alerting/rules/seen-rules.ts';
+import type { DatabaseStore } from '../../../control/stores.ts';
+import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
+import type { Operations } from '../http/operation.ts';
+import { tellVersion } from '../http/versions.ts';
+import { namedParams } from '../fleet/zone-routes.ts';
+
+const TAG = 'Rules';
+
+export function addRuleRoutes(operations: Operations, stores: DatabaseStore): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/rules',
+    summary: 'List rules',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    query: pageQuerySchema,
+    reply: rulesSchema,
+    handle: async ({ actor }, { query }) => {
+      const page = await listSeenRules(stores, actor, query);
+      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/rules/:id',
+    summary: 'Get a rule',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    params: namedParams,
+    reply: ruleResourceSchema,
+    handle: async ({ actor }, { params: { id }, reply }) => {
+      const rule = await findSeenRule(stores, actor, id);
+      if (rule.ok) tellVersion(reply, rule.value.version);
+      return rule;
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/rules/:id/versions',
+    summary: 'List all versions of a rule, newest first',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    params: namedParams,
+    query: pageQuerySchema,
+    reply: rulesSchema,
+    handle: async ({ actor }, { params: { id }, query }) => {
+      const page = await listSeenVersions(stores, actor, id, query);
+      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/rule-templates',
+    summary: 'List templates for new rules',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    reply: ruleTemplatesSchema,
+    handle: () => {
+      const items = RULE_TEMPLATES.map(({ rules, ...template }) => ({ ...template, rules: [...rules] }));
+      return Promise.resolve({ ok: true, value: { items } });
+    },
+  });
+}

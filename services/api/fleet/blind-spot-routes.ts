@@ -1,0 +1,16 @@
+import { blindSpotsSchema } from '../../../contracts/api/blind-spots.ts';
+import type { BlindSpotDesk } from '../../../control/fleet/coverage/blind-spot-desk.ts';
+import type { Operations } from '../http/operation.ts';
+
+export function addBlindSpotRoutes(operations: Operations, desk: BlindSpotDesk): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/blind-spots',
+    summary: 'Get detection coverage, the warning time of named places, and the repairs that help most',
+    tag: 'Devices',
+    needs: 'viewer',
+    scope: 'zone',
+    reply: blindSpotsSchema,
+    handle: async ({ actor }) => ({ ok: true, value: await desk.find(actor) }),
+  });
+}

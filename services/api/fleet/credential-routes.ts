@@ -1,0 +1,145 @@
+import { z } from 'zod';
+import {
+  addEnrolmentTokenSchema,
+  addKeySchema,
+  correctedUnitSchema,
+  correctUnitSchema,
+  keySchema,
+  madeApiKeySchema,
+  madeEnrolmentTokenSchema,
+  renewApiKeySchema,
+} from '../../../contracts/api/credentials.ts';
+import { deviceSchema } from '../../../contracts/api/devices.ts';
+import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
+import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
+import type { Written } from '../../../control/change-registry.ts';
+import { correctUnit, forgetFirstUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { describeDevice } from '../../../control/fleet/devices/describe-device.ts';
+import { retireDevice } from '../../../control/fleet/devices/switch-device.ts';
+import { makeEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
+import { parseInput, type Outcome } from '../../../control/outcome.ts';
+import { untilProjected } from '../../../control/projection.ts';
+import type { Operations } from '../http/operation.ts';
+import { PROJECTED_WITHIN_MS, type ChangeStores } from './device-changes.ts';
+import { deviceParams, withVersion } from './device-routes.ts';
+
+const changing = { tag: 'Devices', needs: 'operator', scope: 'zone' } as const;
+
+/** Keys, API keys and tokens of devices, and the end of a device. */
+export function addCredentialRoutes(operations: Operations, stores: ChangeStores): void {
+  const { replays } = stores;
+
+  /** Answers once the services know the change. */
+  const known = async <T>(changed: Outcome<Written<T>>): Promise<Outcome<T>> => {
+    if (!changed.ok) return changed;
+    await untilProjected(stores.redis, changed.value.registryVersion, PROJECTED_WITHIN_MS);
+    return { ok: true, value: changed.value.result };
+  };
+  const done = async (changed: Outcome<Written<unknown>>): Promise<Outcome<null>> => {
+    const answered = await known(changed);
+    return answered.ok ? { ok: true, value: null } : answered;
+  };
+
+  operations.add({
+    ...changing,
+    method: 'POST',
+    path: '/v1/devices/:id/keys',
+    summary: 'Add a device key, or replace the old ones with it',
+    params: deviceParams,
+    body: addKeySchema,
+    reply: keySchema,
+    status: 201,
+    handle: async ({ actor }, { params: { id }, body: { overlap_s: overlapS, ...key }, request, reply }) =>
+      await replays.once(request, reply, actor, async () =>
+        known(
+          await (overlapS === undefined
+            ? addKey(stores, actor, id, key)
+            : rotateKey(stores, actor, id, { ...key, overlap_s: overlapS })),
+        ),
+      ),
+  });
+
+  operations.add({
+    ...changing,
+    method: 'DELETE',
+    path: '/v1/devices/:id/keys/:key',
+    summary: 'Revoke a device key for good',
+    params: deviceParams.extend({ key: z.string().max(64) }),
+    reply: z.null(),
+    status: 204,
+    handle: async ({ actor }, { params: { id, key } }) => await done(await revokeKey(stores, actor, id, key)),
+  });
+
+  operations.add({
+    ...changing,
+    method: 'POST',
+    path: '/v1/devices/:id/api-keys',
+    summary: 'Make a new API key for a device; the old ones expire after the overlap',
+    params: deviceParams,
+    body: renewApiKeySchema,
+    reply: madeApiKeySchema,
+    status: 201,
+    handle: async ({ actor }, { params: { id }, body, request, reply }) => {
+      void reply.header('cache-control', 'no-store');
+      return await replays.once(request, reply, actor, async () => known(await rotateApiKey(stores, actor, id, body)));
+    },
+  });
+
+  operations.add({
+    ...changing,
+    method: 'DELETE',
+    path: '/v1/api-keys/:id',
+    summary: 'Revoke an API key for good; its id is the part between the underscores',
+    params: z.object({ id: z.string().max(64) }),
+    reply: z.null(),
+    status: 204,
+    handle: async ({ actor }, { params: { id } }) => await done(await revokeApiKey(stores, actor, id)),
+  });
+
+  operations.add({
+    ...changing,
+    method: 'POST',
+    path: '/v1/enrolment-tokens',
+    summary: 'Make a token with which one device can enrol itself, once',
+    body: addEnrolmentTokenSchema,
+    reply: madeEnrolmentTokenSchema,
+    status: 201,
+    handle: async ({ actor }, { body: { position, ...described }, request, reply }) => {
+      void reply.header('cache-control', 'no-store');
+      const place = position && { lon: position.coordinates[0], lat: position.coordinates[1] };
+      const input = parseInput(newEnrolmentTokenSchema, { ...described, ...place });
+      if (!input.ok) return input;
+      const make = async () => known(await makeEnrolmentToken(stores, actor, input.value));
+      return await replays.once(request, reply, actor, make);
+    },
+  });
+
+  operations.add({
+    ...changing,
+    method: 'DELETE',
+    path: '/v1/devices/:id',
+    summary: 'Retire a device for good; its history stays, and its id and keys cannot be used again',
+    params: deviceParams,
+    reply: deviceSchema,
+    handle: async ({ actor }, { params: { id }, reply }) => {
+      const retired = await known(await retireDevice(stores, actor, id));
+      return retired.ok ? withVersion(reply, await describeDevice(stores, actor, id)) : retired;
+    },
+  });
+
+  operations.add({
+    ...changing,
+    method: 'PUT',
+    path: '/v1/devices/:id/metrics/:metric/unit',
+    summary: 'Correct the unit of a metric whose first reading came in a wrong one',
+    params: deviceParams.extend({ metric: z.string().max(200) }),
+    body: correctUnitSchema,
+    reply: correctedUnitSchema,
+    handle: async ({ actor }, { params: { id, metric }, body: { unit } }) => {
+      const corrected = await known(await correctUnit(stores, actor, id, metric, unit));
+      if (corrected.ok) await forgetFirstUnit(stores.redis, id, metric);
+      return corrected;
+    },
+  });
+}

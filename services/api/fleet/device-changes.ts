@@ -1,0 +1,113 @@
+import {
+  addDeviceSchema,
+  addedDeviceSchema,
+  changeDeviceSchema,
+  deviceSchema,
+} from '../../../contracts/api/devices.ts';
+import { newDeviceSchema, deviceChangeSchema } from '../../../contracts/operations/device.ts';
+import type { Actor } from '../../../control/actor.ts';
+import type { Written } from '../../../control/change-registry.ts';
+import { addAwaitedDevice } from '../../../control/fleet/devices/add-awaited-device.ts';
+import { addDevice } from '../../../control/fleet/devices/add-device.ts';
+import { changeDevice } from '../../../control/fleet/devices/change-device.ts';
+import { describeDevice, type DetailStores } from '../../../control/fleet/devices/describe-device.ts';
+import { disableDevice, enableDevice } from '../../../control/fleet/devices/switch-device.ts';
+import { parseInput, type Outcome } from '../../../control/outcome.ts';
+import { untilProjected } from '../../../control/projection.ts';
+import type { Operations } from '../http/operation.ts';
+import { readVersion } from '../http/versions.ts';
+import type { Replays } from '../http/replays.ts';
+import { deviceParams, withVersion } from './device-routes.ts';
+
+const TAG = 'Devices';
+/** Whoever adds a device starts it next: ingest should know it by then. */
+export const PROJECTED_WITHIN_MS = 3000;
+
+export interface ChangeStores extends DetailStores {
+  readonly replays: Replays;
+}
+
+interface Secrets {
+  readonly api_key: string | null;
+  readonly enrolment_token: string | null;
+  readonly enrolment_expires_at: string | null;
+}
+
+export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStores): void {
+  operations.add({
+    method: 'POST',
+    path: '/v1/devices',
+    summary: 'Add a device: with its public key, or with a token with which it enrols itself',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    body: addDeviceSchema,
+    reply: addedDeviceSchema,
+    status: 201,
+    handle: async ({ actor }, { body, request, reply }) =>
+      await stores.replays.once(request, reply, actor, async () => {
+        const { position, public_key: publicKey, key_id: keyId, id, ...description } = body;
+        const input = parseInput(newDeviceSchema, {
+          device: id,
+          ...description,
+          ...(position && { lon: position.coordinates[0], lat: position.coordinates[1] }),
+          keys: publicKey === undefined ? [] : [{ key_id: keyId, public_key: publicKey }],
+        });
+        if (!input.ok) return input;
+        const added = await (publicKey === undefined
+          ? secretsOf(addAwaitedDevice(stores, actor, input.value), ({ token, expires_at }) => {
+              return { api_key: null, enrolment_token: token, enrolment_expires_at: expires_at };
+            })
+          : secretsOf(addDevice(stores, actor, input.value), ({ api_key }) => {
+              return { api_key, enrolment_token: null, enrolment_expires_at: null };
+            }));
+        if (!added.ok) return added;
+        await untilProjected(stores.redis, added.value.registryVersion, PROJECTED_WITHIN_MS);
+        const device = withVersion(reply, await describeDevice(stores, actor, id));
+        if (!device.ok) return device;
+        void reply.header('cache-control', 'no-store').header('location', `/v1/devices/${encodeURIComponent(id)}`);
+        return { ok: true, value: { device: device.value, ...added.value.result } };
+      }),
+  });
+
+  operations.add({
+    method: 'PATCH',
+    path: '/v1/devices/:id',
+    summary: 'Change the description of a device, or disable it',
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params: deviceParams,
+    body: changeDeviceSchema,
+    reply: deviceSchema,
+    handle: async ({ actor }, { params: { id }, body: { disabled, retired, ...description }, request, reply }) => {
+      const change = parseInput(deviceChangeSchema, description);
+      if (!change.ok) return change;
+      // Also with nothing to describe: it looks whether somebody has changed the device since it was seen.
+      const changed = await changeDevice(stores, actor, id, change.value, readVersion(request));
+      if (!changed.ok) return changed;
+      if (disabled !== undefined) {
+        const switched = await switchTo(stores, actor, id, { disabled, evenRetired: retired === false });
+        if (!switched.ok) return switched;
+      }
+      return withVersion(reply, await describeDevice(stores, actor, id));
+    },
+  });
+}
+
+async function switchTo(
+  stores: DetailStores,
+  actor: Actor,
+  id: string,
+  { disabled, evenRetired }: { readonly disabled: boolean; readonly evenRetired: boolean },
+): Promise<Outcome<unknown>> {
+  return await (disabled ? disableDevice(stores, actor, id) : enableDevice(stores, actor, id, evenRetired));
+}
+
+async function secretsOf<T>(
+  adding: Promise<Outcome<Written<T>>>,
+  map: (added: T) => Secrets,
+): Promise<Outcome<Written<Secrets>>> {
+  const added = await adding;
+  return added.ok ? { ok: true, value: { ...added.value, result: map(added.value.result) } } : added;
+}

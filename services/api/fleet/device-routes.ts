@@ -1,0 +1,125 @@
+import { createHash } from 'node:crypto';
+import type { FastifyReply } from 'fastify';
+import { z } from 'zod';
+import {
+  activityQuerySchema,
+  activitySchema,
+  clockSchema,
+  deviceIdSchema,
+  deviceSchema,
+  devicesQuerySchema,
+  devicesSchema,
+  mapDevicesQuerySchema,
+  mapDevicesSchema,
+  readingsQuerySchema,
+  readingsSchema,
+  refusalsSchema,
+  type Device,
+  type MapDevice,
+} from '../../../contracts/api/devices.ts';
+import { countRefusals } from '../../../control/fleet/devices/count-refusals.ts';
+import {
+  describeDevice,
+  type DescribedDevice,
+  type DetailStores,
+} from '../../../control/fleet/devices/describe-device.ts';
+import { describeClock } from '../../../control/fleet/devices/device-clock.ts';
+import { loadActivity } from '../../../control/fleet/devices/load-activity.ts';
+import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
+import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
+import type { Outcome } from '../../../control/outcome.ts';
+import type { Operations } from '../http/operation.ts';
+import { tellVersion } from '../http/versions.ts';
+
+const TAG = 'Devices';
+export const deviceParams = z.object({ id: deviceIdSchema });
+
+export function addDeviceRoutes(operations: Operations, stores: DetailStores): void {
+  const reading = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
+
+  operations.add({
+    ...reading,
+    path: '/v1/devices',
+    summary: 'List devices, those with problems first',
+    query: devicesQuerySchema,
+    reply: devicesSchema,
+    handle: async ({ actor }, { query }) => await searchDevices(stores, actor, query),
+  });
+
+  operations.add({
+    ...reading,
+    path: '/v1/devices/map',
+    summary: 'List all devices with what a map needs',
+    query: mapDevicesQuerySchema,
+    reply: mapDevicesSchema,
+    handle: async ({ actor }, { query, reply }) => {
+      const page = await listMapDevices(stores, actor, query);
+      if (!page.ok) return page;
+      void reply.header('etag', tagOf(page.value.items, page.value.next));
+      return { ok: true, value: { items: [...page.value.items], next: page.value.next } };
+    },
+  });
+
+  operations.add({
+    ...reading,
+    path: '/v1/devices/activity',
+    summary: 'Get recent activity of devices, for small plots',
+    query: activityQuerySchema,
+    reply: activitySchema,
+    handle: async ({ actor }, { query }) => {
+      return { ok: true, value: { items: [...(await loadActivity(stores, actor, query.device))] } };
+    },
+  });
+
+  operations.add({
+    ...reading,
+    path: '/v1/devices/:id',
+    summary: 'Get a device with its keys, metrics and rules',
+    params: deviceParams,
+    reply: deviceSchema,
+    handle: async ({ actor }, { params: { id }, reply }) => withVersion(reply, await describeDevice(stores, actor, id)),
+  });
+
+  operations.add({
+    ...reading,
+    path: '/v1/devices/:id/readings',
+    summary: 'Get readings of a device, as detailed as fits',
+    params: deviceParams,
+    query: readingsQuerySchema,
+    reply: readingsSchema,
+    handle: async ({ actor }, { params: { id }, query }) => await loadSeries(stores, actor, id, query),
+  });
+
+  operations.add({
+    ...reading,
+    path: '/v1/devices/:id/clock',
+    summary: 'Get the clock offset of a device',
+    params: deviceParams,
+    reply: clockSchema,
+    handle: async ({ actor }, { params: { id } }) => await describeClock(stores, actor, id),
+  });
+
+  operations.add({
+    ...reading,
+    path: '/v1/devices/:id/refusals',
+    summary: 'Find out why a device was refused',
+    params: deviceParams,
+    reply: refusalsSchema,
+    handle: async ({ actor }, { params: { id } }) => await countRefusals(stores, actor, id),
+  });
+}
+
+export function withVersion(reply: FastifyReply, described: Outcome<DescribedDevice>): Outcome<Device> {
+  if (!described.ok) return described;
+  tellVersion(reply, described.value.version);
+  return { ok: true, value: described.value.device };
+}
+
+/** Weak: when a device that is online was last heard changes all the time, and no map shows it. */
+function tagOf(devices: readonly MapDevice[], next: string | null): string {
+  const shown = devices.map((device) => (device.state === 'online' ? { ...device, heard_at: null } : device));
+  return `W/"${createHash('sha256')
+    .update(JSON.stringify([shown, next]))
+    .digest('base64url')
+    .slice(0, 22)}"`;
+}

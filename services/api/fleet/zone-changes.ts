@@ -1,0 +1,102 @@
+import {
+  deletedZoneSchema,
+  drawnZoneSchema,
+  drawZoneSchema,
+  importedZonesSchema,
+  importZonesSchema,
+} from '../../../contracts/api/zones-and-rules.ts';
+import { refuse, type Outcome } from '../../../control/outcome.ts';
+import type { DatabaseStore } from '../../../control/stores.ts';
+import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
+import { importZoneFile } from '../../../control/fleet/zones/import-zone-file.ts';
+import { importZones } from '../../../control/fleet/zones/import-zones.ts';
+import { findSeenZone } from '../../../control/fleet/zones/seen-zones.ts';
+import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
+import { accept } from '../../../core/result.ts';
+import type { Operations } from '../http/operation.ts';
+import { readVersion, tellVersion } from '../http/versions.ts';
+import { namedParams } from './zone-routes.ts';
+
+const TAG = 'Zones';
+/** A country in detail. */
+const LARGEST_FILE_BYTES = 16 * 1024 * 1024;
+
+export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStore): void {
+  operations.add({
+    method: 'PUT',
+    path: '/v1/zones/:id',
+    summary: 'Add or replace a zone',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'zone',
+    largestBodyBytes: LARGEST_FILE_BYTES,
+    params: namedParams,
+    body: drawZoneSchema,
+    reply: drawnZoneSchema,
+    handle: async ({ actor }, { params: { id }, body: { name, area }, request, reply }) => {
+      const drawn = parseZoneCollection({ type: 'Feature', id, properties: { name }, geometry: area });
+      if (!drawn.ok) {
+        const errors = drawn.error.map((detail) => ({ pointer: '/area', detail }));
+        return refuse('schema-invalid', drawn.error.join('; '), errors);
+      }
+      const seen = request.headers['if-none-match'] === '*' ? 0 : readVersion(request);
+      const written = await importZones(
+        stores,
+        actor,
+        drawn.value,
+        seen === undefined ? undefined : new Map([[id, seen]]),
+      );
+      if (!written.ok) return written;
+      const zone = await findSeenZone(stores, actor, id);
+      if (!zone.ok) return zone;
+      tellVersion(reply, zone.value.version);
+      return accept({ ...zone.value, changes: [...written.value.result.changes] });
+    },
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/zones/:id',
+    summary: 'Delete a zone that no rule uses',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'zone',
+    params: namedParams,
+    reply: deletedZoneSchema,
+    handle: async ({ actor }, { params: { id }, request }) => {
+      const deleted = await deleteZone(stores, actor, id, readVersion(request));
+      return deleted.ok ? accept(deleted.value.result) : deleted;
+    },
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/zones/imports',
+    summary: 'Import zones from GeoJSON: all of them or none. Zones with the same id are replaced',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'zone',
+    largestBodyBytes: LARGEST_FILE_BYTES,
+    body: importZonesSchema,
+    reply: importedZonesSchema,
+    handle: async ({ actor }, { body: { name, content, id_property: idProperty } }) => {
+      const file = { name, content: Buffer.from(content, 'base64'), idProperty };
+      const written = inOwnWords(await importZoneFile(stores, actor, file));
+      if (!written.ok) return written;
+      const { imported, changes } = written.value.result;
+      return accept({ imported: [...imported], changes: [...changes] });
+    },
+  });
+}
+
+/** Advice names the option of the command line. */
+function inOwnWords<T>(outcome: Outcome<T>): Outcome<T> {
+  if (outcome.ok) return outcome;
+  const { detail, errors, ...refusal } = outcome.error;
+  const told = (text: string): string => text.replaceAll('--id-property', 'id_property');
+  return refuse(
+    refusal.code,
+    told(detail),
+    errors?.map((error) => ({ ...error, detail: told(error.detail) })),
+  );
+}

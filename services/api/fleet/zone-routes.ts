@@ -1,0 +1,45 @@
+import { z } from 'zod';
+import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { zonesSchema, zoneWithAreaSchema } from '../../../contracts/api/zones-and-rules.ts';
+import type { DatabaseStore } from '../../../control/stores.ts';
+import { findSeenZone, listSeenZones } from '../../../control/fleet/zones/seen-zones.ts';
+import type { Operations } from '../http/operation.ts';
+import { tellVersion } from '../http/versions.ts';
+
+const TAG = 'Zones';
+export const namedParams = z.object({
+  id: z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens'),
+});
+
+export function addZoneRoutes(operations: Operations, stores: DatabaseStore): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/zones',
+    summary: 'List zones',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    query: pageQuerySchema,
+    reply: zonesSchema,
+    handle: async ({ actor }, { query }) => {
+      const page = await listSeenZones(stores, actor, query);
+      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/zones/:id',
+    summary: 'Get a zone with its area',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    params: namedParams,
+    reply: zoneWithAreaSchema,
+    handle: async ({ actor }, { params: { id }, reply }) => {
+      const zone = await findSeenZone(stores, actor, id);
+      if (zone.ok) tellVersion(reply, zone.value.version);
+      return zone;
+    },
+  });
+}

@@ -1,0 +1,121 @@
+import type { FastifyReply } from 'fastify';
+import { z } from 'zod';
+import {
+  changedEmailSchema,
+  changeEmailSchema,
+  changeMeSchema,
+  changePasswordSchema,
+  confirmEmailSchema,
+  meSchema,
+  type Me,
+} from '../../../../contracts/api/sessions.ts';
+import { changeAccount } from '../../../../control/identity/accounts/change-account.ts';
+import { changeOwnEmail, confirmOwnEmail } from '../../../../control/identity/accounts/change-own-email.ts';
+import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
+import { setOwnPassword } from '../../../../control/identity/accounts/set-password.ts';
+import { findOwnAccount, type KnownAccount } from '../../../../control/identity/accounts/stored-account.ts';
+import type { Outcome } from '../../../../control/outcome.ts';
+import { decideReauthentication, findRecentSignIn } from '../../../../control/identity/sessions/reauthentication.ts';
+import { accept } from '../../../../core/result.ts';
+import type { Attempts } from '../../access/attempts.ts';
+import { limitPasswordGuesses } from '../../access/limit-password-guesses.ts';
+import type { RightsCache } from '../../access/rights-cache.ts';
+import type { Operations } from '../../http/operation.ts';
+import { readVersion, tellVersion } from '../../http/versions.ts';
+
+const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
+
+/** The caller's own account. */
+export function addProfileRoutes(
+  operations: Operations,
+  stores: PasswordStores,
+  { attempts, rights }: { readonly attempts: Attempts; readonly rights: RightsCache },
+): void {
+  const toMe = async (
+    found: Outcome<KnownAccount>,
+    session: string | undefined,
+    reply: FastifyReply,
+  ): Promise<Outcome<Me>> => {
+    if (!found.ok) return found;
+    const { version, zones, ...account } = found.value;
+    const recent = await findRecentSignIn(stores.database, session);
+    tellVersion(reply, version);
+    return accept({
+      ...account,
+      zones: zones === null ? null : [...zones],
+      reauthentication: decideReauthentication(found.value, recent),
+      is_resetting_password: recent === 'reset',
+    });
+  };
+
+  operations.add({
+    ...own,
+    method: 'GET',
+    path: '/v1/me',
+    summary: 'Get your own account',
+    reply: meSchema,
+    handle: async ({ actor, session }, { reply }) => await toMe(await findOwnAccount(stores, actor), session, reply),
+  });
+
+  operations.add({
+    ...own,
+    method: 'PATCH',
+    path: '/v1/me',
+    summary: 'Change your name or the language of the console',
+    body: changeMeSchema,
+    reply: meSchema,
+    handle: async ({ actor, session }, { body, request, reply }) => {
+      const account = await findOwnAccount(stores, actor);
+      if (!account.ok) return account;
+      return await toMe(
+        await changeAccount(stores, actor, account.value.handle, body, readVersion(request)),
+        session,
+        reply,
+      );
+    },
+  });
+
+  operations.add({
+    ...own,
+    method: 'PUT',
+    path: '/v1/me/password',
+    summary: 'Set your password; your other sessions end',
+    body: changePasswordSchema,
+    reply: z.null(),
+    status: 204,
+    handle: async ({ actor, session }, { body }) => {
+      const ended = await limitPasswordGuesses(attempts, actor, body.current, () =>
+        setOwnPassword(stores, actor, body, session),
+      );
+      if (!ended.ok) return ended;
+      for (const other of ended.value) rights.forget(other);
+      // The cached rights may still say that the password is missing.
+      if (session !== undefined) rights.forget(session);
+      return accept(null);
+    },
+  });
+
+  operations.add({
+    ...own,
+    method: 'PUT',
+    path: '/v1/me/email',
+    summary: 'Change or remove your email address; a new one is pending until you confirm it',
+    body: changeEmailSchema,
+    reply: changedEmailSchema,
+    handle: async ({ actor, session }, { body: { email, current } }) =>
+      await limitPasswordGuesses(attempts, actor, current, () =>
+        changeOwnEmail(stores, actor, email, { session, current }),
+      ),
+  });
+
+  operations.add({
+    ...own,
+    method: 'POST',
+    path: '/v1/me/email/confirmation',
+    summary: 'Confirm your pending email address with the code that was sent to it',
+    body: confirmEmailSchema,
+    reply: z.null(),
+    status: 204,
+    handle: async ({ actor }, { body: { code } }) => await confirmOwnEmail(stores, actor, code, Date.now()),
+  });
+}

@@ -1,0 +1,70 @@
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { AccountStores } from '../../../../control/identity/accounts/stored-account.ts';
+import type { Refusal } from '../../../../control/outcome.ts';
+import { findSessionRights } from '../../../../control/identity/sessions/find-rights.ts';
+import { linkOwnIdentity } from '../../../../control/identity/sso/link-identity.ts';
+import { signInByIdentity } from '../../../../control/identity/sso/sign-in-by-identity.ts';
+import type { Identity } from '../../../../control/identity/sso/stored-identity.ts';
+import type { Logger } from '../../../../platform/log/logger.ts';
+import { BEGIN_PATH, CALLBACK_PATH, type Intent, type ProviderFlow } from './provider-flow.ts';
+import { describeProviderError } from './provider.ts';
+
+export interface ProviderRouteOptions {
+  readonly flow: ProviderFlow;
+  readonly stores: AccountStores;
+  readonly maySignUp: boolean;
+  readonly addressOf: (request: FastifyRequest) => string | null;
+  readonly log: Logger;
+}
+
+const SIGN_IN = '/sign-in';
+const PROFILE = '/settings/profile';
+/** Values of `?refused=` that differ from the refusal's code. */
+const REASONS: Partial<Record<Refusal['code'], string>> = {
+  'not-found': 'unknown',
+  unauthorized: 'invitation-invalid',
+};
+
+/** Redirects to the provider and back. The console then opens the session with a one-time code. */
+export function addProviderRoutes(server: FastifyInstance, options: ProviderRouteOptions): void {
+  const { flow, addressOf, log } = options;
+  const hidden = { schema: { hide: true }, config: { access: 'public' } } as const;
+
+  server.get(BEGIN_PATH, hidden, async (_request, reply) => {
+    const begun = await flow.begin(reply, {});
+    return await reply.redirect(begun.ok ? begun.value.url : `${SIGN_IN}?refused=provider-away`);
+  });
+
+  server.get(CALLBACK_PATH, hidden, async (request, reply) => {
+    const state = flow.takeState(reply);
+    if (state === undefined) return await reply.redirect(`${SIGN_IN}?refused=not-begun`);
+    try {
+      const identity = await flow.finish(request, state);
+      return await reply.redirect(await handleIdentity(options, identity, state, addressOf(request)));
+    } catch (error) {
+      log.warn({ reason: describeProviderError(error) }, 'single sign-on failed');
+      return await reply.redirect(`${state.linkToSession === undefined ? SIGN_IN : PROFILE}?refused=not-proved`);
+    }
+  });
+}
+
+/** Returns the console page to redirect to. */
+async function handleIdentity(
+  { stores, maySignUp, log }: ProviderRouteOptions,
+  identity: Identity,
+  { linkToSession, registration }: Intent,
+  address: string | null,
+): Promise<string> {
+  const refused = (page: string, { code, detail }: Refusal): string => {
+    log.warn({ issuer: identity.issuer, reason: detail }, 'single sign-on refused');
+    return `${page}?refused=${REASONS[code] ?? code}`;
+  };
+  if (linkToSession === undefined) {
+    const code = await signInByIdentity(stores, identity, { address, maySignUp, registration });
+    return code.ok ? `/#welcome=${code.value}` : refused(SIGN_IN, code.error);
+  }
+  const rights = await findSessionRights(stores, linkToSession);
+  if (!rights.ok) return `${PROFILE}?refused=not-begun`;
+  const linked = await linkOwnIdentity(stores, { ...rights.value, via: 'api', from: address }, identity);
+  return linked.ok ? PROFILE : refused(PROFILE, linked.error);
+}

@@ -1,0 +1,267 @@
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { z } from 'zod';
+import {
+  alertsTokenSchema,
+  invitationPreviewSchema,
+  joinSchema,
+  previewInvitationSchema,
+  refreshSchema,
+  sessionSchema,
+  sessionsSchema,
+  signInSchema,
+  signInWaysSchema,
+  type Session,
+} from '../../../../contracts/api/sessions.ts';
+import { canSendAccountMail } from '../../../../control/identity/accounts/account-mail-channels.ts';
+import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
+import { refuse, type Outcome } from '../../../../control/outcome.ts';
+import { joinPlatform } from '../../../../control/identity/accounts/join.ts';
+import { previewInvitation } from '../../../../control/identity/accounts/register-account.ts';
+import { endSessions } from '../../../../control/identity/sessions/end-session.ts';
+import { listSessions } from '../../../../control/identity/sessions/list-sessions.ts';
+import type { OpenedSession, SignInSource } from '../../../../control/identity/sessions/open-session.ts';
+import { refreshSession } from '../../../../control/identity/sessions/refresh-session.ts';
+import {
+  isBrowserSecret,
+  makeBrowserSecret,
+  makeChallenge,
+  makeRefreshToken,
+  readChallenge,
+  readRefreshToken,
+} from '../../../../control/identity/sessions/session-secrets.ts';
+import {
+  signInByCode,
+  signInByLink,
+  signInByPassword,
+  type SignedIn,
+} from '../../../../control/identity/sessions/sign-in.ts';
+import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
+import type { AccessTokens } from '../../access/access-tokens.ts';
+import type { Attempts } from '../../access/attempts.ts';
+import type { RightsCache } from '../../access/rights-cache.ts';
+import type { Operations } from '../../http/operation.ts';
+import type { PrivateCookie } from '../../http/private-cookie.ts';
+import { notesOf } from '../../security/traffic/visit-notes.ts';
+
+export interface SessionOptions {
+  readonly stores: PasswordStores;
+  readonly tokens: AccessTokens;
+  readonly rights: RightsCache;
+  readonly attempts: Attempts;
+  readonly cookie: PrivateCookie;
+  readonly addressOf: (request: FastifyRequest) => string | null;
+  /** Whether anybody may make an account. */
+  readonly maySignUp: boolean;
+  /** Of OpenID Connect, where people sign in elsewhere too. */
+  readonly provider: { readonly name: string } | undefined;
+  readonly providerMaxAgeS: number;
+}
+
+const TAG = 'Sessions';
+const nothingSchema = z.null();
+
+export function addSessionRoutes(operations: Operations, options: SessionOptions): void {
+  const { stores, tokens, rights, attempts, cookie, addressOf, maySignUp, provider, providerMaxAgeS } = options;
+
+  const openSession = async (body: z.output<typeof signInSchema>, source: SignInSource): Promise<Outcome<SignedIn>> => {
+    switch (body.method) {
+      case 'link':
+        return await signInByLink(stores, body.code, source);
+      case 'password':
+        return await signInByPassword(stores, { name: body.email, password: body.password }, source);
+      case 'code': {
+        const half = readChallenge(stores.keyRing, body.challenge, Date.now());
+        if (half === undefined) return refuse('unauthorized', 'this took too long: begin again with your password');
+        const opened = await signInByCode(stores, half, body.code, source, Date.now());
+        return opened.ok ? { ok: true, value: { opened: opened.value } } : opened;
+      }
+    }
+  };
+
+  /** What the client keeps, in the way in which it can keep it. */
+  const answer = async (opened: OpenedSession, reply: FastifyReply): Promise<Session> => {
+    notesOf(reply.request).who = `operator:${opened.account.handle}`;
+    const access = await tokens.issue(opened.session);
+    const refreshToken = makeRefreshToken(stores.keyRing, opened);
+    const common = { access_token: access.token, expires_in_s: access.expiresInS };
+    void reply.header('cache-control', 'no-store');
+    if (opened.client === 'script') return { ...common, refresh_token: refreshToken };
+    cookie.set(reply, refreshToken);
+    return { ...common, secret: makeBrowserSecret(stores.keyRing, opened.session) };
+  };
+
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/sessions',
+    summary: 'Sign in with a password or a one-time link, then with a code if there is a second factor',
+    tag: TAG,
+    body: signInSchema,
+    reply: sessionSchema,
+    status: 201,
+    handle: async ({ body, request, reply }) => {
+      const source = { client: body.client, address: addressOf(request), providerMaxAgeS };
+      const key = `${source.address ?? ''} ${nameOf(body, stores.keyRing)}`;
+      const signedIn = await attempts.guard(key, async () => await openSession(body, source));
+      if (!signedIn.ok) {
+        // Of what was typed nothing is kept: it may be a password in the wrong field.
+        notesOf(request).tried = signedIn.error.about ?? '';
+        return signedIn;
+      }
+      if ('opened' in signedIn.value) return { ok: true, value: await answer(signedIn.value.opened, reply) };
+      const challenge = makeChallenge(stores.keyRing, signedIn.value.half, Date.now());
+      const needed = refuse('second-factor-needed', 'send a code of your authenticator too, with this challenge');
+      return { ok: false, error: { ...needed.error, challenge } };
+    },
+  });
+
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/accounts/join',
+    summary: 'Make an account with an invitation, or without one if sign-up is open, and sign in',
+    tag: TAG,
+    body: joinSchema,
+    reply: sessionSchema,
+    status: 201,
+    handle: async ({ body: { client, code, ...person }, request, reply }) => {
+      if (code === undefined && !maySignUp) return refuse('forbidden', 'you need an invitation: ask an admin for one');
+      const source = { client, address: addressOf(request) };
+      // Hashing passwords takes time, which nobody gets for nothing.
+      const joined = await attempts.guard(`${source.address ?? ''} join`, async () =>
+        joinPlatform(stores, person, code, source),
+      );
+      return joined.ok ? { ok: true, value: await answer(joined.value, reply) } : joined;
+    },
+  });
+
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/accounts/join/preview',
+    summary: 'Get the role and zones of an invitation without using it',
+    tag: TAG,
+    body: previewInvitationSchema,
+    reply: invitationPreviewSchema,
+    // Its own counter: a successful preview must not reset the limit on joining.
+    handle: async ({ body: { code }, request }) =>
+      await attempts.guard(`${addressOf(request) ?? ''} preview`, async () => await previewInvitation(stores, code)),
+  });
+
+  operations.addOpen({
+    method: 'GET',
+    path: '/v1/sessions/ways',
+    summary: 'List the ways to sign in',
+    tag: TAG,
+    reply: signInWaysSchema,
+    handle: async () => {
+      // No email can be queued while the database is down; the other fields do not depend on it.
+      const canReset = await canSendAccountMail(stores).catch(() => false);
+      return { ok: true, value: { sign_up: maySignUp, password_reset: canReset, provider: provider ?? null } };
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/sessions',
+    summary: 'List your sessions, newest first',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'self',
+    reply: sessionsSchema,
+    handle: async ({ actor, session }) => await listSessions(stores, actor, session),
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/sessions/:id',
+    summary: 'End one of your sessions',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'self',
+    params: z.object({ id: z.uuid() }),
+    reply: nothingSchema,
+    status: 204,
+    handle: async ({ actor }, { params: { id } }) => {
+      const ended = await endSessions(stores, actor, { session: id });
+      if (!ended.ok) return ended;
+      if (ended.value === 0) return refuse('not-found', `there is no session ${id}`);
+      rights.forget(id);
+      return { ok: true, value: null };
+    },
+  });
+
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/sessions/refresh',
+    summary: 'Get a new access token',
+    tag: TAG,
+    body: refreshSchema,
+    reply: sessionSchema,
+    handle: async ({ body, request, reply }) => {
+      const client = 'secret' in body ? 'browser' : 'script';
+      const claim = readRefreshToken(
+        stores.keyRing,
+        ('secret' in body ? cookie.read(request) : body.refresh_token) ?? '',
+      );
+      const isProved = !('secret' in body) || isBrowserSecret(stores.keyRing, claim?.session ?? '', body.secret);
+      if (claim === undefined || !isProved) {
+        return refuse('unauthorized', 'there is no session to go on with: sign in');
+      }
+      const refreshed = await refreshSession(stores, claim, { client, address: addressOf(request) }, Date.now());
+      if (!refreshed.ok) return refreshed;
+      return { ok: true, value: await answer(refreshed.value, reply) };
+    },
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/sessions/alerts-token',
+    summary: 'Get a token for /ws/alerts, valid for a minute',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    reply: alertsTokenSchema,
+    handle: async ({ actor, session }, { reply }) => {
+      if (session === undefined)
+        return refuse('forbidden', 'programs connect to a broadcaster, with a token from "telltale token"');
+      void reply.header('cache-control', 'no-store');
+      const bearer = { session, zones: actor.zones };
+      const { token, expiresInS } = await tokens.issueForAlerts(actor.name.replace(/^operator:/, ''), bearer);
+      return { ok: true, value: { token, expires_in_s: expiresInS } };
+    },
+  });
+
+  for (const [path, summary, which] of [
+    ['/v1/sessions/current', 'Sign out', 'one'],
+    ['/v1/sessions', 'Sign out everywhere', 'all'],
+  ] as const) {
+    operations.add({
+      method: 'DELETE',
+      path,
+      summary,
+      tag: TAG,
+      needs: 'viewer',
+      scope: 'self',
+      reply: nothingSchema,
+      status: 204,
+      handle: async ({ actor, session }, { reply }) => {
+        if (session === undefined) return refuse('forbidden', 'a token has no session: revoke it instead');
+        const ended = await endSessions(stores, actor, which === 'all' ? 'all' : { session });
+        if (!ended.ok) return ended;
+        rights.forget(session);
+        cookie.clear(reply);
+        return { ok: true, value: null };
+      },
+    });
+  }
+}
+
+/** Whose secret somebody may be guessing. */
+function nameOf(body: z.output<typeof signInSchema>, keyRing: KeyRing): string {
+  switch (body.method) {
+    case 'link':
+      return 'link';
+    case 'code':
+      return `code ${readChallenge(keyRing, body.challenge, Date.now())?.account ?? ''}`;
+    case 'password':
+      return body.email.trim().normalize('NFC').toLowerCase();
+  }
+}

@@ -1,0 +1,57 @@
+import { z } from 'zod';
+import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { addedTokenSchema, tokensSchema } from '../../../contracts/api/tokens.ts';
+import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
+import type { DatabaseStore } from '../../../control/stores.ts';
+import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
+import { listTokens } from '../../../control/identity/tokens/find-tokens.ts';
+import type { Operations } from '../http/operation.ts';
+import type { Replays } from '../http/replays.ts';
+
+const TAG = 'Tokens';
+
+export function addTokenRoutes(operations: Operations, stores: DatabaseStore, replays: Replays): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/tokens',
+    summary: 'List your machine tokens; admins also see those of the accounts they manage',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    query: pageQuerySchema,
+    reply: tokensSchema,
+    handle: async ({ actor }, { query }) => await listTokens(stores, actor, query),
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/tokens',
+    summary: 'Make a machine token; it is returned only now',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    body: newTokenSchema,
+    reply: addedTokenSchema,
+    status: 201,
+    handle: async ({ actor }, { body, request, reply }) => {
+      void reply.header('cache-control', 'no-store');
+      return await replays.once(request, reply, actor, async () => await addToken(stores, actor, body));
+    },
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/tokens/:id',
+    summary: 'Revoke a machine token',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    params: z.object({ id: z.string().regex(/^[0-9A-Za-z]{12}$/, 'is the part of a token between its underscores') }),
+    reply: z.null(),
+    status: 204,
+    handle: async ({ actor }, { params: { id } }) => {
+      const revoked = await revokeToken(stores, actor, id);
+      return revoked.ok ? { ok: true, value: null } : revoked;
+    },
+  });
+}

@@ -1,0 +1,64 @@
+import { createHash } from 'node:crypto';
+import { gzipSync } from 'node:zlib';
+import { publicPageSchema, type PublicPage } from '../../../../contracts/api/public.ts';
+import type { DeviceStores } from '../../../../control/fleet/devices/contacts.ts';
+import { Recent } from '../../../../control/recent.ts';
+import { PublicHistory } from '../../../../control/notifications/subscribers/public-history.ts';
+import { PublicPages } from '../../../../control/notifications/subscribers/public-page.ts';
+import type { Logger } from '../../../../platform/log/logger.ts';
+
+/** Adds to the delay of a warning, on top of the page's polling interval. */
+const TTL_MS = 500;
+/** Without viewers, so that there is a history to show when an outage and an earthquake coincide. */
+const WARM_EVERY_MS = 60_000;
+
+interface CachedPage {
+  readonly page: PublicPage;
+  readonly json: Buffer;
+  readonly gzip: Buffer;
+  readonly etag: string;
+}
+
+/** `GET /v1/public`, loaded, serialised and compressed once for all viewers. */
+export class PageCache {
+  readonly #pages: PublicPages;
+  readonly #log: Logger;
+  readonly #recent = new Recent<CachedPage | undefined>(TTL_MS);
+  #timer: NodeJS.Timeout | undefined;
+  #isFailing = false;
+
+  constructor(stores: DeviceStores, log: Logger) {
+    const history = new PublicHistory(stores, (err) =>
+      log.warn({ err }, 'cannot refresh the history of the public page'),
+    );
+    this.#pages = new PublicPages(stores, history);
+    this.#log = log;
+  }
+
+  async start(): Promise<void> {
+    this.#timer = setInterval(() => void this.#load(), WARM_EVERY_MS);
+    await this.#load();
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  /** Undefined while the current state is unknown. Failures are cached too. */
+  async read(): Promise<CachedPage | undefined> {
+    return await this.#recent.find('', async () => await this.#load());
+  }
+
+  async #load(): Promise<CachedPage | undefined> {
+    try {
+      const page = publicPageSchema.parse(await this.#pages.load());
+      const json = Buffer.from(JSON.stringify(page));
+      this.#isFailing = false;
+      return { page, json, gzip: gzipSync(json), etag: `W/"${createHash('sha256').update(json).digest('base64url')}"` };
+    } catch (error) {
+      if (!this.#isFailing) this.#log.warn({ err: error }, 'cannot load the public page');
+      this.#isFailing = true;
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,64 @@
+import type { FastifyRequest } from 'fastify';
+import { z } from 'zod';
+import { confirmedSchema, publicPageSchema, subscriptionTokenSchema } from '../../../../contracts/api/public.ts';
+import { newSubscriptionSchema } from '../../../../contracts/operations/subscriptions.ts';
+import type { ChannelStores } from '../../../../control/notifications/channels/stored-channel.ts';
+import { refuse } from '../../../../control/outcome.ts';
+import { confirmSubscription, subscribe } from '../../../../control/notifications/subscribers/subscriptions.ts';
+import { accept } from '../../../../core/result.ts';
+import type { Operations } from '../../http/operation.ts';
+import type { PageCache } from './page-cache.ts';
+
+const TAG = 'Public page';
+const ACCEPTS_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
+
+/** Where an operator has opened the public page; nobody has to sign in. */
+export function addPublicRoutes(
+  operations: Operations,
+  stores: ChannelStores & { readonly cache: Pick<PageCache, 'read'> },
+  addressOf: (request: FastifyRequest) => string | null,
+): void {
+  operations.addOpen({
+    method: 'GET',
+    path: '/v1/public',
+    summary: 'Get earthquakes of the last 30 days and places nearby',
+    tag: TAG,
+    reply: publicPageSchema,
+    handle: async ({ request, reply }) => {
+      const cached = await stores.cache.read();
+      if (cached === undefined) {
+        const { error } = refuse('temporary-reduced-capacity', 'the current earthquake status is unavailable');
+        return { ok: false, error: { ...error, retryAfterS: 2 } };
+      }
+      const isGzip = ACCEPTS_GZIP.test(request.headers['accept-encoding'] ?? '');
+      void reply
+        .type('application/json; charset=utf-8')
+        .headers({ etag: cached.etag, 'cache-control': 'no-cache', vary: 'accept-encoding' })
+        .headers(isGzip ? { 'content-encoding': 'gzip' } : {})
+        // Fastify sends a Buffer from a serializer as it is, although its types allow only strings.
+        .serializer(() => (isGzip ? cached.gzip : cached.json) as unknown as string);
+      return accept(cached.page);
+    },
+  });
+
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/public/subscriptions',
+    summary: 'Subscribe to earthquakes around a place by e-mail; a link in the first mail confirms it',
+    tag: TAG,
+    body: newSubscriptionSchema,
+    reply: z.null(),
+    status: 204,
+    handle: async ({ body, request }) => await subscribe(stores, body, addressOf(request)),
+  });
+
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/public/subscriptions/confirmation',
+    summary: 'Confirm a subscription with the code of the first mail',
+    tag: TAG,
+    body: subscriptionTokenSchema,
+    reply: confirmedSchema,
+    handle: async ({ body, request }) => await confirmSubscription(stores, body.token, addressOf(request)),
+  });
+}

@@ -1,0 +1,177 @@
+import { Readable } from 'node:stream';
+import { z } from 'zod';
+import {
+  endedSessionsSchema,
+  listedEventsSchema,
+  loggedRequestsSchema,
+  newVisitorBlockSchema,
+  openSessionsSchema,
+  requestExportQuerySchema,
+  requestQuerySchema,
+  securityEventQuerySchema,
+  securitySchema,
+  visitorBlocksSchema,
+  visitorBlockSchema,
+} from '../../../../contracts/api/security.ts';
+import { loadAuditProof } from '../../../../control/security/audit/audit-proof.ts';
+import type { Stores } from '../../../../control/stores.ts';
+import { blockVisitor, unblockVisitor } from '../../../../control/security/traffic/block-visitor.ts';
+import { describeSecurity } from '../../../../control/security/traffic/describe-security.ts';
+import { endSessionsOf } from '../../../../control/security/traffic/end-sessions-of.ts';
+import { exportRequests } from '../../../../control/security/traffic/export-requests.ts';
+import { listVisitorBlocks } from '../../../../control/security/traffic/list-blocks.ts';
+import { listSecurityEvents } from '../../../../control/security/traffic/list-events.ts';
+import { listOpenSessions } from '../../../../control/security/traffic/list-open-sessions.ts';
+import { listRequests } from '../../../../control/security/traffic/list-requests.ts';
+import { accept } from '../../../../core/result.ts';
+import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
+import type { RightsCache } from '../../access/rights-cache.ts';
+import type { Operations } from '../../http/operation.ts';
+
+const TAG = 'Security';
+
+interface VisitorRouteOptions {
+  readonly stores: Stores;
+  readonly places: AddressPlaces;
+  readonly rights: RightsCache;
+}
+
+/** Who comes, what they try, and whom the API refuses. */
+export function addVisitorRoutes(operations: Operations, { stores, places, rights }: VisitorRouteOptions): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/security',
+    summary: 'The last 24 hours at a glance: who came, who was refused, what needs a look',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'global',
+    reply: securitySchema,
+    handle: async ({ actor }) => {
+      const described = await describeSecurity(stores, actor);
+      return described.ok
+        ? accept({ ...described.value, knows_countries: places.isKnown, audit: await loadAuditProof(stores.redis) })
+        : described;
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/requests',
+    summary: 'What the API was asked, the newest first; never what was asked with it',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'global',
+    query: requestQuerySchema,
+    reply: loggedRequestsSchema,
+    handle: async ({ actor }, { query }) => {
+      const listed = await listRequests(stores, actor, query);
+      return listed.ok ? accept({ ...listed.value, items: [...listed.value.items] }) : listed;
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/requests/export',
+    summary: 'The same as CSV, at most 100,000 lines',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'global',
+    query: requestExportQuerySchema,
+    type: 'text/csv',
+    reply: z.string(),
+    handle: async ({ actor }, { query, reply }) => {
+      const written = await exportRequests(stores, actor, query);
+      if (!written.ok) return written;
+      void reply.header('content-disposition', 'attachment; filename="requests.csv"');
+      // It leaves piece by piece, and is the text that the schema promises.
+      return accept(Readable.from(written.value) as unknown as string);
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/security-events',
+    summary: 'What has happened to the safety of the platform, of devices and of people, the newest first',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'global',
+    query: securityEventQuerySchema,
+    reply: listedEventsSchema,
+    handle: async ({ actor }, { query }) => {
+      const listed = await listSecurityEvents(stores, actor, query);
+      return listed.ok ? accept({ ...listed.value, items: [...listed.value.items] }) : listed;
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/security/sessions',
+    summary: 'Everybody who is signed in',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'global',
+    reply: openSessionsSchema,
+    handle: async ({ actor }) => {
+      const listed = await listOpenSessions(stores, actor);
+      if (!listed.ok) return listed;
+      return accept({ items: listed.value.map((session) => ({ ...session, ...places.find(session.address) })) });
+    },
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/accounts/:handle/sessions',
+    summary: 'Sign somebody out everywhere',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'zone',
+    params: z.object({ handle: z.string().max(64) }),
+    reply: endedSessionsSchema,
+    handle: async ({ actor }, { params: { handle } }) => {
+      const ended = await endSessionsOf(stores, actor, handle);
+      if (!ended.ok) return ended;
+      for (const session of ended.value) rights.forget(session);
+      return accept({ ended: ended.value.length });
+    },
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/blocks',
+    summary: 'Whom the API refuses now; devices are heard whatever is in this list',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'global',
+    reply: visitorBlocksSchema,
+    handle: async ({ actor }) => {
+      const listed = await listVisitorBlocks(stores, actor);
+      return listed.ok ? accept({ items: [...listed.value] }) : listed;
+    },
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/blocks',
+    summary: 'Refuse an address, a network or a country',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'global',
+    body: newVisitorBlockSchema,
+    reply: visitorBlockSchema,
+    status: 201,
+    handle: async ({ actor }, { body }) => await blockVisitor(stores, actor, body),
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/blocks/:id',
+    summary: 'Let somebody in again',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'global',
+    params: z.object({ id: z.uuid() }),
+    reply: z.null(),
+    status: 204,
+    handle: async ({ actor }, { params: { id } }) => await unblockVisitor(stores, actor, id),
+  });
+}

@@ -1,0 +1,46 @@
+import { demoRemovalSchema } from '../../../contracts/api/demo.ts';
+import { demoQuakeSchema } from '../../../contracts/api/platform.ts';
+import { shakeDemo } from '../../../control/system/demo/demo.ts';
+import { previewDemoRemoval, removeDemo } from '../../../control/system/demo/remove-demo.ts';
+import type { Stores } from '../../../control/stores.ts';
+import type { Operations } from '../http/operation.ts';
+
+export function addDemoRoutes(operations: Operations, stores: Stores): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/demo',
+    summary: 'Preview what removing the demo would delete',
+    tag: 'Platform',
+    needs: 'admin',
+    scope: 'global',
+    reply: demoRemovalSchema,
+    handle: ({ actor }) => previewDemoRemoval(stores, actor),
+  });
+
+  operations.add({
+    method: 'DELETE',
+    path: '/v1/demo',
+    summary: 'Remove the demo; its data is deleted in the background',
+    tag: 'Platform',
+    needs: 'admin',
+    scope: 'global',
+    reply: demoRemovalSchema,
+    status: 202,
+    handle: ({ actor }) => removeDemo(stores, actor),
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/demo/quakes',
+    summary: 'Start a simulated earthquake now',
+    tag: 'Platform',
+    needs: 'operator',
+    scope: 'global',
+    reply: demoQuakeSchema,
+    status: 202,
+    handle: async ({ actor }) => {
+      const shaken = await shakeDemo(stores, actor);
+      return shaken.ok ? { ok: true, value: { begins_at: new Date(shaken.value).toISOString() } } : shaken;
+    },
+  });
+}

@@ -1,0 +1,37 @@
+import { healthQuerySchema, healthSchema } from '../../../contracts/api/health.ts';
+import { troublesSchema } from '../../../contracts/api/platform.ts';
+import { proofSchema } from '../../../contracts/api/proof.ts';
+import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
+import { toHealth, toProof, toTroubles } from '../../../control/system/health/present.ts';
+import { accept } from '../../../core/result.ts';
+import type { Operations } from '../http/operation.ts';
+
+const COMMON = { method: 'GET', tag: 'Platform', needs: 'viewer', scope: 'zone' } as const;
+
+export function addHealthRoutes(operations: Operations, monitor: HealthMonitor): void {
+  operations.add({
+    ...COMMON,
+    path: '/v1/health',
+    summary: 'Check whether each rule can fire and would notify anyone, with the cause and fix of each problem',
+    query: healthQuerySchema,
+    reply: healthSchema,
+    handle: async ({ actor }, { query }) => accept(toHealth(await monitor.report(actor), query.language)),
+  });
+
+  operations.add({
+    ...COMMON,
+    path: '/v1/troubles',
+    summary: 'List problems that need somebody, worst first',
+    reply: troublesSchema,
+    handle: async ({ actor }) => accept({ items: toTroubles(await monitor.report(actor)) }),
+  });
+
+  operations.add({
+    ...COMMON,
+    path: '/v1/proof',
+    summary: 'Check whether an alert would reach people now, or what is broken',
+    tag: 'Notifications',
+    reply: proofSchema,
+    handle: async ({ actor }) => accept(toProof(await monitor.report(actor))),
+  });
+}

@@ -1,0 +1,44 @@
+import { z } from 'zod';
+import { jobDetailsSchema, jobSchema, jobsSchema } from '../../../../contracts/api/jobs.ts';
+import type { JobDesk } from '../../../../control/system/jobs/job-desk.ts';
+import type { Operations } from '../../http/operation.ts';
+
+const TAG = 'Jobs';
+const params = z.object({ id: z.uuid('is the id of a job') });
+
+export function addJobRoutes(operations: Operations, desk: JobDesk): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/jobs',
+    summary: 'List your jobs, newest first; global admins see all jobs',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'self',
+    reply: jobsSchema,
+    handle: async ({ actor }) => ({ ok: true, value: { items: [...(await desk.list(actor))], next: null } }),
+  });
+
+  operations.add({
+    method: 'GET',
+    path: '/v1/jobs/:id',
+    summary: 'Get a job with its result, which is kept for a day',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'self',
+    params,
+    reply: jobDetailsSchema,
+    handle: async ({ actor }, { params: { id } }) => await desk.find(actor, id),
+  });
+
+  operations.add({
+    method: 'POST',
+    path: '/v1/jobs/:id/cancellation',
+    summary: 'Stop a job',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'self',
+    params,
+    reply: jobSchema,
+    handle: async ({ actor }, { params: { id } }) => await desk.stop(actor, id),
+  });
+}

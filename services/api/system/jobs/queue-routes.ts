@@ -1,0 +1,28 @@
+import { z } from 'zod';
+import { refuse } from '../../../../control/outcome.ts';
+import { accept } from '../../../../core/result.ts';
+import type { AccessTokens } from '../../access/access-tokens.ts';
+import type { Access } from '../../http/access.ts';
+import type { Operations } from '../../http/operation.ts';
+import type { PrivateCookie } from '../../http/private-cookie.ts';
+
+/** Queues have the jobs of everybody. */
+export const QUEUES_ACCESS: Access = { needs: 'admin', scope: 'global' };
+
+/** How an admin gets to the pages with the queues, which cannot send an access token. */
+export function addQueueRoutes(operations: Operations, tokens: AccessTokens, cookie: PrivateCookie): void {
+  operations.add({
+    method: 'POST',
+    path: '/v1/jobs/queues',
+    summary: 'Get a cookie for the queues at /admin/jobs, valid for ten minutes',
+    tag: 'Jobs',
+    ...QUEUES_ACCESS,
+    reply: z.null(),
+    status: 204,
+    handle: async ({ session }, { reply }) => {
+      if (session === undefined) return refuse('forbidden', 'these pages are for people: sign in to the console');
+      cookie.set(reply, await tokens.issueForQueues(session));
+      return accept(null);
+    },
+  });
+}

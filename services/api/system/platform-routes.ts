@@ -1,0 +1,48 @@
+import { platformSchema } from '../../../contracts/api/platform.ts';
+import type { DetailStores } from '../../../control/fleet/devices/describe-device.ts';
+import { countDevices } from '../../../control/system/describe-platform.ts';
+import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
+import { findDemo, nextDemoQuakeMs } from '../../../control/system/demo/demo.ts';
+import type { Operations } from '../http/operation.ts';
+import type { AlertAccess } from './alert-access.ts';
+
+const TAG = 'Platform';
+
+export function addPlatformRoutes(
+  operations: Operations,
+  stores: DetailStores,
+  access: Pick<AlertAccess, 'needsToken'>,
+): void {
+  operations.add({
+    method: 'GET',
+    path: '/v1/platform',
+    summary: 'Get the state of the platform in a few numbers',
+    tag: TAG,
+    needs: 'viewer',
+    scope: 'zone',
+    reply: platformSchema,
+    handle: async ({ actor }) => {
+      const [devices, needsToken, demo, installed] = await Promise.all([
+        countDevices(stores, actor),
+        access.needsToken(),
+        findDemo(stores),
+        actor.role === 'admin' && actor.zones === null ? loadDemoRecord(stores.database) : undefined,
+      ]);
+      const now = new Date();
+      const simulated = demo && {
+        devices: demo.devices,
+        next_quake_at: new Date(nextDemoQuakeMs(demo, now.getTime())).toISOString(),
+      };
+      return {
+        ok: true,
+        value: {
+          now: now.toISOString(),
+          devices,
+          alerts_need_token: needsToken,
+          demo: simulated ?? null,
+          demo_state: installed?.state,
+        },
+      };
+    },
+  });
+}
