@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { backtest } from '../cli/alerting/backtest/backtest.ts';
 import { addBacktestOptions, type BacktestOptions } from '../cli/alerting/backtest/backtest-options.ts';
-import { runMain } from './process/failure.ts';
+import { runMain } from '../runtime/process/failure.ts';
 
 /** `npm run backtest`: the same as `telltale backtest`. */
 await runMain(async () => {

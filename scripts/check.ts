@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { dumpSchema, SCHEMA_DUMP_MAJOR } from './postgres/dump-schema.ts';
-import { waitForExit } from './process/exit-status.ts';
-import { runMain } from './process/failure.ts';
-import { openGuard } from './process/guard.ts';
+import { waitForExit } from '../runtime/process/exit-status.ts';
+import { runMain } from '../runtime/process/failure.ts';
+import { openGuard } from '../runtime/process/guard.ts';
 
 const CODE = [
   'core',

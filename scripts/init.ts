@@ -1,5 +1,5 @@
 import { prepareInstallation } from '../cli/system/installation/prepare-installation.ts';
-import { runMain } from './process/failure.ts';
+import { runMain } from '../runtime/process/failure.ts';
 
 await runMain(async () => {
   console.log(await prepareInstallation(process.argv.slice(2)));

@@ -2,10 +2,10 @@ import { tellResult, type OutputOptions } from '../cli/output/tell.ts';
 import { createProgram } from '../cli/program.ts';
 import { runCommandLine } from '../cli/run-command-line.ts';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
-import { parseStackSettings } from './dev-stack/settings.ts';
-import { describeMove } from './operate/move/describe-move.ts';
-import { moveInstallation } from './operate/move/move-installation.ts';
-import { CommandFailure } from './process/failure.ts';
+import { parseStackSettings } from '../runtime/settings/settings.ts';
+import { describeMove } from '../runtime/move/describe-move.ts';
+import { moveInstallation } from '../runtime/move/move-installation.ts';
+import { CommandFailure } from '../runtime/process/failure.ts';
 
 async function move(options: OutputOptions): Promise<void> {
   const settings = parseStackSettings(withSettingsFile(process.env));

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { mintToken } from '../cli/identity/tokens/mint-token.ts';
 import { addTokenOptions, type TokenOptions } from '../cli/identity/tokens/token-options.ts';
-import { runMain } from './process/failure.ts';
+import { runMain } from '../runtime/process/failure.ts';
 
 /** `npm run token`: the same as `telltale token`. */
 await runMain(async () => {

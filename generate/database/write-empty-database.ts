@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, constants } from 'node:zlib';
 import { PGlite } from '@electric-sql/pglite';
-import { LAST_FILE, openWithPostgis } from '../../scripts/dev-stack/embedded-database.ts';
-import { runMain } from '../../scripts/process/failure.ts';
+import { LAST_FILE, openWithPostgis } from '../../runtime/database/embedded-database.ts';
+import { runMain } from '../../runtime/process/failure.ts';
 
-const OUTPUT = 'scripts/dev-stack/empty-database.tar.br';
+const OUTPUT = 'runtime/database/empty-database.tar.br';
 /** As far back as it finds the same again: template databases are copies of each other. */
 const WINDOW_BITS = 24;
 

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { commandLineSettings } from '../../platform/config/fragments.ts';
 import { configurations } from '../../services/configurations.ts';
-import { stackSettings } from '../../scripts/dev-stack/settings.ts';
+import { stackSettings } from '../../runtime/settings/settings.ts';
 
 const DEV_PREFIX = 'TELLTALE_DEV_';
 

@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { SERVICE_PORTS } from '../../contracts/services.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import { openGuard } from '../../scripts/process/guard.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import { openGuard } from '../../runtime/process/guard.ts';
 import { readTerminals } from './readme-terminals.ts';
 import { stabilize } from './stable-text.ts';
 import { openTerminal } from './terminal.ts';

@@ -1,4 +1,4 @@
-import { CommandFailure } from '../../scripts/process/failure.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 
 const SECTION = /^## Your own device\n(.*?)^## /ms;
 const BLOCK = /^```sh\n(.*?)^```$/gms;

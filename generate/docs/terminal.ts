@@ -1,8 +1,8 @@
-import { plainEnvironment } from '../../scripts/dev-stack/environment.ts';
-import { CommandFailure } from '../../scripts/process/failure.ts';
-import type { Guard } from '../../scripts/process/guard.ts';
-import { startProcess, type RunningProcess } from '../../scripts/process/running-process.ts';
-import { waitUntilReady } from '../../scripts/process/wait-until-ready.ts';
+import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
+import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 
 const STOP_DEADLINE_MS = 20_000;
 /** Before what a command prints. */

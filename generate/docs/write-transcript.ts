@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { writeFirstAlert } from './first-alert.ts';
-import { runMain } from '../../scripts/process/failure.ts';
+import { runMain } from '../../runtime/process/failure.ts';
 
 /** Writes docs/first-alert.md anew; a test fails while it is not what the commands of the README print. */
 await runMain(async () => {

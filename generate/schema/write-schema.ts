@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { dumpSchema, SCHEMA_DUMP_MAJOR } from '../../scripts/postgres/dump-schema.ts';
-import { CommandFailure, runMain } from '../../scripts/process/failure.ts';
-import { openGuard } from '../../scripts/process/guard.ts';
+import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
+import { openGuard } from '../../runtime/process/guard.ts';
 
 await runMain(async () => {
   await using guard = openGuard();

@@ -4,12 +4,12 @@ import { createBenchDatabase } from '../../measure/bench/private-database.ts';
 import { loadRunFile } from '../../platform/config/run-file.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { compiledProgram } from '../../scripts/dev-stack/compiled.ts';
-import { plainEnvironment } from '../../scripts/dev-stack/environment.ts';
+import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import { plainEnvironment } from '../../runtime/settings/environment.ts';
 import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
 import { openPrivateCluster } from '../../scripts/postgres/private-cluster.ts';
-import type { Guard } from '../../scripts/process/guard.ts';
-import { runProcess, startProcess } from '../../scripts/process/running-process.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
+import { runProcess, startProcess } from '../../runtime/process/running-process.ts';
 import { findPlatformPorts } from '../../tests/support/platform-ports.ts';
 import { registerNetwork } from './recorded-network.ts';
 

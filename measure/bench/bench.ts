@@ -1,4 +1,4 @@
-import type { Guard } from '../../scripts/process/guard.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
 import type { NamedPlace } from './detection/places.ts';
 
 export interface BenchContext {

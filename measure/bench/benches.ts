@@ -1,4 +1,4 @@
-import { CommandFailure } from '../../scripts/process/failure.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 import type { Bench } from './bench.ts';
 import { alertLatencyBench } from './alerts/alert-latency-bench.ts';
 import { consoleBench } from './console/console-bench.ts';

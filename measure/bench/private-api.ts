@@ -6,9 +6,9 @@ import { addAccount } from '../../control/identity/accounts/add-account.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import { addToken } from '../../control/identity/tokens/change-tokens.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import type { Stores } from '../../scripts/dev-stack/environment.ts';
-import type { Guard } from '../../scripts/process/guard.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { Stores } from '../../runtime/settings/environment.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
 import { startPrivateService } from './private-service.ts';
 
 export interface PrivateApi extends AsyncDisposable {

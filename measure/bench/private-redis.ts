@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { Redis } from 'ioredis';
-import { startRedis } from '../../scripts/dev-stack/start-redis.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import type { Guard } from '../../scripts/process/guard.ts';
+import { startRedis } from '../../runtime/servers/start-redis.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
 
 export type Fsync = 'always' | 'everysec';
 

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
-import { serviceEnvironment, type Stores } from '../../scripts/dev-stack/environment.ts';
-import { startService } from '../../scripts/dev-stack/start-service.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import type { Guard } from '../../scripts/process/guard.ts';
+import { serviceEnvironment, type Stores } from '../../runtime/settings/environment.ts';
+import { startService } from '../../runtime/servers/start-service.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 

@@ -2,9 +2,9 @@ import { parseBenchOptions } from './bench-options.ts';
 import { openBenchFolder } from './bench-folder.ts';
 import { BENCHES, findBench } from './benches.ts';
 import { settleDisk } from './settle-disk.ts';
-import { parseStackSettings } from '../../scripts/dev-stack/settings.ts';
-import { runMain } from '../../scripts/process/failure.ts';
-import { openGuard } from '../../scripts/process/guard.ts';
+import { parseStackSettings } from '../../runtime/settings/settings.ts';
+import { runMain } from '../../runtime/process/failure.ts';
+import { openGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 
 /** Measures one part of the platform and holds it to its bars. Only the result goes to standard output. */

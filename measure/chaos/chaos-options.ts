@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import { FSYNCS } from '../../scripts/dev-stack/start-redis.ts';
-import { CommandFailure } from '../../scripts/process/failure.ts';
+import { FSYNCS } from '../../runtime/servers/start-redis.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 import { FAULTS } from './faults/faults.ts';
 import { PEOPLE_FAULTS } from './people/people-faults.ts';
 

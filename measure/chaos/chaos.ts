@@ -1,7 +1,7 @@
 import { openBenchFolder } from '../bench/bench-folder.ts';
-import { parseStackSettings } from '../../scripts/dev-stack/settings.ts';
-import { runMain } from '../../scripts/process/failure.ts';
-import { openGuard } from '../../scripts/process/guard.ts';
+import { parseStackSettings } from '../../runtime/settings/settings.ts';
+import { runMain } from '../../runtime/process/failure.ts';
+import { openGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { uniformAt } from '../../firmware-sim/random.ts';
 import { parseChaosOptions } from './chaos-options.ts';

@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { parseOptions } from '../../firmware-sim/commands/option-values.ts';
 import { UsageError } from '../../firmware-sim/usage-error.ts';
-import { CommandFailure } from '../../scripts/process/failure.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 
 const MAX_SEED = 2 ** 31 - 1;
 const DEFAULT_CASES = '100000';

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { runMain } from '../../scripts/process/failure.ts';
+import { runMain } from '../../runtime/process/failure.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { parseFuzzOptions } from './fuzz-options.ts';
 import { fuzzParsers } from './fuzz-parsers.ts';

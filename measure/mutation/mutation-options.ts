@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { parseOptions } from '../../firmware-sim/commands/option-values.ts';
 import { UsageError } from '../../firmware-sim/usage-error.ts';
-import { CommandFailure } from '../../scripts/process/failure.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 import type { Sample } from './sample.ts';
 
 /** What of the changes has to be noticed: the rest is texts, and changes that change nothing. */

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Stryker } from '@stryker-mutator/core';
-import { CommandFailure, runMain } from '../../scripts/process/failure.ts';
+import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { parseMutationOptions } from './mutation-options.ts';
 import { reportMutation } from './mutation-report.ts';
 import { isInSample } from './sample.ts';

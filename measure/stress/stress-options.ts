@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { fleetOptions, parseOptions, url } from '../../firmware-sim/commands/option-values.ts';
 import { UsageError } from '../../firmware-sim/usage-error.ts';
-import { CommandFailure } from '../../scripts/process/failure.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 
 const count = z
   .string()

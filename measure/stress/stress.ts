@@ -1,6 +1,6 @@
-import { parseStackSettings } from '../../scripts/dev-stack/settings.ts';
-import { runMain } from '../../scripts/process/failure.ts';
-import { openGuard } from '../../scripts/process/guard.ts';
+import { parseStackSettings } from '../../runtime/settings/settings.ts';
+import { runMain } from '../../runtime/process/failure.ts';
+import { openGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import type { BenchContext } from '../bench/bench.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { migrate } from '../../platform/postgres/migrate.ts';
-import type { Guard } from '../process/guard.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
 import { findPostgresInstallations } from './find-postgres.ts';
 import { openPrivateCluster } from './private-cluster.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommandFailure } from '../process/failure.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 
 const PROGRAMS = '/usr/lib/postgresql';
 const SHARED = '/usr/share/postgresql';

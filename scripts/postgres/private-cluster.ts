@@ -3,10 +3,10 @@ import { chown, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { findFreePort } from '../process/free-port.ts';
-import type { Guard } from '../process/guard.ts';
-import { runProcess, startProcess, type RunningProcess } from '../process/running-process.ts';
-import { waitUntilReady } from '../process/wait-until-ready.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
+import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import type { PostgresInstallation } from './find-postgres.ts';
 import { findUnprivilegedUser } from './unprivileged-user.ts';
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { CommandFailure } from '../process/failure.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 
 export interface UserIds {
   readonly uid: number;

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compiledProgram } from '../dev-stack/compiled.ts';
+import { compiledProgram } from '../../runtime/settings/compiled.ts';
 import { shareProcesses, type Group } from './share-processes.ts';
 
 /** How many processes run tests beside each other. */

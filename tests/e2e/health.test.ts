@@ -14,7 +14,7 @@ import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadApiConfig } from '../../services/api/config.ts';
 import { startApi } from '../../services/api/service.ts';
 import { loadNotifierConfig } from '../../services/notifier/config.ts';

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { parseTransition, TRANSITION_FIELD, type Transition } from '../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { AlertListener } from '../../scripts/dev-stack/alert-listener.ts';
+import { AlertListener } from '../../runtime/terminal/alert-listener.ts';
 import { eventually } from '../support/eventually.ts';
 import { holdCommits, holdInserts } from '../support/held-inserts.ts';
 import { LiveFleet } from '../support/live-fleet.ts';

@@ -13,7 +13,7 @@ import { findPlatformPorts } from '../support/platform-ports.ts';
 import type { ServiceSettings } from '../support/process.ts';
 import { countRows } from '../support/stored-rows.ts';
 import { openWorkerStores, type WorkerStores } from '../support/worker-stores.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 
 /** Stands in for a LAN address: a server bound to 127.0.0.1 does not answer here. */
 const LAN_HOST = '127.0.0.2';

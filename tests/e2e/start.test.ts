@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { SHAKE_NOW } from '../../contracts/redis/demo.ts';
 import { redisChannels } from '../../contracts/redis/redis-keys.ts';
 import { loadRunFile } from '../../platform/config/run-file.ts';
-import { isPortFree } from '../../scripts/process/free-port.ts';
+import { isPortFree } from '../../runtime/process/free-port.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
 import { eventually } from '../support/eventually.ts';
 import { findPlatformPorts, PLATFORM_PORTS } from '../support/platform-ports.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readLedger, type AcknowledgedReading } from '../../scripts/audit/ledger.ts';
+import { readLedger, type AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
 import { ApiClient } from '../support/compat/api-client.ts';

@@ -7,7 +7,7 @@ import { Registry } from '../support/registry.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { thresholdRule } from '../support/detecting.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { eventually } from '../support/eventually.ts';
 import { createTestDatabase } from '../support/postgres.ts';
 import { assertAccepted, assertProblem } from '../support/problem-assertions.ts';

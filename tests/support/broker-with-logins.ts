@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
 import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
-import { startMosquitto, type RunningMosquitto } from '../../scripts/dev-stack/start-mosquitto.ts';
+import { startMosquitto, type RunningMosquitto } from '../../runtime/servers/start-mosquitto.ts';
 import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/refresh-logins.ts';
 import { INGEST_LOGIN } from '../../cli/fleet/broker-logins/write-logins.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { endWithTests } from './end-with-tests.ts';
 
 const STOP_DEADLINE_MS = 5000;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { SERVICES, type Service } from '../../contracts/services.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import type { ProcessSpec } from '../../scripts/process/running-process.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { ProcessSpec } from '../../runtime/process/running-process.ts';
 import type { ComposeFile, ComposeService } from './compose-file.ts';
 import type { DockerImage } from './docker-image.ts';
 

@@ -1,9 +1,9 @@
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openGuard } from '../../scripts/process/guard.ts';
-import { runProcess, startProcess, type RunningProcess } from '../../scripts/process/running-process.ts';
-import { waitUntilReady } from '../../scripts/process/wait-until-ready.ts';
+import { openGuard } from '../../runtime/process/guard.ts';
+import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import type { ComposeFile } from './compose-file.ts';
 import { allocatePorts, ComposeHost } from './compose-host.ts';
 import type { DockerImage } from './docker-image.ts';

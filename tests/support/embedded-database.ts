@@ -6,8 +6,8 @@ import type { Pool } from 'pg';
 import { createLogger } from '../../platform/log/logger.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { openPostgres } from '../../platform/postgres/open-postgres.ts';
-import { openDataFolder } from '../../scripts/dev-stack/embedded-database.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { openDataFolder } from '../../runtime/database/embedded-database.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 
 const MAX_CONNECTIONS = 8;
 

@@ -1,4 +1,4 @@
-import type { RunningProcess } from '../../scripts/process/running-process.ts';
+import type { RunningProcess } from '../../runtime/process/running-process.ts';
 
 /** A test file that ends without disposing of a process must not leave it behind. */
 export function endWithTests(running: RunningProcess): void {

@@ -1,5 +1,5 @@
-import { openGuard } from '../../scripts/process/guard.ts';
-import { startProcess } from '../../scripts/process/running-process.ts';
+import { openGuard } from '../../runtime/process/guard.ts';
+import { startProcess } from '../../runtime/process/running-process.ts';
 
 /** Starts a long sleep under a guard, prints its process id and waits to be killed. */
 const sleep = await startProcess(

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { Provider, type ClientAuthMethod } from 'oidc-provider';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 
 const CLIENT_SECRET = 'a-secret-of-the-client';
 /** authentik's issuers have a path and a trailing slash. */

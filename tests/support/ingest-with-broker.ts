@@ -1,6 +1,6 @@
 import { connectAsync, type MqttClient } from 'mqtt';
 import { mqttTopics } from '../../contracts/protocol/mqtt-topics.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { eventually } from './eventually.ts';
 import { IngestRegistry } from './ingest-registry.ts';
 import { startMosquitto, type TestBroker } from './mosquitto.ts';

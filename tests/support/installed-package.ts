@@ -5,8 +5,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } fro
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { z } from 'zod';
-import { plainEnvironment } from '../../scripts/dev-stack/environment.ts';
-import { startProcess } from '../../scripts/process/running-process.ts';
+import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { startProcess } from '../../runtime/process/running-process.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { eventually } from './eventually.ts';
 import { findPlatformPorts } from './platform-ports.ts';

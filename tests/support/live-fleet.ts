@@ -18,7 +18,7 @@ import { createQuakes } from '../../firmware-sim/scenarios/quake.ts';
 import { ScenarioSource } from '../../firmware-sim/scenarios/scenario-source.ts';
 import { createOpenTransport } from '../../firmware-sim/transport/open-transports.ts';
 import type { Transport } from '../../firmware-sim/transport/transport.ts';
-import type { AcknowledgedReading } from '../../scripts/audit/ledger.ts';
+import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 import { eventually } from './eventually.ts';
 import type { TestPlatform } from './platform.ts';
 import { openExpected, type ExpectedReadings } from './stored-as-expected.ts';

@@ -3,7 +3,7 @@ import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadNotifierConfig } from '../../services/notifier/config.ts';
 import { startNotifier } from '../../services/notifier/service.ts';
 import { eventually } from './eventually.ts';

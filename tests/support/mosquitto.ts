@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startMosquitto as startMosquittoServer } from '../../scripts/dev-stack/start-mosquitto.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { startMosquitto as startMosquittoServer } from '../../runtime/servers/start-mosquitto.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { countStart } from './file-account.ts';
 

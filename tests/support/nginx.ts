@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { startProcess } from '../../scripts/process/running-process.ts';
-import { waitUntilReady } from '../../scripts/process/wait-until-ready.ts';
+import { startProcess } from '../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import { openCertificates } from './certificates.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { findProgram } from './other-programs.ts';

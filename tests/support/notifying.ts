@@ -16,7 +16,7 @@ import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { AlertLog, type TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadNotifierConfig } from '../../services/notifier/config.ts';
 import { loadApiConfig } from '../../services/api/config.ts';
 import { startApi } from '../../services/api/service.ts';

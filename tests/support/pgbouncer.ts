@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { chown, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { plainEnvironment } from '../../scripts/dev-stack/environment.ts';
+import { plainEnvironment } from '../../runtime/settings/environment.ts';
 import { canConnect } from '../../scripts/postgres/private-cluster.ts';
 import { findUnprivilegedUser } from '../../scripts/postgres/unprivileged-user.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import { startProcess } from '../../scripts/process/running-process.ts';
-import { waitUntilReady } from '../../scripts/process/wait-until-ready.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import { startProcess } from '../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import { endWithTests } from './end-with-tests.ts';
 
 const READY_DEADLINE_MS = 10_000;

@@ -1,5 +1,5 @@
 import { SERVICE_PORTS } from '../../contracts/services.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import type { ServiceSettings } from './process.ts';
 
 /** Every port that `npm start` takes, by the variable that sets it. */

@@ -8,11 +8,11 @@ import { DATA_PLANE, mapServices, SERVICE_NAMES, SERVICES, type ServiceName } fr
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
-import { serviceSettings, type PeopleStores, type Stores } from '../../scripts/dev-stack/environment.ts';
-import { sumMetric } from '../../scripts/dev-stack/read-metrics.ts';
-import { makeWelcomeLink } from '../../scripts/dev-stack/welcome-link.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import type { ExitStatus } from '../../scripts/process/exit-status.ts';
+import { serviceSettings, type PeopleStores, type Stores } from '../../runtime/settings/environment.ts';
+import { sumMetric } from '../../runtime/terminal/read-metrics.ts';
+import { makeWelcomeLink } from '../../runtime/terminal/welcome-link.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { ExitStatus } from '../../runtime/process/exit-status.ts';
 import { eventually } from './eventually.ts';
 import { readRequestLog } from './kept-requests.ts';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from './postgres.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { ServiceName } from '../../contracts/services.ts';
-import { compiledProgram } from '../../scripts/dev-stack/compiled.ts';
-import { plainEnvironment } from '../../scripts/dev-stack/environment.ts';
-import { startService as startCompiledService } from '../../scripts/dev-stack/start-service.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import { startProcess, type RunningProcess } from '../../scripts/process/running-process.ts';
+import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { startService as startCompiledService } from '../../runtime/servers/start-service.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { countStart } from './file-account.ts';
 import { assertNoSecrets, findSecret } from './secrets.ts';

@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import { startProcess, type RunningProcess } from '../../scripts/process/running-process.ts';
-import { waitUntilReady } from '../../scripts/process/wait-until-ready.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import { endWithTests } from './end-with-tests.ts';
 
 const READY_DEADLINE_MS = 30_000;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { Position } from '../../core/geo/position.ts';
-import type { AcknowledgedReading } from '../../scripts/audit/ledger.ts';
+import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 
 const FOLDER = join('..', 'shared', 'data', 'openeew');
 /** The one with the fewest samples. */

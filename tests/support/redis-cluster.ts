@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { z } from 'zod';
-import { startRedis, type Fsync } from '../../scripts/dev-stack/start-redis.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import type { Guard } from '../../scripts/process/guard.ts';
-import type { RunningProcess } from '../../scripts/process/running-process.ts';
+import { startRedis, type Fsync } from '../../runtime/servers/start-redis.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { Guard } from '../../runtime/process/guard.ts';
+import type { RunningProcess } from '../../runtime/process/running-process.ts';
 import { standBefore, type CutOffServer } from './cut-off-server.ts';
 import { eventually } from './eventually.ts';
 

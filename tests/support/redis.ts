@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { cp, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startRedis as startRedisServer } from '../../scripts/dev-stack/start-redis.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import type { RunningProcess } from '../../scripts/process/running-process.ts';
+import { startRedis as startRedisServer } from '../../runtime/servers/start-redis.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { RunningProcess } from '../../runtime/process/running-process.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { countStart } from './file-account.ts';
 import { renewRedis } from './renew-redis.ts';

@@ -1,14 +1,14 @@
 import { chown, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import pg from 'pg';
-import { plainEnvironment } from '../../scripts/dev-stack/environment.ts';
+import { plainEnvironment } from '../../runtime/settings/environment.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
 import { canConnect } from '../../scripts/postgres/private-cluster.ts';
 import { findUnprivilegedUser } from '../../scripts/postgres/unprivileged-user.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import { runProcess, startProcess, type RunningProcess } from '../../scripts/process/running-process.ts';
-import { waitUntilReady } from '../../scripts/process/wait-until-ready.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { countStart } from './file-account.ts';
 import { requireVariable } from './require-variable.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe } from 'node:test';
 import fc from 'fast-check';
-import { compiledProgram } from '../../scripts/dev-stack/compiled.ts';
+import { compiledProgram } from '../../runtime/settings/compiled.ts';
 import { measureIdleCores } from '../../scripts/test/idle-cores.ts';
 import { pathToFileURL } from 'node:url';
 import { closeShared } from './end-with-tests.ts';

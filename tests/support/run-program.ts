@@ -1,4 +1,4 @@
-import { describeExit } from '../../scripts/process/exit-status.ts';
+import { describeExit } from '../../runtime/process/exit-status.ts';
 import { countStart } from './file-account.ts';
 import { startProgram, THIS_BUILD, type ServiceSettings } from './process.ts';
 

@@ -9,7 +9,7 @@ import type { NewAccount } from '../../contracts/operations/account.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadApiConfig } from '../../services/api/config.ts';
 import { startApi } from '../../services/api/service.ts';
 import { readRequestLog } from './kept-requests.ts';

@@ -1,8 +1,8 @@
 import { createLogger } from '../../platform/log/logger.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
-import { sumMetric } from '../../scripts/dev-stack/read-metrics.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
-import type { RunningProcess } from '../../scripts/process/running-process.ts';
+import { sumMetric } from '../../runtime/terminal/read-metrics.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { RunningProcess } from '../../runtime/process/running-process.ts';
 import { configuration } from '../../services/broadcaster/config.ts';
 import { startBroadcaster } from '../../services/broadcaster/service.ts';
 import { connectSubscriber, openSubscriber, type AlertSubscriber } from './alert-subscriber.ts';

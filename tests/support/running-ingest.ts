@@ -1,6 +1,6 @@
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadIngestConfig } from '../../services/ingest/config.ts';
 import { startIngest } from '../../services/ingest/service.ts';
 import type { ServiceSettings } from './process.ts';

@@ -1,5 +1,5 @@
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadJobsConfig } from '../../services/jobs/config.ts';
 import { startJobs } from '../../services/jobs/service.ts';
 import type { ServiceSettings } from './process.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { RunningProcess } from '../../scripts/process/running-process.ts';
+import type { RunningProcess } from '../../runtime/process/running-process.ts';
 import type { TestPlatform } from './platform.ts';
 import { startProgram } from './process.ts';
 

@@ -6,7 +6,7 @@ import { parseFleet } from '../../firmware-sim/fleet/fleet-device.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { beginLogs, countEntries, projectFleet } from '../../measure/bench/load/prepare-log.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { startProgram, startService, type ServiceSettings } from './process.ts';
 import { startRedis } from './redis.ts';
 import { runProgram } from './run-program.ts';

@@ -1,6 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RunningProcess } from '../../scripts/process/running-process.ts';
+import type { RunningProcess } from '../../runtime/process/running-process.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { prepareRedisCluster, type PreparedCluster } from './redis-cluster.ts';
 import { requireVariable } from './require-variable.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import pg from 'pg';
-import type { AcknowledgedReading } from '../../scripts/audit/ledger.ts';
+import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 import { eventually } from './eventually.ts';
 import { assertRollupsAgree } from './rollups.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readLedger } from '../../scripts/audit/ledger.ts';
+import { readLedger } from '../../runtime/audit/ledger.ts';
 import { assertNoStack } from './assert-nothing-unusual.ts';
 import type { FleetOutcome, SimulatedFleet } from './simulated-fleet.ts';
 import type { ExpectedReadings } from './stored-as-expected.ts';

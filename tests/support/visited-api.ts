@@ -1,5 +1,5 @@
 import { PasswordHashes } from '../../platform/crypto/password-hashes.ts';
-import { findFreePort } from '../../scripts/process/free-port.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
 import { openApi, type Answer, type RunningApi } from './running-api.ts';
 import type { ServiceSettings } from './process.ts';
 

@@ -5,11 +5,11 @@ import { z } from 'zod';
 import { alertsSchema } from '../../../contracts/api/alerts.ts';
 import { sessionSchema } from '../../../contracts/api/sessions.ts';
 import { SERVICE_PORTS } from '../../../contracts/services.ts';
-import { compiledProgram } from '../../../scripts/dev-stack/compiled.ts';
-import { plainEnvironment } from '../../../scripts/dev-stack/environment.ts';
-import { readMetrics } from '../../../scripts/dev-stack/read-metrics.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
-import { startProcess, type RunningProcess } from '../../../scripts/process/running-process.ts';
+import { compiledProgram } from '../../../runtime/settings/compiled.ts';
+import { plainEnvironment } from '../../../runtime/settings/environment.ts';
+import { readMetrics } from '../../../runtime/terminal/read-metrics.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import type { BenchContext } from '../bench.ts';
 import { askAtOnce, type AskedTarget } from './closed-requests.ts';
 

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { readRules } from '../../../cli/rules-file.ts';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { hardConditions, sensorFaults, type DegradedCase, type LoadedQuake } from './degraded-cases.ts';
 import { figure, measured, shown, sum, type Figure } from './figures.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { figure } from './figures.ts';
 import { readJson, readNetworkFolder } from './network-folder.ts';

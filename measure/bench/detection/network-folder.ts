@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 
 const devicesSchema = z.array(z.object({ device_id: z.string(), latitude: z.number(), longitude: z.number() })).min(1);
 

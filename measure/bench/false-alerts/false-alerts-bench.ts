@@ -1,5 +1,5 @@
 import { readRules } from '../../../cli/rules-file.ts';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { SHIPPED_RULES } from '../detection/replay-recording.ts';
 import { listCases } from './cases.ts';

@@ -2,7 +2,7 @@ import type { RunDevice } from '../../../core/detection/engine/detection-run.ts'
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { readNetworkFolder, type RecordedQuake } from '../detection/network-folder.ts';
 import { loadRecording } from '../detection/replay-recording.ts';

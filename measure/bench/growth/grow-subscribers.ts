@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../bench.ts';
 import { runPhase, type PhasePlan } from '../fan-out/alert-phase.ts';
 import { AlertSource, SOURCE_FILTERS } from '../fan-out/alert-source.ts';

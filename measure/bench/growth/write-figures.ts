@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { projectFile } from '../../../scripts/dev-stack/compiled.ts';
+import { projectFile } from '../../../runtime/settings/compiled.ts';
 import type { Curve } from './curve.ts';
 import { drawChart, formatCost, nameOf } from './draw-chart.ts';
 

@@ -1,7 +1,7 @@
 import { build, type Histogram } from 'hdr-histogram-js';
 import { canBindLocalAddress, localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { parseReply } from '../../../firmware-sim/transport/parse-reply.ts';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { LoadConnection } from './load-connection.ts';
 import type { HttpReply } from './reply-reader.ts';
 

@@ -1,7 +1,7 @@
 import { loadIngestConfig, type IngestConfig } from '../../../services/ingest/config.ts';
-import { serviceEnvironment } from '../../../scripts/dev-stack/environment.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
-import type { Guard } from '../../../scripts/process/guard.ts';
+import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import type { Guard } from '../../../runtime/process/guard.ts';
 import { startPrivateService } from '../private-service.ts';
 
 export interface PrivateIngest extends AsyncDisposable {

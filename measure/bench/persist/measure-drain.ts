@@ -2,7 +2,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
-import { readMetrics, sumMetric } from '../../../scripts/dev-stack/read-metrics.ts';
+import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import type { PrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../bench.ts';
 import { beginCost, type CostByPart } from '../cost-by-part.ts';

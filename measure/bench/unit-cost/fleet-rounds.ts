@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
-import { readMetrics, sumMetric } from '../../../scripts/dev-stack/read-metrics.ts';
+import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import type { PrivateIngest } from '../load/private-ingest.ts';
 import { PacedLoad } from '../load/paced-load.ts';
 import { signRequests } from '../load/sign-requests.ts';

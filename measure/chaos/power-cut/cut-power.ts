@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
 import { compareReadings } from '../audit/compare-readings.ts';
 import { Matrix } from '../run-matrix.ts';
-import type { Fsync } from '../../../scripts/dev-stack/start-redis.ts';
+import type { Fsync } from '../../../runtime/servers/start-redis.ts';
 import { SyncedFiles } from './synced-files.ts';
 
 /** The last line of `npm run chaos -- --power-cut <fsync> --json`. Readings. */

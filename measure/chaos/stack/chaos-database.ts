@@ -1,4 +1,4 @@
-import type { RunningProcess } from '../../../scripts/process/running-process.ts';
+import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 
 /** The database of a platform that is broken on purpose: the same port and data at each start. */
 export interface ChaosDatabase extends AsyncDisposable {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Guard } from '../../../scripts/process/guard.ts';
+import type { Guard } from '../../../runtime/process/guard.ts';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { prepareRedisCluster, type Master, type PreparedCluster } from '../../../tests/support/redis-cluster.ts';
 import type { Breakable, ChaosRedis } from './chaos-redis.ts';

@@ -1,8 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startPglite } from '../../../scripts/dev-stack/start-pglite.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
-import type { Guard } from '../../../scripts/process/guard.ts';
+import { startPglite } from '../../../runtime/database/start-pglite.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import type { Guard } from '../../../runtime/process/guard.ts';
 import type { ChaosDatabase } from './chaos-database.ts';
 
 /** The database of `npm start`. */

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ExitStatus } from '../../../scripts/process/exit-status.ts';
-import { describeExit } from '../../../scripts/process/exit-status.ts';
-import type { RunningProcess } from '../../../scripts/process/running-process.ts';
+import type { ExitStatus } from '../../../runtime/process/exit-status.ts';
+import { describeExit } from '../../../runtime/process/exit-status.ts';
+import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { findDescendants } from '../../process-tree.ts';
 import type { Breakable } from './chaos-redis.ts';
 

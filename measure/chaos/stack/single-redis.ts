@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { startRedis, type RedisOptions } from '../../../scripts/dev-stack/start-redis.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
-import type { Guard } from '../../../scripts/process/guard.ts';
+import { startRedis, type RedisOptions } from '../../../runtime/servers/start-redis.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import type { Guard } from '../../../runtime/process/guard.ts';
 import { standBefore } from '../../../tests/support/cut-off-server.ts';
 import type { ChaosRedis } from './chaos-redis.ts';
 import { Member } from './member.ts';

@@ -7,9 +7,9 @@ import { AlertSource } from '../../bench/fan-out/alert-source.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 import { loadRunFile } from '../../../platform/config/run-file.ts';
-import { parseStackSettings } from '../../../scripts/dev-stack/settings.ts';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { parseStackSettings } from '../../../runtime/settings/settings.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { BroadcastClient } from './broadcast-client.ts';
 
 export interface BroadcastOptions {

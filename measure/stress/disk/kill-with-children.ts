@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RunningProcess } from '../../../scripts/process/running-process.ts';
+import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { findDescendants } from '../../process-tree.ts';
 
 const RELEASE_PORTS_MS = 2000;

@@ -1,11 +1,11 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { compiledProgram } from '../../../scripts/dev-stack/compiled.ts';
-import { plainEnvironment } from '../../../scripts/dev-stack/environment.ts';
-import { readMetrics, sumMetric } from '../../../scripts/dev-stack/read-metrics.ts';
-import { startProcess, type RunningProcess } from '../../../scripts/process/running-process.ts';
-import { waitUntilReady } from '../../../scripts/process/wait-until-ready.ts';
+import { compiledProgram } from '../../../runtime/settings/compiled.ts';
+import { plainEnvironment } from '../../../runtime/settings/environment.ts';
+import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
+import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { killWithChildren } from './kill-with-children.ts';

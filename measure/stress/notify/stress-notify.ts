@@ -12,7 +12,7 @@ import { endPostgres, openPostgres } from '../../../platform/postgres/open-postg
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { AlertSource } from '../../bench/fan-out/alert-source.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';

@@ -4,7 +4,7 @@ import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';

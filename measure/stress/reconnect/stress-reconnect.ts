@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { BenchContext } from '../../bench/bench.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService, type PrivateService } from '../../bench/private-service.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { ReconnectStorm } from './reconnect-storm.ts';
 
 /** The last line of `npm run stress -- reconnect --json`. */

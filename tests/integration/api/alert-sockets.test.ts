@@ -8,7 +8,7 @@ import { changeAccount } from '../../../control/identity/accounts/change-account
 import { openSubscriber, type AlertSubscriber } from '../../support/alert-subscriber.ts';
 import { startBroadcasterProcess, type BroadcasterProcess } from '../../support/running-broadcaster.ts';
 import { expectOk, openApi, operator, type RunningApi } from '../../support/running-api.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

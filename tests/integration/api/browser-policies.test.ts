@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { openApi } from '../../support/running-api.ts';
 
 test('pages run nothing of others, stand in no frame of others, and ask for no device', async () => {

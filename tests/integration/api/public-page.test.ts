@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import { publicPageSchema, type PublicPage } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { intensityRadiusM } from '../../../core/seismology/intensity.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { DEVICE_DATA, EPICENTRE, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -4,7 +4,7 @@ import { createServer, get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { loadApiConfig } from '../../../services/api/config.ts';
 import { openSubscriber } from '../../support/alert-subscriber.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { MailServer } from '../../support/mail-server.ts';

@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { Registry } from '../../support/registry.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { appendEntry, encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { startBrokerWithLogins } from '../../support/broker-with-logins.ts';
 import { runTelltale } from '../../support/command-line.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { alertMessageSchema } from '../../../contracts/alerts/alert-stream.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startPlatform, type TestPlatform } from '../../support/platform.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { openConsoleBrowser, says, textOf } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';

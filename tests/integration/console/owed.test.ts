@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { Authenticator } from '../../support/authenticator.ts';
 import { assertForEverybody, openConsoleBrowser, press, says, textOf, type } from '../../support/console-browser.ts';
 import { openApi } from '../../support/running-api.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { LARGEST_IMPORT_BYTES } from '../../../contracts/api/device-files.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { openConsoleBrowser, press, says, textOf, untilLoaded } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startNginx } from '../../support/nginx.ts';

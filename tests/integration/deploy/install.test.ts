@@ -16,9 +16,9 @@ import { prepareInstallation } from '../../../cli/system/installation/prepare-in
 import { READERS } from '../../../cli/system/installation/secret-files.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
-import { openGuard } from '../../../scripts/process/guard.ts';
-import { startProcess, type RunningProcess } from '../../../scripts/process/running-process.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { openGuard } from '../../../runtime/process/guard.ts';
+import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { loadComposeFile, loadOverriddenComposeFile } from '../../support/compose-file.ts';
 import { endWithTests } from '../../support/end-with-tests.ts';

@@ -13,7 +13,7 @@ import { Registry } from '../../support/registry.ts';
 import { tellBroker } from '../../../cli/fleet/broker-logins/tell-broker.ts';
 import { LoginsFollower } from '../../../cli/fleet/broker-logins/logins-follower.ts';
 import { ACL_FILE, INGEST_LOGIN, PASSWORD_FILE, writeLogins } from '../../../cli/fleet/broker-logins/write-logins.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { INGEST_PASSWORD, startBrokerWithLogins, type BrokerWithLogins } from '../../support/broker-with-logins.ts';
 import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';
 import { eventually } from '../../support/eventually.ts';

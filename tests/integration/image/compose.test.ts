@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { z } from 'zod';
 import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { SERVICE_NAMES, SERVICES } from '../../../contracts/services.ts';
-import { sumMetric } from '../../../scripts/dev-stack/read-metrics.ts';
+import { sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
 import { loadComposeFile } from '../../support/compose-file.ts';
 import { openComposeProject, type ComposeProject } from '../../support/compose-project.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { Registry } from '../../support/registry.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startService, type TestService } from '../../support/process.ts';
 import { send, type RawRequest } from '../../support/raw-http.ts';

@@ -5,7 +5,7 @@ import { after, afterEach, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProgram, startService, type ServiceSettings } from '../../support/process.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { PGlite } from '@electric-sql/pglite';
 import { migrate } from '../../../platform/postgres/migrate.ts';
-import { openDataFolder } from '../../../scripts/dev-stack/embedded-database.ts';
-import { listTables, select, type Queryable } from '../../../scripts/operate/move/catalog.ts';
-import { copyDatabase } from '../../../scripts/operate/move/copy-database.ts';
-import { openTargetDatabase } from '../../../scripts/operate/move/target-database.ts';
+import { openDataFolder } from '../../../runtime/database/embedded-database.ts';
+import { listTables, select, type Queryable } from '../../../runtime/move/catalog.ts';
+import { copyDatabase } from '../../../runtime/move/copy-database.ts';
+import { openTargetDatabase } from '../../../runtime/move/target-database.ts';
 import { createEmptyDatabase } from '../../support/postgres.ts';
 
 /** The first migration after release 38b2dba. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { copyRedis } from '../../../scripts/operate/move/copy-redis.ts';
-import { reserveRedis } from '../../../scripts/operate/move/target-redis.ts';
+import { copyRedis } from '../../../runtime/move/copy-redis.ts';
+import { reserveRedis } from '../../../runtime/move/target-redis.ts';
 import { startRedis } from '../../support/redis.ts';
 
 /** Several pages of values that are not UTF-8. */

@@ -5,7 +5,7 @@ import { listDeliveries } from '../../../control/notifications/deliveries/list-d
 import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { NotifierStore } from '../../../services/notifier/store/notifier-store.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';

@@ -8,7 +8,7 @@ import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { askService } from '../../../platform/http/request-service.ts';
 import { ServiceCertificate } from '../../../platform/http/service-certificate.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { openSubscriber } from '../../support/alert-subscriber.ts';
 import { openCertificates, type Certificates } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { WebSocket } from 'ws';
 import { SocketOpener } from '../../../platform/http/socket-opener.ts';
 import { createApp, listenExclusively } from '../../../platform/http/uws.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 
 test('an asynchronously upgraded socket stays open, whatever its open handler allocates', async (t) => {
   // A greeting as large as the freed HTTP state overwrites it, and "0" reads as the connection-close flag.

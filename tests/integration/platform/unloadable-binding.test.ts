@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';
 import { installWithBinding, type InstalledTree } from '../../support/other-binding.ts';
 import { startService, type TestService } from '../../support/process.ts';

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { commandLineSettings } from '../../../platform/config/fragments.ts';
 import { COMMANDS } from '../../../scripts/bootstrap/commands.mjs';
 import { programIn } from '../../../scripts/bootstrap/sources.mjs';
-import { parseStackSettings, stackSettings } from '../../../scripts/dev-stack/settings.ts';
+import { parseStackSettings, stackSettings } from '../../../runtime/settings/settings.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { fixturePath, loadFixture, RELEASES } from '../../support/compat/fixtures.ts';
 import { composeVariables } from '../../support/compose-file.ts';

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
 import pg from 'pg';
-import { openDataFolder, type EmbeddedDatabase } from '../../../scripts/dev-stack/embedded-database.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { openDataFolder, type EmbeddedDatabase } from '../../../runtime/database/embedded-database.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 
 /** Its Bind arrives in many chunks, between which the other connections have their turn. */
 const LARGE = 600_000;
@@ -103,7 +103,7 @@ test('a new one has the PostGIS that is installed here', async () => {
   assert.equal(
     found?.installed,
     found?.packaged,
-    '"npm run database:dump" writes scripts/dev-stack/empty-database.tar.br',
+    '"npm run database:dump" writes runtime/database/empty-database.tar.br',
   );
   assert.equal(found?.metres, 110_574);
 });

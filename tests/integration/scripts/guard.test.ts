@@ -52,8 +52,8 @@ const GUARDED = (guard: string): string => `
 `;
 
 for (const [name, loader, guard] of [
-  ['compiled', [], pathToFileURL(resolve('dist/scripts/process/guard.js')).href],
-  ['source', ['--import', 'tsx'], pathToFileURL(resolve('scripts/process/guard.ts')).href],
+  ['compiled', [], pathToFileURL(resolve('dist/runtime/process/guard.js')).href],
+  ['source', ['--import', 'tsx'], pathToFileURL(resolve('runtime/process/guard.ts')).href],
 ] as const) {
   test(`a guard of evaluated code, ${name}: one process, which evaluates nothing again and ends with it`, async () => {
     const args = [...loader, '--input-type=module', '-e', GUARDED(guard)];

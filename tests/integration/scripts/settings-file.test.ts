@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { withSettingsFile } from '../../../platform/config/settings-file.ts';
-import { recordMove, refuseMovedData } from '../../../scripts/dev-stack/moved-marker.ts';
-import { parseStackSettings } from '../../../scripts/dev-stack/settings.ts';
+import { recordMove, refuseMovedData } from '../../../runtime/settings/moved-marker.ts';
+import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { runDeadLetters, runTelltale } from '../../support/command-line.ts';
 
 async function createDataFolder(t: TestContext, settings: string) {

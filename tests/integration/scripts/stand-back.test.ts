@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { getPriority } from 'node:os';
 import { test } from 'node:test';
-import { startProcess } from '../../../scripts/process/running-process.ts';
-import { standBack } from '../../../scripts/process/stand-back.ts';
+import { startProcess } from '../../../runtime/process/running-process.ts';
+import { standBack } from '../../../runtime/process/stand-back.ts';
 import { eventually } from '../../support/eventually.ts';
 
 test('a process that stands back does so with each of its threads', async () => {

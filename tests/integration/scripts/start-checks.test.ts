@@ -5,10 +5,10 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { requireFreePorts } from '../../../scripts/dev-stack/check-ports.ts';
-import { lockFolder } from '../../../scripts/dev-stack/lock-folder.ts';
-import { loadSecret } from '../../../scripts/dev-stack/secrets.ts';
-import { parseStackSettings } from '../../../scripts/dev-stack/settings.ts';
+import { requireFreePorts } from '../../../runtime/servers/check-ports.ts';
+import { lockFolder } from '../../../runtime/settings/lock-folder.ts';
+import { loadSecret } from '../../../runtime/settings/secrets.ts';
+import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { findPlatformPorts } from '../../support/platform-ports.ts';
 
 async function withFolder(use: (folder: string) => Promise<void>): Promise<void> {

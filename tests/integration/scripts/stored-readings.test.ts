@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import pg from 'pg';
-import { countStored } from '../../../scripts/audit/stored-readings.ts';
+import { countStored } from '../../../runtime/audit/stored-readings.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
 
 const FIRST_US = 1_795_250_000_123_456;

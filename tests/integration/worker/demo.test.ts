@@ -12,7 +12,7 @@ import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { listRules } from '../../../control/alerting/rules/list-rules.ts';
 import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
-import { findReasonToSkipDemo } from '../../../scripts/dev-stack/prepare-demo.ts';
+import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
 import { AlertStore } from '../../../services/worker/alerts/alert-store.ts';
 import { DemoCleaner } from '../../../services/worker/demo/demo-cleaner.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';

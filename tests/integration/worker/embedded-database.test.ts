@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { maintainDatabase } from '../../../scripts/dev-stack/database-maintenance.ts';
+import { maintainDatabase } from '../../../runtime/database/database-maintenance.ts';
 import { Registry } from '../../support/registry.ts';
 import { DeviceClocks } from '../../../services/worker/clocks/device-clocks.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';

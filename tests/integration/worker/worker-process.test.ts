@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
-import { findFreePort } from '../../../scripts/process/free-port.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { describeTransitions, projectDevice, projectRule, thresholdRule } from '../../support/detecting.ts';

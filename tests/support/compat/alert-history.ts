@@ -8,7 +8,7 @@ import type * as ClientModule from '../../../clients/js/src/index.ts';
 import { parseTransition, TRANSITION_FIELD, type Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
-import type { Stores } from '../../../scripts/dev-stack/environment.ts';
+import type { Stores } from '../../../runtime/settings/environment.ts';
 import { eventually } from '../eventually.ts';
 
 /** A subscriber that uses the unchanged JavaScript client of a build. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { AcknowledgedReading } from '../../../scripts/audit/ledger.ts';
+import type { AcknowledgedReading } from '../../../runtime/audit/ledger.ts';
 import { eventually } from '../eventually.ts';
 import { send } from '../raw-http.ts';
 import { SignedDevice } from '../signed-device.ts';

@@ -5,7 +5,7 @@ import { parseEnv } from 'node:util';
 import { commandLineSettings } from '../../../platform/config/fragments.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { composeVariables } from '../../support/compose-file.ts';
-import { parseStackSettings } from '../../../scripts/dev-stack/settings.ts';
+import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 
 const example = readFileSync('.env.example', 'utf8');
 const given = parseEnv(example);

@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { z } from 'zod';
 import { runCommandLine } from '../../../firmware-sim/command-line.ts';
 import { parseFleet } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { compiledProgram } from '../../../scripts/dev-stack/compiled.ts';
+import { compiledProgram } from '../../../runtime/settings/compiled.ts';
 import { openIngestDouble } from './ingest-double.ts';
 
 interface Ended {

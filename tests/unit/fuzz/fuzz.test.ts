@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { parseFuzzOptions } from '../../../measure/fuzz/fuzz-options.ts';
 import { fuzzParsers } from '../../../measure/fuzz/fuzz-parsers.ts';
 import { formatFinding, MAX_RSS_MB, reportFuzz } from '../../../measure/fuzz/fuzz-report.ts';

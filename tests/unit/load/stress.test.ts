@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CommandFailure } from '../../../scripts/process/failure.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { isProven, type StressReport } from '../../../measure/stress/ingest/stress-report.ts';
 import { parseStressOptions, type IngestStressOptions } from '../../../measure/stress/stress-options.ts';
 

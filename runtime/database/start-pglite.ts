@@ -1,0 +1,40 @@
+import { mkdir, readdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { canConnect } from '../../scripts/postgres/private-cluster.ts';
+import type { Guard } from '../process/guard.ts';
+import { startProcess, type RunningProcess } from '../process/running-process.ts';
+import { waitUntilReady } from '../process/wait-until-ready.ts';
+import { compiledProgram } from '../settings/compiled.ts';
+import { plainEnvironment } from '../settings/environment.ts';
+
+/** Three seconds of a processor, which it may have to share. */
+const READY_DEADLINE_MS = 120_000;
+/** Crash recovery replays a 16 MB segment in about 0.25 s, and a database that was never checkpointed has thousands. */
+const RECOVERY_MS_PER_SEGMENT = 2000;
+
+export interface PgliteOptions {
+  readonly port: number;
+  readonly folder: string;
+  readonly logPath: string;
+}
+
+export async function startPglite(
+  options: PgliteOptions,
+  guard: Guard,
+): Promise<{ process: RunningProcess; url: string }> {
+  await mkdir(dirname(options.folder), { recursive: true, mode: 0o700 });
+  const segments = await readdir(join(options.folder, 'pg_wal')).catch(() => []);
+  const running = await startProcess(
+    {
+      name: 'pglite',
+      command: process.execPath,
+      args: [compiledProgram('runtime/database/pglite-server.js'), options.folder, String(options.port)],
+      env: plainEnvironment(process.env),
+      logPath: options.logPath,
+    },
+    guard,
+  );
+  const url = `postgres://postgres@127.0.0.1:${options.port}/postgres`;
+  await waitUntilReady(running, () => canConnect(url), READY_DEADLINE_MS + segments.length * RECOVERY_MS_PER_SEGMENT);
+  return { process: running, url };
+}

@@ -1,0 +1,72 @@
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
+import { readNewRules } from '../../cli/rules-file.ts';
+import { untilProjected, withRedis } from '../../cli/stores/with-stores.ts';
+import { takeOutcome } from '../../cli/take-outcome.ts';
+import { createLocalOperator } from '../../control/actor.ts';
+import { loadDemoRecord } from '../../control/system/demo/demo-manifest.ts';
+import { adoptDemo, installDemo, type DemoManifest } from '../../control/system/demo/install-demo.ts';
+import type { DatabaseStore } from '../../control/stores.ts';
+import { readTextFile } from '../../platform/files/read-text-file.ts';
+import { createLogger } from '../../platform/log/logger.ts';
+import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { projectFile } from '../settings/compiled.ts';
+import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
+import { endEarlierDemo } from './earlier-demo.ts';
+import type { Stores } from '../settings/environment.ts';
+import type { Stack } from '../stack.ts';
+
+/** `auto` runs the demo where it is installed, and installs it only in an empty installation. */
+export type DemoChoice = 'auto' | 'on' | 'off';
+
+export type DemoPlan = { readonly fleetFolder: string } | { readonly skippedBecause: string };
+
+const ACTOR = createLocalOperator('start', 'localhost');
+
+/** Decides whether the demo runs, and registers it if so. */
+export async function prepareDemo(stack: Stack, stores: Stores, choice: DemoChoice): Promise<DemoPlan> {
+  const fleetFolder = join(stack.settings.TELLTALE_DEV_DIR, 'fleets', 'demo');
+  const manifestPath = join(fleetFolder, 'manifest.json');
+  const log = createLogger('start', 'silent');
+  const database = openPostgres({ url: stores.databaseUrl, name: 'start', maxConnections: 1 }, log);
+  try {
+    await withRedis(stores.redisUrl, (redis) => endEarlierDemo({ database, redis }, ACTOR));
+    const adopted = takeOutcome(await adoptDemo({ database }, ACTOR, readManifest(manifestPath)));
+    await untilProjected(stores.redisUrl, adopted.registryVersion);
+    const skippedBecause = await findReasonToSkipDemo({ database }, choice);
+    if (skippedBecause !== undefined) return { skippedBecause };
+
+    await mkdir(fleetFolder, { recursive: true, mode: 0o700 });
+    const args = ['manifest', ...DEMO_FLEET_ARGS, '--fleet', fleetFolder, '--out', manifestPath];
+    await stack.run('manifest', ['firmware-sim/main.js', ...args], stores);
+    const installed = await installDemo({ database }, ACTOR, readManifest(manifestPath));
+    // A problem with the demo must not keep real devices from being served.
+    if (!installed.ok) return { skippedBecause: `it cannot be installed: ${installed.error.detail}` };
+    await untilProjected(stores.redisUrl, installed.value.registryVersion);
+    return { fleetFolder };
+  } finally {
+    await endPostgres(database);
+  }
+}
+
+function readManifest(path: string): DemoManifest {
+  return {
+    devices: existsSync(path) ? parseManifest(readTextFile(path)) : [],
+    rules: readNewRules(projectFile('deploy/demo/rules.json')),
+  };
+}
+
+export async function findReasonToSkipDemo(
+  { database }: DatabaseStore,
+  choice: DemoChoice,
+): Promise<string | undefined> {
+  if (choice === 'on') return undefined;
+  const record = await loadDemoRecord(database);
+  if (record !== undefined && record.state !== 'installed') return 'it was removed; --demo installs it again';
+  const hasFleet = record !== undefined && record.devices.length > 0;
+  if (choice === 'off') return hasFleet ? '--no-sim; "telltale demo remove" deletes its devices' : '--no-sim';
+  if (hasFleet || (await database.query('SELECT FROM devices LIMIT 1')).rowCount === 0) return undefined;
+  return 'this installation has its own devices; --demo adds it anyway';
+}

@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { settingsFileIn } from '../../platform/config/settings-file.ts';
+import type { Moved, TargetUrls } from './move-installation.ts';
+
+/** What was copied, and how to start on the new servers. */
+export function describeMove({ rows, redis }: Moved, folder: string, target: TargetUrls): readonly string[] {
+  const total = Object.values(rows).reduce((sum, count) => sum + count, 0);
+  const main = ['readings', 'devices', 'alerts', 'accounts'].map((table) => `${table}: ${rows[table] ?? 0}`);
+  const shardCount = redis?.shardCount ?? undefined;
+  const stores = [
+    assign('DATABASE_URL', hidePasswords(target.databaseUrl)),
+    assign('REDIS_URL', hidePasswords(target.redisUrl)),
+    ...(shardCount === undefined ? [] : [assign('TELLTALE_SHARDS', shardCount)]),
+  ];
+  return [
+    `Copied and verified ${total} rows (${main.join(', ')}).`,
+    redis === null
+      ? 'This installation has no embedded Redis: keep the REDIS_URL that it ran with.'
+      : `Copied and verified ${redis.keys} Redis keys.`,
+    `Keep ${folder}: it holds the keys of this installation.`,
+    '',
+    'Next, start on the new servers, adding your usual options and settings:',
+    ...[...stores, assign('TELLTALE_DEV_DIR', folder)].map((setting) => `  ${setting} \\`),
+    '  npm start',
+    `Save the URLs and your other settings in ${settingsFileIn(folder)}: without the URLs, npm start refuses to start.`,
+    '',
+    'Or run the services on their own, with the same URLs and these files (see docs/move-to-production.md):',
+    `  api, jobs, notifier  ${assign('TELLTALE_API_KEY_RING_FILE', join(folder, 'key-ring'))}`,
+    `  api                  ${assign('TELLTALE_API_TOKENS_DIR', join(folder, 'tokens'))}`,
+    `  broadcaster          ${assign('TELLTALE_BROADCASTER_JWKS_PATH', join(folder, 'tokens', 'jwks.json'))}`,
+    'If you gave npm start your own key ring or token keys, use those instead.',
+  ];
+}
+
+/** A shell assignment. */
+function assign(name: string, value: string): string {
+  return `${name}=${/^[\w./:@-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`}`;
+}
+
+/** Also in the comma-separated URLs of a Redis Cluster. */
+function hidePasswords(urls: string): string {
+  return urls.replaceAll(/(\/\/[^:/]*:)[^/]*@/g, '$1<password>@').replaceAll(/(password=)[^&]*/g, '$1<password>');
+}

@@ -1,0 +1,44 @@
+import { Cluster } from 'ioredis';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { checkRedisIsSafe, UNFINISHED_MOVE } from '../../platform/redis/check-redis.ts';
+import type { Redis } from '../../platform/redis/open-redis.ts';
+import { CommandFailure } from '../process/failure.ts';
+
+/** Keys of other applications on the same server are left alone. */
+const PATTERNS = ['tt:*', '{tt:jobs}:*'];
+
+/**
+ * Marks the target as being filled from `folder`, which keeps services from starting on it, and deletes what an
+ * interrupted move of the same folder has left. Refuses a target with any other Telltale data.
+ */
+export async function reserveRedis(target: Redis, folder: string): Promise<void> {
+  await checkRedisIsSafe(target, 'all');
+  const marker = `${UNFINISHED_MOVE}${folder}`;
+  const isRetry = (await target.get(redisKeys.shardCount)) === marker;
+  for await (const keys of scanTelltaleKeys(target)) {
+    if (!isRetry) throw notEmpty();
+    await Promise.all(keys.filter((key) => key !== redisKeys.shardCount).map((key) => target.unlink(key)));
+  }
+  if (!isRetry && (await target.setnx(redisKeys.shardCount, marker)) === 0) throw notEmpty();
+}
+
+/** Replaces the marker with the source's shard count, so that services can start. */
+export async function releaseRedis(target: Redis, shardCount: string | null): Promise<void> {
+  await (shardCount === null ? target.del(redisKeys.shardCount) : target.set(redisKeys.shardCount, shardCount));
+}
+
+async function* scanTelltaleKeys(redis: Redis): AsyncGenerator<readonly string[]> {
+  for (const node of redis instanceof Cluster ? redis.nodes('master') : [redis]) {
+    for (const match of PATTERNS) {
+      for await (const keys of node.scanStream({ match, count: 1000 }) as AsyncIterable<string[]>) {
+        if (keys.length > 0) yield keys;
+      }
+    }
+  }
+}
+
+function notEmpty(): CommandFailure {
+  return new CommandFailure(
+    'the target Redis already contains Telltale data: set REDIS_URL to an empty server, or to another database such as redis://host/1',
+  );
+}

@@ -1,0 +1,126 @@
+import { join, resolve } from 'node:path';
+import { createLocalTokenSource } from '../cli/identity/tokens/sign-token.ts';
+import { makeWelcomeLink } from './terminal/welcome-link.ts';
+import { countRaised, readAlertCursor } from './audit/raised-alerts.ts';
+import type { RunSummary } from './audit/run-summary.ts';
+import { NO_READINGS } from './audit/rolling-audit.ts';
+import { findAlertAccess, type AlertAccess } from './settings/alert-access.ts';
+import { AlertListener } from './terminal/alert-listener.ts';
+import { startDemoFleet, type DemoFleet } from './demo/demo-fleet.ts';
+import { prepareDemo, type DemoChoice, type DemoPlan } from './demo/prepare-demo.ts';
+import type { Stores } from './settings/environment.ts';
+import { writeRunFile } from '../platform/config/run-file.ts';
+import { readValues } from '../platform/config/read-values.ts';
+import { digestSettingsFile } from '../platform/config/settings-file.ts';
+import type { Stack } from './stack.ts';
+import { listenUrl } from './settings/urls.ts';
+
+export interface PlatformRunOptions {
+  readonly demo: DemoChoice;
+  /** Whether to check that the demo's acknowledged readings are stored, for `finish`. */
+  readonly counted: boolean;
+}
+
+/** The stack with its demo: a fleet that sends, and a subscriber that listens. */
+export class PlatformRun {
+  readonly #stack: Stack;
+  readonly #options: PlatformRunOptions;
+
+  constructor(stack: Stack, options: PlatformRunOptions) {
+    this.#stack = stack;
+    this.#options = options;
+  }
+
+  async start(): Promise<StartedRun> {
+    const { settings } = this.#stack;
+    const fileDigest = digestSettingsFile(settings.TELLTALE_DEV_DIR);
+    const stores = await this.#stack.start();
+    const ingestUrl = listenUrl('http', settings.services.ingest);
+    const alertsUrl = `${listenUrl('ws', settings.services.broadcaster)}/ws/alerts`;
+    const demo = await prepareDemo(this.#stack, stores, this.#options.demo);
+    const alertCursor = await readAlertCursor(stores.redisUrl);
+    const access = await findAlertAccess(process.env, stores);
+    const alerts = await this.#listen(alertsUrl, access);
+    const consoleUrl = listenUrl('http', settings.services.api);
+    const publicUrl = readValues(['TELLTALE_API_PUBLIC_URL'], process.env).values['TELLTALE_API_PUBLIC_URL'];
+    const urls = { ingest_url: ingestUrl, alerts_url: alertsUrl, console_url: consoleUrl };
+    this.#stack.onClose(
+      await writeRunFile(settings.TELLTALE_DEV_DIR, {
+        ...urls,
+        pid: process.pid,
+        public_url: publicUrl,
+        settings: { file_digest: fileDigest, paths: resolvePathSettings(process.env) },
+        database_url: stores.databaseUrl,
+        database_folder: settings.DATABASE_URL === undefined ? join(settings.TELLTALE_DEV_DIR, 'pglite') : undefined,
+        alert_tokens: access.tokens,
+        redis_url: stores.redisUrl,
+        mqtt_url: this.#stack.mqttUrl,
+      }),
+    );
+    const { counted } = this.#options;
+    const fleet =
+      'fleetFolder' in demo ? await startDemoFleet(this.#stack, { ...demo, ingestUrl, stores, counted }) : undefined;
+    const welcome = await makeWelcomeLink(stores, publicUrl === undefined ? consoleUrl : new URL(publicUrl).origin);
+    await fetch(consoleUrl);
+    const readyAtMs = performance.now();
+    const consoleReadyS = Math.round(readyAtMs / 100) / 10;
+    return {
+      stores,
+      ingestUrl,
+      alertsUrl,
+      welcome,
+      consoleReadyS,
+      access,
+      alerts,
+      alertCursor,
+      demo,
+      fleet,
+      readyAtMs,
+    };
+  }
+
+  async #listen(url: string, { anonymous, tokens }: AlertAccess): Promise<AlertListener | undefined> {
+    if (anonymous === 'nothing' && tokens === undefined) return undefined;
+    const listener = new AlertListener(url);
+    this.#stack.onClose(listener);
+    await listener.open(tokens && createLocalTokenSource(tokens, 'start'));
+    return listener;
+  }
+
+  /** Stops the fleet, waits for the database and counts. */
+  async finish(run: StartedRun): Promise<RunSummary> {
+    const { lost, ...readings } = (await run.fleet?.stop()) ?? { ...NO_READINGS, rejected: 0 };
+    return {
+      ...readings,
+      alerts: await countRaised(run.stores.redisUrl, run.alertCursor),
+      delivered: run.alerts?.delivered ?? 0,
+      lost,
+      console: run.welcome,
+      console_ready_s: run.consoleReadyS,
+    };
+  }
+}
+
+function resolvePathSettings(env: NodeJS.ProcessEnv): Record<string, string> {
+  const { values } = readValues(
+    Object.keys(env).filter((name) => /^TELLTALE_\w+_PATH$/.test(name)),
+    env,
+  );
+  return Object.fromEntries(Object.entries(values).map(([name, path]) => [name, resolve(path)]));
+}
+
+export interface StartedRun {
+  readonly stores: Stores;
+  readonly ingestUrl: string;
+  readonly alertsUrl: string;
+  /** Signs the first admin in to the console, once. */
+  readonly welcome: string;
+  readonly consoleReadyS: number;
+  readonly access: AlertAccess;
+  readonly demo: DemoPlan;
+  /** Undefined if the broadcaster only accepts tokens from another issuer. */
+  readonly alerts: AlertListener | undefined;
+  readonly alertCursor: string;
+  readonly fleet: DemoFleet | undefined;
+  readonly readyAtMs: number;
+}

@@ -1,0 +1,55 @@
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
+import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/refresh-logins.ts';
+import { ACL_FILE, INGEST_LOGIN, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
+import { findFreePort } from '../process/free-port.ts';
+import type { Guard } from '../process/guard.ts';
+import type { RunningProcess } from '../process/running-process.ts';
+import type { IngestBroker } from '../settings/environment.ts';
+import { loadSecret } from '../settings/secrets.ts';
+import { startMosquitto } from './start-mosquitto.ts';
+
+export interface BrokerOptions {
+  /** Bind address for devices; loopback by default. */
+  readonly host?: string | undefined;
+  readonly port: number;
+  readonly devDir: string;
+  readonly databaseUrl: string;
+  readonly logPath: string;
+  /** Start with the login files of the previous run, without querying the database. */
+  readonly useSavedLogins?: boolean;
+}
+
+/** The broker of the development stack, with the logins that the registry has at this moment. */
+export interface Broker {
+  readonly process: RunningProcess;
+  /** For devices. */
+  readonly url: string;
+  readonly ingest: IngestBroker;
+  readonly logins: LoginsTarget;
+}
+
+export const hasSavedLogins = (devDir: string): boolean =>
+  [PASSWORD_FILE, ACL_FILE].every((name) => existsSync(join(devDir, 'mosquitto', name)));
+
+export async function startBroker(options: BrokerOptions, guard: Guard): Promise<Broker> {
+  const { host, port, devDir, databaseUrl, logPath } = options;
+  const folder = join(devDir, 'mosquitto');
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const password = await loadSecret(devDir, 'mqtt-ingest-password');
+  const logins = { databaseUrl, folder, ingestHash: hashForMosquitto(password) };
+  if (options.useSavedLogins !== true) await refreshLogins(logins);
+  const ingestPort = await findFreePort();
+  const running = await startMosquitto({ host, port, folder, logins: { folder, ingestPort }, logPath }, guard);
+  return {
+    process: running.process,
+    url: running.url,
+    ingest: {
+      url: `mqtt://${INGEST_LOGIN}:${password}@127.0.0.1:${ingestPort}`,
+      group: await loadSecret(devDir, 'mqtt-group'),
+    },
+    logins,
+  };
+}

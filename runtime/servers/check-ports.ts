@@ -1,0 +1,42 @@
+import { SERVICES, type Service } from '../../contracts/services.ts';
+import { CommandFailure } from '../process/failure.ts';
+import { isPortFree } from '../process/free-port.ts';
+import type { StackSettings } from '../settings/settings.ts';
+import { startsBroker } from './starts-broker.ts';
+
+const LOOPBACK = '127.0.0.1';
+
+interface TakenPort {
+  readonly variable: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+function listPorts(settings: StackSettings): readonly TakenPort[] {
+  const ofServices = Object.values<Service>(SERVICES).flatMap(({ name, settingsPrefix }) => {
+    const { host, port, adminPort } = settings.services[name];
+    return [
+      ...(port === undefined ? [] : [{ variable: `${settingsPrefix}PORT`, host, port }]),
+      { variable: `${settingsPrefix}ADMIN_PORT`, host: LOOPBACK, port: adminPort },
+    ];
+  });
+  const own = (variable: 'TELLTALE_DEV_REDIS_PORT' | 'TELLTALE_DEV_POSTGRES_PORT' | 'TELLTALE_DEV_MQTT_PORT') => {
+    return { variable, host: LOOPBACK, port: settings[variable] };
+  };
+  return [
+    ...ofServices,
+    ...(settings.REDIS_URL === undefined ? [own('TELLTALE_DEV_REDIS_PORT')] : []),
+    ...(settings.DATABASE_URL === undefined ? [own('TELLTALE_DEV_POSTGRES_PORT')] : []),
+    ...(startsBroker(settings) ? [own('TELLTALE_DEV_MQTT_PORT')] : []),
+  ];
+}
+
+/** Before anything starts: uWebSockets would share a port with another process without a word. */
+export async function requireFreePorts(settings: StackSettings): Promise<void> {
+  for (const { variable, host, port } of listPorts(settings)) {
+    if (await isPortFree(host, port)) continue;
+    throw new CommandFailure(
+      `Port ${port} (${variable}) is in use: is another Telltale running? Stop it or set ${variable} to another port.`,
+    );
+  }
+}

@@ -1,0 +1,39 @@
+import { relative } from 'node:path';
+import type { StartedRun } from '../platform-run.ts';
+import type { StackSettings } from '../settings/settings.ts';
+
+const ACCESS_NOTES = {
+  everything: '',
+  earthquakes: '  (without a token: earthquakes only, no device data)',
+  nothing: '  (token required)',
+} as const;
+
+export function formatReadyMessage(settings: StackSettings, run: StartedRun, mqttUrl: string | undefined): string {
+  const { TELLTALE_DEV_LAN_HOST: lanHost, TELLTALE_DEV_DIR: folder } = settings;
+  const onLan = (url: string): string => url.replace('//127.0.0.1:', `//${lanHost ?? '127.0.0.1'}:`);
+  const broker = settings.MQTT_URL === undefined && mqttUrl !== undefined ? onLan(mqttUrl) : mqttUrl;
+  const admin = Object.values(settings.services).map(({ adminPort }) => `http://127.0.0.1:${adminPort}/metrics`);
+  const shownFolder = relative(process.cwd(), folder).startsWith('..') ? folder : relative(process.cwd(), folder);
+  const { anonymous, tokens } = run.access;
+  return [
+    '',
+    'Telltale is ready.',
+    `  telemetry  POST ${onLan(run.ingestUrl)}/v1/telemetry`,
+    broker === undefined ? '  no MQTT: install Mosquitto, or set MQTT_URL' : `  MQTT       ${broker}`,
+    `  alerts     ${onLan(run.alertsUrl)}${ACCESS_NOTES[anonymous]}`,
+    `  metrics    ${admin.join('  ')}`,
+    `  logs       ${shownFolder}/logs`,
+    'skippedBecause' in run.demo
+      ? `  demo       off (${run.demo.skippedBecause})`
+      : '  demo       a simulated earthquake in 15 s, then every 3 minutes; "telltale demo remove" deletes the demo',
+    ...(anonymous === 'everything' || tokens !== undefined
+      ? []
+      : [
+          `Warning: the console gets no live alerts until TELLTALE_BROADCASTER_JWKS_PATH includes the key in ${shownFolder}/tokens/jwks.json.`,
+        ]),
+    'Ctrl-C stops everything.',
+    '',
+    `Console  ${run.welcome}`,
+    '',
+  ].join('\n');
+}
