@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { newest } from '../live/live-alerts.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 
 const EVERY_MS = 5000;
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ask } from '../api/api.ts';
 import { loadMe } from '../api/session.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import { tell, tellFailure } from './toast.tsx';
 
 /** The code waits in sessionStorage until the user has signed in, possibly by way of the identity provider. */

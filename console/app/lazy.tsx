@@ -1,8 +1,8 @@
 import type { FunctionComponent, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.ts';
-import { WaitingPage } from '../pieces/loaded.tsx';
-import { LoadFailure } from '../pieces/trouble.tsx';
+import { WaitingPage } from '../components/loaded.tsx';
+import { LoadFailure } from '../components/trouble.tsx';
 
 export interface LazyComponent<Props extends object> extends FunctionComponent<Props> {
   /** Begins to load it, before anybody sees it. */

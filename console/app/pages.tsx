@@ -1,5 +1,5 @@
 import { hasGlobalRole, hasRole } from '../api/permissions.ts';
-import type { Texts } from '../texts/texts.ts';
+import type { Texts } from '../i18n/texts.ts';
 import { lazy, type LazyComponent } from './lazy.tsx';
 
 /** What the navigation names, in its order. One without a page is not shown. */

@@ -3,9 +3,9 @@ import { useResource } from '../api/use-resource.ts';
 import { formatClock, spanOf } from '../format/times.ts';
 import { capitalise, health, loadHealth } from '../live/health.ts';
 import { hearing } from '../live/live-alerts.ts';
-import { Icon } from '../pieces/icon.tsx';
-import { healthTexts } from '../texts/health.ts';
-import { language, reader, texts } from '../texts/texts.ts';
+import { Icon } from '../components/icon.tsx';
+import { healthTexts } from '../i18n/health.ts';
+import { language, reader, texts } from '../i18n/texts.ts';
 
 const HEALTH_EVERY_MS = 10_000;
 const ICONS = { ok: 'online', warning: 'minor', setup: 'silent', unknown: 'silent', problem: 'cross' } as const;

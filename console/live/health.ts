@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { healthSchema, type Health } from '../../contracts/api/health.ts';
 import { ask } from '../api/api.ts';
-import { language } from '../texts/texts.ts';
+import { language } from '../i18n/texts.ts';
 
 /** Polled by the frame of all pages. Undefined while it is unknown. */
 export const health = signal<Health | undefined>(undefined);

@@ -4,7 +4,7 @@ import type { Place } from '../../contracts/api/zones-and-rules.ts';
 import { choosePlaces } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { shakingSchema } from '../../core/seismology/shaking.ts';
-import { positionOf } from '../pieces/arrivals.ts';
+import { positionOf } from '../components/arrivals.ts';
 
 const toMoment = (us: number): string => new Date(us / 1000).toISOString();
 

@@ -1,7 +1,7 @@
 import type { Point } from '../../contracts/api/parts.ts';
 import { distanceM } from '../../core/geo/position.ts';
-import { positionOf } from '../pieces/arrivals.ts';
-import type { Earthquake } from '../pieces/earthquake.ts';
+import { positionOf } from '../components/arrivals.ts';
+import type { Earthquake } from '../components/earthquake.ts';
 import { intensityAreas } from './intensity-rings.ts';
 import { pointAt } from './ring.ts';
 

@@ -1,5 +1,5 @@
 import type { Box } from '../../core/geo/place-labels.ts';
-import { numeralOf } from '../pieces/earthquake.ts';
+import { numeralOf } from '../components/earthquake.ts';
 import { CLASS_OPACITY, labelledRings, type Disc, type IntensityArea } from './intensity-rings.ts';
 import { lineOf, type Spot, type View } from './ring-stroke.ts';
 import { pointAt, ringAround } from './ring.ts';

@@ -1,6 +1,6 @@
 import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
-import { numeralOf } from '../pieces/earthquake.ts';
-import { texts } from '../texts/texts.ts';
+import { numeralOf } from '../components/earthquake.ts';
+import { texts } from '../i18n/texts.ts';
 import { CLASS_OPACITY, type IntensityArea } from './intensity-rings.ts';
 
 export function IntensityLegend({ areas }: { readonly areas: readonly IntensityArea[] }) {

@@ -4,7 +4,7 @@ import workerUrl from 'maplibre-gl/dist/maplibre-gl-worker.mjs?url';
 import 'maplibre-gl/dist/maplibre-gl.css';
 import type { MapDevice } from '../../contracts/api/devices.ts';
 import { theme } from '../app/theme.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import { CROWD } from './crowd.ts';
 import { baseLayers, paintBase, worldSource } from './base-map.ts';
 import { CrowdLayer } from './crowd-layer.ts';

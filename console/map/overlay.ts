@@ -1,10 +1,10 @@
 import { now, nowMs } from '../api/clock.ts';
-import { positionOf } from '../pieces/arrivals.ts';
-import { countdownOf, type ShakingPeriod } from '../pieces/earthquake.ts';
+import { positionOf } from '../components/arrivals.ts';
+import { countdownOf, type ShakingPeriod } from '../components/earthquake.ts';
 import { BADGE_RADIUS, placeBadges } from './badges.ts';
 import { drawIntensityAreas, drawNumerals } from './draw-intensity.ts';
 import type { Position } from '../../core/geo/position.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import { placeLabels, type Box, type Label } from '../../core/geo/place-labels.ts';
 import { repeatsName } from './repeated-name.ts';
 import { ringAround } from './ring.ts';

@@ -2,8 +2,8 @@ import type { AlertDetails } from '../../contracts/api/alerts.ts';
 import type { Place } from '../../contracts/api/zones-and-rules.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { formatMeasure } from '../format/measures.ts';
-import { positionOf } from '../pieces/arrivals.ts';
-import { shakingPeriod, type Earthquake } from '../pieces/earthquake.ts';
+import { positionOf } from '../components/arrivals.ts';
+import { shakingPeriod, type Earthquake } from '../components/earthquake.ts';
 import type { ScenePlace, Vote } from './scene.ts';
 
 /** The triggered stations. */

@@ -1,9 +1,9 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import type { Position } from '../../core/geo/position.ts';
-import type { IconName } from '../pieces/icon.tsx';
-import type { Wave } from '../pieces/arrivals.ts';
-import type { ShakingPeriod } from '../pieces/earthquake.ts';
+import type { IconName } from '../components/icon.tsx';
+import type { Wave } from '../components/arrivals.ts';
+import type { ShakingPeriod } from '../components/earthquake.ts';
 import type { IntensityArea } from './intensity-rings.ts';
 
 /** What lies above the map in words and shapes; the list beside the map says the same. */

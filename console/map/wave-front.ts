@@ -1,6 +1,6 @@
 import type { Box } from '../../core/geo/place-labels.ts';
-import { frontM, positionOf, type Wave } from '../pieces/arrivals.ts';
-import { texts } from '../texts/texts.ts';
+import { frontM, positionOf, type Wave } from '../components/arrivals.ts';
+import { texts } from '../i18n/texts.ts';
 import { lineOf, strokeOf, type Spot, type View } from './ring-stroke.ts';
 import { pointAt, ringAround } from './ring.ts';
 import { add } from './svg.ts';

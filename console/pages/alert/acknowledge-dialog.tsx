@@ -1,9 +1,9 @@
 import { alertSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import { ask } from '../../api/api.ts';
 import { go } from '../../app/router.ts';
-import { titleOf } from '../../pieces/alert-words.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { texts } from '../../texts/texts.ts';
+import { titleOf } from '../../components/alert-words.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 interface Props {
   readonly alert: Alert;

@@ -1,8 +1,8 @@
 import { alertSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import { ask } from '../../api/api.ts';
 import { textOf } from '../../format/text-of.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 interface CancelDialogProps {
   readonly alert: Alert;

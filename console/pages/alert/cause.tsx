@@ -3,7 +3,7 @@ import { alertSchema, type Alert, type AlertDetails } from '../../../contracts/a
 import { ask } from '../../api/api.ts';
 import { me } from '../../api/session.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 
 const LONGEST = 100;
 

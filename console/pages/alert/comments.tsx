@@ -5,7 +5,7 @@ import { now } from '../../api/clock.ts';
 import { me } from '../../api/session.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { formatClock, formatMoment } from '../../format/times.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 const LONGEST = 2000;
 const DAY_MS = 86_400_000;

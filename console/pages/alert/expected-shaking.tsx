@@ -1,6 +1,6 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
-import { texts } from '../../texts/texts.ts';
-import { Intensity } from '../../pieces/warned-places.tsx';
+import { texts } from '../../i18n/texts.ts';
+import { Intensity } from '../../components/warned-places.tsx';
 import { firstWarning } from './warning-times.ts';
 
 /** Intensity and warning time of each warned place. */

@@ -1,7 +1,7 @@
 import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
 import { formatMeasure } from '../../format/measures.ts';
-import { formatMagnitude } from '../../pieces/earthquake.ts';
-import type { Texts } from '../../texts/en.ts';
+import { formatMagnitude } from '../../components/earthquake.ts';
+import type { Texts } from '../../i18n/en.ts';
 
 export interface Happening {
   readonly atMs: number;

@@ -1,5 +1,5 @@
 import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
-import { arrivalMs, positionOf } from '../../pieces/arrivals.ts';
+import { arrivalMs, positionOf } from '../../components/arrivals.ts';
 
 /** A device in the plot of all of them. Times are seconds after it began. */
 export interface Row {

@@ -1,6 +1,6 @@
 import { formatKm } from '../../format/measures.ts';
-import { outlineOf, strengthOf } from '../../pieces/trace.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { outlineOf, strengthOf } from '../../components/trace.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 import type { Row } from './rows.ts';
 
 export interface SectionScale {

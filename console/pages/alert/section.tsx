@@ -1,9 +1,9 @@
 import type { AlertDetails, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { Plot } from '../../pieces/plot.tsx';
-import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { Plot } from '../../components/plot.tsx';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { rowsOf, type Row } from './rows.ts';
 import { SectionRow, type SectionScale } from './section-row.tsx';
 

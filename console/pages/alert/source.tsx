@@ -1,8 +1,8 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import { askText } from '../../api/ask-text.ts';
 import { tellFailure } from '../../app/toast.tsx';
-import { saveFile } from '../../pieces/save-file.ts';
-import { texts } from '../../texts/texts.ts';
+import { saveFile } from '../../components/save-file.ts';
+import { texts } from '../../i18n/texts.ts';
 
 /** By which rule it was told, and all that is known of it for programs. */
 export function Source({ alert }: { readonly alert: AlertDetails }) {

@@ -1,8 +1,8 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Delivery } from '../../../contracts/api/notifications.ts';
 import { formatClock, formatZone } from '../../format/times.ts';
-import { halfToldAt } from '../../pieces/use-deliveries.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { halfToldAt } from '../../components/use-deliveries.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 import { happeningsOf } from './happenings.ts';
 
 const MINUTE_MS = 60_000;

@@ -1,9 +1,9 @@
 import type { Delivery } from '../../../contracts/api/notifications.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { channelIcon } from '../../pieces/channel-icon.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { figuresOf, formatWait, isScheduled, wasMeant } from '../../pieces/use-deliveries.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { channelIcon } from '../../components/channel-icon.ts';
+import { Icon } from '../../components/icon.tsx';
+import { figuresOf, formatWait, isScheduled, wasMeant } from '../../components/use-deliveries.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 const MOST_NAMED = 10;
 

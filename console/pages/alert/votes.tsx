@@ -2,9 +2,9 @@ import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contra
 import { formatKm, formatStrength, signOf } from '../../format/measures.ts';
 import { formatClock } from '../../format/times.ts';
 import { votesOf } from '../../map/scene-of-alert.ts';
-import { Plot } from '../../pieces/plot.tsx';
-import { lineThrough, strengthOf } from '../../pieces/trace.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { Plot } from '../../components/plot.tsx';
+import { lineThrough, strengthOf } from '../../components/trace.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 interface VotesProps {
   readonly alert: AlertDetails;

@@ -1,7 +1,7 @@
 import type { AlertDetails, WarnedPlace } from '../../../contracts/api/alerts.ts';
 import { intensityClass, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityAt } from '../../../core/seismology/shaking.ts';
-import { positionOf } from '../../pieces/arrivals.ts';
+import { positionOf } from '../../components/arrivals.ts';
 
 interface FirstWarning {
   /** Until the S wave; negative if the wave came first. */

@@ -8,8 +8,8 @@ import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { Scene } from '../../map/scene.ts';
 import { scenePlacesOf, votesOf } from '../../map/scene-of-alert.ts';
-import { positionOf } from '../../pieces/arrivals.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { positionOf } from '../../components/arrivals.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 const PADDING = { top: 8, right: 8, bottom: 8, left: 8 };
 const AROUND_M = 320_000;

@@ -1,9 +1,9 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
 import { formatClock, formatDay, formatZone, spanOf } from '../../format/times.ts';
-import { proofOf, titleOf } from '../../pieces/alert-words.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { proofOf, titleOf } from '../../components/alert-words.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
 
 /** Those that are active first. */
 export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {

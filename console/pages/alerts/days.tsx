@@ -1,8 +1,8 @@
 import type { AlertDays } from '../../../contracts/api/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 import { formatDay } from '../../format/times.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 /** More are a number. */
 const MOST_MARKS = 3;

@@ -1,8 +1,8 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { formatCsv } from '../../format/csv.ts';
-import { saveFile } from '../../pieces/save-file.ts';
-import { proofOf, titleOf } from '../../pieces/alert-words.ts';
-import type { Texts } from '../../texts/en.ts';
+import { saveFile } from '../../components/save-file.ts';
+import { proofOf, titleOf } from '../../components/alert-words.ts';
+import type { Texts } from '../../i18n/en.ts';
 
 const COLUMNS = ['raised_at', 'ended_at', 'severity', 'status', 'alert', 'proof', 'zones', 'taken_on_by', 'was', 'id'];
 

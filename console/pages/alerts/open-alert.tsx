@@ -1,8 +1,8 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import { proofOf, titleOf } from '../../pieces/alert-words.ts';
-import { Band } from '../../pieces/band.tsx';
-import { takeAlert } from '../../pieces/take-alert.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { proofOf, titleOf } from '../../components/alert-words.ts';
+import { Band } from '../../components/band.tsx';
+import { takeAlert } from '../../components/take-alert.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 /** An alert that nobody is on. */
 export function OpenAlert({ alert, show }: { readonly alert: Alert; readonly show: (alert: Alert) => void }) {

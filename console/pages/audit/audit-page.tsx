@@ -5,8 +5,8 @@ import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { address, setQuery } from '../../app/router.ts';
 import { formatMoment } from '../../format/times.ts';
-import { Empty, Listed } from '../../pieces/loaded.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Empty, Listed } from '../../components/loaded.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { differencesOf, type Difference } from '../rule/definition.ts';
 import './audit.css';
 

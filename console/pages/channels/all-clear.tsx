@@ -1,5 +1,5 @@
 import type { Route } from '../../../contracts/operations/routes.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 
 interface Props {
   readonly route: Route;

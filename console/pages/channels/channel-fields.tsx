@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { Choice, Field, Secret, Section } from './inputs.tsx';
 
 interface FieldsProps {

@@ -5,9 +5,9 @@ import { now } from '../../api/clock.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatMoment } from '../../format/times.ts';
-import { channelIcon } from '../../pieces/channel-icon.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { channelIcon } from '../../components/channel-icon.ts';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 interface TableProps {
   readonly channels: readonly Channel[];

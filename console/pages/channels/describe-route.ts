@@ -1,7 +1,7 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { Audience, Route } from '../../../contracts/operations/routes.ts';
 import { ROLES } from '../../../core/roles.ts';
-import type { Texts } from '../../texts/en.ts';
+import type { Texts } from '../../i18n/en.ts';
 import { hasOwnRecipients, isMachineChannel } from './channel-traits.ts';
 import type { Choices } from './choices.ts';
 

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 
 interface FieldProps {
   readonly label: string;

@@ -1,6 +1,6 @@
 import type { Route } from '../../../contracts/operations/routes.ts';
-import { MinIntensitySelect } from '../../pieces/min-intensity.tsx';
-import { texts } from '../../texts/texts.ts';
+import { MinIntensitySelect } from '../../components/min-intensity.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 interface Props {
   readonly route: Route;

@@ -1,5 +1,5 @@
 import type { Route } from '../../../contracts/operations/routes.ts';
-import { texts, type Texts } from '../../texts/texts.ts';
+import { texts, type Texts } from '../../i18n/texts.ts';
 import type { Choices } from './choices.ts';
 import { RouteDescription } from './describe-route.ts';
 import { OTHER, QUAKES, readSentence, WAITS_MIN, type Part } from './sentence.ts';

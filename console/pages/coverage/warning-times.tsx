@@ -1,6 +1,6 @@
 import type { BlindSpots } from '../../../contracts/api/blind-spots.ts';
 import { LATENCY_S, type WarningBand } from '../../../core/places/warning-times.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 
 /** How much warning each named place would get. */
 export function WarningTimes({ places }: { readonly places: NonNullable<BlindSpots['places']> }) {

@@ -2,8 +2,8 @@ import type { ComponentChildren } from 'preact';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { formatMetrics, formatNumber, formatPosition, formatShare } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
-import { positionOf } from '../../pieces/arrivals.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { positionOf } from '../../components/arrivals.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 /** What is known of it; what nobody has said is left out. */
 export function About({ device }: { readonly device: Device }) {

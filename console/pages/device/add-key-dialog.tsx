@@ -3,8 +3,8 @@ import type { Device } from '../../../contracts/api/devices.ts';
 import { ask } from '../../api/api.ts';
 import { tell } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 interface AddKeyDialogProps {
   readonly device: Device;

@@ -3,8 +3,8 @@ import { madeApiKeySchema } from '../../../contracts/api/credentials.ts';
 import { ask } from '../../api/api.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
-import { Command } from '../../pieces/command.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Command } from '../../components/command.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { byAge, KeyRow } from './key-row.tsx';
 import type { KeysProps } from './keys.tsx';
 

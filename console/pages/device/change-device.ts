@@ -4,7 +4,7 @@ import { ApiError } from '../../api/api-error.ts';
 import type { Answer } from '../../api/request.ts';
 import type { Resource } from '../../api/use-resource.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 
 export type KnownDevice = Answer<Device>;
 

@@ -3,9 +3,9 @@ import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatClock, spanOf } from '../../format/times.ts';
-import { Plot } from '../../pieces/plot.tsx';
-import { lineThrough, strengthOf } from '../../pieces/trace.ts';
-import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { Plot } from '../../components/plot.tsx';
+import { lineThrough, strengthOf } from '../../components/trace.ts';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
 
 const EVERY_MS = 10_000;
 const LEFT = 48;

@@ -1,8 +1,8 @@
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import type { Resource } from '../../api/use-resource.ts';
 import { textOf } from '../../format/text-of.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { changeDevice, type KnownDevice } from './change-device.ts';
 
 const LONGEST_NAME = 100;

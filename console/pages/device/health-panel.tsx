@@ -3,8 +3,8 @@ import type { SensorHealth, SensorProblemView } from '../../../contracts/api/sen
 import { now } from '../../api/clock.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatMoment } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 type Skipped = SensorHealth['skipped'][number];
 

@@ -5,9 +5,9 @@ import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { tell } from '../../app/toast.tsx';
 import { formatDay } from '../../format/times.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 type Key = Device['api_keys'][number];
 type Standing = 'signs' | 'notYet' | 'expired' | 'revoked';

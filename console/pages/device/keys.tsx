@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { AddKeyDialog } from './add-key-dialog.tsx';
 import { byAge, KeyRow } from './key-row.tsx';
 

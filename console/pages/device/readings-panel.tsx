@@ -7,10 +7,10 @@ import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
 import { formatMeasure, formatStrength, signOf } from '../../format/measures.ts';
 import { formatClock, formatMoment } from '../../format/times.ts';
-import { titleOf } from '../../pieces/alert-words.ts';
-import { Switch } from '../../pieces/switch.tsx';
-import { Empty, Loaded } from '../../pieces/loaded.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { titleOf } from '../../components/alert-words.ts';
+import { Switch } from '../../components/switch.tsx';
+import { Empty, Loaded } from '../../components/loaded.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { plotDataOf } from './lanes.ts';
 import { plotReadings } from './readings-plot.ts';
 

@@ -4,9 +4,9 @@ import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatMoment } from '../../format/times.ts';
-import { Icon, type IconName } from '../../pieces/icon.tsx';
-import { Empty, Listed } from '../../pieces/loaded.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon, type IconName } from '../../components/icon.tsx';
+import { Empty, Listed } from '../../components/loaded.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 const EVERY_MS = 15_000;
 const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', 'replay-detected': 'copy' };

@@ -3,10 +3,10 @@ import { deviceIdSchema, devicesSchema, type ListedDevice } from '../../../contr
 import { ask, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { go } from '../../app/router.ts';
-import { Command } from '../../pieces/command.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { Switch } from '../../pieces/switch.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Command } from '../../components/command.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Switch } from '../../components/switch.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { AddHere } from './add-here.tsx';
 import { commandFor, firmwareFor, type Kind } from './commands.ts';
 import { ThisPhone } from './this-phone.tsx';

@@ -2,9 +2,9 @@ import { useState } from 'preact/hooks';
 import { addedDeviceSchema } from '../../../contracts/api/devices.ts';
 import { ask } from '../../api/api.ts';
 import { tellFailure } from '../../app/toast.tsx';
-import { Command } from '../../pieces/command.tsx';
-import { EnrolmentLabels } from '../../pieces/enrolment-labels.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Command } from '../../components/command.tsx';
+import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { commandToEnrol, type NewDevice } from './commands.ts';
 
 /** Adds a device that makes its own key, and shows the token with which it comes: as a QR code for its box, and as a command. */

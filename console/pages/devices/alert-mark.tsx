@@ -1,6 +1,6 @@
 import type { DeviceOverview } from '../../../contracts/api/devices.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 export function AlertMark({ alert }: { readonly alert: NonNullable<DeviceOverview['alert']> }) {
   const t = texts.value;

@@ -4,9 +4,9 @@ import { askText } from '../../api/ask-text.ts';
 import { me } from '../../api/session.ts';
 import { go } from '../../app/router.ts';
 import { tellFailure } from '../../app/toast.tsx';
-import { FileButton } from '../../pieces/file-button.tsx';
-import { readBase64, saveFile } from '../../pieces/save-file.ts';
-import { texts } from '../../texts/texts.ts';
+import { FileButton } from '../../components/file-button.tsx';
+import { readBase64, saveFile } from '../../components/save-file.ts';
+import { texts } from '../../i18n/texts.ts';
 
 /** Devices into a spreadsheet, and back. */
 export function DeviceFiles() {

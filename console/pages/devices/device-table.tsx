@@ -4,9 +4,9 @@ import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
-import { Spark } from '../../pieces/spark.tsx';
-import { State } from '../../pieces/state.tsx';
-import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { Spark } from '../../components/spark.tsx';
+import { State } from '../../components/state.tsx';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { AlertMark } from './alert-mark.tsx';
 import { LatestValue } from './latest-value.tsx';
 

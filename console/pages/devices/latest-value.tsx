@@ -2,8 +2,8 @@ import type { Activity, DeviceOverview } from '../../../contracts/api/devices.ts
 import { now } from '../../api/clock.ts';
 import { formatMeasure, formatReading } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
-import { strengthOf } from '../../pieces/trace.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { strengthOf } from '../../components/trace.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 interface LatestValueProps {
   readonly latest: DeviceOverview['latest'];

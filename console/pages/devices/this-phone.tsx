@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { explain } from '../../app/toast.tsx';
 import { measureHere, measuring, NoMotion, stopMeasuring } from '../../live/phone-sensor.ts';
-import { QrCode } from '../../pieces/qr-code.tsx';
-import { texts } from '../../texts/texts.ts';
+import { QrCode } from '../../components/qr-code.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 interface ThisPhoneProps {
   readonly id: string;

@@ -1,7 +1,7 @@
 import type { DrillReport, Participant } from '../../../contracts/api/drills.ts';
 import { spanOf } from '../../format/times.ts';
-import { Plot } from '../../pieces/plot.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Plot } from '../../components/plot.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 const MARKS_S = [5, 10, 30, 60, 120, 300, 900, 3600];
 const SHORTEST_S = 4;

@@ -1,7 +1,7 @@
 import type { Participant } from '../../../contracts/api/drills.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 import { groupAnswers, type AnswerGroup } from './answer-figures.ts';
 
 /** Which channel and which zone is the weak one. */

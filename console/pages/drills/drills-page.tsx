@@ -7,9 +7,9 @@ import { useResource } from '../../api/use-resource.ts';
 import { address, go } from '../../app/router.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { formatMoment } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { Empty, Listed } from '../../pieces/loaded.tsx';
-import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { Empty, Listed } from '../../components/loaded.tsx';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { isCalledOff } from './called-off.ts';
 import './drills.css';
 

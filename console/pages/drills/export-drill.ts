@@ -1,6 +1,6 @@
 import type { DrillReport } from '../../../contracts/api/drills.ts';
 import { formatCsv } from '../../format/csv.ts';
-import { saveFile } from '../../pieces/save-file.ts';
+import { saveFile } from '../../components/save-file.ts';
 
 const COLUMNS = ['handle', 'name', 'zones', 'state', 'channel', 'reached_at', 'after_s', 'reason'];
 

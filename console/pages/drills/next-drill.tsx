@@ -1,8 +1,8 @@
 import { now } from '../../api/clock.ts';
 import { formatMoment } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { useDrills } from '../../pieces/use-drills.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { useDrills } from '../../components/use-drills.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 /** When people are asked again. */
 export function NextDrill() {

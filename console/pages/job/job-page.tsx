@@ -5,10 +5,10 @@ import { formatCsv } from '../../../core/text/format-csv.ts';
 import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { capitalise } from '../../live/health.ts';
-import { EnrolmentLabels } from '../../pieces/enrolment-labels.tsx';
-import { saveFile } from '../../pieces/save-file.ts';
-import { WaitingPage } from '../../pieces/loaded.tsx';
-import { texts } from '../../texts/texts.ts';
+import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
+import { saveFile } from '../../components/save-file.ts';
+import { WaitingPage } from '../../components/loaded.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 const EVERY_MS = 1000;
 

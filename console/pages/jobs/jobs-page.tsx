@@ -6,8 +6,8 @@ import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { formatMoment } from '../../format/times.ts';
-import { Empty, Listed } from '../../pieces/loaded.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Empty, Listed } from '../../components/loaded.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 const EVERY_MS = 2000;

@@ -1,11 +1,11 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
-import { agreementOf, strongestOf, titleOf } from '../../pieces/alert-words.ts';
-import { summaryOf } from '../../pieces/earthquake.ts';
-import { WarnedPlaces } from '../../pieces/warned-places.tsx';
-import { Band } from '../../pieces/band.tsx';
-import { takeAlert } from '../../pieces/take-alert.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { agreementOf, strongestOf, titleOf } from '../../components/alert-words.ts';
+import { summaryOf } from '../../components/earthquake.ts';
+import { WarnedPlaces } from '../../components/warned-places.tsx';
+import { Band } from '../../components/band.tsx';
+import { takeAlert } from '../../components/take-alert.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 import { Told } from './told.tsx';
 
 /** More would push the buttons off a phone's screen. The alert's page has all. */

@@ -1,11 +1,11 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now, nowMs } from '../../api/clock.ts';
 import { formatMoment } from '../../format/times.ts';
-import { proofOf, titleOf } from '../../pieces/alert-words.ts';
-import { needsSomebody, whoIsOnIt } from '../../pieces/band.tsx';
-import { summaryOf } from '../../pieces/earthquake.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { proofOf, titleOf } from '../../components/alert-words.ts';
+import { needsSomebody, whoIsOnIt } from '../../components/band.tsx';
+import { summaryOf } from '../../components/earthquake.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 /** An alert in one line. */
 export function AlertRow({ alert }: { readonly alert: Alert }) {

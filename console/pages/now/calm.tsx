@@ -7,10 +7,10 @@ import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatMoment, spanOf } from '../../format/times.ts';
 import { health } from '../../live/health.ts';
-import { titleOf } from '../../pieces/alert-words.ts';
-import { Icon, type IconName } from '../../pieces/icon.tsx';
-import { healthTexts } from '../../texts/health.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { titleOf } from '../../components/alert-words.ts';
+import { Icon, type IconName } from '../../components/icon.tsx';
+import { healthTexts } from '../../i18n/health.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 interface CalmProps {
   readonly platform: Platform | undefined;

@@ -2,9 +2,9 @@ import { demoQuakeSchema, type Platform } from '../../../contracts/api/platform.
 import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
-import { secondsLeft } from '../../pieces/arrivals.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { secondsLeft } from '../../components/arrivals.ts';
+import { Icon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 /** What is simulated, and says so. */

@@ -1,8 +1,8 @@
 import type { Drill } from '../../../contracts/api/drills.ts';
 import { now } from '../../api/clock.ts';
 import { formatMoment } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 /** One that goes on. */
 export function DrillRow({ drill }: { readonly drill: Drill }) {

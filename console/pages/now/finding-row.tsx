@@ -3,9 +3,9 @@ import { now } from '../../api/clock.ts';
 import { me } from '../../api/session.ts';
 import { spanOf } from '../../format/times.ts';
 import { capitalise } from '../../live/health.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { healthTexts } from '../../texts/health.ts';
-import { texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { healthTexts } from '../../i18n/health.ts';
+import { texts } from '../../i18n/texts.ts';
 
 const ICONS = { problem: 'cross', unknown: 'silent', setup: 'plus', warning: 'minor' } as const;
 const ROUTING_CODES = new Set([

@@ -1,5 +1,5 @@
-import { Icon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 const STATES = ['online', 'late', 'silent', 'disabled'] as const;
 

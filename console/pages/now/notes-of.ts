@@ -2,7 +2,7 @@ import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import { nowMs } from '../../api/clock.ts';
 import { spanOf } from '../../format/times.ts';
-import type { Texts } from '../../texts/texts.ts';
+import type { Texts } from '../../i18n/texts.ts';
 
 /** What is wrong with those that are silent, for their labels on the map: by device. */
 export function notesOf(

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { State } from '../../pieces/state.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { State } from '../../components/state.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 interface OnMapProps {
   readonly devices: readonly MapDevice[] | undefined;

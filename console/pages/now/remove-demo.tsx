@@ -2,9 +2,9 @@ import { useState } from 'preact/hooks';
 import { demoRemovalSchema, type DemoRemoval } from '../../../contracts/api/demo.ts';
 import { ask } from '../../api/api.ts';
 import { tellFailure } from '../../app/toast.tsx';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { demoTexts } from '../../texts/demo.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { demoTexts } from '../../i18n/demo.ts';
 
 /** Offers to remove the demo, whether or not its simulator is running. */
 export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removing' }) {

@@ -1,14 +1,14 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
-import { severityIcon } from '../../pieces/icon.tsx';
+import { severityIcon } from '../../components/icon.tsx';
 import { CROWD } from '../../map/crowd.ts';
 import type { Scene, SceneAlert, Vote } from '../../map/scene.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
 import { scenePlacesOf } from '../../map/scene-of-alert.ts';
-import { positionOf } from '../../pieces/arrivals.ts';
-import { formatMagnitude } from '../../pieces/earthquake.ts';
-import { reader } from '../../texts/texts.ts';
+import { positionOf } from '../../components/arrivals.ts';
+import { formatMagnitude } from '../../components/earthquake.ts';
+import { reader } from '../../i18n/texts.ts';
 
 interface Known {
   readonly focus: Alert | undefined;

@@ -1,6 +1,6 @@
-import { Icon } from '../../pieces/icon.tsx';
-import { figuresOf, formatWait, useDeliveries, wasMeant } from '../../pieces/use-deliveries.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { figuresOf, formatWait, useDeliveries, wasMeant } from '../../components/use-deliveries.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 /** Whether people know of it. */
 export function Told({ alert }: { readonly alert: string }) {

@@ -6,8 +6,8 @@ import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { choosePlaces } from '../../../core/places/choose-places.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityBy } from '../../../core/seismology/shaking.ts';
-import { positionOf } from '../../pieces/arrivals.ts';
-import { evidenceOf } from '../../pieces/earthquake.ts';
+import { positionOf } from '../../components/arrivals.ts';
+import { evidenceOf } from '../../components/earthquake.ts';
 
 /** What somebody has chosen: a town of the list, or a spot on the map. */
 export interface Choice {

@@ -5,7 +5,7 @@ import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
 import { explain } from '../../app/toast.tsx';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import './open.css';
 
 interface StepProps {

@@ -1,10 +1,10 @@
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { now } from '../../api/clock.ts';
 import { formatClock, spanOf } from '../../format/times.ts';
-import { summaryOf } from '../../pieces/earthquake.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { WarnedPlaces } from '../../pieces/warned-places.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { summaryOf } from '../../components/earthquake.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { WarnedPlaces } from '../../components/warned-places.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { withOwnPlace, type Area } from './area.ts';
 import { nameOf } from './name-of.ts';
 

@@ -1,4 +1,4 @@
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { Line } from './line.tsx';
 import { usePublicPage } from './use-public-page.ts';
 import './public.css';

@@ -6,7 +6,7 @@ import { request } from '../../api/request.ts';
 import { address } from '../../app/router.ts';
 import { explain } from '../../app/toast.tsx';
 import { spanOf } from '../../format/times.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import './open.css';
 
 /** Where the button of a drill's message leads. Mail scanners follow links: only the button here says that somebody is there. */

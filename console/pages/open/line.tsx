@@ -1,8 +1,8 @@
 import { now } from '../../api/clock.ts';
 import { spanOf } from '../../format/times.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { formatMagnitude } from '../../pieces/earthquake.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { formatMagnitude } from '../../components/earthquake.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 import { nameOf } from './name-of.ts';
 import type { PublicStatus } from './public-status.ts';
 

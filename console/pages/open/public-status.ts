@@ -1,5 +1,5 @@
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
-import { byImportance } from '../../pieces/earthquake.ts';
+import { byImportance } from '../../components/earthquake.ts';
 
 /** Older data says nothing about the present: a request hangs, or the tab was in the background. */
 const STALE_AFTER_MS = 10_000;

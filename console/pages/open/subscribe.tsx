@@ -4,8 +4,8 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { request } from '../../api/request.ts';
 import { explain } from '../../app/toast.tsx';
-import { MinIntensitySelect } from '../../pieces/min-intensity.tsx';
-import { language, reader, texts } from '../../texts/texts.ts';
+import { MinIntensitySelect } from '../../components/min-intensity.tsx';
+import { language, reader, texts } from '../../i18n/texts.ts';
 import { countWarnings, sortForMenu, type Area, type Choice } from './area.ts';
 
 const RADII_KM = [30, 60, 100, 200] as const;

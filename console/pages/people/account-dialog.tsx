@@ -3,9 +3,9 @@ import { accountSchema, signInLinkSchema, type Account } from '../../../contract
 import { ask } from '../../api/api.ts';
 import { explain } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
-import { Command } from '../../pieces/command.tsx';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Command } from '../../components/command.tsx';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 /** An admin edits an account's name and address, or helps its owner back in. */
 export function AccountDialog({ account, closed }: { readonly account: Account; readonly closed: () => void }) {

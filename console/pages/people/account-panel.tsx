@@ -6,10 +6,10 @@ import { me } from '../../api/session.ts';
 import type { Resource } from '../../api/use-resource.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { spanOf } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { Empty } from '../../pieces/loaded.tsx';
-import { Switch } from '../../pieces/switch.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { Empty } from '../../components/loaded.tsx';
+import { Switch } from '../../components/switch.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { AccountDialog } from './account-dialog.tsx';
 import { ZonesDialog } from './zones-dialog.tsx';
 

@@ -12,10 +12,10 @@ import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { formatLongDay } from '../../format/times.ts';
-import { Command } from '../../pieces/command.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { Switch } from '../../pieces/switch.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Command } from '../../components/command.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Switch } from '../../components/switch.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { zonesText } from './account-panel.tsx';
 
 const EVERY_MS = 15_000;

@@ -3,8 +3,8 @@ import { accountsSchema, type Account } from '../../../contracts/api/sessions.ts
 import { ask, withQuery } from '../../api/api.ts';
 import { me } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { Loaded } from '../../pieces/loaded.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Loaded } from '../../components/loaded.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { AccountPanel } from './account-panel.tsx';
 import { InvitePanel } from './invite-panel.tsx';
 import { TokenPanel } from './token-panel.tsx';

@@ -8,10 +8,10 @@ import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
 import { formatLongDay, spanOf } from '../../format/times.ts';
-import { Command } from '../../pieces/command.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { Listed } from '../../pieces/loaded.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Command } from '../../components/command.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Listed } from '../../components/loaded.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { zonesText } from './account-panel.tsx';
 
 const EVERY_MS = 15_000;

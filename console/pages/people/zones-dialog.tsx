@@ -3,8 +3,8 @@ import type { Account } from '../../../contracts/api/sessions.ts';
 import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 interface ZonesDialogProps {

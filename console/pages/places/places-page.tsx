@@ -6,9 +6,9 @@ import { useResource } from '../../api/use-resource.ts';
 import { tell } from '../../app/toast.tsx';
 import { formatPosition } from '../../format/measures.ts';
 import { textOf } from '../../format/text-of.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { Empty, Listed } from '../../pieces/loaded.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { Empty, Listed } from '../../components/loaded.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 const PATH = '/v1/named-places';
 

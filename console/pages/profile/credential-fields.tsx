@@ -3,7 +3,7 @@ import { ask } from '../../api/api.ts';
 import { loadMe, me } from '../../api/session.ts';
 import { tell } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 
 export function NewPasswordField({ label }: { readonly label: string }) {
   return (

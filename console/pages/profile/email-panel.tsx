@@ -2,9 +2,9 @@ import { useState } from 'preact/hooks';
 import { changedEmailSchema, type Me } from '../../../contracts/api/sessions.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { changeCredential, ReauthenticationField } from './credential-fields.tsx';
 
 async function saveEmail(email: string | null, data = new FormData()): Promise<void> {

@@ -5,9 +5,9 @@ import { factorSecretSchema, recoveryCodesSchema } from '../../../contracts/api/
 import { ask } from '../../api/api.ts';
 import { me } from '../../api/session.ts';
 import { tellFailure } from '../../app/toast.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { QrCode } from '../../pieces/qr-code.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { QrCode } from '../../components/qr-code.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 const PATH = '/v1/me/second-factor';
 

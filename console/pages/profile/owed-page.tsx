@@ -1,7 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { me, owed, type Owed } from '../../api/session.ts';
 import { start } from '../../app/start.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { FactorPanel } from './factor-panel.tsx';
 import { PasswordPanel } from './password-panel.tsx';
 import '../people/people.css';

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { me } from '../../api/session.ts';
 import { explain } from '../../app/toast.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField, ReauthenticationField, savePassword } from './credential-fields.tsx';
 
 /** @param isOpen whether it asks at once */

@@ -2,7 +2,7 @@ import { useEffect } from 'preact/hooks';
 import { loadMe, me } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { useSignInWays } from '../../api/use-sign-in-ways.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { EmailPanel } from './email-panel.tsx';
 import { FactorPanel } from './factor-panel.tsx';
 import { PasswordPanel } from './password-panel.tsx';

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { me } from '../../api/session.ts';
 import { tell } from '../../app/toast.tsx';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField, savePassword } from './credential-fields.tsx';
 
 async function save(data: FormData): Promise<void> {

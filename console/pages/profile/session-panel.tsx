@@ -6,8 +6,8 @@ import { signOut } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { spanOf } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 const EVERY_MS = 15_000;
 

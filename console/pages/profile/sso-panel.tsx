@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { ssoRedirectSchema } from '../../../contracts/api/sessions.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { Icon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { explainSsoRefusal } from '../sign-in/explain-refusal.ts';
 import { changeCredential, ReauthenticationField } from './credential-fields.tsx';
 

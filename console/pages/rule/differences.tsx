@@ -1,4 +1,4 @@
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import type { Difference } from './definition.ts';
 
 /** What it was, struck out, then what it is. */

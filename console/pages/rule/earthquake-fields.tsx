@@ -1,6 +1,6 @@
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { memberOf, withMember, type Definition } from './definition.ts';
 import { intensityLevelOf, withIntensityLevel, type Field } from './fields.ts';
 import { Typed } from './typed.tsx';

@@ -1,4 +1,4 @@
-import type { Texts } from '../../texts/texts.ts';
+import type { Texts } from '../../i18n/texts.ts';
 import { withMember, type Definition, type MemberPath } from './definition.ts';
 
 /** What people fill in. The rest of a rule is in its text, below the form. */

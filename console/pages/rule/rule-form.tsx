@@ -1,8 +1,8 @@
 import { capStatusSchema, severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 import { signOf } from '../../format/measures.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { Switch } from '../../pieces/switch.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { Switch } from '../../components/switch.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { isSame, memberOf, withMember, type Definition } from './definition.ts';
 import { EarthquakeFields } from './earthquake-fields.tsx';
 import { FIELDS, readTyped, scopeOf, writeTyped, type Field } from './fields.ts';

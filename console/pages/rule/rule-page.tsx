@@ -2,7 +2,7 @@ import { useEffect } from 'preact/hooks';
 import { ruleResourceSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { askTagged } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { WaitingPage } from '../../pieces/loaded.tsx';
+import { WaitingPage } from '../../components/loaded.tsx';
 import { RuleEditor } from './rule-editor.tsx';
 import './rule.css';
 

@@ -1,8 +1,8 @@
 import type { BacktestResult } from '../../../contracts/api/jobs.ts';
 import { formatMeasure, formatStrength } from '../../format/measures.ts';
 import { formatClock, formatDay } from '../../format/times.ts';
-import { Plot } from '../../pieces/plot.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Plot } from '../../components/plot.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { scaleOf, type LimitScale } from './limit-scale.ts';
 
 export interface Limit {

@@ -4,7 +4,7 @@ import { askTagged } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import type { Answer } from '../../api/request.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { differencesOf, mergeChanges, type Definition, type Difference } from './definition.ts';
 
 export type KnownRule = Answer<RuleResource>;

@@ -10,8 +10,8 @@ import { me } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { go } from '../../app/router.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
-import { Loaded } from '../../pieces/loaded.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Loaded } from '../../components/loaded.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { withFreeIds } from './free-ids.ts';
 import { limitTemplates } from './limit-templates.ts';
 

@@ -6,9 +6,9 @@ import { me } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { address } from '../../app/router.ts';
 import { formatDay } from '../../format/times.ts';
-import { Icon, severityIcon } from '../../pieces/icon.tsx';
-import { Listed } from '../../pieces/loaded.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { Listed } from '../../components/loaded.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { NewRule } from './new-rule.tsx';
 import './rules.css';
 

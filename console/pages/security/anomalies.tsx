@@ -4,8 +4,8 @@ import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
 import { formatMoment } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { wordsOfAnomaly } from './anomaly-words.ts';
 
 interface AnomaliesProps {

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../../contracts/api/security.ts';
 import { formatNumber } from '../../format/measures.ts';
-import type { Texts } from '../../texts/en.ts';
+import type { Texts } from '../../i18n/en.ts';
 
 /** What an anomaly says, and the one thing that helps. Functions without a DOM: tests/unit/console. */
 export interface AnomalyWords {

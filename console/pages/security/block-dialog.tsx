@@ -2,8 +2,8 @@ import { visitorBlockSchema } from '../../../contracts/api/security.ts';
 import { ask } from '../../api/api.ts';
 import { tell } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
-import { Dialog } from '../../pieces/dialog.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
 
 const LENGTHS_S = [3600, 86_400, 604_800, 0] as const;
 

@@ -5,8 +5,8 @@ import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatMoment } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { differencesOf } from '../rule/definition.ts';
 import { isChange, pageOf, thingOf, wordOf } from './change-words.ts';
 

@@ -1,8 +1,8 @@
 import type { Security } from '../../../contracts/api/security.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatClock } from '../../format/times.ts';
-import { Plot } from '../../pieces/plot.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { Plot } from '../../components/plot.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 
 const HEIGHT = 96;
 const TOP = 16;

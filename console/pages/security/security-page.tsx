@@ -3,8 +3,8 @@ import { securitySchema, type Anomaly, type Security } from '../../../contracts/
 import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tellFailure } from '../../app/toast.tsx';
-import { LoadFailure } from '../../pieces/trouble.tsx';
-import { texts, type Texts } from '../../texts/texts.ts';
+import { LoadFailure } from '../../components/trouble.tsx';
+import { texts, type Texts } from '../../i18n/texts.ts';
 import { saveRequests } from '../requests/save-requests.ts';
 import { Anomalies } from './anomalies.tsx';
 import { BlockDialog } from './block-dialog.tsx';

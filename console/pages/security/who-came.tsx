@@ -5,8 +5,8 @@ import { now } from '../../api/clock.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatMoment } from '../../format/times.ts';
-import { Icon } from '../../pieces/icon.tsx';
-import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { nameOfCountry } from './anomaly-words.ts';
 import { HoursPlot } from './hours-plot.tsx';
 

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { Icon } from '../../pieces/icon.tsx';
+import { Icon } from '../../components/icon.tsx';
 import { explainRefusal } from './explain-refusal.ts';
 
 interface AuthFormProps {

@@ -1,6 +1,6 @@
 import { signIn } from '../../api/session.ts';
 import { textOf } from '../../format/text-of.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
 
 /** The second factor, after a password, a link or single sign-on. */

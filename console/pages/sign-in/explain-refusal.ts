@@ -1,7 +1,7 @@
 import { ApiError } from '../../api/api-error.ts';
 import { address } from '../../app/router.ts';
 import { explain } from '../../app/toast.tsx';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 
 /** @param messages by problem code, whose meaning depends on the form */
 export function explainRefusal(error: unknown, messages: Readonly<Record<string, string>>): string {

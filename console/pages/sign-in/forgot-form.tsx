@@ -2,8 +2,8 @@ import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { request } from '../../api/request.ts';
 import { textOf } from '../../format/text-of.ts';
-import { Command } from '../../pieces/command.tsx';
-import { texts } from '../../texts/texts.ts';
+import { Command } from '../../components/command.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
 
 const RESET_COMMAND = 'npx --no-install telltale accounts reset-password USERNAME';

@@ -4,7 +4,7 @@ import { request } from '../../api/request.ts';
 import { join } from '../../api/session.ts';
 import { tell } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField } from '../profile/credential-fields.tsx';
 import { AuthForm, Problem } from './auth-form.tsx';
 import { explainRefusal } from './explain-refusal.ts';

@@ -4,7 +4,7 @@ import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { hasEmailCode } from '../../app/confirm-email.ts';
 import { challenge, startFailure } from '../../app/start.ts';
 import { textOf } from '../../format/text-of.ts';
-import { texts } from '../../texts/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
 import { explainSsoRefusal } from './explain-refusal.ts';
 

@@ -4,8 +4,8 @@ import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatMoment } from '../../format/times.ts';
-import { LoadFailure } from '../../pieces/trouble.tsx';
-import { reader, texts } from '../../texts/texts.ts';
+import { LoadFailure } from '../../components/trouble.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
 import { signOutEverywhere } from '../security/anomalies.tsx';
 import { nameOfCountry } from '../security/anomaly-words.ts';
 

@@ -1,7 +1,7 @@
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { formatCsv } from '../../format/csv.ts';
-import { saveFile } from '../../pieces/save-file.ts';
+import { saveFile } from '../../components/save-file.ts';
 
 const COLUMNS = ['from', 'devices_heard', 'readings', 'packs', 'refused_packs'];
 

@@ -3,8 +3,8 @@ import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatClock, formatDay } from '../../format/times.ts';
-import { Plot } from '../../pieces/plot.tsx';
-import { reader, texts, type Texts } from '../../texts/texts.ts';
+import { Plot } from '../../components/plot.tsx';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { AlertMarks } from './alert-marks.tsx';
 
 const LANE = 84;

@@ -1,6 +1,6 @@
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { formatNumber, formatShare } from '../../format/measures.ts';
-import { reader, texts } from '../../texts/texts.ts';
+import { reader, texts } from '../../i18n/texts.ts';
 
 export function Zones({ statistics: { zones } }: { readonly statistics: Statistics }) {
   const t = texts.value.statistics;

@@ -17,8 +17,8 @@ import { AreaLayer } from '../../map/area-layer.ts';
 import { boundsOf } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { Scene } from '../../map/scene.ts';
-import { WaitingPage } from '../../pieces/loaded.tsx';
-import { texts } from '../../texts/texts.ts';
+import { WaitingPage } from '../../components/loaded.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { readCorners, ringOf, writeCorners, type Corner } from './corners.ts';
 import './zone.css';
 

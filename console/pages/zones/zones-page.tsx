@@ -5,10 +5,10 @@ import { ApiError } from '../../api/api-error.ts';
 import { me } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
-import { FileButton } from '../../pieces/file-button.tsx';
-import { readBase64 } from '../../pieces/save-file.ts';
-import { Empty, Listed } from '../../pieces/loaded.tsx';
-import { texts } from '../../texts/texts.ts';
+import { FileButton } from '../../components/file-button.tsx';
+import { readBase64 } from '../../components/save-file.ts';
+import { Empty, Listed } from '../../components/loaded.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 /** Named areas: who may see what, and what rules are about. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { wordsOfAnomaly } from '../../../console/pages/security/anomaly-words.ts';
-import { en } from '../../../console/texts/en.ts';
-import { es } from '../../../console/texts/es.ts';
+import { en } from '../../../console/i18n/en.ts';
+import { es } from '../../../console/i18n/es.ts';
 import type { Anomaly } from '../../../contracts/api/security.ts';
 
 const STRANGER: Anomaly = {

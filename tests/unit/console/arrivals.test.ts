@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { boundsOf } from '../../../console/map/bounds.ts';
 import { ringAround } from '../../../console/map/ring.ts';
-import { knownPlaces } from '../../../console/pieces/known-places.ts';
-import { arrivalMs, frontM, positionOf, secondsLeft, type Wave } from '../../../console/pieces/arrivals.ts';
+import { knownPlaces } from '../../../console/components/known-places.ts';
+import { arrivalMs, frontM, positionOf, secondsLeft, type Wave } from '../../../console/components/arrivals.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 
 const BEGAN = Date.parse('2018-02-16T23:39:39Z');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isChange, pageOf, thingOf, wordOf } from '../../../console/pages/security/change-words.ts';
-import { en } from '../../../console/texts/en.ts';
-import { es } from '../../../console/texts/es.ts';
+import { en } from '../../../console/i18n/en.ts';
+import { es } from '../../../console/i18n/es.ts';
 
 test('a change says what was changed, and where it is changed again', () => {
   assert.equal(thingOf('rule:strong-motion', en.security.things), 'Rule strong-motion');

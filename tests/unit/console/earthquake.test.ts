@@ -7,9 +7,9 @@ import { intensityAreas, labelledRings } from '../../../console/map/intensity-ri
 import { repeatsName } from '../../../console/map/repeated-name.ts';
 import { firstWarning } from '../../../console/pages/alert/warning-times.ts';
 import { edgeOf } from '../../../console/pages/coverage/coverage-shapes.ts';
-import { summaryOf, type Earthquake } from '../../../console/pieces/earthquake.ts';
-import { en } from '../../../console/texts/en.ts';
-import { es } from '../../../console/texts/es.ts';
+import { summaryOf, type Earthquake } from '../../../console/components/earthquake.ts';
+import { en } from '../../../console/i18n/en.ts';
+import { es } from '../../../console/i18n/es.ts';
 import type { AlertTransition } from '../../../contracts/api/alerts.ts';
 import { describeShaking } from '../../../control/alerting/places/alert-places.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';

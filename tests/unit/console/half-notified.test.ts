@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { halfNotifiedAt } from '../../../console/pieces/half-notified.ts';
+import { halfNotifiedAt } from '../../../console/components/half-notified.ts';
 import type { Delivery } from '../../../contracts/api/notifications.ts';
 
 const message = (key: string, kind: string, atS?: number) =>

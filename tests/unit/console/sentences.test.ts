@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatMetrics, formatReading } from '../../../console/format/measures.ts';
-import { agreementOf, strongestOf, titleOf } from '../../../console/pieces/alert-words.ts';
-import { en } from '../../../console/texts/en.ts';
-import { es } from '../../../console/texts/es.ts';
+import { agreementOf, strongestOf, titleOf } from '../../../console/components/alert-words.ts';
+import { en } from '../../../console/i18n/en.ts';
+import { es } from '../../../console/i18n/es.ts';
 import type { NoVote, Witness } from '../../../contracts/api/alerts.ts';
 import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 

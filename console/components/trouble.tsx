@@ -1,6 +1,6 @@
 import { ApiError } from '../api/api-error.ts';
 import { explain } from '../app/toast.tsx';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 
 /** In place of what could not be loaded. */
 export function LoadFailure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {

@@ -4,7 +4,7 @@ import { severitySchema } from '../../core/alerts/alert.ts';
 import { intensityClass, WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import type { ShakingEvidence } from '../../core/seismology/shaking.ts';
 import { formatNumber } from '../format/measures.ts';
-import type { Texts } from '../texts/en.ts';
+import type { Texts } from '../i18n/en.ts';
 import { positionOf, secondsLeft } from './arrivals.ts';
 
 export type Earthquake = Pick<Alert, 'state' | 'wave' | 'shaking' | 'places'>;

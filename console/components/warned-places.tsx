@@ -1,7 +1,7 @@
 import type { WarnedPlace } from '../../contracts/api/alerts.ts';
 import { intensityClass } from '../../core/seismology/intensity.ts';
 import { now } from '../api/clock.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import { countdownOf, numeralOf, phaseOf, shakingPeriod, type Earthquake } from './earthquake.ts';
 import './warned-places.css';
 

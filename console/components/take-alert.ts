@@ -5,7 +5,7 @@ import { nowMs } from '../api/clock.ts';
 import { me } from '../api/session.ts';
 import { tell, tellFailure } from '../app/toast.tsx';
 import { formatClock } from '../format/times.ts';
-import { reader, texts } from '../texts/texts.ts';
+import { reader, texts } from '../i18n/texts.ts';
 
 /** Shows an alert as it is now. */
 type Show = (alert: Alert) => void;

@@ -1,5 +1,5 @@
 import { PLACE_CREDIT } from '../../contracts/api/place-credit.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import './place-credit.css';
 
 export function PlaceCredit() {

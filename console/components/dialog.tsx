@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { explain } from '../app/toast.tsx';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 
 interface DialogProps {
   readonly title: string;

@@ -2,7 +2,7 @@ import { rulesSchema } from '../../contracts/api/zones-and-rules.ts';
 import { ask } from '../api/api.ts';
 import { useResource } from '../api/use-resource.ts';
 import { setQuery } from '../app/router.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 
 /** Narrows a list to what one rule has found. */
 export function RuleFilter({ rule }: { readonly rule: string | undefined }) {

@@ -1,5 +1,5 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import { Icon } from './icon.tsx';
 
 /** The dot is as full as what is heard of it. */

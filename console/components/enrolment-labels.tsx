@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { enrolmentLink } from '../../core/identity/enrolment-link.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import { QrCode } from './qr-code.tsx';
 import './enrolment-labels.css';
 

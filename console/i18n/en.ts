@@ -4,7 +4,7 @@ import type { Severity } from '../../core/alerts/alert.ts';
 import { JOINED } from '../format/measures.ts';
 import type { Span } from '../format/times.ts';
 import { enManage } from './en-manage.ts';
-import { telling } from './telling/en.ts';
+import { telling } from './notifications/en.ts';
 import { profile, signIn } from './account/en.ts';
 import { coverage, earthquake, places } from './earthquake/en.ts';
 import { people } from './people-en.ts';

@@ -1,6 +1,6 @@
 import type { Alert, Witness } from '../../contracts/api/alerts.ts';
 import { JOINED, formatKm, formatMeasure, formatNumber, formatReading } from '../format/measures.ts';
-import type { Texts } from '../texts/en.ts';
+import type { Texts } from '../i18n/en.ts';
 import { sizeOf, type Earthquake } from './earthquake.ts';
 
 type Told = Pick<Alert, 'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'past' | 'status'>;

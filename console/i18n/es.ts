@@ -5,7 +5,7 @@ import { JOINED } from '../format/measures.ts';
 import type { Span } from '../format/times.ts';
 import type { Texts } from './en.ts';
 import { esManage } from './es-manage.ts';
-import { telling } from './telling/es.ts';
+import { telling } from './notifications/es.ts';
 import { profile, signIn } from './account/es.ts';
 import { coverage, earthquake, places } from './earthquake/es.ts';
 import { people } from './people-es.ts';

@@ -1,5 +1,5 @@
 import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 
 interface Props {
   readonly value: number | undefined;

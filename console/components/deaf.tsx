@@ -1,6 +1,6 @@
 import { formatClock } from '../format/times.ts';
 import { hearing, listenNow } from '../live/live-alerts.ts';
-import { reader, texts } from '../texts/texts.ts';
+import { reader, texts } from '../i18n/texts.ts';
 
 /** Silence is not safety. */
 export function Deaf() {

@@ -4,7 +4,7 @@ import { nowMs } from '../api/clock.ts';
 import { useResource } from '../api/use-resource.ts';
 import { formatNumber } from '../format/measures.ts';
 import { spanOf } from '../format/times.ts';
-import type { Texts } from '../texts/texts.ts';
+import type { Texts } from '../i18n/texts.ts';
 import { halfNotifiedAt } from './half-notified.ts';
 
 const EVERY_MS = 5000;

@@ -1,5 +1,5 @@
 import { useRef, useState } from 'preact/hooks';
-import { texts } from '../texts/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import { Icon } from './icon.tsx';
 
 const SHOWN_MS = 2000;

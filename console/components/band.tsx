@@ -2,7 +2,7 @@ import type { Alert } from '../../contracts/api/alerts.ts';
 import { now } from '../api/clock.ts';
 import { me } from '../api/session.ts';
 import { formatClock, formatDay, spanOf, type Reader } from '../format/times.ts';
-import { reader, texts, type Texts } from '../texts/texts.ts';
+import { reader, texts, type Texts } from '../i18n/texts.ts';
 import { Icon, severityIcon } from './icon.tsx';
 
 /** Who is on it, or that nobody is. */
