@@ -28,14 +28,14 @@ module.exports = {
       name: 'platform-sees-contracts-and-core',
       severity: 'error',
       from: { path: '^platform/' },
-      to: { path: '^(control|services|cli|firmware-sim|clients|console|generate|measure|scripts|tests)/' },
+      to: { path: '^(control|services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|tests)/' },
     },
     {
       name: 'control-sees-platform',
       comment: 'What operators do. It opens nothing and prints nothing: whoever calls it has the stores and the words.',
       severity: 'error',
       from: { path: '^control/' },
-      to: { path: '^(services|cli|firmware-sim|clients|console|generate|measure|scripts|tests)/' },
+      to: { path: '^(services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|tests)/' },
     },
     {
       name: 'services-do-not-see-each-other',
@@ -47,13 +47,13 @@ module.exports = {
       name: 'services-do-not-see-tools',
       severity: 'error',
       from: { path: '^services/' },
-      to: { path: '^(cli|firmware-sim|clients|console|generate|measure|scripts|tests)/' },
+      to: { path: '^(cli|firmware-sim|clients|console|generate|measure|runtime|scripts|tests)/' },
     },
     {
       name: 'clients-see-contracts-and-core',
       severity: 'error',
       from: { path: '^(firmware-sim|clients|console)/' },
-      to: { path: '^(platform|control|services|cli|generate|measure|scripts|tests)/' },
+      to: { path: '^(platform|control|services|cli|generate|measure|runtime|scripts|tests)/' },
     },
     {
       name: 'cli-sees-settings-of-services-alone',
@@ -61,9 +61,16 @@ module.exports = {
       severity: 'error',
       from: { path: '^cli/' },
       to: {
-        path: '^(services|firmware-sim|console|generate|measure|scripts|tests)/',
+        path: '^(services|firmware-sim|console|generate|measure|runtime|scripts|tests)/',
         pathNot: '^services/(configurations|[^/]+/config)\\.ts$',
       },
+    },
+    {
+      name: 'runtime-does-not-import-tooling',
+      comment: 'The embedded runtime ships in the package. Of the scripts it uses only the layout of the build.',
+      severity: 'error',
+      from: { path: '^runtime/' },
+      to: { path: '^(console|generate|measure|scripts|tests)/', pathNot: '^scripts/bootstrap/sources\\.' },
     },
     {
       name: 'one-adapter-for-uwebsockets',

@@ -14,6 +14,7 @@ const CODE = [
   'control',
   'services',
   'cli',
+  'runtime',
   'firmware-sim',
   'console',
   'generate',

@@ -13,6 +13,7 @@ const CHANGED = ['core', 'contracts'];
 const COPIED = [
   ...CHANGED,
   ...['platform', 'control', 'services', 'cli', 'console', 'firmware-sim', 'generate', 'measure', 'scripts', 'tests'],
+  'runtime',
   'deploy',
 ];
 const SCRATCH = join('.telltale', 'mutation');

@@ -9,6 +9,7 @@ export const SOURCES = [
   'control',
   'services',
   'cli',
+  'runtime',
   'clients',
   'console',
   'firmware-sim',

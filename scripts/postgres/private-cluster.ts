@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { chown, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import pg from 'pg';
+import { canConnect } from '../../runtime/database/can-connect.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import type { Guard } from '../../runtime/process/guard.ts';
 import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
@@ -47,13 +47,6 @@ export class PrivateCluster {
     await this.#server.stop(STOP_DEADLINE_MS, 'SIGINT');
     await rm(this.#folder, { recursive: true, force: true });
   }
-}
-
-export async function canConnect(url: string): Promise<boolean> {
-  const client = new pg.Client({ connectionString: url });
-  await client.connect();
-  await client.end();
-  return true;
 }
 
 /**

@@ -10,7 +10,18 @@ import { z } from 'zod';
 const run = promisify(execFile);
 
 /** What is compiled: the services, and what registers devices and sends for them. */
-const PROGRAMS = ['core', 'contracts', 'platform', 'control', 'services', 'cli', 'clients', 'firmware-sim', 'scripts'];
+const PROGRAMS = [
+  'core',
+  'contracts',
+  'platform',
+  'control',
+  'services',
+  'cli',
+  'runtime',
+  'clients',
+  'firmware-sim',
+  'scripts',
+];
 const TREE = [...PROGRAMS, 'sql', 'package.json', 'package-lock.json', '.npmrc', 'tsconfig.json'];
 const NOT_NEEDED = ['scripts/bench', 'scripts/backtest', 'scripts/dlq', 'scripts/image', 'scripts/init'];
 const BESIDE_CODE = /\.(lua|json|mjs|tsv)$/;

@@ -3,7 +3,7 @@ import { chown, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { plainEnvironment } from '../../runtime/settings/environment.ts';
-import { canConnect } from '../../scripts/postgres/private-cluster.ts';
+import { canConnect } from '../../runtime/database/can-connect.ts';
 import { findUnprivilegedUser } from '../../scripts/postgres/unprivileged-user.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { startProcess } from '../../runtime/process/running-process.ts';

@@ -4,7 +4,7 @@ import pg from 'pg';
 import { plainEnvironment } from '../../runtime/settings/environment.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
-import { canConnect } from '../../scripts/postgres/private-cluster.ts';
+import { canConnect } from '../../runtime/database/can-connect.ts';
 import { findUnprivilegedUser } from '../../scripts/postgres/unprivileged-user.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import pg from 'pg';
 import { plainEnvironment } from '../../../runtime/settings/environment.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { canConnect } from '../../../scripts/postgres/private-cluster.ts';
+import { canConnect } from '../../../runtime/database/can-connect.ts';
 import { findUnprivilegedUser } from '../../../scripts/postgres/unprivileged-user.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { Guard } from '../../../runtime/process/guard.ts';

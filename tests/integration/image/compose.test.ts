@@ -75,7 +75,7 @@ test('the image holds what production runs and nothing else, and is small', asyn
   const files = await readdir(folder, { recursive: true });
   assert.deepEqual(
     files.filter((file) =>
-      /\.([cm]?ts|map)$|^dist\/tests|\/dev-stack\/stack|@electric-sql|node_modules\/(typescript|oxlint)$/.test(file),
+      /\.([cm]?ts|map)$|^dist\/tests|\/runtime\/stack|@electric-sql|node_modules\/(typescript|oxlint)$/.test(file),
     ),
     [],
   );

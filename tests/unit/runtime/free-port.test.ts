@@ -24,7 +24,7 @@ test('a port is its process’s until that ends, though nobody listens on it, as
     [
       '--input-type=module',
       '--eval',
-      `import { findFreePort } from './dist/scripts/process/free-port.js';
+      `import { findFreePort } from './dist/runtime/process/free-port.js';
        console.log(await findFreePort());
        setInterval(() => undefined, 1000);`,
     ],
