@@ -8,7 +8,7 @@ import { UsageError } from './usage-error.ts';
 
 const USAGE_EXIT_CODE = 2;
 
-/** Answers the exit code. */
+/** Returns the exit code. */
 export async function runCommandLine(args: readonly string[]): Promise<number> {
   let exitCode = 0;
   const program = createProgram((code) => {
@@ -27,7 +27,7 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
 
 function createProgram(onDone: (exitCode: number) => void): Command {
   const program = new Command('firmware-sim')
-    .description('Simulated accelerometers that sign and send like real ones.')
+    .description('Simulates accelerometers that sign and send telemetry like real devices.')
     .configureOutput({
       outputError: (text, write) =>
         write(
@@ -38,54 +38,52 @@ function createProgram(onDone: (exitCode: number) => void): Command {
 
   const manifest = program
     .command('manifest')
-    .description('make the fleet when it does not exist and write what an operator registers')
+    .description('create the fleet if needed and write its registration manifest')
     .addOption(devicesOption())
-    .addOption(new Option('--replay <file>', 'the devices of a recording').conflicts('devices'))
-    .option('--out <file>', 'write to a file instead of the output')
+    .addOption(new Option('--replay <file>', 'use the devices of a recording').conflicts('devices'))
+    .option('--out <file>', 'write to a file instead of stdout')
     .action((options: unknown) => writeManifest(parseOptions(manifestOptionsSchema, options)));
 
   const run = program
     .command('run', { isDefault: true })
-    .description('let the fleet measure and send')
-    .option('--url <url>', 'address of the ingest (default: http://127.0.0.1:8080)')
+    .description('run the simulated fleet')
+    .option('--url <url>', 'ingest URL (default: http://127.0.0.1:8080)')
     .addOption(devicesOption())
-    .option('--rate <n>', 'packs a second of each device (default: 1)')
+    .option('--rate <n>', 'messages per second per device (default: 1)')
     .option('--duration <s>', 'seconds; 0: until SIGTERM or Ctrl-C (default: 30, or the whole recording)')
-    .option('--samples <n>', 'samples of each axis in a pack (default: 10)')
+    .option('--samples <n>', 'samples per axis in each message (default: 10)')
     .option('--quake-after <s>', 'time of the first quake (default: 15)')
     .option('--quake-every <s>', 'time between quakes; 0: only one (default: 0)')
     .addOption(
-      new Option('--replay <file>', 'a recording, .jsonl.gz, with devices.json beside it').conflicts([
+      new Option('--replay <file>', 'a recording, .jsonl.gz, with devices.json in the same folder').conflicts([
         ...['devices', 'rate', 'scenario', 'samples', 'quakeAfter', 'quakeEvery'],
       ]),
     )
-    .option('--speed <x>', 'how much faster than recorded; for load tests, as it defeats detection (default: 1)')
-    .option('--skip <s>', 'seconds of the recording to leave out at its beginning (default: 0)')
-    .addOption(
-      new Option('--pack <n>', 'readings of a pack, in place of whole samples').conflicts(['samples', 'replay']),
-    )
+    .option('--speed <x>', 'playback speed factor; for load tests, as it defeats detection (default: 1)')
+    .option('--skip <s>', 'seconds to skip at the start of the recording (default: 0)')
+    .addOption(new Option('--pack <n>', 'readings per message, instead of --samples').conflicts(['samples', 'replay']))
     .option('--transport <name>', 'http, mqtt or both (default: http)')
-    .option('--mqtt-url <url>', 'address of the broker (default: MQTT_URL, else mqtt://127.0.0.1:1883)')
+    .option('--mqtt-url <url>', 'MQTT broker URL (default: MQTT_URL, else mqtt://127.0.0.1:1883)')
     .option(
       '--encoding <name>',
       'http-signature, jws or cose; MQTT needs one of the last two (default: http-signature)',
     )
-    .option('--ledger <file>', 'write a line for each acknowledged pack; overwrites the file')
-    .option('--reply-timeout <s>', 'how long an honest device waits for a reply before it sends again (default: 5)')
-    .option('--drain <s>', 'how long to wait for outcomes at the end (default: 30)')
-    .option('--json', 'the last line of the output is the summary as JSON')
+    .option('--ledger <file>', 'write a JSON line for each acknowledged message; overwrites the file')
+    .option('--reply-timeout <s>', 'how long a device waits for a response before it retries (default: 5)')
+    .option('--drain <s>', 'how long to wait for pending acknowledgements at the end (default: 30)')
+    .option('--json', 'print the summary as JSON on the last line')
     .action(async (options: unknown) => onDone(await runSimulation(parseOptions(runOptionsSchema, options))));
 
   for (const command of [manifest, run]) {
     command
-      .option('--fleet <dir>', 'folder where fleets are kept between runs (default: .telltale/fleets)')
-      .option('--seed <n>', 'decides places, noise and quakes (default: 1)')
-      .option('--scenario <name>', `what happens: ${SCENARIOS.join(', ')} (default: calm)`)
-      .option('--attack <kind>', `attackers among the devices: ${ATTACK_CHOICES.join(', ')} (default: none)`);
+      .option('--fleet <dir>', 'folder that stores fleets between runs (default: .telltale/fleets)')
+      .option('--seed <n>', 'random seed for locations, noise and quakes (default: 1)')
+      .option('--scenario <name>', `scenario to simulate: ${SCENARIOS.join(', ')} (default: calm)`)
+      .option('--attack <kind>', `attacks to simulate: ${ATTACK_CHOICES.join(', ')} (default: none)`);
   }
   return program;
 }
 
 function devicesOption(): Option {
-  return new Option('--devices <n>', 'how many devices (default: 50)');
+  return new Option('--devices <n>', 'number of devices (default: 50)');
 }

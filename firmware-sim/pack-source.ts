@@ -1,18 +1,18 @@
 import type { Sample } from './pack.ts';
 import type { Quake } from './ground-motion/quake.ts';
 
-/** Takes what the device at this place in the fleet has measured since its last report. */
-export type Report = (deviceIndex: number, samples: readonly Sample[]) => void;
+/** Receives the samples that the device at `deviceIndex` has measured since its last report. */
+export type SampleCallback = (deviceIndex: number, samples: readonly Sample[]) => void;
 
-/** What makes the devices measure: a scenario or a recording. */
+/** Source of the devices' samples: a scenario or a recording. */
 export interface PackSource {
   readonly name: string;
-  /** Undefined when it runs until it is stopped. */
+  /** Undefined for an unlimited run. */
   readonly expectedPacks: number | undefined;
-  /** For the summary. */
+  /** Extra fields for the run summary. */
   readonly details: Readonly<Record<string, unknown>>;
   /** Reports in real time until the source is exhausted or the signal aborts. */
-  run(report: Report, signal: AbortSignal): Promise<void>;
+  run(report: SampleCallback, signal: AbortSignal): Promise<void>;
   /** The quakes that happened up to this time, Unix milliseconds. */
   quakesUntil(timeMs: number): readonly Quake[];
 }

@@ -13,7 +13,7 @@ export interface Sample {
 /** A reading as the ledger writes it: index into the metrics, Unix microseconds, value. */
 export type PackReading = readonly [metricIndex: number, timeUs: number, value: number];
 
-/** What a device sends in one message. */
+/** The readings that a device sends in one message (a SenML pack). */
 export interface Pack {
   readonly deviceId: string;
   readonly unit: string;
@@ -21,8 +21,8 @@ export interface Pack {
   readonly readings: readonly PackReading[];
 }
 
-/** Of the readings of these samples the first ones, as many as the pack may hold. */
-export function createAccelerationPack(deviceId: string, samples: readonly Sample[], mostReadings?: number): Pack {
+/** Builds a pack with three readings per sample, truncated to `maxReadings`. */
+export function createAccelerationPack(deviceId: string, samples: readonly Sample[], maxReadings?: number): Pack {
   const readings = samples.flatMap(({ timeUs, acceleration }) =>
     acceleration.map((value, metricIndex): PackReading => [metricIndex, timeUs, value]),
   );
@@ -30,6 +30,6 @@ export function createAccelerationPack(deviceId: string, samples: readonly Sampl
     deviceId,
     unit: ACCELERATION_UNIT,
     metrics: ACCELERATION_METRICS,
-    readings: readings.slice(0, mostReadings),
+    readings: readings.slice(0, maxReadings),
   };
 }

@@ -1,6 +1,6 @@
-import { setImmediate as turnOfTheLoop, setTimeout as delay } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:timers/promises';
 
-/** Resolves after the time, or at once when the signal aborts. */
+/** Sleeps for `durationMs`; resolves early if the signal aborts. */
 export async function pause(durationMs: number, signal: AbortSignal): Promise<void> {
   if (durationMs <= 0 || signal.aborted) return;
   await delay(durationMs, undefined, { signal }).catch((error: unknown) => {
@@ -8,9 +8,12 @@ export async function pause(durationMs: number, signal: AbortSignal): Promise<vo
   });
 }
 
-/** Unix milliseconds. Who is late gives the network a turn first: catching up must not starve the sending. */
+/**
+ * Sleeps until `timeMs` (Unix milliseconds). If already late, yields to the event loop so that catching up cannot
+ * starve I/O.
+ */
 export async function pauseUntil(timeMs: number, signal: AbortSignal): Promise<void> {
   const waitMs = timeMs - Date.now();
   if (waitMs > 0) await pause(Math.ceil(waitMs), signal);
-  else await turnOfTheLoop();
+  else await yieldToEventLoop();
 }

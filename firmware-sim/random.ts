@@ -1,7 +1,7 @@
 /** A source of numbers in [0, 1). */
 export type Random = () => number;
 
-/** A whole number below 2^32 that depends on nothing but its arguments. */
+/** Deterministic 32-bit unsigned hash of the keys. */
 export function hash32(...keys: readonly number[]): number {
   let state = 0x9e3779b9;
   for (const key of keys) {
@@ -11,17 +11,17 @@ export function hash32(...keys: readonly number[]): number {
   return state >>> 0;
 }
 
-/** In [0, 1), from the arguments alone. */
+/** Uniform pseudo-random value in [0, 1), determined by the keys. */
 export function uniformAt(...keys: readonly number[]): number {
   return hash32(...keys) / 2 ** 32;
 }
 
-/** In [low, high), from the keys alone. */
-export function betweenAt(low: number, high: number, ...keys: readonly number[]): number {
+/** Uniform pseudo-random value in [low, high), determined by the keys. */
+export function uniformBetweenAt(low: number, high: number, ...keys: readonly number[]): number {
   return low + (high - low) * uniformAt(...keys);
 }
 
-/** Normally distributed, mean 0 and deviation 1 (Box-Muller), from the arguments alone. */
+/** Standard normal pseudo-random value (Box-Muller), determined by the keys. */
 export function gaussianAt(...keys: readonly number[]): number {
   const radius = Math.sqrt(-2 * Math.log(1 - uniformAt(...keys, 1)));
   return radius * Math.cos(2 * Math.PI * uniformAt(...keys, 2));

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { AttackTally } from './attack/attack-tally.ts';
-import { Campaign } from './attack/campaign.ts';
+import { AttackCampaign } from './attack/campaign.ts';
 import type { PlannedAttacker } from './attack/plan-attackers.ts';
 import { DeviceClock } from './device/device-clock.ts';
 import { Outbox } from './device/outbox.ts';
@@ -14,50 +14,50 @@ import { reserveNonces } from './fleet/reserve-nonces.ts';
 import type { PackSource } from './pack-source.ts';
 import { pause } from './pause.ts';
 import { showProgress } from './report/progress.ts';
-import { summarise, type RunSummary } from './report/summary.ts';
-import type { Tally } from './report/tally.ts';
-import { createOpenTransport, type OpenTransport, type Route } from './transport/open-transports.ts';
+import { summariseRun, type RunSummary } from './report/summary.ts';
+import type { DeliveryTally } from './report/tally.ts';
+import { createTransportFactory, type TransportFactory, type TransportOptions } from './transport/open-transports.ts';
 import type { Transport } from './transport/transport.ts';
 
-export interface FleetRun {
+export interface FleetRunOptions {
   readonly fleet: Fleet;
   readonly devices: readonly FleetDevice[];
   readonly attackers: readonly PlannedAttacker[];
   /** The device of each attacker, in the same order. */
   readonly reserved: readonly FleetDevice[];
   readonly source: PackSource;
-  /** So many readings of a report go into its pack; all when undefined. */
+  /** Maximum readings per pack; unlimited if undefined. */
   readonly packReadings?: number | undefined;
-  readonly tally: Tally;
+  readonly tally: DeliveryTally;
   readonly attackTally: AttackTally;
-  readonly route: Route;
+  readonly route: TransportOptions;
   readonly encoding: Encoding;
   readonly drainS: number;
   readonly output: NodeJS.WriteStream;
-  /** Make nothing new. */
+  /** Stops generating new packs. */
   readonly stop: AbortSignal;
-  /** Send nothing more. Aborted by the run itself when the time to drain is over. */
+  /** Stops all sending. The run aborts this itself when the drain timeout expires. */
   readonly abandon: AbortController;
 }
 
-/** Lets the devices measure and send until the source ends or is stopped, attackers beside them, then drains the outboxes. */
-export async function runFleet(run: FleetRun): Promise<RunSummary> {
+/** Runs the devices and attackers concurrently until the source ends or is stopped, then drains the outboxes. */
+export async function runFleet(run: FleetRunOptions): Promise<RunSummary> {
   const { source, tally, attackTally, abandon } = run;
   const startedMs = performance.now();
-  const openTransport = await createOpenTransport(run.route);
+  const openTransport = await createTransportFactory(run.route);
   const transports = run.devices.map((device, index) => openTransport(device, index, 'device'));
   const counters = reserveNonces(run.fleet, [...run.devices, ...run.reserved], Math.floor(Date.now() / 1000));
   const devices = createDevices(run, counters, transports);
   using campaign = createCampaign(run, counters.slice(run.devices.length), openTransport);
-  const everybody = [...devices, ...campaign.victims];
-  const waiting = () => everybody.reduce((sum, device) => sum + device.unacknowledgedReadings, 0);
+  const allDevices = [...devices, ...campaign.victims];
+  const waiting = () => allDevices.reduce((sum, device) => sum + device.unacknowledgedReadings, 0);
   let packs = 0;
   const progress = showProgress({
     ...{ name: source.name, expectedPacks: source.expectedPacks, output: run.output, tally, waiting },
     packs: () => packs,
   });
   const ended = new AbortController();
-  // Each attacker listens to it.
+  // Every attacker adds an abort listener.
   setMaxListeners(0, ended.signal);
   try {
     const attacking = campaign.run(ended.signal, abandon.signal);
@@ -66,8 +66,8 @@ export async function runFleet(run: FleetRun): Promise<RunSummary> {
       devices[index]?.report(samples);
     }, run.stop);
     ended.abort();
-    await Promise.all([drain(everybody, run.drainS, abandon), attacking]);
-    return summarise({
+    await Promise.all([drain(allDevices, run.drainS, abandon), attacking]);
+    return summariseRun({
       ...{ source, tally, attackTally, devices: devices.length, unacknowledged: waiting(), nowMs: Date.now() },
       durationS: (performance.now() - startedMs) / 1000,
     });
@@ -80,7 +80,7 @@ export async function runFleet(run: FleetRun): Promise<RunSummary> {
 }
 
 function createDevices(
-  run: FleetRun,
+  run: FleetRunOptions,
   counters: readonly NonceCounter[],
   transports: readonly Transport[],
 ): readonly SimulatedDevice[] {
@@ -90,15 +90,19 @@ function createDevices(
   });
 }
 
-function createSimulated(run: FleetRun, device: FleetDevice, nonces: NonceCounter, transport: Transport) {
+function createSimulated(run: FleetRunOptions, device: FleetDevice, nonces: NonceCounter, transport: Transport) {
   const clock = new DeviceClock();
   const signer = createSigner(run.encoding, device);
   const parts = { signer, nonces, clock, transport, observer: run.tally, random: Math.random };
   return new SimulatedDevice(device.id, clock, new Outbox(parts, run.abandon.signal), run.packReadings);
 }
 
-function createCampaign(run: FleetRun, counters: readonly NonceCounter[], openTransport: OpenTransport): Campaign {
-  return new Campaign({
+function createCampaign(
+  run: FleetRunOptions,
+  counters: readonly NonceCounter[],
+  openTransport: TransportFactory,
+): AttackCampaign {
+  return new AttackCampaign({
     attackers: run.attackers,
     reserved: run.reserved.flatMap((device, index) => {
       const nonces = counters[index];
@@ -107,7 +111,7 @@ function createCampaign(run: FleetRun, counters: readonly NonceCounter[], openTr
     encoding: run.encoding,
     url: run.route.url,
     tally: run.attackTally,
-    openVictimLine: (device, index) => openTransport(device, index, 'victim'),
+    openVictimTransport: (device, index) => openTransport(device, index, 'victim'),
     createVictim: (device, nonces, line) => createSimulated(run, device, nonces, line),
   });
 }

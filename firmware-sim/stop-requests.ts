@@ -1,20 +1,23 @@
 import { setMaxListeners } from 'node:events';
 
-/** One Ctrl-C arrives more than once: from the terminal, and from the commands above this one. */
+/** Debounce window: one Ctrl-C arrives both from the terminal and forwarded by parent processes. */
 const SAME_REQUEST_MS = 1000;
 
 export interface StopRequests extends Disposable {
-  /** Make nothing new, and send what there is. */
+  /** Stop generating packs, but send those already queued. */
   readonly stop: AbortSignal;
-  /** Send nothing more either. */
+  /** Stop sending too. */
   readonly abandon: AbortController;
 }
 
-/** The first signal stops, a second one later than a second abandons; so does an output that nobody reads. */
+/**
+ * The first SIGINT or SIGTERM, or a closed stdout, stops gracefully. Another signal more than a second later aborts
+ * sending.
+ */
 export function listenForStop(): StopRequests {
   const stopping = new AbortController();
   const abandon = new AbortController();
-  // Each waiting device listens to it.
+  // Every waiting device adds an abort listener.
   setMaxListeners(0, abandon.signal);
   let firstMs: number | undefined;
   const request = () => {
@@ -31,7 +34,7 @@ export function listenForStop(): StopRequests {
   return {
     stop: stopping.signal,
     abandon,
-    // The output keeps its listener: a write that is still under way may fail later.
+    // The stdout listener stays, because a pending write can still fail later.
     [Symbol.dispose]: () => void process.off('SIGINT', request).off('SIGTERM', request),
   };
 }

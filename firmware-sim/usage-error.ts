@@ -1,4 +1,4 @@
-/** Something that the person at the terminal can put right; the message says how. */
+/** An error that the user can fix; the message says how. */
 export class UsageError extends Error {
   readonly code = 'usage';
 }

@@ -1,22 +1,22 @@
-/** What an attacker tries, from its own address, with a reserved device of the fleet whose API key and keys it may know. */
+/** Simulated attacks. Each attacker has its own source address and a reserved device whose credentials it may know. */
 export const ATTACK_KINDS = [
-  /** Sends again what a victim sent and had acknowledged. */
+  /** Resends an envelope that the platform already acknowledged to a victim device. */
   'replay',
-  /** Knows the API key and not the signing key. */
+  /** Uses a valid API key with the wrong signing key. */
   'bad-signature',
-  /** Everything right, but signed longer ago than any envelope may be held. */
+  /** Validly signed, but older than the maximum envelope age. */
   'stale',
-  /** A good signature under an API key that nobody has issued. */
+  /** Validly signed, but with an API key that was never issued. */
   'unknown-key',
-  /** A device that sends far more than it may. */
+  /** A registered device that exceeds its rate limit. */
   'flood',
-  /** Announces more content than a request may have. */
+  /** Declares a Content-Length above the request size limit. */
   'oversize',
-  /** What is no telemetry, in every way that has an answer of its own. */
+  /** Malformed requests, one for each error code. */
   'garbage',
 ] as const;
 export type AttackKind = (typeof ATTACK_KINDS)[number];
 
-/** `mix`: all kinds beside each other. */
+/** Values of `--attack`; `mix` runs all kinds concurrently. */
 export const ATTACK_CHOICES = ['none', 'mix', ...ATTACK_KINDS] as const;
 export type AttackChoice = (typeof ATTACK_CHOICES)[number];

@@ -1,41 +1,41 @@
 import type { AttackKind } from './attack-kind.ts';
-import { ACCEPTED, isAmong, type AttackOutcome } from './required-outcome.ts';
+import { ACCEPTED, includesOutcome, type AttackOutcome } from './required-outcome.ts';
 
-/** What happened to the requests of the attackers. */
+/** Counts the outcomes of attack requests. */
 export class AttackTally {
   sent = 0;
-  /** What had to be refused and was taken. */
+  /** Requests that should have been rejected but were accepted. */
   accepted = 0;
-  /** Answers that are none of the required ones, those that were taken included. */
+  /** Responses that match no expected outcome, including wrongly accepted requests. */
   unexpected = 0;
-  /** Requests that a flood had a right to. */
+  /** Flood requests that were accepted within the rate limit. */
   withinAllowance = 0;
-  /** Requests. */
+  /** Rejected requests by error code. */
   readonly byCode = new Map<string, number>();
-  /** For a person: what was not as required, by kind and answer. */
-  readonly surprises = new Map<string, number>();
+  /** Unexpected responses by attack kind, status and code, for the failure message. */
+  readonly unexpectedResponses = new Map<string, number>();
 
   record(kind: AttackKind, outcome: AttackOutcome, required: readonly AttackOutcome[]): void {
-    const isRight = isAmong(outcome, required);
-    if (isRight && outcome.code === ACCEPTED.code) {
+    const isExpected = includesOutcome(outcome, required);
+    if (isExpected && outcome.code === ACCEPTED.code) {
       this.withinAllowance += 1;
       return;
     }
     this.sent += 1;
     if (outcome.code === ACCEPTED.code) this.accepted += 1;
     else addOne(this.byCode, outcome.code);
-    if (isRight) return;
+    if (isExpected) return;
     this.unexpected += 1;
-    addOne(this.surprises, `${kind}: ${outcome.status} ${outcome.code}`);
+    addOne(this.unexpectedResponses, `${kind}: ${outcome.status} ${outcome.code}`);
   }
 
-  /** So many requests of a flood were taken beyond what its limit allows. */
-  exceeded(kind: AttackKind, requests: number): void {
+  /** Reclassifies flood requests that were accepted above the rate limit as successful attacks. */
+  recordOverLimit(kind: AttackKind, requests: number): void {
     this.withinAllowance -= requests;
     this.sent += requests;
     this.accepted += requests;
     this.unexpected += requests;
-    this.surprises.set(`${kind}: beyond its limit`, requests);
+    this.unexpectedResponses.set(`${kind}: beyond its limit`, requests);
   }
 }
 

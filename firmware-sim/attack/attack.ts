@@ -1,11 +1,11 @@
 import type { TelemetryPost } from '../transport/http-connection.ts';
 import type { AttackOutcome } from './required-outcome.ts';
 
-/** One request of an attacker, with the only answers that are right. */
+/** One attack request and the responses that count as correct. */
 export interface Attack {
   readonly post: TelemetryPost;
   readonly required: readonly AttackOutcome[];
 }
 
-/** Makes the next request; undefined when there is nothing to attack with yet. */
-export type Forge = () => Attack | undefined;
+/** Builds the next attack request, or returns undefined if none is available yet (nothing captured to replay). */
+export type AttackGenerator = () => Attack | undefined;

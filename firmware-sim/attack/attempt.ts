@@ -1,31 +1,33 @@
 import { pause } from '../pause.ts';
 import type { HttpConnection } from '../transport/http-connection.ts';
-import type { Reply } from '../transport/parse-reply.ts';
+import type { TelemetryReply } from '../transport/parse-reply.ts';
 import type { Attack } from './attack.ts';
-import { ACCEPTED, isAmong, outcomeOf, type AttackOutcome } from './required-outcome.ts';
+import { ACCEPTED, includesOutcome, outcomeOf, type AttackOutcome } from './required-outcome.ts';
 
-/** A platform that is busy (503) has not decided yet, and a kept-alive connection may be closed as it is used. */
+/** Retries are needed because a 503 is not a verdict and a keep-alive connection can close mid-request. */
 const MAX_SENDS = 5;
-const SEND_AGAIN_MS = 300;
+const RETRY_DELAY_MS = 300;
 const UNDECIDED_STATUS = 503;
-const NO_ANSWER: AttackOutcome = { status: 0, code: 'no-answer' };
+const NO_RESPONSE: AttackOutcome = { status: 0, code: 'no-answer' };
 
-export interface Attempted {
+export interface AttemptResult {
   readonly outcome: AttackOutcome;
-  /** Undefined when nothing answered. */
-  readonly reply: Reply | undefined;
+  /** Undefined if there was no response. */
+  readonly reply: TelemetryReply | undefined;
 }
 
-/** Sends until the platform has decided; undefined when the run was abandoned before. */
-export async function attempt(
+/**
+ * Sends an attack, retrying until the platform gives a final response. Returns undefined if the run is aborted first.
+ */
+export async function sendAttack(
   connection: HttpConnection,
   { post, required }: Attack,
   abandon: AbortSignal,
-): Promise<Attempted | undefined> {
-  let last: Attempted = { outcome: NO_ANSWER, reply: undefined };
+): Promise<AttemptResult | undefined> {
+  let last: AttemptResult = { outcome: NO_RESPONSE, reply: undefined };
   let mayHaveArrived = false;
   for (let sends = 0; sends < MAX_SENDS; sends += 1) {
-    if (sends > 0) await pause(SEND_AGAIN_MS, abandon);
+    if (sends > 0) await pause(RETRY_DELAY_MS, abandon);
     const exchange = await connection.post(post, abandon);
     if (abandon.aborted) return undefined;
     if (exchange.kind === 'unanswered') {
@@ -34,9 +36,10 @@ export async function attempt(
     }
     last = { outcome: outcomeOf(exchange.reply), reply: exchange.reply };
     if (exchange.reply.status === UNDECIDED_STATUS) continue;
-    // The answer to the first sending was lost: what had a right to be taken was taken then.
-    const wasTaken = mayHaveArrived && last.outcome.code === 'replay-detected' && isAmong(ACCEPTED, required);
-    return wasTaken ? { ...last, outcome: ACCEPTED } : last;
+    // The first response was lost: a legitimate request that now counts as a replay was accepted on that attempt.
+    const wasAccepted =
+      mayHaveArrived && last.outcome.code === 'replay-detected' && includesOutcome(ACCEPTED, required);
+    return wasAccepted ? { ...last, outcome: ACCEPTED } : last;
   }
   return last;
 }

@@ -7,34 +7,34 @@ import { HttpConnection } from '../transport/http-connection.ts';
 import { localAddressOf } from '../transport/local-address.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { AttackTally } from './attack-tally.ts';
-import { runAttacker, type AttackerParts } from './attacker.ts';
+import { runAttacker, type AttackerOptions } from './attacker.ts';
 import { CapturedEnvelopes } from './captured-envelopes.ts';
 import { FLOOD_CONNECTIONS, runFlooder } from './flooder.ts';
-import { createForge } from './forge.ts';
-import { sampleNow } from './pack-now.ts';
+import { createAttackGenerator } from './forge.ts';
+import { createRestingSample } from './pack-now.ts';
 import type { PlannedAttacker } from './plan-attackers.ts';
 
 const VICTIM_PERIOD_MS = 1000;
 
-export interface CampaignParts {
+export interface AttackCampaignOptions {
   readonly attackers: readonly PlannedAttacker[];
-  /** The device that is reserved for each attacker, and its nonces. */
+  /** Each attacker's reserved device and nonce counter. */
   readonly reserved: readonly { readonly device: FleetDevice; readonly nonces: NonceCounter }[];
   readonly encoding: Encoding;
-  /** Of the ingest: attackers post to it whatever way honest devices send, because a broker would hide their addresses. */
+  /** Ingest URL. Attackers always use HTTP, because an MQTT broker would hide their source addresses. */
   readonly url: URL;
   readonly tally: AttackTally;
-  readonly openVictimLine: (device: FleetDevice, index: number) => Transport;
-  readonly createVictim: (device: FleetDevice, nonces: NonceCounter, line: Transport) => SimulatedDevice;
+  readonly openVictimTransport: (device: FleetDevice, index: number) => Transport;
+  readonly createVictim: (device: FleetDevice, nonces: NonceCounter, transport: Transport) => SimulatedDevice;
 }
 
-/** All attackers of a run, each at an address of its own, and the devices whose envelopes they capture. */
-export class Campaign implements Disposable {
-  readonly #attackers: AttackerParts[] = [];
+/** Runs all attackers, each from its own source address, and the victim devices whose envelopes they capture. */
+export class AttackCampaign implements Disposable {
+  readonly #attackers: AttackerOptions[] = [];
   readonly #victims: SimulatedDevice[] = [];
-  readonly #lines: Disposable[] = [];
+  readonly #connections: Disposable[] = [];
 
-  constructor(parts: CampaignParts) {
+  constructor(parts: AttackCampaignOptions) {
     for (const [index, { kind }] of parts.attackers.entries()) {
       const reserved = parts.reserved[index];
       if (reserved === undefined) continue;
@@ -44,9 +44,9 @@ export class Campaign implements Disposable {
         localAddress: localAddressOf(index, 'attacker'),
         maxSockets: connections,
       });
-      this.#lines.push(connection);
+      this.#connections.push(connection);
       const captured = kind === 'replay' ? this.#openVictim(parts, index, device, nonces) : undefined;
-      const forge = createForge(kind, {
+      const forge = createAttackGenerator(kind, {
         ...{ device, nonces, encoding: parts.encoding },
         captured: () => captured?.next(),
       });
@@ -54,12 +54,12 @@ export class Campaign implements Disposable {
     }
   }
 
-  /** Honest devices: what they sent has to be acknowledged like everybody's. */
+  /** Victims are legitimate devices, so their packs must be acknowledged too. */
   get victims(): readonly SimulatedDevice[] {
     return this.#victims;
   }
 
-  /** Resolves when the last attacker has its answer after the stop, or the run is abandoned. */
+  /** Resolves once all in-flight requests have finished after `stop`, or when the run is aborted. */
   async run(stop: AbortSignal, abandon: AbortSignal): Promise<void> {
     await Promise.all([
       ...this.#attackers.map((parts) =>
@@ -70,12 +70,17 @@ export class Campaign implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const line of this.#lines) line[Symbol.dispose]();
+    for (const transport of this.#connections) transport[Symbol.dispose]();
   }
 
-  #openVictim(parts: CampaignParts, index: number, device: FleetDevice, nonces: NonceCounter): CapturedEnvelopes {
-    const captured = new CapturedEnvelopes(parts.openVictimLine(device, index));
-    this.#lines.push(captured);
+  #openVictim(
+    parts: AttackCampaignOptions,
+    index: number,
+    device: FleetDevice,
+    nonces: NonceCounter,
+  ): CapturedEnvelopes {
+    const captured = new CapturedEnvelopes(parts.openVictimTransport(device, index));
+    this.#connections.push(captured);
     this.#victims.push(parts.createVictim(device, nonces, captured));
     return captured;
   }
@@ -83,7 +88,7 @@ export class Campaign implements Disposable {
 
 async function runVictim(victim: SimulatedDevice, stop: AbortSignal): Promise<void> {
   while (!stop.aborted) {
-    victim.report([sampleNow()]);
+    victim.report([createRestingSample()]);
     await pause(VICTIM_PERIOD_MS, stop);
   }
 }

@@ -1,42 +1,42 @@
 import type { Envelope } from '../envelope/envelope.ts';
-import type { Delivery, Transport } from '../transport/transport.ts';
+import type { DeliveryResult, Transport } from '../transport/transport.ts';
 
-const KEPT = 32;
-/** Well inside the freshness window, so that only the replay is wrong with them. */
-const USABLE_S = 60;
+const MAX_CAPTURED = 32;
+/** Well inside the freshness window, so that replay is the only reason to reject a captured envelope. */
+const MAX_AGE_S = 60;
 
-/** A listener on a victim's line: keeps what was acknowledged lately. */
+/** Wraps a victim's transport and captures its recently acknowledged envelopes for replay. */
 export class CapturedEnvelopes implements Transport {
-  readonly #line: Transport;
+  readonly #transport: Transport;
   readonly #captured: Envelope[] = [];
-  #turn = 0;
+  #cursor = 0;
 
-  constructor(line: Transport) {
-    this.#line = line;
+  constructor(transport: Transport) {
+    this.#transport = transport;
   }
 
   get repeats(): boolean {
-    return this.#line.repeats;
+    return this.#transport.repeats;
   }
 
-  async deliver(envelope: Envelope, signal: AbortSignal): Promise<Delivery> {
-    const delivery = await this.#line.deliver(envelope, signal);
+  async deliver(envelope: Envelope, signal: AbortSignal): Promise<DeliveryResult> {
+    const delivery = await this.#transport.deliver(envelope, signal);
     if (delivery.kind === 'accepted') {
       this.#captured.push(envelope);
-      if (this.#captured.length > KEPT) this.#captured.shift();
+      if (this.#captured.length > MAX_CAPTURED) this.#captured.shift();
     }
     return delivery;
   }
 
-  /** Another one each time, as long as there are several. */
+  /** Returns the captured envelopes round-robin. */
   next(): Envelope | undefined {
-    const since = Date.now() / 1000 - USABLE_S;
+    const since = Date.now() / 1000 - MAX_AGE_S;
     const usable = this.#captured.filter(({ createdS }) => createdS > since);
-    this.#turn += 1;
-    return usable[this.#turn % usable.length];
+    this.#cursor += 1;
+    return usable[this.#cursor % usable.length];
   }
 
   [Symbol.dispose](): void {
-    this.#line[Symbol.dispose]();
+    this.#transport[Symbol.dispose]();
   }
 }

@@ -6,31 +6,33 @@ interface Policy {
   readonly windowS: number;
 }
 
-/** Holds a limiter to the policies that it states: how much of a flood it may let through at the most. */
+/** Checks that a rate limiter accepts no more of a flood than its advertised policies allow. */
 export class FloodAllowance {
   readonly #startedMs: number;
   readonly #policies = new Map<string, Policy>();
-  #taken = 0;
+  #accepted = 0;
 
-  /** Before the first request, on a monotonic clock. */
+  /** `startedMs` is the monotonic time before the first request. */
   constructor(startedMs: number) {
     this.#startedMs = startedMs;
   }
 
-  take(): void {
-    this.#taken += 1;
+  recordAccepted(): void {
+    this.#accepted += 1;
   }
 
-  /** The value of a reply's RateLimit-Policy; what cannot be read is ignored. */
-  learn(field: string | undefined): void {
+  /** Records the policy in a RateLimit-Policy response header; ignores unparseable values. */
+  recordPolicy(field: string | undefined): void {
     const [, name, quota, windowS] = POLICY.exec(field ?? '') ?? [];
     if (name !== undefined) this.#policies.set(name, { quota: Number(quota), windowS: Number(windowS) });
   }
 
-  /** Requests that were taken beyond the strictest policy, by a full allowance at the start and its even return since. */
+  /** Number of requests accepted above the strictest policy, assuming a token bucket that starts full. */
   excess(nowMs: number): number {
     const elapsedS = (nowMs - this.#startedMs) / 1000;
-    const most = [...this.#policies.values()].map(({ quota, windowS }) => Math.ceil(quota * (1 + elapsedS / windowS)));
-    return Math.max(0, this.#taken - Math.min(...most));
+    const limits = [...this.#policies.values()].map(({ quota, windowS }) =>
+      Math.ceil(quota * (1 + elapsedS / windowS)),
+    );
+    return Math.max(0, this.#accepted - Math.min(...limits));
   }
 }

@@ -1,17 +1,17 @@
 import { pause } from '../pause.ts';
-import { attempt } from './attempt.ts';
-import type { AttackerParts } from './attacker.ts';
+import { sendAttack } from './attempt.ts';
+import type { AttackerOptions } from './attacker.ts';
 import { ACCEPTED } from './required-outcome.ts';
 import { FloodAllowance } from './flood-allowance.ts';
 
 export const FLOOD_CONNECTIONS = 16;
-/** A flood goes on until its limit has held so often, then lets the allowance come back. */
-const REFUSALS_OF_A_BURST = 50;
-const LONGEST_BURST_MS = 2000;
+/** A burst ends after this many rejections; the flooder then pauses so that the rate limit refills. */
+const MAX_BURST_REJECTIONS = 50;
+const MAX_BURST_MS = 2000;
 const BETWEEN_BURSTS_MS = 4000;
 
-/** Sends as fast as it can, in bursts, on many connections of one address. */
-export async function runFlooder(parts: AttackerParts, stop: AbortSignal, abandon: AbortSignal): Promise<void> {
+/** Sends bursts at full speed over many connections from one source address. */
+export async function runFlooder(parts: AttackerOptions, stop: AbortSignal, abandon: AbortSignal): Promise<void> {
   const allowance = new FloodAllowance(performance.now());
   while (!stop.aborted) {
     const burst = new Burst(stop);
@@ -20,11 +20,11 @@ export async function runFlooder(parts: AttackerParts, stop: AbortSignal, abando
     await pause(BETWEEN_BURSTS_MS, stop);
   }
   const excess = allowance.excess(performance.now());
-  if (excess > 0) parts.tally.exceeded(parts.kind, excess);
+  if (excess > 0) parts.tally.recordOverLimit(parts.kind, excess);
 }
 
 class Burst {
-  refusals = 0;
+  rejections = 0;
   readonly #startedMs = performance.now();
   readonly #stop: AbortSignal;
 
@@ -33,24 +33,24 @@ class Burst {
   }
 
   get isOver(): boolean {
-    const isLong = performance.now() - this.#startedMs > LONGEST_BURST_MS;
-    return this.#stop.aborted || isLong || this.refusals >= REFUSALS_OF_A_BURST;
+    const isLong = performance.now() - this.#startedMs > MAX_BURST_MS;
+    return this.#stop.aborted || isLong || this.rejections >= MAX_BURST_REJECTIONS;
   }
 }
 
 async function runLane(
-  { kind, forge, connection, tally }: AttackerParts,
+  { kind, forge, connection, tally }: AttackerOptions,
   allowance: FloodAllowance,
   burst: Burst,
   abandon: AbortSignal,
 ): Promise<void> {
   while (!burst.isOver) {
     const attack = forge();
-    const attempted = attack === undefined ? undefined : await attempt(connection, attack, abandon);
+    const attempted = attack === undefined ? undefined : await sendAttack(connection, attack, abandon);
     if (attack === undefined || attempted === undefined) return;
-    if (attempted.outcome.code === ACCEPTED.code) allowance.take();
-    else burst.refusals += 1;
-    allowance.learn(attempted.reply?.rateLimitPolicy);
+    if (attempted.outcome.code === ACCEPTED.code) allowance.recordAccepted();
+    else burst.rejections += 1;
+    allowance.recordPolicy(attempted.reply?.rateLimitPolicy);
     tally.record(kind, attempted.outcome, attack.required);
   }
 }

@@ -8,58 +8,58 @@ import { createDevice } from '../fleet/create-device.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { NonceCounter } from '../fleet/nonce-counter.ts';
 import type { TelemetryPost } from '../transport/http-connection.ts';
-import type { Forge } from './attack.ts';
+import type { AttackGenerator } from './attack.ts';
 import type { AttackKind } from './attack-kind.ts';
-import { createGarbage } from './garbage.ts';
-import { packNow } from './pack-now.ts';
-import { ACCEPTED, BLOCKED, problem, type AttackOutcome } from './required-outcome.ts';
+import { createMalformedRequests } from './garbage.ts';
+import { createRestingPack } from './pack-now.ts';
+import { ACCEPTED, BLOCKED, rejectionOutcome, type AttackOutcome } from './required-outcome.ts';
 
-export interface ForgeParts {
+export interface AttackGeneratorOptions {
   readonly device: FleetDevice;
   readonly encoding: Encoding;
   readonly nonces: NonceCounter;
-  /** An envelope that the platform has acknowledged lately. */
+  /** Returns a recently acknowledged envelope to replay. */
   readonly captured: () => Envelope | undefined;
 }
 
-/** More than the longest time that an envelope can be allowed to wait at a gateway (7 days). */
+/** Exceeds the maximum time that a gateway may be allowed to buffer an envelope (7 days). */
 const STALE_BY_S = 8 * 86_400;
 
 /**
- * `blocked` is right only where failures count against the sender: not for what fails before anybody is named, nor for a
- * wrong clock, nor for replays and floods at the pace of these attackers.
+ * `blocked` is a valid response only for failures that count towards blocking the sender. Failures before the sender is
+ * identified, clock skew, and replays or floods at this pace do not count.
  */
-export function createForge(kind: AttackKind, parts: ForgeParts): Forge {
+export function createAttackGenerator(kind: AttackKind, parts: AttackGeneratorOptions): AttackGenerator {
   const { device, encoding, nonces, captured } = parts;
   const signAs = (signing: FleetDevice, lateS = 0) => {
     const signer = createSigner(encoding, signing);
-    return () => signer.sign(packNow(device.id), nowS() - lateS, nonces.take());
+    return () => signer.sign(createRestingPack(device.id), nowS() - lateS, nonces.take());
   };
   const always =
-    (make: () => TelemetryPost | undefined, ...required: readonly AttackOutcome[]): Forge =>
+    (make: () => TelemetryPost | undefined, ...required: readonly AttackOutcome[]): AttackGenerator =>
     () => {
       const post = make();
       return post === undefined ? undefined : { post, required };
     };
   switch (kind) {
     case 'replay':
-      return always(captured, problem('replay-detected'));
+      return always(captured, rejectionOutcome('replay-detected'));
     case 'bad-signature':
-      return always(signAs(withAnotherKey(device)), problem('signature-invalid'), BLOCKED);
+      return always(signAs(withAnotherKey(device)), rejectionOutcome('signature-invalid'), BLOCKED);
     case 'stale':
-      return always(signAs(device, STALE_BY_S), problem('timestamp-skew'));
+      return always(signAs(device, STALE_BY_S), rejectionOutcome('timestamp-skew'));
     case 'unknown-key':
-      return always(signAs(withUnknownApiKey(device)), problem('unauthorized'), BLOCKED);
+      return always(signAs(withUnknownApiKey(device)), rejectionOutcome('unauthorized'), BLOCKED);
     case 'flood':
-      return always(signAs(device), ACCEPTED, problem('quota-exceeded'));
+      return always(signAs(device), ACCEPTED, rejectionOutcome('quota-exceeded'));
     case 'oversize':
-      return always(() => announceTooMuch(signAs(device)()), problem('payload-too-large'));
+      return always(() => withOversizeLength(signAs(device)()), rejectionOutcome('payload-too-large'));
     case 'garbage':
-      return createGarbage(device, encoding, nonces);
+      return createMalformedRequests(device, encoding, nonces);
   }
 }
 
-/** The names of the device's keys over a key that the registry does not know. */
+/** Keeps the device's key id but substitutes an unregistered private key. */
 function withAnotherKey(device: FleetDevice): FleetDevice {
   const { key } = createDevice(device);
   return { ...device, key: { id: device.key.id, private_key: key.private_key } };
@@ -69,7 +69,7 @@ function withUnknownApiKey(device: FleetDevice): FleetDevice {
   return { ...device, api_key: createApiKey(randomBytes).text };
 }
 
-function announceTooMuch({ headers }: Envelope): TelemetryPost {
+function withOversizeLength({ headers }: Envelope): TelemetryPost {
   return { headers: { ...headers, 'Content-Length': String(MAX_CONTENT_BYTES + 1) }, content: 'withheld' };
 }
 

@@ -1,10 +1,10 @@
 import { createAccelerationPack, type Pack, type Sample } from '../pack.ts';
 
-/** Of a device at rest. */
-export function sampleNow(): Sample {
+/** A sample from a device at rest, stamped with the current time. */
+export function createRestingSample(): Sample {
   return { timeUs: Date.now() * 1000, acceleration: [0, 0, 9.81] };
 }
 
-export function packNow(deviceId: string): Pack {
-  return createAccelerationPack(deviceId, [sampleNow()]);
+export function createRestingPack(deviceId: string): Pack {
+  return createAccelerationPack(deviceId, [createRestingSample()]);
 }

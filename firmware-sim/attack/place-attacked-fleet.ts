@@ -1,15 +1,15 @@
-import type { Placement } from '../fleet/create-device.ts';
+import type { DevicePlacement } from '../fleet/create-device.ts';
 import type { PlannedAttacker } from './plan-attackers.ts';
 
-/** Off the coast, away from the honest devices: their quakes are not about these. */
-const PLACE = { lat: 15.5, lon: -101.5 } as const;
+/** Offshore, far from the legitimate devices, so that attackers' devices do not affect earthquake detection. */
+const LOCATION = { lat: 15.5, lon: -101.5 } as const;
 
-/** The devices that are reserved for attackers. An operator registers them like any other. */
-export function placeAttackedFleet(attackers: readonly PlannedAttacker[]): readonly Placement[] {
+/** Places the devices reserved for attackers. They are registered like any other device. */
+export function placeAttackedFleet(attackers: readonly PlannedAttacker[]): readonly DevicePlacement[] {
   return attackers.map(({ deviceId }) => ({
     id: deviceId,
     site: `site-${deviceId}`,
     owner: `owner-${deviceId}`,
-    ...PLACE,
+    ...LOCATION,
   }));
 }

@@ -2,14 +2,14 @@ import { ATTACK_KINDS, type AttackChoice, type AttackKind } from './attack-kind.
 
 export interface PlannedAttacker {
   readonly kind: AttackKind;
-  /** Of the device that is reserved for it: never one of the honest fleet, whose allowance it would spend. */
+  /** The attacker's reserved device. Never a legitimate one, whose rate limit the attack would consume. */
   readonly deviceId: string;
 }
 
-/** So many honest devices have one attacker among them: of each kind in a mix, of the one kind otherwise. */
+/** Legitimate devices per attacker of each kind, for `mix` and for a single kind. */
 const DEVICES_PER_ATTACKER = { mix: 50, one: 10 } as const;
 
-/** The attackers among so many honest devices; at least one of each kind that was chosen. */
+/** Plans the attackers for a fleet of `deviceCount` devices, with at least one of each selected kind. */
 export function planAttackers(choice: AttackChoice, deviceCount: number): readonly PlannedAttacker[] {
   if (choice === 'none') return [];
   const kinds = choice === 'mix' ? ATTACK_KINDS : [choice];

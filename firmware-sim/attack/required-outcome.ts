@@ -1,21 +1,21 @@
 import { problemOf, type ProblemCode } from '../../contracts/protocol/problem.ts';
-import { parseReply, type Reply } from '../transport/parse-reply.ts';
+import { parseReply, type TelemetryReply } from '../transport/parse-reply.ts';
 
-/** An answer of the platform. `code` is the problem's, or `accepted`. */
+/** The platform's response to an attack. `code` is the error code, or `accepted`. */
 export interface AttackOutcome {
   readonly status: number;
   readonly code: string;
 }
 
 export const ACCEPTED: AttackOutcome = { status: 202, code: 'accepted' };
-/** Too many failures came from the address, or from the device at this address. */
-export const BLOCKED: AttackOutcome = problem('blocked');
+/** Response after too many failures from an address, or from a device at that address. */
+export const BLOCKED: AttackOutcome = rejectionOutcome('blocked');
 
-export function problem(code: ProblemCode): AttackOutcome {
+export function rejectionOutcome(code: ProblemCode): AttackOutcome {
   return { status: problemOf(code).status, code };
 }
 
-export function outcomeOf(reply: Reply): AttackOutcome {
+export function outcomeOf(reply: TelemetryReply): AttackOutcome {
   const delivery = parseReply(reply);
   switch (delivery.kind) {
     case 'accepted':
@@ -28,6 +28,6 @@ export function outcomeOf(reply: Reply): AttackOutcome {
   }
 }
 
-export function isAmong(outcome: AttackOutcome, required: readonly AttackOutcome[]): boolean {
+export function includesOutcome(outcome: AttackOutcome, required: readonly AttackOutcome[]): boolean {
   return required.some(({ status, code }) => status === outcome.status && code === outcome.code);
 }

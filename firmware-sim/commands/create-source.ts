@@ -3,16 +3,16 @@ import { ACCELERATION_METRICS } from '../pack.ts';
 import type { PackSource } from '../pack-source.ts';
 import { ReplaySource } from '../replay/replay-source.ts';
 import type { RecordingSurvey } from '../replay/survey-recording.ts';
-import { createCalm } from '../scenarios/calm.ts';
+import { createCalmScenario } from '../scenarios/calm.ts';
 import { DEMO_SOURCES } from '../scenarios/demo-sources.ts';
 import { createFieldScenario } from '../scenarios/field/field-scenario.ts';
-import { createQuakes } from '../scenarios/quake.ts';
+import { createQuakeScenario } from '../scenarios/quake.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { ScenarioSource } from '../scenarios/scenario-source.ts';
 import type { RunOptions } from './option-values.ts';
 
 const DEFAULT_DURATION_S = 30;
-/** What happens, happens within this time of a run without an end. */
+/** In an unlimited run, a field scenario's events fall within this initial period. */
 const FIELD_DURATION_S = 60;
 
 export function createScenarioSource(
@@ -24,7 +24,7 @@ export function createScenarioSource(
   const sampleUs = Math.round(1e6 / rate / samplesPerPack(options));
   const sites = devices.map(({ lat, lon }, index) => ({ index, position: { lat, lon }, sampleUs }));
   const plan = { sites, startUs, rate, samplesPerPack: samplesPerPack(options), durationS };
-  if (name === 'calm') return new ScenarioSource({ ...plan, scenario: createCalm(seed) });
+  if (name === 'calm') return new ScenarioSource({ ...plan, scenario: createCalmScenario(seed) });
   if (name === 'quake' || name === 'demo') {
     return new ScenarioSource({ ...plan, scenario: { ...createSchedule(options, devices, startUs), name } });
   }
@@ -46,14 +46,14 @@ export function createReplaySource(
   return new ReplaySource({ path, survey, recordedIds, startUs, speed, durationS, skipS });
 }
 
-/** As many as the readings of a pack need, three axes each. */
+/** Samples needed to fill `--pack` readings, at three readings per sample. */
 function samplesPerPack({ pack, samples }: RunOptions): number {
   return pack === undefined ? samples : Math.ceil(pack / ACCELERATION_METRICS.length);
 }
 
-/** SIGUSR2 asks for one more quake, which begins at once. */
+/** SIGUSR2 triggers an extra quake immediately. */
 function createSchedule(options: RunOptions, sites: readonly FleetDevice[], startUs: number): Scenario {
-  const quakes = createQuakes({
+  const quakes = createQuakeScenario({
     ...{ seed: options.seed, sites },
     sources: options.scenario === 'demo' ? DEMO_SOURCES : undefined,
     firstMs: Math.round(startUs / 1000 + options.quakeAfter * 1000),

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { enlistReplayFleet, enlistScenarioFleet } from '../enlist-fleet.ts';
+import { prepareReplayFleet, prepareScenarioFleet } from '../prepare-fleet.ts';
 import { formatManifest } from '../fleet/manifest.ts';
 import type { ManifestOptions } from './option-values.ts';
 
-/** Makes what is missing of the fleet and writes what an operator needs to register it. */
+/** Creates any missing devices and writes the manifest used to register the fleet. */
 export async function writeManifest({
   devices: deviceCount,
   replay,
@@ -16,8 +16,8 @@ export async function writeManifest({
 }: ManifestOptions) {
   const { fleet, devices, names, reserved } =
     replay === undefined
-      ? enlistScenarioFleet({ folder, deviceCount, seed, scenario, attack })
-      : await enlistReplayFleet({ folder, path: replay, attack });
+      ? prepareScenarioFleet({ folder, deviceCount, seed, scenario, attack })
+      : await prepareReplayFleet({ folder, path: replay, attack });
   try {
     const manifest = formatManifest([...devices, ...reserved], names);
     if (out === undefined) {
@@ -25,7 +25,7 @@ export async function writeManifest({
       return;
     }
     mkdirSync(dirname(out), { recursive: true });
-    // It holds the API keys.
+    // Owner-only permissions: the manifest contains API keys.
     writeFileSync(out, manifest, { mode: 0o600 });
   } finally {
     fleet[Symbol.dispose]();

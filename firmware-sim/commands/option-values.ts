@@ -7,7 +7,7 @@ import { TRANSPORTS } from '../transport/open-transports.ts';
 import { REPLY_TIMEOUT_MS } from '../transport/transport.ts';
 import { canBindLocalAddress, MAX_LOCAL_ADDRESSES } from '../transport/local-address.ts';
 
-/** A number as text on the command line. */
+/** Schema for a numeric command-line argument within a range. */
 function number(low: number, high: number, unit: string) {
   const rule = `must be a number from ${low} to ${high}${unit}`;
   return z
@@ -17,16 +17,16 @@ function number(low: number, high: number, unit: string) {
     .refine((value) => value >= low && value <= high, rule);
 }
 
-function wholeNumber(low: number, high: number) {
+function integer(low: number, high: number) {
   return number(low, high, ', without decimals').refine(
     Number.isInteger,
     `must be a number from ${low} to ${high}, without decimals`,
   );
 }
 
-const longestS = 31_536_000;
+const MAX_DURATION_S = 31_536_000;
 
-function addressOf(protocols: readonly string[], example: string) {
+function baseUrlSchema(protocols: readonly string[], example: string) {
   return z.string().transform((text, context): URL => {
     const parsed = URL.parse(text);
     const isBase = parsed !== null && ['', '/'].includes(parsed.pathname) && parsed.search === '' && parsed.hash === '';
@@ -38,19 +38,19 @@ function addressOf(protocols: readonly string[], example: string) {
 
 const DEFAULT_URL = 'http://127.0.0.1:8080';
 const DEFAULT_MQTT_URL = 'mqtt://127.0.0.1:1883';
-export const url = addressOf(['http', 'https'], DEFAULT_URL);
-const mqttUrl = addressOf(['mqtt', 'mqtts'], DEFAULT_MQTT_URL);
+export const url = baseUrlSchema(['http', 'https'], DEFAULT_URL);
+const mqttUrl = baseUrlSchema(['mqtt', 'mqtts'], DEFAULT_MQTT_URL);
 
-/** The choices as a person writes them. */
+/** Enum schema whose error message lists the choices. */
 const oneOf = <T extends string>(choices: readonly T[]) => z.enum(choices, `must be one of ${choices.join(', ')}`);
 
 export const fleetOptions = {
-  devices: wholeNumber(1, MAX_LOCAL_ADDRESSES).default(50),
+  devices: integer(1, MAX_LOCAL_ADDRESSES).default(50),
   replay: z.string().min(1, 'must name a recording').optional(),
   fleet: z.string().min(1, 'must name a folder').default('.telltale/fleets'),
-  seed: wholeNumber(0, 4_294_967_295).default(1),
+  seed: integer(0, 4_294_967_295).default(1),
   scenario: oneOf(SCENARIOS).default('calm'),
-  /** Attackers have devices of their own, which have to be registered too. */
+  /** Attackers use reserved devices, which must be registered too. */
   attack: oneOf(ATTACK_CHOICES).default('none'),
 };
 
@@ -65,15 +65,15 @@ export const runOptionsSchema = z
     transport: oneOf(TRANSPORTS).default('http'),
     encoding: oneOf(ENCODINGS).default('http-signature'),
     rate: number(0.001, 1000, ' packs a second').default(1),
-    duration: number(0, longestS, ' s').optional(),
-    /** Three axes of them have to fit into the 1,000 records of a pack. */
-    samples: wholeNumber(1, 333).default(10),
-    /** Readings, in place of whole samples. */
-    pack: wholeNumber(1, 1000).optional(),
-    quakeAfter: number(0, longestS, ' s').default(15),
-    quakeEvery: number(0, longestS, ' s').default(0),
+    duration: number(0, MAX_DURATION_S, ' s').optional(),
+    /** Three readings per sample must fit within a pack's limit of 1,000 records. */
+    samples: integer(1, 333).default(10),
+    /** Readings per pack; overrides `samples`. */
+    pack: integer(1, 1000).optional(),
+    quakeAfter: number(0, MAX_DURATION_S, ' s').default(15),
+    quakeEvery: number(0, MAX_DURATION_S, ' s').default(0),
     speed: number(0.01, 1000, '').optional(),
-    skip: number(0, longestS, ' s').optional(),
+    skip: number(0, MAX_DURATION_S, ' s').optional(),
     ledger: z.string().min(1, 'must name a file').optional(),
     replyTimeout: number(0.1, 3600, ' s').default(REPLY_TIMEOUT_MS / 1000),
     drain: number(0, 3600, ' s').default(30),
@@ -97,7 +97,7 @@ export const runOptionsSchema = z
   });
 export type RunOptions = z.infer<typeof runOptionsSchema>;
 
-/** All problems in one line, each with the option's name. */
+/** Throws a UsageError that lists all invalid options on one line. */
 export function parseOptions<T>(schema: z.ZodType<T>, input: unknown): T {
   const parsed = schema.safeParse(input);
   if (parsed.success) return parsed.data;

@@ -1,15 +1,15 @@
 import { AttackTally } from '../attack/attack-tally.ts';
-import { enlistReplayFleet, enlistScenarioFleet } from '../enlist-fleet.ts';
+import { prepareReplayFleet, prepareScenarioFleet } from '../prepare-fleet.ts';
 import { explainFailure, formatSummary } from '../report/format-summary.ts';
 import { openLedger } from '../report/ledger.ts';
-import { isSuccess } from '../report/summary.ts';
-import { Tally } from '../report/tally.ts';
+import { isRunSuccessful } from '../report/summary.ts';
+import { DeliveryTally } from '../report/tally.ts';
 import { runFleet } from '../run-fleet.ts';
 import { listenForStop } from '../stop-requests.ts';
 import { createReplaySource, createScenarioSource } from './create-source.ts';
 import type { RunOptions } from './option-values.ts';
 
-/** Answers the exit code: 0 only when everything that was measured was acknowledged, and nothing else. */
+/** Returns the exit code: 0 only if every reading was acknowledged and no attack succeeded. */
 export async function runSimulation(options: RunOptions): Promise<number> {
   const {
     url,
@@ -29,8 +29,8 @@ export async function runSimulation(options: RunOptions): Promise<number> {
   const stopRequests = listenForStop();
   const { fleet, devices, attackers, reserved, survey } =
     replay === undefined
-      ? enlistScenarioFleet({ folder, deviceCount, seed, scenario: options.scenario, attack })
-      : await enlistReplayFleet({ folder, path: replay, attack });
+      ? prepareScenarioFleet({ folder, deviceCount, seed, scenario: options.scenario, attack })
+      : await prepareReplayFleet({ folder, path: replay, attack });
   try {
     const ledger = options.ledger === undefined ? undefined : await openLedger(options.ledger);
     const startUs = nowUs();
@@ -38,7 +38,7 @@ export async function runSimulation(options: RunOptions): Promise<number> {
       replay === undefined || survey === undefined
         ? createScenarioSource(options, devices, startUs)
         : createReplaySource(options, replay, survey, startUs);
-    const tally = new Tally(ledger);
+    const tally = new DeliveryTally(ledger);
     const attackTally = new AttackTally();
     const summary = await runFleet({
       ...{ fleet, devices, attackers, reserved, source, tally, attackTally, drainS, output: process.stdout },
@@ -51,14 +51,14 @@ export async function runSimulation(options: RunOptions): Promise<number> {
     const problem = explainFailure(summary, { tally, attackTally, url });
     if (problem !== undefined) process.stderr.write(`firmware-sim: ${problem}\n`);
     process.stdout.write(options.json ? `${JSON.stringify(summary)}\n` : formatSummary(summary));
-    return isSuccess(summary) ? 0 : 1;
+    return isRunSuccessful(summary) ? 0 : 1;
   } finally {
     fleet[Symbol.dispose]();
     stopRequests[Symbol.dispose]();
   }
 }
 
-/** Finer than a millisecond, so that two runs one after the other do not measure at the same microseconds. */
+/** Sub-millisecond resolution, so that consecutive runs do not produce identical sample timestamps. */
 function nowUs(): number {
   return Date.now() * 1000 + (Math.floor(performance.now() * 1000) % 1000);
 }

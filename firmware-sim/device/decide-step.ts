@@ -1,33 +1,33 @@
 import type { Random } from '../random.ts';
-import type { Delivery } from '../transport/transport.ts';
+import type { DeliveryResult } from '../transport/transport.ts';
 
-const FIRST_BACK_OFF_MS = 200;
-const LONGEST_BACK_OFF_MS = 5000;
-const LONGEST_RETRY_AFTER_MS = 30_000;
+const INITIAL_BACKOFF_MS = 200;
+const MAX_BACKOFF_MS = 5000;
+const MAX_RETRY_AFTER_MS = 30_000;
 
-/** What a device has been through with one pack. */
-export interface PackHistory {
+/** Retry state of one pack. */
+export interface RetryState {
   readonly readings: number;
-  /** Whether an envelope that was sent once may have been judged before. */
+  /** Whether the transport can deliver a single send more than once. */
   readonly repeats: boolean;
-  /** How often the present envelope was sent. */
+  /** Number of times the current envelope was sent. */
   sends: number;
-  /** Without a final answer, in a row. */
+  /** Consecutive attempts without a final response. */
   failures: number;
   tooOld: number;
   clockWasSet: boolean;
 }
 
-/** What a device does next with its pack. */
-export type Step =
+/** The device's next action after a delivery attempt. */
+export type DeliveryStep =
   | { readonly kind: 'acknowledged'; readonly outcome: 'accepted' | 'already-delivered' }
   | { readonly kind: 'dropped'; readonly code: string }
-  /** The same bytes, the same nonce. */
+  /** Retry with the same bytes and nonce. */
   | { readonly kind: 'send-again'; readonly reason: string; readonly waitMs: number }
-  /** A new envelope with a nonce of its own. */
+  /** Retry with a newly signed envelope and a fresh nonce. */
   | { readonly kind: 'sign-again'; readonly reason: string; readonly waitMs: number; readonly trueTimeMs?: number };
 
-export function decideStep(delivery: Delivery, history: PackHistory, random: Random): Step {
+export function nextDeliveryStep(delivery: DeliveryResult, history: RetryState, random: Random): DeliveryStep {
   switch (delivery.kind) {
     case 'accepted':
       return delivery.readings === history.readings
@@ -37,19 +37,25 @@ export function decideStep(delivery: Delivery, history: PackHistory, random: Ran
       return {
         kind: 'send-again',
         reason: delivery.code,
-        waitMs: Math.min(delivery.retryAfterMs ?? backOffMs(history.failures, random), LONGEST_RETRY_AFTER_MS),
+        waitMs: Math.min(delivery.retryAfterMs ?? backOffMs(history.failures, random), MAX_RETRY_AFTER_MS),
       };
     case 'unanswered':
       return { kind: 'send-again', reason: delivery.reason, waitMs: backOffMs(history.failures, random) };
     case 'refused':
-      return decideRefused(delivery.code, delivery.serverTimeMs, history, random);
+      return stepAfterRejection(delivery.code, delivery.serverTimeMs, history, random);
   }
 }
 
-function decideRefused(code: string, trueTimeMs: number | undefined, history: PackHistory, random: Random): Step {
+function stepAfterRejection(
+  code: string,
+  trueTimeMs: number | undefined,
+  history: RetryState,
+  random: Random,
+): DeliveryStep {
   switch (code) {
     case 'replay-detected':
-      // Only an envelope that arrived before can have lost its 202; a fresh nonce that was used already is somebody else's.
+      // A replay means a lost 202 only if this envelope may have arrived before. Otherwise another sender used the
+      // nonce.
       return history.sends > 1 || history.repeats
         ? { kind: 'acknowledged', outcome: 'already-delivered' }
         : { kind: 'dropped', code };
@@ -67,7 +73,7 @@ function decideRefused(code: string, trueTimeMs: number | undefined, history: Pa
   }
 }
 
-/** Exponential with full jitter, so that a fleet that lost its server together does not return together. */
+/** Exponential backoff with full jitter, to avoid a thundering herd after an outage. */
 function backOffMs(failures: number, random: Random): number {
-  return random() * Math.min(LONGEST_BACK_OFF_MS, FIRST_BACK_OFF_MS * 2 ** failures);
+  return random() * Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** failures);
 }

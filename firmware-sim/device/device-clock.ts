@@ -1,4 +1,4 @@
-/** The clock of a device, which can be set by what a server says. */
+/** A device's clock, which can be corrected from the server time. */
 export class DeviceClock {
   readonly #systemNowMs: () => number;
   #offsetMs = 0;
@@ -7,7 +7,7 @@ export class DeviceClock {
     this.#systemNowMs = systemNowMs;
   }
 
-  /** How far the clock was set from the system's, whole microseconds. */
+  /** Offset from the system clock, in integer microseconds. */
   get offsetUs(): number {
     return this.#offsetMs * 1000;
   }

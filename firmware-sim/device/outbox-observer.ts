@@ -1,17 +1,17 @@
 import type { Pack } from '../pack.ts';
-import type { Delivery } from '../transport/transport.ts';
+import type { DeliveryResult } from '../transport/transport.ts';
 
-export type AcknowledgedAs = 'accepted' | 'already-delivered';
+export type AcknowledgementKind = 'accepted' | 'already-delivered';
 
-/** Learns everything that happens to the packs of a fleet. */
+/** Receives the delivery events of a fleet's packs. */
 export interface OutboxObserver {
-  /** For the first time. */
+  /** Called before a pack's first send only. */
   sending(pack: Pack): void;
-  answered(delivery: Delivery): void;
-  sentAgain(reason: string): void;
-  /** The latency runs from the moment when the device had the pack ready. */
-  acknowledged(pack: Pack, nonce: number, as: AcknowledgedAs, latencyMs: number): void;
+  attempted(delivery: DeliveryResult): void;
+  retried(reason: string): void;
+  /** `latencyMs` is measured from the time the pack was queued. */
+  acknowledged(pack: Pack, nonce: number, as: AcknowledgementKind, latencyMs: number): void;
   rejected(pack: Pack, code: string): void;
-  /** The outbox was full: the pack was never sent. */
+  /** The pack was dropped unsent because the outbox was full. */
   overflowed(pack: Pack): void;
 }

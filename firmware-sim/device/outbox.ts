@@ -4,15 +4,15 @@ import type { Pack } from '../pack.ts';
 import { pause } from '../pause.ts';
 import type { Random } from '../random.ts';
 import type { Transport } from '../transport/transport.ts';
-import { decideStep, type PackHistory, type Step } from './decide-step.ts';
+import { nextDeliveryStep, type RetryState, type DeliveryStep } from './decide-step.ts';
 import type { DeviceClock } from './device-clock.ts';
 import type { OutboxObserver } from './outbox-observer.ts';
 
-/** The server refuses envelopes older than 300 s; this leaves time for the last attempt. */
+/** The server rejects envelopes older than 300 s; re-signing earlier leaves time for a last attempt. */
 const SIGN_AGAIN_AFTER_MS = 240_000;
 const DEFAULT_CAPACITY_PACKS = 10_000;
 
-export interface OutboxParts {
+export interface OutboxOptions {
   readonly signer: PackSigner;
   readonly nonces: NonceCounter;
   readonly clock: DeviceClock;
@@ -27,17 +27,17 @@ interface Entry {
   readonly postedMs: number;
 }
 
-/** The packs of one device, first in, first out, one in flight. A pack stays until its outcome is final. */
+/** A device's FIFO send queue, with one pack in flight. A pack stays queued until it has a final outcome. */
 export class Outbox {
-  readonly #parts: OutboxParts;
+  readonly #options: OutboxOptions;
   readonly #signal: AbortSignal;
   readonly #entries: Entry[] = [];
   #pumping: Promise<void> = Promise.resolve();
   #isPumping = false;
 
-  /** An abort of the signal ends all sending; what is left stays unacknowledged. */
-  constructor(parts: OutboxParts, signal: AbortSignal) {
-    this.#parts = parts;
+  /** Aborting `signal` stops all sending; queued packs remain unacknowledged. */
+  constructor(options: OutboxOptions, signal: AbortSignal) {
+    this.#options = options;
     this.#signal = signal;
   }
 
@@ -46,7 +46,7 @@ export class Outbox {
   }
 
   post(pack: Pack): void {
-    const { capacityPacks = DEFAULT_CAPACITY_PACKS, observer } = this.#parts;
+    const { capacityPacks = DEFAULT_CAPACITY_PACKS, observer } = this.#options;
     if (this.#entries.length >= capacityPacks) {
       observer.overflowed(pack);
       return;
@@ -69,10 +69,10 @@ export class Outbox {
     this.#isPumping = false;
   }
 
-  /** Whether the pack has its final outcome. */
+  /** Delivers one pack with retries. Returns false if aborted before a final outcome. */
   async #settle({ pack, postedMs }: Entry): Promise<boolean> {
-    const { transport, observer, random } = this.#parts;
-    const history: PackHistory = {
+    const { transport, observer, random } = this.#options;
+    const history: RetryState = {
       readings: pack.readings.length,
       repeats: transport.repeats,
       ...{ sends: 0, failures: 0, tooOld: 0, clockWasSet: false },
@@ -81,15 +81,15 @@ export class Outbox {
     observer.sending(pack);
     while (!this.#isAbandoned()) {
       if (this.#isStale(envelope)) {
-        observer.sentAgain('stale');
+        observer.retried('stale');
         envelope = this.#sign(pack);
         history.sends = 0;
       }
       history.sends += 1;
       const delivery = await transport.deliver(envelope, this.#signal);
       if (delivery.kind === 'unanswered' && this.#isAbandoned()) return false;
-      observer.answered(delivery);
-      const step = decideStep(delivery, history, random);
+      observer.attempted(delivery);
+      const step = nextDeliveryStep(delivery, history, random);
       switch (step.kind) {
         case 'acknowledged':
           observer.acknowledged(pack, envelope.nonce, step.outcome, performance.now() - postedMs);
@@ -99,7 +99,7 @@ export class Outbox {
           return true;
         case 'send-again':
         case 'sign-again':
-          observer.sentAgain(step.reason);
+          observer.retried(step.reason);
           await pause(step.waitMs, this.#signal);
           history.failures += 1;
           if (step.kind === 'sign-again') envelope = this.#signAgain(pack, history, step);
@@ -108,8 +108,8 @@ export class Outbox {
     return false;
   }
 
-  #signAgain(pack: Pack, history: PackHistory, step: Extract<Step, { kind: 'sign-again' }>): Envelope {
-    const { clock, nonces } = this.#parts;
+  #signAgain(pack: Pack, history: RetryState, step: Extract<DeliveryStep, { kind: 'sign-again' }>): Envelope {
+    const { clock, nonces } = this.#options;
     if (step.trueTimeMs !== undefined) {
       clock.set(step.trueTimeMs);
       history.clockWasSet = true;
@@ -122,7 +122,7 @@ export class Outbox {
   }
 
   #sign(pack: Pack): Envelope {
-    const { signer, nonces, clock } = this.#parts;
+    const { signer, nonces, clock } = this.#options;
     return signer.sign(pack, clock.nowS(), nonces.take());
   }
 
@@ -131,6 +131,6 @@ export class Outbox {
   }
 
   #isStale({ createdS }: Envelope): boolean {
-    return this.#parts.clock.nowMs() - createdS * 1000 > SIGN_AGAIN_AFTER_MS;
+    return this.#options.clock.nowMs() - createdS * 1000 > SIGN_AGAIN_AFTER_MS;
   }
 }

@@ -2,7 +2,7 @@ import { createAccelerationPack, type Sample } from '../pack.ts';
 import type { DeviceClock } from './device-clock.ts';
 import type { Outbox } from './outbox.ts';
 
-/** An accelerometer: stamps what it measures with its own clock and hands it to its outbox. */
+/** A simulated accelerometer: timestamps samples with its own clock and queues them in its outbox. */
 export class SimulatedDevice {
   readonly #id: string;
   readonly #clock: DeviceClock;

@@ -5,7 +5,7 @@ import type { Pack } from '../pack.ts';
 import { DeviceSigner } from './device-signer.ts';
 import { senmlRecordsOf } from './encode-senml.ts';
 import type { Envelope } from './envelope.ts';
-import { selfContained } from './self-contained.ts';
+import { createSelfContainedEnvelope } from './self-contained.ts';
 
 const COSE_MEDIA_TYPE = 'application/cose; cose-type="cose-sign1"';
 
@@ -16,7 +16,7 @@ export class CoseSigner extends DeviceSigner {
     const protectedBytes = formatCoseProtected(header);
     const signature = this.key.sign(coseSigStructure(protectedBytes, content));
     const message = formatCoseEnvelope(protectedBytes, content, signature);
-    return selfContained(header, { apiKey: this.apiKey, mediaType: COSE_MEDIA_TYPE, message });
+    return createSelfContainedEnvelope(header, { apiKey: this.apiKey, mediaType: COSE_MEDIA_TYPE, message });
   }
 
   protected encode(pack: Pack): Uint8Array {

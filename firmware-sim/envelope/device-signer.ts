@@ -3,7 +3,7 @@ import type { Pack } from '../pack.ts';
 import type { Envelope, PackSigner } from './envelope.ts';
 import { SigningKey } from './signing-key.ts';
 
-/** Proves packs as one device. What an encoding makes of them is all that is left to it. */
+/** Base class for signing packs as one device. Subclasses implement one envelope encoding. */
 export abstract class DeviceSigner implements PackSigner {
   protected readonly apiKey: string;
   protected readonly key: SigningKey;

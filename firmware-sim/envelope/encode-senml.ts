@@ -3,8 +3,9 @@ import type { Pack } from '../pack.ts';
 type SenmlRecord = Readonly<Record<string, string | number>>;
 
 /**
- * The records of a SenML pack (RFC 8428). The base time is the first reading's; seconds with six decimals survive the way
- * through a double, because the receiver rounds base and relative time to whole microseconds before it adds them.
+ * Converts a pack to SenML records (RFC 8428), with the first reading's time as base time. Microsecond precision
+ * survives the conversion to doubles because the receiver rounds base and relative times to integer microseconds before
+ * adding them.
  */
 export function senmlRecordsOf({ deviceId, unit, metrics, readings }: Pack): readonly SenmlRecord[] {
   const baseUs = readings[0]?.[1] ?? 0;

@@ -1,3 +1,3 @@
-/** How an envelope proves its pack: in header fields over the content, or inside a self-contained message. */
+/** Signature formats: in HTTP headers (`http-signature`), or in a self-contained message (`jws`, `cose`). */
 export const ENCODINGS = ['http-signature', 'jws', 'cose'] as const;
 export type Encoding = (typeof ENCODINGS)[number];

@@ -1,19 +1,19 @@
 import type { Pack } from '../pack.ts';
 
-/** A pack with its proof, ready to be sent, any number of times. */
+/** A signed pack, ready to send or resend. */
 export interface Envelope {
   readonly nonce: number;
   /** Unix seconds. */
   readonly createdS: number;
-  /** Of an HTTP request, the API key included. */
+  /** HTTP request headers, including the API key. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Content of the request; of a self-contained envelope also the payload of an MQTT message. */
+  /** HTTP request body; for a self-contained envelope, also the MQTT payload. */
   readonly content: Uint8Array;
 }
 
-/** Proves packs as one device; one implementation for each encoding of an envelope. */
+/** Signs packs as one device. There is one implementation per envelope encoding. */
 export interface PackSigner {
   sign(pack: Pack, createdS: number, nonce: number): Envelope;
-  /** Proves bytes that need not be a pack. */
+  /** Signs arbitrary bytes, which need not be a valid pack. */
   signContent(content: Uint8Array, createdS: number, nonce: number): Envelope;
 }

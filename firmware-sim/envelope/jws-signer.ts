@@ -4,7 +4,7 @@ import type { Pack } from '../pack.ts';
 import { DeviceSigner } from './device-signer.ts';
 import { encodeSenml } from './encode-senml.ts';
 import type { Envelope } from './envelope.ts';
-import { selfContained } from './self-contained.ts';
+import { createSelfContainedEnvelope } from './self-contained.ts';
 
 /** JWS in compact serialisation (RFC 7515) over SenML JSON. */
 export class JwsSigner extends DeviceSigner {
@@ -12,7 +12,11 @@ export class JwsSigner extends DeviceSigner {
     const header = { createdS, keyId: this.key.name, nonce, mediaType: SENML_JSON } as const;
     const signingInput = formatJwsSigningInput(header, content);
     const message = formatJwsEnvelope(signingInput, this.key.sign(Buffer.from(signingInput)));
-    return selfContained(header, { apiKey: this.apiKey, mediaType: JWS_MEDIA_TYPE, message: Buffer.from(message) });
+    return createSelfContainedEnvelope(header, {
+      apiKey: this.apiKey,
+      mediaType: JWS_MEDIA_TYPE,
+      message: Buffer.from(message),
+    });
   }
 
   protected encode(pack: Pack): Uint8Array {

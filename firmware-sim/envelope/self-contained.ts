@@ -2,13 +2,13 @@ import type { Envelope } from './envelope.ts';
 
 interface Message {
   readonly apiKey: string;
-  /** Of the message, not of the pack inside it. */
+  /** Media type of the envelope, not of the pack inside it. */
   readonly mediaType: string;
   readonly message: Uint8Array;
 }
 
-/** An envelope whose content carries its own proof: as an HTTP request it adds only the API key. */
-export function selfContained(
+/** Builds an envelope whose body contains its signature, so HTTP needs no signature headers. */
+export function createSelfContainedEnvelope(
   { nonce, createdS }: Pick<Envelope, 'nonce' | 'createdS'>,
   { apiKey, mediaType, message }: Message,
 ): Envelope {

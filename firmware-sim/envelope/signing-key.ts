@@ -1,7 +1,7 @@
 import { createPrivateKey, sign, type KeyObject } from 'node:crypto';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 
-/** The key of a device, with the name that envelopes give it. */
+/** A device's private key and the key name used in its envelopes. */
 export class SigningKey {
   /** `<device id>/<key id>`. */
   readonly name: string;

@@ -3,9 +3,9 @@ import { createApiKey } from '../../core/identity/api-key.ts';
 import { createSigningKey } from './create-signing-key.ts';
 import type { FleetDevice, PrivateKeyJwk } from './fleet-device.ts';
 
-export interface Placement {
+export interface DevicePlacement {
   readonly id: string;
-  /** For the manifest only: earlier releases refuse a fleet file with unknown fields. */
+  /** Written to the manifest only: earlier releases reject a fleet file with unknown fields. */
   readonly name?: string;
   readonly site: string;
   readonly owner: string;
@@ -15,8 +15,8 @@ export interface Placement {
 
 const KEY_ID_LENGTH = 16;
 
-/** A device fresh from the factory: its own signing key and API key. */
-export function createDevice({ id, site, owner, lat, lon }: Placement): FleetDevice {
+/** Creates a device with a new signing key and API key. */
+export function createDevice({ id, site, owner, lat, lon }: DevicePlacement): FleetDevice {
   const key = createSigningKey();
   return {
     ...{ id, site, owner, lat, lon },
@@ -26,7 +26,7 @@ export function createDevice({ id, site, owner, lat, lon }: Placement): FleetDev
   };
 }
 
-/** The start of the thumbprint (RFC 7638), so that two fleets with one device's name do not have keys of one name. */
+/** A prefix of the JWK thumbprint (RFC 7638), so that fleets that share a device id still get distinct key ids. */
 function keyIdOf({ crv, kty, x, y }: PrivateKeyJwk): string {
   const thumbprint = createHash('sha256').update(JSON.stringify({ crv, kty, x, y })).digest('base64url');
   return thumbprint.slice(0, KEY_ID_LENGTH);

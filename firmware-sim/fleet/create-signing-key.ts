@@ -4,8 +4,8 @@ import type { PrivateKeyJwk } from './fleet-device.ts';
 const COORDINATE_BYTES = 32;
 
 /**
- * A new P-256 key. Not by `generateKeyPairSync`: exporting what it made as a JWK stops Node 20 for ever when the garbage
- * collector runs meanwhile, because the finished generator then waits for the key that is being exported.
+ * Generates a P-256 key. Avoids `generateKeyPairSync`: on Node 20, exporting its key as a JWK deadlocks if garbage
+ * collection runs during the export, because the finished generator waits for the key's lock.
  */
 export function createSigningKey(): PrivateKeyJwk {
   const curve = createECDH('prime256v1');

@@ -20,7 +20,7 @@ const deviceKeySchema = z.strictObject({
   private_key: privateKeySchema,
 });
 
-/** All that a simulated device is and knows, as the fleet file keeps it. */
+/** A simulated device's identity and credentials, as stored in the fleet file. */
 const fleetDeviceSchema = z.strictObject({
   id: z.string().refine((text) => parseDeviceId(text) !== undefined, 'not a device id'),
   site: z.string(),
@@ -29,7 +29,7 @@ const fleetDeviceSchema = z.strictObject({
   lon: z.number().min(-180).max(180),
   api_key: z.string().refine((text) => parseApiKey(text) !== undefined, 'not an API key'),
   key: deviceKeySchema,
-  /** No nonce above this one was used. */
+  /** High-water mark: no nonce above this value has been used. */
   nonce_reserved: z.int().min(-1),
 });
 export type FleetDevice = z.infer<typeof fleetDeviceSchema>;

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { UsageError } from '../usage-error.ts';
 
-/** Two processes that sign with one key would use nonces twice. */
+/** Locks the fleet file, because two processes signing with the same key would reuse nonces. */
 export function lockFleet(path: string): Disposable {
   const lockPath = `${path}.lock`;
   const holder = readHolder(lockPath);

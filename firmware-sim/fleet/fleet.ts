@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../usage-error.ts';
-import { createDevice, type Placement } from './create-device.ts';
+import { createDevice, type DevicePlacement } from './create-device.ts';
 import { formatFleet, parseFleet, type FleetDevice } from './fleet-device.ts';
 import { lockFleet } from './fleet-lock.ts';
 
-/** The devices of one fleet file, kept between runs. Held by one process at a time. */
+/** The devices in one fleet file, persisted between runs and locked by one process at a time. */
 export class Fleet {
   readonly #path: string;
   readonly #devices: Map<string, FleetDevice>;
@@ -22,19 +22,19 @@ export class Fleet {
     return this.#devices.has(deviceId);
   }
 
-  /** The devices of these names, in this order; those that do not exist yet are made. */
-  enlist(placements: readonly Placement[]): readonly FleetDevice[] {
+  /** Returns the devices for these placements in order, creating any that are missing. */
+  ensureDevices(placements: readonly DevicePlacement[]): readonly FleetDevice[] {
     const before = this.#devices.size;
-    const enlisted = placements.map((placement) => {
+    const devices = placements.map((placement) => {
       const device = this.#devices.get(placement.id) ?? createDevice(placement);
       this.#devices.set(device.id, device);
       return device;
     });
     if (this.#devices.size > before) this.#save();
-    return enlisted;
+    return devices;
   }
 
-  /** Returns when the marks are in the file: only then may nonces up to them be used. */
+  /** Persists nonce high-water marks by device id. Nonces up to a mark may be used only after this returns. */
   reserveNonces(marks: ReadonlyMap<string, number>): void {
     for (const [deviceId, mark] of marks) {
       const device = this.#devices.get(deviceId);

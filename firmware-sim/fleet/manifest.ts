@@ -1,6 +1,6 @@
 import type { FleetDevice } from './fleet-device.ts';
 
-/** What an operator registers: no private key; the registry keeps only a hash of the API key. */
+/** Formats the registration manifest. It contains no private keys; the registry stores only a hash of each API key. */
 export function formatManifest(
   devices: readonly FleetDevice[],
   names?: ReadonlyMap<string, string | undefined>,
@@ -10,7 +10,7 @@ export function formatManifest(
       id,
       name: names?.get(id),
       class: 'fixed',
-      // Nobody has to act on what is simulated.
+      // Marks alerts from simulated devices as exercises that need no response.
       status: 'Exercise',
       ...{ site, owner, lat, lon, api_key },
       keys: [{ id: key.id, public_key: uncompressedPoint(key.private_key).toString('base64url') }],

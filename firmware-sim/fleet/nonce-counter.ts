@@ -1,11 +1,11 @@
 import { firstNonceAfterBoot } from '../../core/identity/nonce.ts';
 
-/** How many nonces are marked as used ahead of their use: what a crash can skip, about a second's worth. */
+/** Nonces reserved per write. A crash skips at most this many, about one second of the time-based nonce range. */
 const RESERVED_AHEAD = 2 ** 20;
 
 /**
- * Nonces of one device key. Every nonce handed out lies at or below a mark that was stored before, so that neither a
- * crash nor a clock that goes back repeats one.
+ * Issues nonces for one device key. Each nonce is at or below a persisted high-water mark, so neither a crash nor a
+ * backward clock step can repeat one.
  */
 export class NonceCounter {
   #next: number;
@@ -19,19 +19,19 @@ export class NonceCounter {
     this.#reserve = reserve;
   }
 
-  /** The mark that covers the nonces to come, to be stored for many devices at once. */
-  get wantedMark(): number {
+  /** The next high-water mark to persist. Exposed so that many devices' marks can be saved in one write. */
+  get nextMark(): number {
     return this.#next + RESERVED_AHEAD - 1;
   }
 
-  /** The mark has been stored. */
-  cover(mark: number): void {
+  /** Records that `mark` has been persisted. */
+  confirmReserved(mark: number): void {
     this.#reserved = mark;
   }
 
   take(): number {
     if (this.#next > this.#reserved) {
-      const mark = this.wantedMark;
+      const mark = this.nextMark;
       this.#reserve(mark);
       this.#reserved = mark;
     }
@@ -40,7 +40,9 @@ export class NonceCounter {
     return nonce;
   }
 
-  /** The server has seen far higher nonces of this key: go on as after a boot now. */
+  /**
+   * Jumps to the nonce that a reboot would start from, for when the server has seen much higher nonces for this key.
+   */
   skipAhead(createdS: number): void {
     this.#next = firstNonceAfterBoot(createdS, this.#next - 1);
   }

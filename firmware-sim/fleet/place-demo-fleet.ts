@@ -1,5 +1,5 @@
 import { UsageError } from '../usage-error.ts';
-import type { Placement } from './create-device.ts';
+import type { DevicePlacement } from './create-device.ts';
 
 /** Towns on the Pacific coast of Mexico, west to east. Positions are approximate, and on land on the console's map. */
 const STATIONS: readonly (readonly [name: string, lat: number, lon: number])[] = [
@@ -55,7 +55,7 @@ const STATIONS: readonly (readonly [name: string, lat: number, lon: number])[] =
   ['Pinotepa Nacional', 16.34, -98.05],
 ];
 
-export function placeDemoFleet(deviceCount: number): readonly Placement[] {
+export function placeDemoFleet(deviceCount: number): readonly DevicePlacement[] {
   if (deviceCount > STATIONS.length) {
     throw new UsageError(
       `--scenario demo has ${STATIONS.length} stations: lower --devices, or use --scenario quake for a larger fleet`,

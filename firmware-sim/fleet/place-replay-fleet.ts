@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../usage-error.ts';
 import { decodeText } from '../../core/text/decode-text.ts';
-import type { Placement } from './create-device.ts';
+import type { DevicePlacement } from './create-device.ts';
 
 const positionsSchema = z.array(z.object({ device_id: z.string(), latitude: z.number(), longitude: z.number() }));
 
-/** The recorded devices where they really stood, by the devices.json beside the recording. */
-export function placeReplayFleet(recordingPath: string, recordedIds: ReadonlySet<string>): readonly Placement[] {
+/** Places the recorded devices at their real locations, read from devices.json in the recording's folder. */
+export function placeReplayFleet(recordingPath: string, recordedIds: ReadonlySet<string>): readonly DevicePlacement[] {
   const path = join(dirname(recordingPath), 'devices.json');
   const positions = loadPositions(path);
   return [...recordedIds].sort().map((recordedId) => {

@@ -2,7 +2,7 @@ import type { Fleet } from './fleet.ts';
 import type { FleetDevice } from './fleet-device.ts';
 import { NonceCounter } from './nonce-counter.ts';
 
-/** A counter for each device, with the marks of all of them stored in one go. */
+/** Creates a nonce counter per device and persists all their high-water marks in one write. */
 export function reserveNonces(
   fleet: Fleet,
   devices: readonly FleetDevice[],
@@ -12,8 +12,8 @@ export function reserveNonces(
     ({ id, nonce_reserved }) =>
       new NonceCounter(createdS, nonce_reserved, (mark) => fleet.reserveNonces(new Map([[id, mark]]))),
   );
-  const marks = counters.map((counter) => counter.wantedMark);
+  const marks = counters.map((counter) => counter.nextMark);
   fleet.reserveNonces(new Map(devices.map(({ id }, index) => [id, marks[index] ?? -1])));
-  for (const [index, counter] of counters.entries()) counter.cover(marks[index] ?? -1);
+  for (const [index, counter] of counters.entries()) counter.confirmReserved(marks[index] ?? -1);
   return counters;
 }

@@ -5,7 +5,7 @@ import type { PhaseModel } from './synthesis.ts';
 export const P_SPEED_KM_S = 6;
 export const S_SPEED_KM_S = 3.5;
 
-export interface Phase {
+export interface SeismicPhase {
   readonly speedKmS: number;
   /** Radiation pattern, averaged over all directions. */
   readonly radiation: number;
@@ -13,7 +13,7 @@ export interface Phase {
   readonly partition: Vector;
 }
 
-export const PHASES: readonly Phase[] = [
+export const PHASES: readonly SeismicPhase[] = [
   { speedKmS: P_SPEED_KM_S, radiation: 0.33, partition: [0.4, 0.4, 0.82] },
   { speedKmS: S_SPEED_KM_S, radiation: 0.55, partition: [0.71, 0.71, 0.4] },
 ];
@@ -24,10 +24,10 @@ const FREE_SURFACE = 2;
 const PATH_S_PER_KM = 0.05;
 /** Scattered waves that follow each phase: amplitude relative to its peak, and decay time. */
 const CODA = { level: 0.1, decayS: 8 };
-const LONGEST_S = 100;
+const MAX_LENGTH_S = 100;
 
 /** The stochastic point-source method (Boore 2003) with parameters typical of active crust. */
-export function modelPhase(phase: Phase, magnitude: number, distanceKm: number): PhaseModel {
+export function modelPhase(phase: SeismicPhase, magnitude: number, distanceKm: number): PhaseModel {
   const momentNm = 10 ** (1.5 * magnitude + 9.05);
   // Two Brune spectra, for the whole rupture and for its patches (Atkinson and Silva 2000). A single corner
   // overstates the displacement of large earthquakes.
@@ -47,7 +47,7 @@ export function modelPhase(phase: Phase, magnitude: number, distanceKm: number):
       Math.log(plateau * sourceAt(hertz) * amplificationAt(hertz)) +
       logAttenuationAt(hertz, effectiveKm / phase.speedKmS),
     envelopeAt: (elapsedS) => envelopeAt(elapsedS, durationS),
-    lengthS: Math.min(LONGEST_S, 3 * durationS + 4 * CODA.decayS),
+    lengthS: Math.min(MAX_LENGTH_S, 3 * durationS + 4 * CODA.decayS),
   };
 }
 

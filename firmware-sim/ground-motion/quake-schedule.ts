@@ -1,5 +1,5 @@
 import type { Position } from '../../core/geo/position.ts';
-import { betweenAt, hash32 } from '../random.ts';
+import { uniformBetweenAt, hash32 } from '../random.ts';
 import type { Quake, QuakeSource } from './quake.ts';
 import { SHAKING_ENDS_AFTER_S } from './shaking.ts';
 
@@ -7,22 +7,22 @@ export interface QuakeScheduleOptions {
   readonly seed: number;
   /** Unix milliseconds. */
   readonly firstMs: number;
-  /** 0: there is only one. */
+  /** Interval between quakes; 0 for a single quake. */
   readonly everyMs: number;
-  /** The network that the quakes shall hit. */
+  /** Station positions; random epicentres fall inside this network. */
   readonly sites: readonly Position[];
-  /** Used in turn, instead of random quakes inside the network. */
+  /** Fixed sources to cycle through instead of random ones. */
   readonly sources?: readonly QuakeSource[] | undefined;
 }
 
-/** Tells this use of the seed from others. */
-const QUAKES = 7;
-/** Epicentres keep to the inner part of the network, so that there are devices all around. */
+/** Hash salt that separates this random stream from others with the same seed. */
+const QUAKE_SALT = 7;
+/** Epicentres stay in this inner fraction of the network, so that stations surround them. */
 const INNER_PART = 0.5;
-/** For a network of one device, about 5 km. */
-const LEAST_REACH_DEG = 0.05;
+/** Minimum half-width of the epicentre area (about 5 km), for single-station networks. */
+const MIN_REACH_DEG = 0.05;
 
-/** The quakes of a run, each decided by the seed and its number. */
+/** Generates a run's quakes deterministically from the seed and each quake's index. */
 export class QuakeSchedule {
   readonly #options: QuakeScheduleOptions;
   readonly #active = new Map<number, Quake>();
@@ -37,12 +37,15 @@ export class QuakeSchedule {
     this.#lon = rangeOf(options.sites.map((site) => site.lon));
   }
 
-  /** One more, on request. */
+  /** Schedules an extra quake. */
   add(originMs: number): void {
     this.#extraMs.push(originMs);
   }
 
-  /** Those whose shaking is not over; the same objects each time, because waveforms are cached by them. */
+  /**
+   * Quakes that are still shaking at `timeMs`. Returns the same objects on each call, because they are waveform cache
+   * keys.
+   */
   shakingAt(timeMs: number): readonly Quake[] {
     const fromMs = timeMs - SHAKING_ENDS_AFTER_S * 1000;
     return this.#between(fromMs, timeMs).map(({ number, originMs }) => {
@@ -72,7 +75,8 @@ export class QuakeSchedule {
 
   #create(number: number, originMs: number): Quake {
     const { seed, sources } = this.#options;
-    const between = (low: number, high: number, which: number) => betweenAt(low, high, seed, QUAKES, number, which);
+    const between = (low: number, high: number, which: number) =>
+      uniformBetweenAt(low, high, seed, QUAKE_SALT, number, which);
     return {
       originMs,
       lat: this.#lat.middle + between(-1, 1, 1) * this.#lat.reach,
@@ -80,7 +84,7 @@ export class QuakeSchedule {
       depthKm: between(8, 12, 3),
       magnitude: between(5.5, 6, 4),
       ...sources?.at(number % sources.length),
-      seed: hash32(seed, QUAKES, number),
+      seed: hash32(seed, QUAKE_SALT, number),
     };
   }
 }
@@ -97,5 +101,5 @@ function rangeOf(values: readonly number[]): Range {
     low = Math.min(low, value);
     high = Math.max(high, value);
   }
-  return { middle: (low + high) / 2, reach: Math.max(LEAST_REACH_DEG, ((high - low) / 2) * INNER_PART) };
+  return { middle: (low + high) / 2, reach: Math.max(MIN_REACH_DEG, ((high - low) / 2) * INNER_PART) };
 }

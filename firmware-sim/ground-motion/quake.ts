@@ -6,7 +6,7 @@ export interface Quake {
   readonly lon: number;
   readonly depthKm: number;
   readonly magnitude: number;
-  /** Decides the details of the shaking at each site. */
+  /** Random seed for the waveform at each site. */
   readonly seed: number;
 }
 

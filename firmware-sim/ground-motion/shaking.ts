@@ -2,7 +2,7 @@ import type { Position } from '../../core/geo/position.ts';
 import type { Vector } from '../pack.ts';
 import { gaussianAt, hash32 } from '../random.ts';
 import { hypocentralDistanceKm } from './attenuation.ts';
-import { modelPhase, PHASES, type Phase } from './phase-model.ts';
+import { modelPhase, PHASES, type SeismicPhase } from './phase-model.ts';
 import type { Quake } from './quake.ts';
 import { synthesize, type Waveform } from './synthesis.ts';
 
@@ -10,8 +10,8 @@ export { P_SPEED_KM_S, S_SPEED_KM_S } from './phase-model.ts';
 /** After this long a quake is below the noise everywhere in its network. */
 export const SHAKING_ENDS_AFTER_S = 120;
 
-/** A place that shakes; the index tells sites apart that stand side by side. */
-export interface Site {
+/** A sensor site. The index gives co-located sites different waveforms. */
+export interface SensorSite {
   readonly index: number;
   readonly position: Position;
   /** Sample interval of its sensor, which sets the bandwidth; 20 ms by default. */
@@ -22,11 +22,11 @@ export interface Site {
 const SAMPLE_US = { min: 5000, usual: 20_000, max: 100_000 };
 /** Standard deviations of log10 amplitude: of a site in all earthquakes, and of one earthquake at that site. */
 const SCATTER = { site: 0.15, record: 0.1 };
-/** Tells this use of the hash from others. */
-const SITES = 11;
+/** Hash salt that separates this random stream from others. */
+const SITE_SALT = 11;
 
 interface Arrival {
-  readonly phase: Phase;
+  readonly phase: SeismicPhase;
   readonly atUs: number;
   /** Synthesised when the phase arrives, which spreads the cost for a large fleet. */
   waveform: Waveform | undefined;
@@ -39,7 +39,7 @@ interface Recording {
   readonly arrivals: readonly Arrival[];
 }
 
-const recordings = new WeakMap<Quake, WeakMap<Site, Recording>>();
+const recordings = new WeakMap<Quake, WeakMap<SensorSite, Recording>>();
 
 export function arrivalMs(distanceKm: number, quake: Quake, speedKmS: number): number {
   return quake.originMs + (distanceKm / speedKmS) * 1000;
@@ -49,7 +49,7 @@ export function arrivalMs(distanceKm: number, quake: Quake, speedKmS: number): n
  * Acceleration of the ground in m/s2, without noise; nothing before the P wave arrives.
  * Waveforms are cached by the identity of `site` and `quake`: pass the same objects for every sample.
  */
-export function shakingAt(site: Site, quake: Quake, timeUs: number): Vector {
+export function shakingAt(site: SensorSite, quake: Quake, timeUs: number): Vector {
   const { distanceKm, sampleUs, gain, arrivals } = recordingOf(site, quake);
   let [x, y, z] = [0, 0, 0];
   for (const arrival of arrivals) {
@@ -69,7 +69,7 @@ export function shakingAt(site: Site, quake: Quake, timeUs: number): Vector {
 }
 
 /** Peak ground acceleration on any axis, m/s2. */
-export function peakAccelerationMs2(site: Site, quake: Quake): number {
+export function peakAccelerationMs2(site: SensorSite, quake: Quake): number {
   const { sampleUs, arrivals } = recordingOf(site, quake);
   const fromUs = arrivals[0]?.atUs ?? 0;
   let peak = 0;
@@ -79,22 +79,22 @@ export function peakAccelerationMs2(site: Site, quake: Quake): number {
   return peak;
 }
 
-function recordingOf(site: Site, quake: Quake): Recording {
+function recordingOf(site: SensorSite, quake: Quake): Recording {
   const known = recordings.get(quake)?.get(site);
   if (known !== undefined) return known;
   const { index, position, sampleUs = SAMPLE_US.usual } = site;
   const distanceKm = hypocentralDistanceKm(position, quake);
-  const siteTerm = gaussianAt(SITES, Math.round((position.lat + 90) * 1e4), Math.round((position.lon + 180) * 1e4));
+  const siteTerm = gaussianAt(SITE_SALT, Math.round((position.lat + 90) * 1e4), Math.round((position.lon + 180) * 1e4));
   const recording: Recording = {
     distanceKm,
     sampleUs: Math.min(SAMPLE_US.max, Math.max(SAMPLE_US.min, sampleUs)),
-    gain: 10 ** (SCATTER.site * siteTerm + SCATTER.record * gaussianAt(quake.seed, SITES, index)),
+    gain: 10 ** (SCATTER.site * siteTerm + SCATTER.record * gaussianAt(quake.seed, SITE_SALT, index)),
     arrivals: PHASES.map((phase) => ({
       phase,
       atUs: arrivalMs(distanceKm, quake, phase.speedKmS) * 1000,
       waveform: undefined,
     })),
   };
-  recordings.set(quake, (recordings.get(quake) ?? new WeakMap<Site, Recording>()).set(site, recording));
+  recordings.set(quake, (recordings.get(quake) ?? new WeakMap<SensorSite, Recording>()).set(site, recording));
   return recording;
 }

@@ -7,17 +7,17 @@ import { createDecoder } from '../../core/text/decode-text.ts';
 import { parseJsonText } from '../../core/text/parse-json-text.ts';
 import { UsageError } from '../usage-error.ts';
 
-/** Of one axis, in gal. Three axes have to fit into one pack of 1,000 records. */
+/** Samples of one axis, in gal. Three axes must fit in one pack of 1,000 records. */
 const axis = z.array(z.number()).min(1).max(333);
 
 const recordSchema = z
   .object({
     device_id: z.string().regex(/^[A-Za-z0-9._-]{1,64}$/),
-    /** By the device's clock, Unix seconds, of the last sample. */
+    /** Device time of the last sample, in Unix seconds. */
     device_t: z.number().positive(),
-    /** When it arrived, Unix seconds. */
+    /** Server arrival time, in Unix seconds. */
     cloud_t: z.number().positive(),
-    /** Samples a second. */
+    /** Sample rate in Hz. */
     sr: z.number().positive(),
     x: axis,
     y: axis,
@@ -28,10 +28,10 @@ const recordSchema = z
     'axes of different lengths',
   );
 
-/** What one device recorded in about a second. */
+/** One line of a recording: about one second of samples from one device. */
 export type RecordedSecond = z.infer<typeof recordSchema>;
 
-/** Line by line, gzipped or not, in the order of the file, which is the order of arrival. */
+/** Streams the records of a plain or gzipped recording in file order, which is arrival order. */
 export async function* readRecording(path: string): AsyncGenerator<RecordedSecond> {
   const isZipped = await isGzipped(path);
   const file = createReadStream(path);
@@ -60,7 +60,7 @@ function explainUnreadable(error: unknown): string {
   return `the system refuses it (${code === '' ? String(error) : code})`;
 }
 
-/** Unlike node:readline, it fails when its input does. */
+/** Splits a stream into lines. Unlike node:readline, this propagates input errors. */
 async function* linesOf(input: Readable): AsyncGenerator<string> {
   let rest = '';
   let decoder: ReturnType<typeof createDecoder> | undefined;

@@ -1,24 +1,26 @@
 import type { Sample } from '../pack.ts';
 import type { RecordedSecond } from './recording.ts';
 
-/** Beyond this the device's clock was wrong, or the record waited in its buffer: then the arrival says when it was sent. */
+/**
+ * A larger gap between device and arrival time means a wrong clock or a buffered record, so the arrival time is used.
+ */
 const TRUSTED_CLOCK_ERROR_S = 5;
 const MS2_PER_GAL_DIVISOR = 100;
 
-/** Unix seconds in the recording's time, when the device sent this record. */
-export function clockOf({ device_t, cloud_t }: RecordedSecond): number {
+/** Estimated send time of a record, in Unix seconds on the recording's timeline. */
+export function recordedSendTimeS({ device_t, cloud_t }: RecordedSecond): number {
   return Math.abs(device_t - cloud_t) <= TRUSTED_CLOCK_ERROR_S ? device_t : cloud_t;
 }
 
 export interface ReplayClockOptions {
-  /** Unix seconds in the recording, which becomes `startUs`. */
+  /** Recording time (Unix seconds) that maps to `startUs`. */
   readonly originS: number;
   /** Unix microseconds. */
   readonly startUs: number;
   readonly speed: number;
 }
 
-/** Shifts the recording's time to now and compresses it by the speed. */
+/** Maps recording time to wall-clock time, scaled by the playback speed. */
 export class ReplayClock {
   readonly #originUs: number;
   readonly #startUs: number;
@@ -30,9 +32,9 @@ export class ReplayClock {
     this.#speed = speed;
   }
 
-  /** Unix milliseconds, when to send this record. */
+  /** Time at which to send this record, in Unix milliseconds. */
   dueMs(record: RecordedSecond): number {
-    return this.#shift(Math.round(clockOf(record) * 1e6)) / 1000;
+    return this.#shift(Math.round(recordedSendTimeS(record) * 1e6)) / 1000;
   }
 
   samplesOf({ device_t, sr, x, y, z }: RecordedSecond): readonly Sample[] {

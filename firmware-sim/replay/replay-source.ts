@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
-import type { PackSource, Report } from '../pack-source.ts';
+import type { PackSource, SampleCallback } from '../pack-source.ts';
 import { pauseUntil } from '../pause.ts';
 import { readRecording } from './recording.ts';
-import { clockOf, ReplayClock } from './replay-clock.ts';
+import { recordedSendTimeS, ReplayClock } from './replay-clock.ts';
 import type { RecordingSurvey } from './survey-recording.ts';
 
 export interface ReplaySourceOptions {
@@ -13,13 +13,13 @@ export interface ReplaySourceOptions {
   /** Unix microseconds. */
   readonly startUs: number;
   readonly speed: number;
-  /** 0: to the end of the recording. */
+  /** Run duration; 0 plays to the end of the recording. */
   readonly durationS: number;
-  /** Seconds of the recording that are left out at its beginning. */
+  /** Seconds to skip at the start of the recording. */
   readonly skipS?: number;
 }
 
-/** Each recorded device reports each of its records once, in the order of the file. */
+/** Replays a recording: each record is reported once by its device, in file order. */
 export class ReplaySource implements PackSource {
   readonly name: string;
   readonly expectedPacks: number | undefined;
@@ -34,7 +34,7 @@ export class ReplaySource implements PackSource {
     const originS = survey.originS + skipS;
     this.name = `replay ${basename(path)}`;
     this.expectedPacks = durationS === 0 && skipS === 0 ? survey.records : undefined;
-    // A recorded time t lies in the store at start_us + round((t - origin_us) / speed).
+    // A recorded time t is stored as start_us + round((t - origin_us) / speed).
     this.details = { replay: { origin_us: Math.round(originS * 1e6), start_us: startUs, speed } };
     this.#path = path;
     this.#originS = originS;
@@ -47,9 +47,9 @@ export class ReplaySource implements PackSource {
     return [];
   }
 
-  async run(report: Report, signal: AbortSignal): Promise<void> {
+  async run(report: SampleCallback, signal: AbortSignal): Promise<void> {
     for await (const record of readRecording(this.#path)) {
-      if (clockOf(record) < this.#originS) continue;
+      if (recordedSendTimeS(record) < this.#originS) continue;
       const dueMs = this.#clock.dueMs(record);
       if (dueMs > this.#endMs) return;
       await pauseUntil(dueMs, signal);

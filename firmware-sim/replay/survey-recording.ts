@@ -1,15 +1,15 @@
 import { UsageError } from '../usage-error.ts';
 import { readRecording, type RecordedSecond } from './recording.ts';
-import { clockOf } from './replay-clock.ts';
+import { recordedSendTimeS } from './replay-clock.ts';
 
 export interface RecordingSurvey {
   readonly deviceIds: ReadonlySet<string>;
   readonly records: number;
-  /** The time of the first record, Unix seconds: what "now" stands for at the start. */
+  /** Time of the first record in Unix seconds; replay maps it to the start of the run. */
   readonly originS: number;
 }
 
-/** Reads the recording once: who is in it, how much there is, and when it begins. */
+/** Scans a recording for its device ids, record count and start time. */
 export async function surveyRecording(path: string): Promise<RecordingSurvey> {
   const deviceIds = new Set<string>();
   let records = 0;
@@ -20,5 +20,5 @@ export async function surveyRecording(path: string): Promise<RecordingSurvey> {
     records += 1;
   }
   if (first === undefined) throw new UsageError(`${path} has no records`);
-  return { deviceIds, records, originS: clockOf(first) };
+  return { deviceIds, records, originS: recordedSendTimeS(first) };
 }

@@ -1,6 +1,6 @@
 import type { AttackTally } from '../attack/attack-tally.ts';
 import type { RunSummary } from './summary.ts';
-import type { Tally } from './tally.ts';
+import type { DeliveryTally } from './tally.ts';
 
 export function formatSummary(summary: RunSummary): string {
   const { p50, p90, p99, max } = summary.latency_ms;
@@ -37,29 +37,29 @@ export function formatSummary(summary: RunSummary): string {
   return rows.map(([label, text]) => `${label.padEnd(width)}  ${text}\n`).join('');
 }
 
-interface ExplainedParts {
-  readonly tally: Tally;
+interface FailureContext {
+  readonly tally: DeliveryTally;
   readonly attackTally: AttackTally;
   readonly url: URL;
 }
 
-/** What the person at the terminal should know beyond the numbers; undefined when there is nothing. */
-export function explainFailure(summary: RunSummary, { tally, attackTally, url }: ExplainedParts): string | undefined {
-  if (tally.answers === 0 && tally.lastSilence !== undefined) {
-    return `nothing answered at ${url.origin} in ${Math.round(summary.duration_s)} s (${tally.lastSilence}): start the platform with npm start, or give its address with --url`;
+/** Explains why a run failed and how to fix it; undefined if there is nothing to explain. */
+export function explainFailure(summary: RunSummary, { tally, attackTally, url }: FailureContext): string | undefined {
+  if (tally.responses === 0 && tally.lastNetworkError !== undefined) {
+    return `nothing answered at ${url.origin} in ${Math.round(summary.duration_s)} s (${tally.lastNetworkError}): start the platform with npm start, or give its address with --url`;
   }
   if ((tally.rejectedByCode.get('unauthorized') ?? 0) > 0) {
     return `the platform at ${url.origin} does not know this fleet: register it with npm run admin -- fleet <the file of firmware-sim manifest --out>`;
   }
   if (summary.unacknowledged > 0) {
     const why =
-      tally.lastSilence === undefined
+      tally.lastNetworkError === undefined
         ? 'give the platform longer with --drain'
-        : `the platform at ${url.origin} no longer answers (${tally.lastSilence})`;
+        : `the platform at ${url.origin} no longer answers (${tally.lastNetworkError})`;
     return `${summary.unacknowledged} readings had no outcome when the run ended: ${why}`;
   }
-  if (attackTally.surprises.size > 0) {
-    const surprises = [...attackTally.surprises].map(([what, count]) => `${what} (${count})`).join(', ');
+  if (attackTally.unexpectedResponses.size > 0) {
+    const surprises = [...attackTally.unexpectedResponses].map(([what, count]) => `${what} (${count})`).join(', ');
     return `the platform at ${url.origin} did not answer attacks as it must: ${surprises}`;
   }
   return undefined;

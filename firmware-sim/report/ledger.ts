@@ -2,11 +2,11 @@ import { createWriteStream, mkdirSync, type WriteStream } from 'node:fs';
 import { once } from 'node:events';
 import { finished } from 'node:stream/promises';
 import { dirname } from 'node:path';
-import type { AcknowledgedAs } from '../device/outbox-observer.ts';
+import type { AcknowledgementKind } from '../device/outbox-observer.ts';
 import type { Pack } from '../pack.ts';
 import { UsageError } from '../usage-error.ts';
 
-/** One line of JSON for each acknowledged pack: what must be found in the store. */
+/** Writes one JSON line per acknowledged pack, to check later that all of them were stored. */
 export class Ledger {
   readonly #file: WriteStream;
 
@@ -14,7 +14,7 @@ export class Ledger {
     this.#file = file;
   }
 
-  note({ deviceId, metrics, readings }: Pack, nonce: number, outcome: AcknowledgedAs): void {
+  append({ deviceId, metrics, readings }: Pack, nonce: number, outcome: AcknowledgementKind): void {
     this.#file.write(`${JSON.stringify({ device: deviceId, nonce, metrics, readings, outcome })}\n`);
   }
 

@@ -1,8 +1,8 @@
 import { SingleBar } from 'cli-progress';
-import type { Tally } from './tally.ts';
+import type { DeliveryTally } from './tally.ts';
 
 const REFRESH_MS = 500;
-const LINE_EVERY_MS = 10_000;
+const LINE_INTERVAL_MS = 10_000;
 const COUNTS = 'readings accepted {accepted}, rejected {rejected}, waiting {waiting} | p99 {p99} ms';
 const BAR_FORMAT = `{name} [{bar}] {percentage}% | ${COUNTS}`;
 const LINE_FORMAT = `{name} {elapsed} s | packs {value} of {total} | ${COUNTS}`;
@@ -12,14 +12,14 @@ export interface ProgressOptions {
   readonly name: string;
   readonly expectedPacks: number | undefined;
   readonly output: NodeJS.WriteStream;
-  readonly tally: Tally;
-  /** Packs that the devices have made so far. */
+  readonly tally: DeliveryTally;
+  /** Number of packs generated so far. */
   packs(): number;
-  /** Readings that wait for their outcome. */
+  /** Number of unacknowledged readings. */
   waiting(): number;
 }
 
-/** A line that is renewed in a terminal, and a new line every ten seconds in a file or a pipe. */
+/** Shows a progress bar on a TTY; otherwise prints a line every ten seconds. */
 export function showProgress(options: ProgressOptions): Disposable {
   const { expectedPacks, output, name } = options;
   const startedMs = performance.now();
@@ -28,8 +28,8 @@ export function showProgress(options: ProgressOptions): Disposable {
     format: expectedPacks === undefined ? ENDLESS_FORMAT : output.isTTY ? BAR_FORMAT : LINE_FORMAT,
     barsize: 20,
     noTTYOutput: true,
-    notTTYSchedule: LINE_EVERY_MS,
-    // Without a terminal there is nothing to clear, and this leaves out the empty line at the end.
+    notTTYSchedule: LINE_INTERVAL_MS,
+    // Without a TTY nothing is cleared, but this option suppresses the trailing blank line.
     clearOnComplete: !output.isTTY,
     emptyOnZero: true,
   });

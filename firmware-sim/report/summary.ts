@@ -1,9 +1,9 @@
 import type { AttackTally } from '../attack/attack-tally.ts';
 import type { PackSource } from '../pack-source.ts';
 import type { Quake } from '../ground-motion/quake.ts';
-import type { Latency, Tally } from './tally.ts';
+import type { LatencyPercentiles, DeliveryTally } from './tally.ts';
 
-/** The last line of `--json`. Everything that is not named packs counts readings. */
+/** The summary that `--json` prints last. Counts are readings unless a field's name or comment says otherwise. */
 export interface RunSummary {
   readonly scenario: string;
   readonly devices: number;
@@ -11,25 +11,25 @@ export interface RunSummary {
   readonly packs_sent: number;
   readonly packs_accepted: number;
   readonly packs_already_delivered: number;
-  /** Acknowledged, by a 202 or by what a lost 202 leaves behind. */
+  /** Readings acknowledged by a 202, or by `replay-detected` after a lost 202. */
   readonly accepted: number;
   readonly rejected: number;
-  /** What was refused: readings of devices, requests of attackers. */
+  /** Rejections by error code: readings for devices, requests for attackers. */
   readonly by_code: Readonly<Record<string, number>>;
-  /** Packs of the devices, and what a flood has a right to send. */
+  /** Legitimate packs, including flood requests within the rate limit. */
   readonly honest_sent: number;
   readonly honest_accepted: number;
-  /** Requests that the platform must refuse. */
+  /** Requests that the platform must reject. */
   readonly attacks_sent: number;
   readonly attacks_accepted: number;
-  /** Final answers that are not the required one, to devices and attackers. */
+  /** Final responses, to devices or attackers, that differ from the expected one. */
   readonly unexpected: number;
   readonly unacknowledged: number;
-  /** Never sent, because an outbox was full. */
+  /** Readings dropped unsent because an outbox was full. */
   readonly dropped: number;
   /** Envelopes that were sent or signed again, by reason. */
   readonly sent_again: Readonly<Record<string, number>>;
-  readonly latency_ms: Latency;
+  readonly latency_ms: LatencyPercentiles;
   readonly quakes: readonly QuakeSummary[];
 }
 
@@ -41,9 +41,9 @@ interface QuakeSummary {
   readonly magnitude: number;
 }
 
-export interface SummaryParts {
+export interface SummaryInput {
   readonly source: PackSource;
-  readonly tally: Tally;
+  readonly tally: DeliveryTally;
   readonly attackTally: AttackTally;
   readonly devices: number;
   readonly durationS: number;
@@ -51,7 +51,7 @@ export interface SummaryParts {
   readonly nowMs: number;
 }
 
-export function summarise(parts: SummaryParts): RunSummary {
+export function summariseRun(parts: SummaryInput): RunSummary {
   const { source, tally, attackTally, devices, durationS, unacknowledged, nowMs } = parts;
   const { withinAllowance } = attackTally;
   return {
@@ -71,15 +71,15 @@ export function summarise(parts: SummaryParts): RunSummary {
     unexpected: attackTally.unexpected + tally.packsRejected,
     unacknowledged,
     dropped: tally.overflowedReadings,
-    sent_again: Object.fromEntries(tally.sentAgainByReason),
+    sent_again: Object.fromEntries(tally.retriesByReason),
     latency_ms: tally.latencyMs,
     quakes: source.quakesUntil(nowMs).map(summariseQuake),
     ...source.details,
   };
 }
 
-/** Everything that was measured arrived, and nothing that an attacker sent. */
-export function isSuccess(summary: RunSummary): boolean {
+/** True if every reading was acknowledged and no attack succeeded. */
+export function isRunSuccessful(summary: RunSummary): boolean {
   const { accepted, rejected, unacknowledged, dropped } = summary;
   const honestArrived = accepted > 0 && rejected === 0 && unacknowledged === 0 && dropped === 0;
   const { honest_sent, honest_accepted, attacks_accepted, unexpected } = summary;

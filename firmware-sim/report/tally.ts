@@ -1,32 +1,32 @@
 import { build } from 'hdr-histogram-js';
-import type { AcknowledgedAs, OutboxObserver } from '../device/outbox-observer.ts';
+import type { AcknowledgementKind, OutboxObserver } from '../device/outbox-observer.ts';
 import type { Pack } from '../pack.ts';
-import type { Delivery } from '../transport/transport.ts';
+import type { DeliveryResult } from '../transport/transport.ts';
 import type { Ledger } from './ledger.ts';
 
-export interface Latency {
+export interface LatencyPercentiles {
   readonly p50: number;
   readonly p90: number;
   readonly p99: number;
   readonly max: number;
 }
 
-/** What happened to the packs of a run. */
-export class Tally implements OutboxObserver {
+/** Counts the delivery outcomes of a run's packs. */
+export class DeliveryTally implements OutboxObserver {
   packsSent = 0;
   packsAccepted = 0;
   packsAlreadyDelivered = 0;
   acceptedReadings = 0;
   rejectedReadings = 0;
   overflowedReadings = 0;
-  answers = 0;
-  /** Why the last envelope had no answer; undefined when it had one. */
-  lastSilence: string | undefined;
-  /** Readings. */
+  responses = 0;
+  /** Why the last attempt got no response; undefined if it got one. */
+  lastNetworkError: string | undefined;
+  /** Rejected readings by error code. */
   readonly rejectedByCode = new Map<string, number>();
   packsRejected = 0;
   /** Envelopes that had to be sent or signed again. */
-  readonly sentAgainByReason = new Map<string, number>();
+  readonly retriesByReason = new Map<string, number>();
   readonly #ledger: Ledger | undefined;
   readonly #latencyUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
 
@@ -35,7 +35,7 @@ export class Tally implements OutboxObserver {
   }
 
   /** A percentile is the upper edge of its bucket, which may lie above the largest value. */
-  get latencyMs(): Latency {
+  get latencyMs(): LatencyPercentiles {
     const { maxValue } = this.#latencyUs;
     const percentile = (percent: number) => Math.min(this.#latencyUs.getValueAtPercentile(percent), maxValue) / 1000;
     return { p50: percentile(50), p90: percentile(90), p99: percentile(99), max: maxValue / 1000 };
@@ -45,21 +45,21 @@ export class Tally implements OutboxObserver {
     this.packsSent += 1;
   }
 
-  answered(delivery: Delivery): void {
-    this.lastSilence = delivery.kind === 'unanswered' ? delivery.detail : undefined;
-    if (delivery.kind !== 'unanswered') this.answers += 1;
+  attempted(delivery: DeliveryResult): void {
+    this.lastNetworkError = delivery.kind === 'unanswered' ? delivery.detail : undefined;
+    if (delivery.kind !== 'unanswered') this.responses += 1;
   }
 
-  sentAgain(reason: string): void {
-    addTo(this.sentAgainByReason, reason, 1);
+  retried(reason: string): void {
+    addTo(this.retriesByReason, reason, 1);
   }
 
-  acknowledged(pack: Pack, nonce: number, as: AcknowledgedAs, latencyMs: number): void {
+  acknowledged(pack: Pack, nonce: number, as: AcknowledgementKind, latencyMs: number): void {
     if (as === 'accepted') this.packsAccepted += 1;
     else this.packsAlreadyDelivered += 1;
     this.acceptedReadings += pack.readings.length;
     this.#latencyUs.recordValue(Math.round(latencyMs * 1000));
-    this.#ledger?.note(pack, nonce, as);
+    this.#ledger?.append(pack, nonce, as);
   }
 
   rejected(pack: Pack, code: string): void {

@@ -1,8 +1,8 @@
 import { noiseAt } from '../ground-motion/noise.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Nothing happens: the noise of the sites. */
-export function createCalm(seed: number): Scenario {
+/** Scenario with sensor noise only. */
+export function createCalmScenario(seed: number): Scenario {
   return {
     name: 'calm',
     accelerationAt: (site, timeUs) => noiseAt(seed, site.index, timeUs),

@@ -1,6 +1,6 @@
 import type { QuakeSource } from '../ground-motion/quake.ts';
 
-/** Just off the coast of the demo's stations, and large enough to be felt in the cities inland. */
+/** The demo's earthquakes: just offshore from its stations, and large enough to be felt in the inland cities. */
 export const DEMO_SOURCES: readonly QuakeSource[] = [
   { lat: 16.62, lon: -99.3, depthKm: 14, magnitude: 7.1 },
   { lat: 16.97, lon: -100.38, depthKm: 18, magnitude: 5.6 },

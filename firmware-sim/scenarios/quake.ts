@@ -3,8 +3,8 @@ import { QuakeSchedule, type QuakeScheduleOptions } from '../ground-motion/quake
 import { shakingAt } from '../ground-motion/shaking.ts';
 import type { Scenario } from './scenario.ts';
 
-/** One quake or many, above the noise of the sites. */
-export function createQuakes(options: QuakeScheduleOptions): Scenario {
+/** Scenario with one or more quakes on top of sensor noise. */
+export function createQuakeScenario(options: QuakeScheduleOptions): Scenario {
   const schedule = new QuakeSchedule(options);
   return {
     name: 'quake',

@@ -1,34 +1,37 @@
-import type { Site } from '../ground-motion/shaking.ts';
+import type { SensorSite } from '../ground-motion/shaking.ts';
 import type { Sample, Vector } from '../pack.ts';
-import type { PackSource, Report } from '../pack-source.ts';
+import type { PackSource, SampleCallback } from '../pack-source.ts';
 import { pauseUntil } from '../pause.ts';
 import type { Scenario } from './scenario.ts';
 
-/** How devices and their network differ from perfect ones. */
-export interface Conditions {
-  /** By how much the clock of each is ahead, microseconds. */
+/** Clock errors and network faults applied to a scenario. */
+export interface FieldConditions {
+  /** The device's clock offset in microseconds; positive is ahead. */
   sensorAt(index: number): { readonly clockErrorUs: number };
-  /** When what was measured until a time can be sent, Unix microseconds; undefined when it is lost. */
+  /** Delivery time (Unix microseconds) of a pack completed at `measuredUs`; undefined if it is lost. */
   arrivalUs(index: number, measuredUs: number): number | undefined;
 }
 
 export interface ScenarioSourceOptions {
   readonly scenario: Scenario;
-  readonly conditions?: Conditions | undefined;
-  readonly sites: readonly Site[];
+  readonly conditions?: FieldConditions | undefined;
+  readonly sites: readonly SensorSite[];
   /** Unix microseconds. */
   readonly startUs: number;
-  /** Packs a second of each device. */
+  /** Packs per second per device. */
   readonly rate: number;
   readonly samplesPerPack: number;
-  /** 0: until it is stopped. */
+  /** Run duration; 0 runs until stopped. */
   readonly durationS: number;
 }
 
-/** The resolution of the sensor. */
+/** Sensor resolution, in quantisation steps per m/s2. */
 const STEPS_PER_MS2 = 100_000;
 
-/** Devices take turns, evenly spaced over their common period; each pack covers the period that ends when it is sent. */
+/**
+ * Generates packs from a scenario, with devices staggered evenly over the reporting period. Each pack covers the period
+ * that ends at its send time.
+ */
 export class ScenarioSource implements PackSource {
   readonly name: string;
   readonly expectedPacks: number | undefined;
@@ -48,31 +51,31 @@ export class ScenarioSource implements PackSource {
     return this.#options.scenario.quakesUntil(timeMs);
   }
 
-  async run(report: Report, signal: AbortSignal): Promise<void> {
+  async run(report: SampleCallback, signal: AbortSignal): Promise<void> {
     const { sites, conditions } = this.#options;
-    const held: Promise<void>[] = [];
-    const turns = this.expectedPacks ?? Infinity;
-    for (let turn = 0; turn < turns; turn += 1) {
-      const dueUs = this.#dueUs(turn);
+    const delayed: Promise<void>[] = [];
+    const packCount = this.expectedPacks ?? Infinity;
+    for (let packIndex = 0; packIndex < packCount; packIndex += 1) {
+      const dueUs = this.#dueUs(packIndex);
       await pauseUntil(dueUs / 1000, signal);
       if (signal.aborted) break;
-      const index = turn % sites.length;
+      const index = packIndex % sites.length;
       const site = sites[index];
       if (site === undefined) continue;
       const samples = this.#samples(site, dueUs);
       const arrivalUs = conditions === undefined ? dueUs : conditions.arrivalUs(index, dueUs);
       if (arrivalUs === undefined) continue;
       if (arrivalUs <= dueUs) report(index, samples);
-      else held.push(pauseUntil(arrivalUs / 1000, signal).then(() => report(index, samples)));
+      else delayed.push(pauseUntil(arrivalUs / 1000, signal).then(() => report(index, samples)));
     }
-    await Promise.all(held);
+    await Promise.all(delayed);
   }
 
-  #dueUs(turn: number): number {
-    return Math.round(this.#options.startUs + ((turn + 1) * this.#periodUs) / this.#options.sites.length);
+  #dueUs(packIndex: number): number {
+    return Math.round(this.#options.startUs + ((packIndex + 1) * this.#periodUs) / this.#options.sites.length);
   }
 
-  #samples(site: Site, dueUs: number): readonly Sample[] {
+  #samples(site: SensorSite, dueUs: number): readonly Sample[] {
     const { scenario, samplesPerPack, conditions } = this.#options;
     const clockErrorUs = conditions?.sensorAt(site.index).clockErrorUs ?? 0;
     return Array.from({ length: samplesPerPack }, (_, index) => {

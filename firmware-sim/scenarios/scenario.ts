@@ -1,12 +1,12 @@
 import type { Quake } from '../ground-motion/quake.ts';
-import type { Site } from '../ground-motion/shaking.ts';
+import type { SensorSite } from '../ground-motion/shaking.ts';
 import type { Vector } from '../pack.ts';
 
-/** What the ground does at each site and time, the same for the same seed. */
+/** Ground acceleration at each site and time, deterministic for a given seed. */
 export interface Scenario {
   readonly name: string;
-  accelerationAt(site: Site, timeUs: number): Vector;
+  accelerationAt(site: SensorSite, timeUs: number): Vector;
   quakesUntil(timeMs: number): readonly Quake[];
-  /** Lets one more quake begin, where there can be any. */
+  /** Starts an extra quake, in scenarios that support it. */
   shake?(originMs: number): void;
 }

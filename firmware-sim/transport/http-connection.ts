@@ -1,8 +1,8 @@
 import http, { type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import https from 'node:https';
 import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../contracts/protocol/http-signature.ts';
-import type { Reply } from './parse-reply.ts';
-import { REPLY_TIMEOUT_MS, type Silence } from './transport.ts';
+import type { TelemetryReply } from './parse-reply.ts';
+import { REPLY_TIMEOUT_MS, type NoResponseReason } from './transport.ts';
 
 const MAX_REPLY_CHARACTERS = 65_536;
 
@@ -11,24 +11,24 @@ class ReplyTimeout extends Error {}
 export interface TelemetryPost {
   readonly headers: http.OutgoingHttpHeaders;
   /**
-   * `withheld`: only the header fields are sent. A server that refuses by them closes the connection, and a connection
-   * that is closed over unread content loses the reply.
+   * `withheld` sends only the headers. A server that rejects on headers closes the connection, and closing with an
+   * unread body would lose the response.
    */
   readonly content: Uint8Array | 'withheld';
 }
 
 export interface HttpConnectionOptions {
-  /** Where the connections come from; any when it is undefined. */
+  /** Source address to bind; the system chooses if undefined. */
   readonly localAddress?: string | undefined;
   readonly maxSockets?: number;
   readonly replyTimeoutMs?: number | undefined;
 }
 
-export type Exchange =
-  | { readonly kind: 'answered'; readonly reply: Reply }
-  | { readonly kind: 'unanswered'; readonly reason: Silence; readonly detail: string };
+export type HttpExchange =
+  | { readonly kind: 'answered'; readonly reply: TelemetryReply }
+  | { readonly kind: 'unanswered'; readonly reason: NoResponseReason; readonly detail: string };
 
-/** Kept-alive connections from one sender, which has an address of its own when one is given. */
+/** One sender's keep-alive connections, optionally bound to its own source address. */
 export class HttpConnection implements Disposable {
   readonly #url: URL;
   readonly #client: typeof http | typeof https;
@@ -47,8 +47,8 @@ export class HttpConnection implements Disposable {
     this.#replyTimeoutMs = replyTimeoutMs;
   }
 
-  /** Never rejects. An abort of the signal counts as no answer. */
-  async post({ headers, content }: TelemetryPost, signal: AbortSignal): Promise<Exchange> {
+  /** Never rejects; an abort is reported as `unanswered`. */
+  async post({ headers, content }: TelemetryPost, signal: AbortSignal): Promise<HttpExchange> {
     const options = { method: TELEMETRY_METHOD, headers, agent: this.#agent, signal, ...this.#binding };
     const request = this.#client.request(this.#url, options);
     const timer = setTimeout(
@@ -58,7 +58,7 @@ export class HttpConnection implements Disposable {
     try {
       return { kind: 'answered', reply: await exchange(request, content) };
     } catch (error) {
-      return { kind: 'unanswered', reason: silenceOf(error), detail: describe(error) };
+      return { kind: 'unanswered', reason: noResponseReasonOf(error), detail: describe(error) };
     } finally {
       clearTimeout(timer);
       if (content === 'withheld') request.destroy();
@@ -70,19 +70,19 @@ export class HttpConnection implements Disposable {
   }
 }
 
-function exchange(request: ClientRequest, content: TelemetryPost['content']): Promise<Reply> {
+function exchange(request: ClientRequest, content: TelemetryPost['content']): Promise<TelemetryReply> {
   return new Promise((resolve, reject) => {
     request.once('response', (response) => {
       readBody(response).then((body) => resolve(replyOf(response, body)), reject);
     });
-    // A request that is destroyed while its reply is being read reports both ends.
+    // `on`, not `once`: a request destroyed while its response is being read can emit more than one error.
     request.on('error', reject);
     if (content === 'withheld') request.flushHeaders();
     else request.end(content);
   });
 }
 
-function replyOf({ statusCode, headers }: IncomingMessage, body: string): Reply {
+function replyOf({ statusCode, headers }: IncomingMessage, body: string): TelemetryReply {
   const policy = headers['ratelimit-policy'];
   return {
     status: statusCode ?? 0,
@@ -100,7 +100,7 @@ async function readBody(response: IncomingMessage): Promise<string> {
   return body;
 }
 
-function silenceOf(error: unknown): Silence {
+function noResponseReasonOf(error: unknown): NoResponseReason {
   if (error instanceof ReplyTimeout) return 'timeout';
   return error instanceof Error && 'code' in error && error.code === 'ECONNREFUSED'
     ? 'connection-refused'

@@ -1,9 +1,9 @@
 import type { Envelope } from '../envelope/envelope.ts';
 import { HttpConnection, type HttpConnectionOptions } from './http-connection.ts';
 import { parseReply } from './parse-reply.ts';
-import type { Delivery, Transport } from './transport.ts';
+import type { DeliveryResult, Transport } from './transport.ts';
 
-/** One kept-alive connection, from an address of the device's own when one is given. */
+/** Sends envelopes over one keep-alive connection, optionally bound to the device's own source address. */
 export class HttpTransport implements Transport {
   readonly repeats = false;
   readonly #connection: HttpConnection;
@@ -12,7 +12,7 @@ export class HttpTransport implements Transport {
     this.#connection = new HttpConnection(baseUrl, options);
   }
 
-  async deliver(envelope: Envelope, signal: AbortSignal): Promise<Delivery> {
+  async deliver(envelope: Envelope, signal: AbortSignal): Promise<DeliveryResult> {
     const exchange = await this.#connection.post(envelope, signal);
     return exchange.kind === 'answered' ? parseReply(exchange.reply) : exchange;
   }

@@ -4,25 +4,26 @@ import { mqttTopics, receiptSchema, type Receipt } from '../../contracts/protoco
 import type { Envelope } from '../envelope/envelope.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import { parseReply } from './parse-reply.ts';
-import { REPLY_TIMEOUT_MS, type Delivery, type Transport } from './transport.ts';
+import { REPLY_TIMEOUT_MS, type DeliveryResult, type Transport } from './transport.ts';
 
 const RECONNECT_MS = 500;
 
-interface Awaited {
+interface PendingReceipt {
   readonly nonce: string;
-  readonly settle: (delivery: Delivery) => void;
+  readonly settle: (delivery: DeliveryResult) => void;
 }
 
 /**
- * Publishes self-contained envelopes through a broker, logged in with device id and API key. What the broker acknowledges
- * may still be lost: only the receipt of the platform proves a delivery. A missing receipt counts as no answer.
+ * Publishes self-contained envelopes to an MQTT broker, authenticating with device id and API key. A message that the
+ * broker acknowledged can still be lost, so only the platform's receipt confirms delivery; a missing receipt is
+ * reported as `unanswered`.
  */
 export class MqttTransport implements Transport {
   readonly repeats = true;
   readonly #deviceId: string;
   readonly #receiptTimeoutMs: number;
   readonly #client: MqttClient;
-  #awaited: Awaited | undefined;
+  #pending: PendingReceipt | undefined;
   #lastError = 'the broker does not answer';
 
   constructor(brokerUrl: URL, device: Pick<FleetDevice, 'id' | 'api_key'>, receiptTimeoutMs = REPLY_TIMEOUT_MS) {
@@ -34,31 +35,31 @@ export class MqttTransport implements Transport {
       password: device.api_key,
       protocolVersion: 5,
       reconnectPeriod: RECONNECT_MS,
-      // The broker reads the logins of devices half a second after they are registered.
+      // The broker loads a device's credentials half a second after registration, so the first login can fail.
       reconnectOnConnackError: true,
     });
-    // A subscription that was lost with its session is made again by the client.
-    this.#client.subscribe(mqttTopics.receipts(device.id), { qos: 1 }, (error) => this.#note(error));
-    this.#client.on('error', (error) => this.#note(error));
-    this.#client.on('message', (_topic, payload) => this.#take(payload));
+    // The client resubscribes automatically if the session is lost.
+    this.#client.subscribe(mqttTopics.receipts(device.id), { qos: 1 }, (error) => this.#recordError(error));
+    this.#client.on('error', (error) => this.#recordError(error));
+    this.#client.on('message', (_topic, payload) => this.#onReceipt(payload));
   }
 
-  async deliver({ nonce, content }: Envelope, signal: AbortSignal): Promise<Delivery> {
+  async deliver({ nonce, content }: Envelope, signal: AbortSignal): Promise<DeliveryResult> {
     return await new Promise((resolve) => {
-      const end = (delivery: Delivery) => {
+      const end = (delivery: DeliveryResult) => {
         clearTimeout(timer);
         signal.removeEventListener('abort', onAbort);
-        this.#awaited = undefined;
+        this.#pending = undefined;
         resolve(delivery);
       };
-      const silent = (reason: 'timeout' | 'connection-lost') =>
+      const fail = (reason: 'timeout' | 'connection-lost') =>
         end({ kind: 'unanswered', reason, detail: this.#client.connected ? 'no receipt' : this.#lastError });
-      const onAbort = () => silent('connection-lost');
-      const timer = setTimeout(() => silent('timeout'), this.#receiptTimeoutMs);
+      const onAbort = () => fail('connection-lost');
+      const timer = setTimeout(() => fail('timeout'), this.#receiptTimeoutMs);
       signal.addEventListener('abort', onAbort, { once: true });
-      this.#awaited = { nonce: String(nonce), settle: end };
+      this.#pending = { nonce: String(nonce), settle: end };
       this.#client.publish(mqttTopics.telemetry(this.#deviceId), Buffer.from(content), { qos: 1 }, (error) =>
-        this.#note(error),
+        this.#recordError(error),
       );
     });
   }
@@ -67,16 +68,16 @@ export class MqttTransport implements Transport {
     this.#client.end(true);
   }
 
-  #note(error: Error | null | undefined): void {
+  #recordError(error: Error | null | undefined): void {
     if (error instanceof Error) this.#lastError = error.message;
   }
 
-  #take(payload: Buffer): void {
+  #onReceipt(payload: Buffer): void {
     const receipt = parseReceipt(payload);
-    // A receipt of an earlier sending, or of somebody else's message on our topic, settles nothing.
-    if (receipt?.nonce !== this.#awaited?.nonce || receipt === undefined) return;
+    // Ignore receipts for earlier sends or for another sender's message on this topic.
+    if (receipt?.nonce !== this.#pending?.nonce || receipt === undefined) return;
     const reply = { status: receipt.status, retryAfter: undefined, body: payload.toString() };
-    this.#awaited?.settle(parseReply(reply));
+    this.#pending?.settle(parseReply(reply));
   }
 }
 

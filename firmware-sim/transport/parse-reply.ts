@@ -1,25 +1,25 @@
 import { z } from 'zod';
 import type { ProblemCode } from '../../contracts/protocol/problem.ts';
-import type { Delivery } from './transport.ts';
+import type { DeliveryResult } from './transport.ts';
 
-export interface Reply {
+export interface TelemetryReply {
   readonly status: number;
   readonly retryAfter: string | undefined;
-  /** The policy that limits the sender most, as the server states it. */
+  /** The RateLimit-Policy header: the sender's most restrictive limit. */
   readonly rateLimitPolicy?: string | undefined;
   readonly body: string;
 }
 
 const acceptedSchema = z.object({ accepted: z.int() });
 const problemSchema = z.object({ code: z.string(), server_time: z.number().optional() });
-/** The request was not wrong, the moment was. */
-const TRY_LATER: ReadonlySet<number> = new Set([408, 425, 429, 500, 502, 503, 504]);
+/** Transient failures, worth retrying. */
+const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([408, 425, 429, 500, 502, 503, 504]);
 
-/** Says nothing about the envelope, and ends. */
+/** A block is temporary and not a verdict on the envelope, so it is retried. */
 const BLOCKED: ProblemCode = 'blocked';
 
-/** Reads a reply of `POST /v1/telemetry`. */
-export function parseReply({ status, retryAfter, body }: Reply): Delivery {
+/** Parses a response from `POST /v1/telemetry`. */
+export function parseReply({ status, retryAfter, body }: TelemetryReply): DeliveryResult {
   const content = parseJson(body);
   if (status === 202) {
     const accepted = acceptedSchema.safeParse(content);
@@ -29,7 +29,7 @@ export function parseReply({ status, retryAfter, body }: Reply): Delivery {
   }
   const problem = problemSchema.safeParse(content);
   const code = problem.success ? problem.data.code : `http-${status}`;
-  if (TRY_LATER.has(status) || code === BLOCKED)
+  if (RETRYABLE_STATUSES.has(status) || code === BLOCKED)
     return { kind: 'busy', code, retryAfterMs: parseRetryAfterMs(retryAfter) };
   const serverTimeS = problem.data?.server_time;
   return { kind: 'refused', code, serverTimeMs: serverTimeS === undefined ? undefined : serverTimeS * 1000 };
@@ -43,7 +43,9 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Only the form in seconds (RFC 9110 section 10.2.3): a device without a true clock cannot use the other. */
+/**
+ * Supports only delay-seconds (RFC 9110 section 10.2.3): a device without an accurate clock cannot use an HTTP date.
+ */
 function parseRetryAfterMs(field: string | undefined): number | undefined {
   return field !== undefined && /^[0-9]{1,9}$/.test(field) ? Number(field) * 1000 : undefined;
 }

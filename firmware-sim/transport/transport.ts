@@ -1,24 +1,26 @@
 import type { Envelope } from '../envelope/envelope.ts';
 
-/** Unless it is told otherwise, a device takes a longer silence for a loss and sends again. Ingest answers within milliseconds. */
+/** Default time a device waits for a response before it retries. Ingest normally responds within milliseconds. */
 export const REPLY_TIMEOUT_MS = 5000;
 
-/** What became of one sending of an envelope, as the device sees it. */
-export type Delivery =
+/** Result of one attempt to send an envelope. */
+export type DeliveryResult =
   | { readonly kind: 'accepted'; readonly readings: number }
-  /** A final no; `serverTimeMs` when the server told its time. */
+  /** Permanent rejection. `serverTimeMs` is set if the response included the server time. */
   | { readonly kind: 'refused'; readonly code: string; readonly serverTimeMs?: number | undefined }
-  /** Not now. */
+  /** Temporary rejection; retry later. */
   | { readonly kind: 'busy'; readonly code: string; readonly retryAfterMs?: number | undefined }
-  | { readonly kind: 'unanswered'; readonly reason: Silence; readonly detail: string };
+  | { readonly kind: 'unanswered'; readonly reason: NoResponseReason; readonly detail: string };
 
-/** Nothing arrived where the connection was refused; else it may have arrived or not. */
-export type Silence = 'connection-refused' | 'connection-lost' | 'timeout';
+/** After `connection-refused` the envelope did not arrive; otherwise it may have. */
+export type NoResponseReason = 'connection-refused' | 'connection-lost' | 'timeout';
 
-/** How one device sends; each device has its own. */
+/** Sends one device's envelopes. */
 export interface Transport extends Disposable {
-  /** Whether what is sent once may be judged more than once: a broker and the platform behind it try again by themselves. */
+  /**
+   * Whether one send can be processed more than once, as with MQTT, where the broker and platform retry on their own.
+   */
   readonly repeats: boolean;
-  /** Never rejects. An abort of the signal counts as no answer. */
-  deliver(envelope: Envelope, signal: AbortSignal): Promise<Delivery>;
+  /** Never rejects; an abort is reported as `unanswered`. */
+  deliver(envelope: Envelope, signal: AbortSignal): Promise<DeliveryResult>;
 }

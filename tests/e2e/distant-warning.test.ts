@@ -5,7 +5,7 @@ import { destination, distanceM, type Position } from '../../core/geo/position.t
 import { encodeSenml } from '../../firmware-sim/envelope/encode-senml.ts';
 import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../firmware-sim/ground-motion/quake.ts';
-import { S_SPEED_KM_S, shakingAt, type Site } from '../../firmware-sim/ground-motion/shaking.ts';
+import { S_SPEED_KM_S, shakingAt, type SensorSite } from '../../firmware-sim/ground-motion/shaking.ts';
 import { createAccelerationPack, type Sample } from '../../firmware-sim/pack.ts';
 import { AlarmScreen } from '../support/alarm-screen.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
@@ -31,7 +31,7 @@ const HISTORY_US = 30_000_000;
 /** By then the S wave of the M5 has passed all its stations, and its magnitude is final. */
 const SMALL_OBSERVED_MS = 14_000;
 
-interface Station extends Site {
+interface Station extends SensorSite {
   readonly device: SignedDevice;
   readonly apiKey: string;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
-import type { Tally } from '../../firmware-sim/report/tally.ts';
+import type { DeliveryTally } from '../../firmware-sim/report/tally.ts';
 import { connectSubscriber } from '../support/alert-subscriber.ts';
 import { assertNothingUnusual } from '../support/assert-nothing-unusual.ts';
 import { shakenDeviceRule } from '../support/detecting.ts';
@@ -47,7 +47,7 @@ async function inFlight(atLeast: number): Promise<void> {
   });
 }
 
-function assertEveryReply({ packsAlreadyDelivered, sentAgainByReason }: Tally): void {
+function assertEveryReply({ packsAlreadyDelivered, retriesByReason: sentAgainByReason }: DeliveryTally): void {
   assertNoReplyLost(packsAlreadyDelivered, Object.fromEntries(sentAgainByReason));
 }
 
@@ -88,7 +88,7 @@ test('the worker ends in order with batches under way, and the next one goes on 
     await fleet.accepts(50);
     await platform.start('worker');
   }
-  const { sentAgainByReason } = await fleet.rest();
+  const { retriesByReason: sentAgainByReason } = await fleet.rest();
   await fleet.assertStoredOnce();
   assert.deepEqual(sentAgainByReason, new Map());
   assert.equal(await platform.metric('worker', 'persist_known_rows_total'), 0, 'a stored batch was not acknowledged');

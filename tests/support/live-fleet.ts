@@ -2,21 +2,21 @@ import assert from 'node:assert/strict';
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
-import type { AcknowledgedAs } from '../../firmware-sim/device/outbox-observer.ts';
+import type { AcknowledgementKind } from '../../firmware-sim/device/outbox-observer.ts';
 import { DeviceClock } from '../../firmware-sim/device/device-clock.ts';
 import { Outbox } from '../../firmware-sim/device/outbox.ts';
 import { SimulatedDevice } from '../../firmware-sim/device/simulated-device.ts';
 import { createSigner } from '../../firmware-sim/envelope/create-signer.ts';
-import { enlistScenarioFleet, type EnlistedFleet } from '../../firmware-sim/enlist-fleet.ts';
+import { prepareScenarioFleet, type PreparedFleet } from '../../firmware-sim/prepare-fleet.ts';
 import { formatManifest } from '../../firmware-sim/fleet/manifest.ts';
 import type { NonceCounter } from '../../firmware-sim/fleet/nonce-counter.ts';
 import { reserveNonces } from '../../firmware-sim/fleet/reserve-nonces.ts';
 import type { Pack } from '../../firmware-sim/pack.ts';
-import { Tally } from '../../firmware-sim/report/tally.ts';
-import { createCalm } from '../../firmware-sim/scenarios/calm.ts';
-import { createQuakes } from '../../firmware-sim/scenarios/quake.ts';
+import { DeliveryTally } from '../../firmware-sim/report/tally.ts';
+import { createCalmScenario } from '../../firmware-sim/scenarios/calm.ts';
+import { createQuakeScenario } from '../../firmware-sim/scenarios/quake.ts';
 import { ScenarioSource } from '../../firmware-sim/scenarios/scenario-source.ts';
-import { createOpenTransport } from '../../firmware-sim/transport/open-transports.ts';
+import { createTransportFactory } from '../../firmware-sim/transport/open-transports.ts';
 import type { Transport } from '../../firmware-sim/transport/transport.ts';
 import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 import { eventually } from './eventually.ts';
@@ -34,14 +34,14 @@ const DRAINED_WITHIN_MS = 40_000;
 const REPLY_TIMEOUT_MS = 60_000;
 
 /** What became of the packs of one stretch, and what has to be stored of them. */
-class Account extends Tally {
+class Account extends DeliveryTally {
   readonly readings: AcknowledgedReading[] = [];
 
   constructor() {
     super(undefined);
   }
 
-  override acknowledged(pack: Pack, nonce: number, as: AcknowledgedAs, latencyMs: number): void {
+  override acknowledged(pack: Pack, nonce: number, as: AcknowledgementKind, latencyMs: number): void {
     super.acknowledged(pack, nonce, as, latencyMs);
     for (const [metric, timeUs, value] of pack.readings)
       this.readings.push({ device: pack.deviceId, metric: pack.metrics[metric] ?? '', timeUs, value });
@@ -60,7 +60,7 @@ interface Stretch {
  * stored, and go on where they were.
  */
 export class LiveFleet implements AsyncDisposable {
-  readonly #enlisted: EnlistedFleet<undefined>;
+  readonly #enlisted: PreparedFleet<undefined>;
   readonly #nonces: readonly NonceCounter[];
   readonly #transports: readonly Transport[];
   readonly #databaseUrl: string;
@@ -70,7 +70,7 @@ export class LiveFleet implements AsyncDisposable {
   #expected: ExpectedReadings | undefined;
   #notAudited: Account[] = [];
 
-  private constructor(enlisted: EnlistedFleet<undefined>, transports: readonly Transport[], databaseUrl: string) {
+  private constructor(enlisted: PreparedFleet<undefined>, transports: readonly Transport[], databaseUrl: string) {
     this.#enlisted = enlisted;
     this.#nonces = reserveNonces(enlisted.fleet, enlisted.devices, Math.floor(Date.now() / 1000));
     this.#transports = transports;
@@ -82,10 +82,10 @@ export class LiveFleet implements AsyncDisposable {
   /** Registered when it returns. */
   static async open(platform: TestPlatform): Promise<LiveFleet> {
     const options = { folder: join(platform.folder, 'live'), deviceCount: DEVICES, seed: SEED, scenario: 'calm' };
-    const enlisted = enlistScenarioFleet({ ...options, attack: 'none' });
+    const enlisted = prepareScenarioFleet({ ...options, attack: 'none' });
     await platform.register((registry) => registry.registerDevices(parseManifest(formatManifest(enlisted.devices))));
     const url = new URL(platform.ingestUrl);
-    const open = await createOpenTransport({
+    const open = await createTransportFactory({
       ...{ transport: 'http', url, mqttUrl: url },
       replyTimeoutMs: REPLY_TIMEOUT_MS,
     });
@@ -114,8 +114,8 @@ export class LiveFleet implements AsyncDisposable {
     const startUs = Date.now() * 1000 + PERIOD_US;
     const scenario =
       what === 'calm'
-        ? createCalm(SEED)
-        : createQuakes({ seed: SEED, sites: enlisted, firstMs: Math.round(startUs / 1000), everyMs: 0 });
+        ? createCalmScenario(SEED)
+        : createQuakeScenario({ seed: SEED, sites: enlisted, firstMs: Math.round(startUs / 1000), everyMs: 0 });
     const source = new ScenarioSource({
       ...{ scenario, sites, startUs, rate: RATE, samplesPerPack: SAMPLES, durationS: 0 },
     });
@@ -142,7 +142,7 @@ export class LiveFleet implements AsyncDisposable {
   }
 
   /** The devices measure nothing new. Answers when every reading has its outcome, and none was refused. */
-  async rest(): Promise<Tally> {
+  async rest(): Promise<DeliveryTally> {
     const { account, devices, stop, measured } = this.#current();
     stop.abort();
     await measured;

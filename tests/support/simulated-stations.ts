@@ -8,7 +8,7 @@ import type { Position } from '../../core/geo/position.ts';
 import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
 import { shakingAt } from '../../firmware-sim/ground-motion/shaking.ts';
 import type { Vector } from '../../firmware-sim/pack.ts';
-import { sumOf } from '../../firmware-sim/scenarios/field/disturbance.ts';
+import { sumVectors } from '../../firmware-sim/scenarios/field/disturbance.ts';
 
 export const START_US = 1_700_000_000e6;
 const SAMPLE_US = 40_000;
@@ -68,7 +68,7 @@ export function packsOf({ stations, motions, fromS = 0, untilS, startUs = START_
       const firstUs = second * 1e6 + Math.floor((25 * station.index) / stations.length) * SAMPLE_US;
       const readings = Array.from({ length: 25 }, (_, sample) => firstUs + sample * SAMPLE_US).flatMap((elapsedUs) => {
         const parts = motions.map((motion) => motion(station, elapsedUs / 1e6));
-        const vector = sumOf([[0, 0, 9.81], noiseAt(1, station.index, elapsedUs, 0.0005), ...parts]);
+        const vector = sumVectors([[0, 0, 9.81], noiseAt(1, station.index, elapsedUs, 0.0005), ...parts]);
         return AXES.map((metric, axis) => {
           const value = (vector[axis] ?? 0) * (gainOf?.(station) ?? 1);
           return { device: station.device, metric, timeUs: startUs + elapsedUs, value };

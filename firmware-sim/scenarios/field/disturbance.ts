@@ -1,17 +1,17 @@
-import type { Site } from '../../ground-motion/shaking.ts';
+import type { SensorSite } from '../../ground-motion/shaking.ts';
 import type { Vector } from '../../pack.ts';
-import { betweenAt } from '../../random.ts';
+import { uniformBetweenAt } from '../../random.ts';
 
-/** What moves a sensor beside the ground. */
+/** A source of sensor motion other than a local earthquake. */
 export interface Disturbance {
-  /** In m/s2. */
-  accelerationAt(site: Site, timeUs: number): Vector;
+  /** Acceleration in m/s2. */
+  accelerationAt(site: SensorSite, timeUs: number): Vector;
 }
 
-export const STILL: Vector = [0, 0, 0];
+export const ZERO_VECTOR: Vector = [0, 0, 0];
 
-export function sumOf(vectors: readonly Vector[]): Vector {
-  let [x, y, z] = STILL;
+export function sumVectors(vectors: readonly Vector[]): Vector {
+  let [x, y, z] = ZERO_VECTOR;
   for (const vector of vectors) {
     x += vector[0];
     y += vector[1];
@@ -20,26 +20,26 @@ export function sumOf(vectors: readonly Vector[]): Vector {
   return [x, y, z];
 }
 
-/** A burst that swells and dies away within about its length: 0 before it, 1 at a quarter of it. */
-export function swell(elapsedS: number, lengthS: number): number {
+/** Burst envelope: 0 before the start, 1 at a quarter of `lengthS`, then decaying. */
+export function burstEnvelope(elapsedS: number, lengthS: number): number {
   if (elapsedS <= 0) return 0;
   const rises = elapsedS / (lengthS / 4);
   return rises * Math.exp(1 - rises);
 }
 
-/** Acceleration in m/s2, by seconds since it began. */
+/** Acceleration in m/s2 as a function of seconds since the motion began. */
 export type Motion = (elapsedS: number) => Vector;
 
 const COMPONENTS = 12;
 
-/** Band-limited noise on three axes, with the power of a unit sine: a sum of components that the keys decide. */
-export function createRumble(lowestHz: number, highestHz: number, ...keys: readonly number[]): Motion {
+/** Band-limited noise on three axes with the power of a unit sine: a sum of sinusoids seeded by the keys. */
+export function createBandNoise(lowestHz: number, highestHz: number, ...keys: readonly number[]): Motion {
   const [x = [], y = [], z = []] = [0, 1, 2].map((axis) =>
     Array.from({ length: COMPONENTS }, (_, index) => {
-      const share = betweenAt(index, index + 1, ...keys, axis, index, 1) / COMPONENTS;
+      const share = uniformBetweenAt(index, index + 1, ...keys, axis, index, 1) / COMPONENTS;
       return {
         radiansPerS: 2 * Math.PI * lowestHz * (highestHz / lowestHz) ** share,
-        phase: betweenAt(0, 2 * Math.PI, ...keys, axis, index, 2),
+        phase: uniformBetweenAt(0, 2 * Math.PI, ...keys, axis, index, 2),
       };
     }),
   );
@@ -51,6 +51,6 @@ export function createRumble(lowestHz: number, highestHz: number, ...keys: reado
   };
 }
 
-export function scaled([x, y, z]: Vector, factor: number): Vector {
+export function scaleVector([x, y, z]: Vector, factor: number): Vector {
   return [x * factor, y * factor, z * factor];
 }

@@ -1,22 +1,30 @@
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { noiseAt } from '../../ground-motion/noise.ts';
-import type { Site } from '../../ground-motion/shaking.ts';
+import type { SensorSite } from '../../ground-motion/shaking.ts';
 import type { Vector } from '../../pack.ts';
-import { betweenAt } from '../../random.ts';
-import { createRumble, scaled, STILL, sumOf, swell, type Disturbance, type Motion } from './disturbance.ts';
+import { uniformBetweenAt } from '../../random.ts';
+import {
+  createBandNoise,
+  scaleVector,
+  ZERO_VECTOR,
+  sumVectors,
+  burstEnvelope,
+  type Disturbance,
+  type Motion,
+} from './disturbance.ts';
 
 const SOUND_M_S = 340;
 const THUNDER_REACH_M = 8000;
-/** At a kilometre. */
+/** Thunder amplitude at about 1 km. */
 const THUNDER_MS2 = 0.2;
 const THUNDER_S = 4;
-/** Electric, in one sample of every sensor around. */
+/** Lightning induces a one-sample electrical spike in every sensor within this range. */
 const SPARK_REACH_M = 12_000;
 const SPARK_MS2 = 0.4;
 const RAIN_MS2 = 0.003;
-/** Tells these uses of the seed from others. */
-const STRIKES = 31;
-const RAIN = 32;
+/** Hash salts that separate these random streams from others with the same seed. */
+const STRIKE_SALT = 31;
+const RAIN_SALT = 32;
 
 interface Strike extends Position {
   readonly atUs: number;
@@ -28,41 +36,46 @@ export interface StormOptions {
   readonly startUs: number;
   readonly durationS: number;
   readonly strikes: number;
-  readonly sites: readonly Site[];
-  /** Microseconds from one sample to the next: a spark is as long. */
+  readonly sites: readonly SensorSite[];
+  /** Sample interval in microseconds, which is also the duration of a spike. */
   readonly sampleUs: number;
 }
 
-/** Strikes near devices at any time: a spark in all sensors around at once, thunder at the speed of sound, and rain on all. */
+/**
+ * Random lightning strikes near devices: a simultaneous spike in nearby sensors, thunder travelling at the speed of
+ * sound, and rain noise everywhere.
+ */
 export function createThunderstorm({ seed, startUs, durationS, strikes, sites, sampleUs }: StormOptions): Disturbance {
   const all = Array.from({ length: strikes }, (_, number): Strike => {
-    const site = sites[Math.floor(betweenAt(0, sites.length, seed, STRIKES, number, 1))];
+    const site = sites[Math.floor(uniformBetweenAt(0, sites.length, seed, STRIKE_SALT, number, 1))];
     const { lat, lon } = site?.position ?? { lat: 0, lon: 0 };
     return {
-      lat: lat + betweenAt(-0.03, 0.03, seed, STRIKES, number, 2),
-      lon: lon + betweenAt(-0.03, 0.03, seed, STRIKES, number, 3),
-      atUs: startUs + betweenAt(0, durationS, seed, STRIKES, number, 4) * 1e6,
-      rumble: createRumble(5, 18, seed, STRIKES, number),
+      lat: lat + uniformBetweenAt(-0.03, 0.03, seed, STRIKE_SALT, number, 2),
+      lon: lon + uniformBetweenAt(-0.03, 0.03, seed, STRIKE_SALT, number, 3),
+      atUs: startUs + uniformBetweenAt(0, durationS, seed, STRIKE_SALT, number, 4) * 1e6,
+      rumble: createBandNoise(5, 18, seed, STRIKE_SALT, number),
     };
   });
   return {
     accelerationAt: (site, timeUs) =>
-      sumOf([
-        noiseAt(seed + RAIN, site.index, timeUs, RAIN_MS2),
-        ...all.map((strike) => feltFrom(strike, site, timeUs, sampleUs)),
+      sumVectors([
+        noiseAt(seed + RAIN_SALT, site.index, timeUs, RAIN_MS2),
+        ...all.map((strike) => strikeAcceleration(strike, site, timeUs, sampleUs)),
       ]),
   };
 }
 
-function feltFrom(strike: Strike, site: Site, timeUs: number, sampleUs: number): Vector {
+function strikeAcceleration(strike: Strike, site: SensorSite, timeUs: number, sampleUs: number): Vector {
   const sinceS = (timeUs - strike.atUs) / 1e6;
-  if (sinceS < 0 || sinceS > THUNDER_REACH_M / SOUND_M_S + 3 * THUNDER_S) return STILL;
+  if (sinceS < 0 || sinceS > THUNDER_REACH_M / SOUND_M_S + 3 * THUNDER_S) return ZERO_VECTOR;
   const apartM = distanceM(strike, site.position);
   const isSpark = timeUs - strike.atUs < sampleUs && apartM < SPARK_REACH_M;
-  const spark: Vector = isSpark ? [SPARK_MS2, -SPARK_MS2, SPARK_MS2] : STILL;
+  const spark: Vector = isSpark ? [SPARK_MS2, -SPARK_MS2, SPARK_MS2] : ZERO_VECTOR;
   if (apartM > THUNDER_REACH_M) return spark;
   const elapsedS = sinceS - apartM / SOUND_M_S;
-  const strengthMs2 = (THUNDER_MS2 / (0.3 + apartM / 1000)) * swell(elapsedS, THUNDER_S);
-  // Each site hears another stretch of the strike's noise.
-  return strengthMs2 === 0 ? spark : sumOf([spark, scaled(strike.rumble(elapsedS + 100 * site.index), strengthMs2)]);
+  const strengthMs2 = (THUNDER_MS2 / (0.3 + apartM / 1000)) * burstEnvelope(elapsedS, THUNDER_S);
+  // Offset the noise per site, so that sites are uncorrelated.
+  return strengthMs2 === 0
+    ? spark
+    : sumVectors([spark, scaleVector(strike.rumble(elapsedS + 100 * site.index), strengthMs2)]);
 }

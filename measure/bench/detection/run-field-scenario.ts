@@ -7,7 +7,7 @@ import {
   arrivalMs,
   P_SPEED_KM_S,
   peakAccelerationMs2,
-  type Site,
+  type SensorSite,
 } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { ACCELERATION_METRICS } from '../../../firmware-sim/pack.ts';
 import type { FieldScenario } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
@@ -20,7 +20,7 @@ const FOURTH = 3;
 export type Field = Pick<FieldScenario, 'accelerationAt' | 'arrivalUs' | 'ownerAt' | 'sensorAt'>;
 
 interface Sent {
-  readonly site: Site;
+  readonly site: SensorSite;
   /** True time of its last sample. */
   readonly sentUs: number;
   readonly arrivedUs: number;
@@ -29,7 +29,7 @@ interface Sent {
 /** All that a scenario makes the rules say, in virtual time. */
 export function runFieldScenario(
   scenario: Field,
-  sites: readonly Site[],
+  sites: readonly SensorSite[],
   rules: readonly Rule[],
   startUs: number,
   durationS: number,
@@ -57,7 +57,7 @@ export function runFieldScenario(
 const nameOf = (index: number): string => `dev-${index}`;
 
 /** Devices take turns within the time of a pack. */
-function sendingsOf(site: Site, scenario: Field, sites: number, startUs: number, durationS: number): Sent[] {
+function sendingsOf(site: SensorSite, scenario: Field, sites: number, startUs: number, durationS: number): Sent[] {
   const firstUs = startUs + PACK_US + (Math.round((site.index * PACK_US) / sites) % PACK_US);
   return Array.from(
     { length: Math.floor((durationS * 1e6) / PACK_US) },
@@ -68,7 +68,7 @@ function sendingsOf(site: Site, scenario: Field, sites: number, startUs: number,
   });
 }
 
-function readingsOf(site: Site, sentUs: number, scenario: Field): readonly NumericReading[] {
+function readingsOf(site: SensorSite, sentUs: number, scenario: Field): readonly NumericReading[] {
   const { clockErrorUs } = scenario.sensorAt(site.index);
   const device = nameOf(site.index);
   const readings: NumericReading[] = [];
@@ -90,8 +90,8 @@ export interface Reached {
 }
 
 /** Undefined when it does not reach four devices first. */
-export function reachOf(quake: Quake, quakes: readonly Quake[], sites: readonly Site[]): Reached | undefined {
-  const arrivalAt = (site: Site, one: Quake): number =>
+export function reachOf(quake: Quake, quakes: readonly Quake[], sites: readonly SensorSite[]): Reached | undefined {
+  const arrivalAt = (site: SensorSite, one: Quake): number =>
     arrivalMs(hypocentralDistanceKm(site.position, one), one, P_SPEED_KM_S) * 1000;
   const fourth = sites
     .map((site) => ({ site, arrivalUs: arrivalAt(site, quake) }))

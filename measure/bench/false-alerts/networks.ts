@@ -1,5 +1,5 @@
-import type { Site } from '../../../firmware-sim/ground-motion/shaking.ts';
-import { betweenAt } from '../../../firmware-sim/random.ts';
+import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
+import { uniformBetweenAt } from '../../../firmware-sim/random.ts';
 
 const SOUTH_WEST = { lat: 47, lon: 19 };
 const KM_PER_LAT = 111.2;
@@ -7,19 +7,19 @@ const KM_PER_LON = KM_PER_LAT * Math.cos((SOUTH_WEST.lat * Math.PI) / 180);
 
 export type OffsetKm = readonly [east: number, north: number];
 
-export function positionAt([east, north]: OffsetKm): Site['position'] {
+export function positionAt([east, north]: OffsetKm): SensorSite['position'] {
   return { lat: SOUTH_WEST.lat + north / KM_PER_LAT, lon: SOUTH_WEST.lon + east / KM_PER_LON };
 }
 
-export function sitesAt(offsets: readonly OffsetKm[]): readonly Site[] {
+export function sitesAt(offsets: readonly OffsetKm[]): readonly SensorSite[] {
   return offsets.map((offset, index) => ({ index, position: positionAt(offset) }));
 }
 
 /** A grid whose points are displaced by up to `jitter` steps. */
 export function grid(columns: number, rows: number, stepKm: number, jitter: number): readonly OffsetKm[] {
   return Array.from({ length: columns * rows }, (_, index) => [
-    ((index % columns) + betweenAt(-jitter, jitter, index, 1)) * stepKm,
-    (Math.floor(index / columns) + betweenAt(-jitter, jitter, index, 2)) * stepKm,
+    ((index % columns) + uniformBetweenAt(-jitter, jitter, index, 1)) * stepKm,
+    (Math.floor(index / columns) + uniformBetweenAt(-jitter, jitter, index, 2)) * stepKm,
   ]);
 }
 
@@ -34,6 +34,6 @@ export type NetworkKind = keyof typeof BACKGROUNDS;
 export const NETWORK_KINDS: readonly NetworkKind[] = ['dense', 'sparse', 'two-sensor'];
 
 /** Sites 0 and 1, which are the ones to disturb, are `apartKm` from each other. */
-export function createNetwork(kind: NetworkKind, apartKm: number): readonly Site[] {
+export function createNetwork(kind: NetworkKind, apartKm: number): readonly SensorSite[] {
   return sitesAt([[4, 10], [4 + apartKm, 10], ...BACKGROUNDS[kind]]);
 }

@@ -1,10 +1,15 @@
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
-import type { Site } from '../../../firmware-sim/ground-motion/shaking.ts';
+import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Vector } from '../../../firmware-sim/pack.ts';
-import { betweenAt, hash32 } from '../../../firmware-sim/random.ts';
-import { scaled, STILL, sumOf, type Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
+import { uniformBetweenAt, hash32 } from '../../../firmware-sim/random.ts';
+import {
+  scaleVector,
+  ZERO_VECTOR,
+  sumVectors,
+  type Disturbance,
+} from '../../../firmware-sim/scenarios/field/disturbance.ts';
 import {
   createLocalMotion,
   GRAVITY_MS2,
@@ -22,7 +27,7 @@ const NOISE_SAMPLES = 16_384;
 const NOISE_MS2 = 0.002;
 
 export interface DisturbedRun {
-  readonly sites: readonly Site[];
+  readonly sites: readonly SensorSite[];
   readonly durationS: number;
   readonly disturbances: readonly Disturbance[];
   /** A sensor that sends gal as m/s2, gravity included, from this time on. */
@@ -40,7 +45,9 @@ export interface LocalEvent {
 
 export function disturbanceOf({ kind, index, atS, lengthS, seed }: LocalEvent): Disturbance {
   const motion = createLocalMotion(kind, seed, lengthS);
-  return { accelerationAt: (site, timeUs) => (site.index === index ? motion((timeUs - START_US) / 1e6 - atS) : STILL) };
+  return {
+    accelerationAt: (site, timeUs) => (site.index === index ? motion((timeUs - START_US) / 1e6 - atS) : ZERO_VECTOR),
+  };
 }
 
 let noiseTable: readonly Vector[] | undefined;
@@ -51,20 +58,24 @@ export function runDisturbed(
   rules: readonly Rule[],
 ): readonly QuorumTransition[] {
   const noise = (noiseTable ??= Array.from({ length: NOISE_SAMPLES }, (_, index) =>
-    sumOf([noiseAt(1, 0, index, NOISE_MS2), [0, 0, GRAVITY_MS2]]),
+    sumVectors([noiseAt(1, 0, index, NOISE_MS2), [0, 0, GRAVITY_MS2]]),
   ));
   const field: Field = {
     ownerAt: (index) => `owner-${index}`,
-    sensorAt: (index) => ({ clockErrorUs: Math.round(betweenAt(-1e5, 1e5, index)), gain: 1, noiseMs2: NOISE_MS2 }),
-    arrivalUs: (index, sentUs) => sentUs + betweenAt(30_000, 120_000, index, sentUs),
+    sensorAt: (index) => ({
+      clockErrorUs: Math.round(uniformBetweenAt(-1e5, 1e5, index)),
+      gain: 1,
+      noiseMs2: NOISE_MS2,
+    }),
+    arrivalUs: (index, sentUs) => sentUs + uniformBetweenAt(30_000, 120_000, index, sentUs),
     accelerationAt: (site, timeUs) => {
       const elapsedUs = timeUs - START_US;
-      let sum = noise[(hash32(site.index) + Math.floor(elapsedUs / SAMPLE_US)) % NOISE_SAMPLES] ?? STILL;
+      let sum = noise[(hash32(site.index) + Math.floor(elapsedUs / SAMPLE_US)) % NOISE_SAMPLES] ?? ZERO_VECTOR;
       for (const disturbance of disturbances) {
         const added = disturbance.accelerationAt(site, timeUs);
-        if (added !== STILL) sum = sumOf([sum, added]);
+        if (added !== ZERO_VECTOR) sum = sumVectors([sum, added]);
       }
-      return site.index === gal?.index && elapsedUs >= gal.fromS * 1e6 ? scaled(sum, GAL_PER_MS2) : sum;
+      return site.index === gal?.index && elapsedUs >= gal.fromS * 1e6 ? scaleVector(sum, GAL_PER_MS2) : sum;
     },
   };
   return runFieldScenario(field, sites, rules, START_US, durationS).flatMap((decided) =>

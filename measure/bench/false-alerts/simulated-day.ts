@@ -1,6 +1,6 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { distanceM } from '../../../core/geo/position.ts';
-import type { Site } from '../../../firmware-sim/ground-motion/shaking.ts';
+import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { hash32, uniformAt } from '../../../firmware-sim/random.ts';
 import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
 import { countAlerts, disturbanceOf, runDisturbed, WARM_UP_S, type LocalEvent } from './run-disturbed.ts';
@@ -55,7 +55,7 @@ export interface DayResult {
  * there are more than `budget`, half the budget on the closest pairs and half on an even sample of the others.
  */
 export async function simulateDay(
-  sites: readonly Site[],
+  sites: readonly SensorSite[],
   budget: number,
   rules: readonly Rule[],
   breathe: () => Promise<void>,
@@ -96,7 +96,7 @@ function drawDay(sensors: number): readonly LocalEvent[] {
 }
 
 /** Each start of a disturbance once, with the nearest other site that is disturbed then. */
-function findCoincidences(sites: readonly Site[], events: readonly LocalEvent[]): Coincidence[] {
+function findCoincidences(sites: readonly SensorSite[], events: readonly LocalEvent[]): Coincidence[] {
   let ongoing: LocalEvent[] = [];
   return events.flatMap((later) => {
     ongoing = ongoing.filter(({ atS, lengthS }) => atS + lengthS + LINGER_S > later.atS);
@@ -112,11 +112,11 @@ function findCoincidences(sites: readonly Site[], events: readonly LocalEvent[])
 
 function simulate(
   { earlier, later }: Coincidence,
-  sites: readonly Site[],
+  sites: readonly SensorSite[],
   events: readonly LocalEvent[],
   rules: readonly Rule[],
 ): number {
-  const around = ({ index }: LocalEvent): readonly Site[] =>
+  const around = ({ index }: LocalEvent): readonly SensorSite[] =>
     sites.toSorted((a, b) => apartM(a, sites[index]) - apartM(b, sites[index])).slice(0, NEIGHBOURS);
   const present = [...new Set([...around(earlier), ...around(later)])];
   // Includes the earlier onset if it is recent enough to be associated with the later one.
@@ -133,6 +133,6 @@ function simulate(
   return countAlerts(runDisturbed(run, rules));
 }
 
-function apartM(a: Site | undefined, b: Site | undefined): number {
+function apartM(a: SensorSite | undefined, b: SensorSite | undefined): number {
   return a === undefined || b === undefined ? Infinity : distanceM(a.position, b.position);
 }

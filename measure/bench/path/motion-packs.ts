@@ -1,7 +1,7 @@
 import { encodeSenml } from '../../../firmware-sim/envelope/encode-senml.ts';
 import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
-import { shakingAt, type Site } from '../../../firmware-sim/ground-motion/shaking.ts';
+import { shakingAt, type SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { createAccelerationPack, type Sample, type Vector } from '../../../firmware-sim/pack.ts';
 import { offsetKmOf, placeAt, SITES_PER_NETWORK } from './sensor-networks.ts';
 
@@ -32,7 +32,7 @@ export class MotionPacks {
   constructor() {
     this.#calm = Array.from({ length: CALM_PACKS }, (_, index) => encodeRest(index, 0, () => [0, 0, 0]));
     this.#shaking = Array.from({ length: SITES_PER_NETWORK }, (_, index) => {
-      const site: Site = { index, position: placeAt(MIDDLE, offsetKmOf(index)), sampleUs: offsetUs(1) };
+      const site: SensorSite = { index, position: placeAt(MIDDLE, offsetKmOf(index)), sampleUs: offsetUs(1) };
       return Array.from({ length: SHAKES_S }, (__, second) =>
         encodeRest(index, second, (sinceS) =>
           shakingAt(site, QUAKE, ORIGIN_MS * 1000 + 1e6 * (sinceS + index / SITES_PER_NETWORK)),

@@ -7,7 +7,7 @@ import { createDevice } from '../../../firmware-sim/fleet/create-device.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
 import { ACCELERATION_METRICS, ACCELERATION_UNIT, type Pack } from '../../../firmware-sim/pack.ts';
-import { createOpenTransport } from '../../../firmware-sim/transport/open-transports.ts';
+import { createTransportFactory } from '../../../firmware-sim/transport/open-transports.ts';
 import type { Transport } from '../../../firmware-sim/transport/transport.ts';
 import { HEAVY_METRIC } from './heavy-rules.ts';
 import { PROBE_LIMIT, PROBE_METRIC } from './probe-rule.ts';
@@ -65,7 +65,7 @@ export class ChaosLoad implements Disposable {
   }
 
   async connect(url: URL, mqttUrl: URL): Promise<void> {
-    const open = await createOpenTransport({ transport: 'both', url, mqttUrl });
+    const open = await createTransportFactory({ transport: 'both', url, mqttUrl });
     for (const [index, device] of this.fleet.entries()) {
       const isLarge = index >= DEVICES + PROBES;
       const transport = index % 2 === 1 && !isLarge ? 'mqtt' : 'http';

@@ -1,4 +1,4 @@
-import type { AcknowledgedAs, OutboxObserver } from '../../../firmware-sim/device/outbox-observer.ts';
+import type { AcknowledgementKind, OutboxObserver } from '../../../firmware-sim/device/outbox-observer.ts';
 import type { Pack } from '../../../firmware-sim/pack.ts';
 
 export const TRANSPORTS = ['http', 'mqtt'] as const;
@@ -85,17 +85,21 @@ export class PhaseLedger {
     const ignore = () => undefined;
     return {
       sending: ignore,
-      answered: ({ kind }) => {
+      attempted: ({ kind }) => {
         if (kind === 'busy') this.#putOff.set(size, this.putOff(size) + 1);
       },
-      sentAgain: ignore,
+      retried: ignore,
       acknowledged: (pack, _nonce, as) => this.#acknowledged(transport, pack, as),
       rejected: (_pack, code) => this.#rejected.set(code, (this.#rejected.get(code) ?? 0) + 1),
       overflowed: () => this.#rejected.set('overflowed', (this.#rejected.get('overflowed') ?? 0) + 1),
     };
   }
 
-  #acknowledged(transport: LedgerTransport, { deviceId: device, metrics, readings }: Pack, _as: AcknowledgedAs): void {
+  #acknowledged(
+    transport: LedgerTransport,
+    { deviceId: device, metrics, readings }: Pack,
+    _as: AcknowledgementKind,
+  ): void {
     this.#noteGap(transport);
     this.#packs.set(device, (this.#packs.get(device) ?? 0) + 1);
     if (!this.#audited) return;

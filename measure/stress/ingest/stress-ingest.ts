@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { AttackTally } from '../../../firmware-sim/attack/attack-tally.ts';
-import { enlistScenarioFleet, type EnlistedFleet } from '../../../firmware-sim/enlist-fleet.ts';
+import { prepareScenarioFleet, type PreparedFleet } from '../../../firmware-sim/prepare-fleet.ts';
 import { explainFailure, formatSummary } from '../../../firmware-sim/report/format-summary.ts';
 import type { RunSummary } from '../../../firmware-sim/report/summary.ts';
-import { Tally } from '../../../firmware-sim/report/tally.ts';
+import { DeliveryTally } from '../../../firmware-sim/report/tally.ts';
 import { runFleet } from '../../../firmware-sim/run-fleet.ts';
-import { createCalm } from '../../../firmware-sim/scenarios/calm.ts';
+import { createCalmScenario } from '../../../firmware-sim/scenarios/calm.ts';
 import { ScenarioSource } from '../../../firmware-sim/scenarios/scenario-source.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import type { IngestStressOptions } from '../stress-options.ts';
@@ -32,7 +32,7 @@ const ASK_EVERY_MS = 500;
 /** Honest sensors and a mix of attackers, against a platform of its own or the one at the given address. */
 export async function stressIngest(options: IngestStressOptions, context: BenchContext): Promise<StressOutcome> {
   const folder = options.url === undefined ? context.folder : options.fleet;
-  const enlisted = enlistScenarioFleet({
+  const enlisted = prepareScenarioFleet({
     folder,
     deviceCount: options.sensors,
     seed: SEED,
@@ -61,7 +61,7 @@ async function untilCounted(countPacks: () => Promise<number>, accepted: number,
 
 async function sendTo(
   url: URL,
-  { fleet, devices, attackers, reserved }: EnlistedFleet<undefined>,
+  { fleet, devices, attackers, reserved }: PreparedFleet<undefined>,
   seconds: number,
   { say, stop }: BenchContext,
 ): Promise<StressOutcome> {
@@ -69,9 +69,9 @@ async function sendTo(
   const abandon = new AbortController();
   // Each waiting device listens to it.
   setMaxListeners(0, abandon.signal, stop);
-  const [tally, attackTally] = [new Tally(undefined), new AttackTally()];
+  const [tally, attackTally] = [new DeliveryTally(undefined), new AttackTally()];
   const source = new ScenarioSource({
-    scenario: createCalm(SEED),
+    scenario: createCalmScenario(SEED),
     sites: devices.map(({ lat, lon }, index) => ({ index, position: { lat, lon } })),
     startUs: Date.now() * 1000,
     rate: RATE,

@@ -4,9 +4,9 @@ import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 import { ATTACK_KINDS } from '../../../firmware-sim/attack/attack-kind.ts';
 import { AttackTally } from '../../../firmware-sim/attack/attack-tally.ts';
 import { FloodAllowance } from '../../../firmware-sim/attack/flood-allowance.ts';
-import { createForge } from '../../../firmware-sim/attack/forge.ts';
+import { createAttackGenerator } from '../../../firmware-sim/attack/forge.ts';
 import { planAttackers } from '../../../firmware-sim/attack/plan-attackers.ts';
-import { ACCEPTED, BLOCKED, problem } from '../../../firmware-sim/attack/required-outcome.ts';
+import { ACCEPTED, BLOCKED, rejectionOutcome } from '../../../firmware-sim/attack/required-outcome.ts';
 import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
 import { device } from './device-fixture.ts';
 
@@ -34,7 +34,7 @@ test('a larger fleet keeps the attackers of a smaller one, so that their devices
 
 for (const kind of ATTACK_KINDS) {
   test(`the attack ${kind} requires answers that the platform has, and being accepted only within an allowance`, () => {
-    const forge = createForge(kind, {
+    const forge = createAttackGenerator(kind, {
       ...{ device, encoding: 'jws', nonces: new NonceCounter(1, -1, () => undefined) },
       captured: () => ({ nonce: 1, createdS: 1, headers: {}, content: new Uint8Array() }),
     });
@@ -50,39 +50,39 @@ for (const kind of ATTACK_KINDS) {
 
 test('nothing is replayed before something was captured', () => {
   const nonces = new NonceCounter(1, -1, () => undefined);
-  const forge = createForge('replay', { device, encoding: 'jws', nonces, captured: () => undefined });
+  const forge = createAttackGenerator('replay', { device, encoding: 'jws', nonces, captured: () => undefined });
   assert.equal(forge(), undefined);
 });
 
 test('an attack that is accepted, or refused for another reason than the required one, is counted as unexpected', () => {
   const tally = new AttackTally();
-  tally.record('stale', problem('timestamp-skew'), [problem('timestamp-skew')]);
-  tally.record('stale', problem('signature-invalid'), [problem('timestamp-skew')]);
-  tally.record('stale', ACCEPTED, [problem('timestamp-skew')]);
-  tally.record('stale', { status: 400, code: 'timestamp-skew' }, [problem('timestamp-skew')]);
+  tally.record('stale', rejectionOutcome('timestamp-skew'), [rejectionOutcome('timestamp-skew')]);
+  tally.record('stale', rejectionOutcome('signature-invalid'), [rejectionOutcome('timestamp-skew')]);
+  tally.record('stale', ACCEPTED, [rejectionOutcome('timestamp-skew')]);
+  tally.record('stale', { status: 400, code: 'timestamp-skew' }, [rejectionOutcome('timestamp-skew')]);
   assert.deepEqual([tally.sent, tally.accepted, tally.unexpected, tally.withinAllowance], [4, 1, 3, 0]);
   assert.equal(tally.byCode.get('timestamp-skew'), 2);
 });
 
 test('what a flood may send is honest, what the limit refuses is an attack, and what passes beyond the limit was accepted', () => {
   const tally = new AttackTally();
-  const required = [ACCEPTED, problem('quota-exceeded')];
+  const required = [ACCEPTED, rejectionOutcome('quota-exceeded')];
   for (let sent = 0; sent < 10; sent += 1) tally.record('flood', ACCEPTED, required);
-  tally.record('flood', problem('quota-exceeded'), required);
+  tally.record('flood', rejectionOutcome('quota-exceeded'), required);
   assert.deepEqual([tally.sent, tally.accepted, tally.unexpected, tally.withinAllowance], [1, 0, 0, 10]);
-  tally.exceeded('flood', 3);
+  tally.recordOverLimit('flood', 3);
   assert.deepEqual([tally.sent, tally.accepted, tally.unexpected, tally.withinAllowance], [4, 3, 3, 7]);
 });
 
 test('a limiter is held to the strictest of the policies that it states', () => {
   const allowance = new FloodAllowance(0);
-  for (let taken = 0; taken < 300; taken += 1) allowance.take();
+  for (let taken = 0; taken < 300; taken += 1) allowance.recordAccepted();
   assert.equal(allowance.excess(1000), 0, 'no policy is known');
-  allowance.learn('"burst";q=100;w=1');
+  allowance.recordPolicy('"burst";q=100;w=1');
   assert.equal(allowance.excess(1000), 100);
-  allowance.learn('"sustained";q=120;w=60');
+  allowance.recordPolicy('"sustained";q=120;w=60');
   assert.equal(allowance.excess(1000), 178);
-  allowance.learn('not a policy');
-  allowance.learn(undefined);
+  allowance.recordPolicy('not a policy');
+  allowance.recordPolicy(undefined);
   assert.equal(allowance.excess(200_000), 0);
 });

@@ -10,7 +10,7 @@ import type { GeometryCollection, Topology } from 'topojson-specification';
 import { parseManifest } from '../../../cli/fleet/manifests/parse-manifest.ts';
 import { readNewRules } from '../../../cli/rules-file.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { enlistScenarioFleet } from '../../../firmware-sim/enlist-fleet.ts';
+import { prepareScenarioFleet } from '../../../firmware-sim/prepare-fleet.ts';
 import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { placeDemoFleet } from '../../../firmware-sim/fleet/place-demo-fleet.ts';
 import { DEMO_SOURCES } from '../../../firmware-sim/scenarios/demo-sources.ts';
@@ -42,7 +42,7 @@ async function openFolder(t: TestContext) {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-demo-fleet-'));
   t.after(() => rm(folder, { recursive: true }));
   return (scenario: string, deviceCount = 2) => {
-    const { fleet, devices, names } = enlistScenarioFleet({ folder, deviceCount, seed: 1, scenario, attack: 'none' });
+    const { fleet, devices, names } = prepareScenarioFleet({ folder, deviceCount, seed: 1, scenario, attack: 'none' });
     fleet[Symbol.dispose]();
     return formatManifest(devices, names);
   };

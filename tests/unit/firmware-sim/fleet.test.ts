@@ -19,7 +19,7 @@ function fleetPath(context: TestContext): string {
 
 function enlist(path: string, count: number) {
   using fleet = openFleet(path);
-  return fleet.enlist(placeScenarioFleet(count, 1)).map((device) => structuredClone(device));
+  return fleet.ensureDevices(placeScenarioFleet(count, 1)).map((device) => structuredClone(device));
 }
 
 test('devices keep their keys and places between runs, also when more are added', (context) => {
@@ -42,7 +42,7 @@ test('a nonce never comes again, not even after a crash with the clock gone back
   const used: number[] = [];
   for (const createdS of [1_734_567_890, 1_734_567_890, 1_734_560_000, 1_734_567_891]) {
     using fleet = openFleet(path);
-    const [counter] = reserveNonces(fleet, fleet.enlist(placeScenarioFleet(1, 1)), createdS);
+    const [counter] = reserveNonces(fleet, fleet.ensureDevices(placeScenarioFleet(1, 1)), createdS);
     used.push(counter!.take(), counter!.take());
   }
   assert.deepEqual(
@@ -57,7 +57,7 @@ test('a counter that has used up its reserve stores a new mark before it goes on
   const path = fleetPath(context);
   {
     using fleet = openFleet(path);
-    const [counter] = reserveNonces(fleet, fleet.enlist(placeScenarioFleet(1, 1)), 1_734_567_890);
+    const [counter] = reserveNonces(fleet, fleet.ensureDevices(placeScenarioFleet(1, 1)), 1_734_567_890);
     counter!.skipAhead(1_734_568_000);
     assert.equal(counter!.take(), 1_734_568_000 * 2 ** 20);
   }

@@ -9,18 +9,18 @@ import {
   peakAccelerationMs2,
   S_SPEED_KM_S,
   shakingAt,
-  type Site,
+  type SensorSite,
 } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { placeScenarioFleet } from '../../../firmware-sim/fleet/place-scenario-fleet.ts';
-import { createQuakes } from '../../../firmware-sim/scenarios/quake.ts';
+import { createQuakeScenario } from '../../../firmware-sim/scenarios/quake.ts';
 
 const quake = { originMs: 1_734_567_890_000, lat: 16.85, lon: -99.88, depthKm: 10, magnitude: 5.5, seed: 7 };
-const siteAt = (index: number, northKm: number): Site => ({
+const siteAt = (index: number, northKm: number): SensorSite => ({
   index,
   position: { lat: 16.85 + northKm / 111.2, lon: -99.88 },
 });
 
-function peakBetween(site: Site, fromMs: number, toMs: number): number {
+function peakBetween(site: SensorSite, fromMs: number, toMs: number): number {
   let peak = 0;
   for (let ms = fromMs; ms < toMs; ms += 10) {
     peak = Math.max(peak, ...shakingAt(site, quake, ms * 1000).map(Math.abs));
@@ -52,13 +52,13 @@ test('the shaking dies away', () => {
 });
 
 /** Geometric mean over 24 sites at one distance. */
-function typical(northKm: number, measure: (site: Site) => number): number {
+function typical(northKm: number, measure: (site: SensorSite) => number): number {
   const logs = Array.from({ length: 24 }, (_, index) => Math.log(measure(siteAt(index, northKm + index / 100))));
   return Math.exp(logs.reduce((sum, value) => sum + value) / logs.length);
 }
 
 /** Root-mean-square Fourier amplitude of x in a band around a frequency. */
-function spectrumAt(site: Site, magnitude: number, hertz: number): number {
+function spectrumAt(site: SensorSite, magnitude: number, hertz: number): number {
   const source = { ...quake, magnitude };
   const series = Array.from({ length: 2000 }, (_, i) => shakingAt(site, source, quake.originMs * 1000 + i * 20_000)[0]);
   const amplitudes = [0.8, 0.9, 1, 1.1, 1.2].map((factor) => {
@@ -101,7 +101,7 @@ test('a quake of the scenario brings many devices above 0.3 m/s2 and near ones a
       sampleUs: 100_000,
     }));
     const options = { seed, firstMs: 1_734_567_890_000, everyMs: 0, sites: sites.map(({ position }) => position) };
-    const scenario = createQuakes(options);
+    const scenario = createQuakeScenario(options);
     const peaks = sites.map((site) => {
       const samples = Array.from({ length: 400 }, (_, i) => options.firstMs * 1000 + i * 100_000);
       return Math.max(...samples.flatMap((timeUs) => scenario.accelerationAt(site, timeUs).map(Math.abs)));

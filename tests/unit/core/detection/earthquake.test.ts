@@ -4,7 +4,7 @@ import { readRules } from '../../../../cli/rules-file.ts';
 import { severitySchema } from '../../../../core/alerts/alert.ts';
 import { distanceM } from '../../../../core/geo/position.ts';
 import { shakingAt } from '../../../../core/seismology/shaking.ts';
-import { scaled, STILL } from '../../../../firmware-sim/scenarios/field/disturbance.ts';
+import { scaleVector, ZERO_VECTOR } from '../../../../firmware-sim/scenarios/field/disturbance.ts';
 import { createLocalMotion } from '../../../../firmware-sim/scenarios/field/local-motions.ts';
 import {
   alertsOf,
@@ -79,7 +79,7 @@ test('a rule stored by an earlier release estimates the magnitude too, unless it
 test('no single device decides the magnitude or the severity', () => {
   const healthy = magnitudeOf(onlyAlert(alertsOf(quake(5))));
   const tipping = createLocalMotion('tipped', 1, 3);
-  const tipped: Motion = ({ index }, elapsedS) => (index === 0 ? tipping(elapsedS - ORIGIN_S - 6) : STILL);
+  const tipped: Motion = ({ index }, elapsedS) => (index === 0 ? tipping(elapsedS - ORIGIN_S - 6) : ZERO_VECTOR);
   for (const faulty of [
     quake(5, { gainOf: ({ index }) => (index === 0 ? 100 : 1) }),
     quake(5, { motions: [quakeAt(EPICENTRE, 5, ORIGIN_S), tipped] }),
@@ -177,14 +177,14 @@ test('quiet neighbours contradict two sites that shake like an earthquake', () =
     [50, 20],
     [38, 2],
   ]);
-  const motions: Motion[] = [(station, elapsedS) => (station.index < 2 ? shaking(station, elapsedS) : STILL)];
+  const motions: Motion[] = [(station, elapsedS) => (station.index < 2 ? shaking(station, elapsedS) : ZERO_VECTOR)];
   assert.deepEqual(alertsOf(quake(6.5, { stations, motions })), []);
 });
 
 for (const kind of ['knock', 'tipped', 'train', 'pile-driver', 'carried-phone'] as const) {
   test(`${kind} at the only two sites at once raises nothing`, () => {
     const local = [1, 2].map((seed) => createLocalMotion(kind, seed, 30));
-    const motions: Motion[] = [({ index }, elapsedS) => local[index]?.(elapsedS - ORIGIN_S) ?? STILL];
+    const motions: Motion[] = [({ index }, elapsedS) => local[index]?.(elapsedS - ORIGIN_S) ?? ZERO_VECTOR];
     assert.deepEqual(alertsOf({ stations: TWO_SITES, motions, untilS: ORIGIN_S + 30 }), []);
   });
 }
@@ -238,8 +238,8 @@ test('aftershocks that one station feels alone do not cost it its vote', () => {
   const [fromS, everyS, count] = [ORIGIN_S + 100, 15, 8];
   const aftershocks: Motion = (station, elapsedS) =>
     station.index === 0 && elapsedS > fromS && elapsedS < fromS + count * everyS
-      ? scaled(small(station, (elapsedS - fromS) % everyS), 3)
-      : STILL;
+      ? scaleVector(small(station, (elapsedS - fromS) % everyS), 3)
+      : ZERO_VECTOR;
   const lastS = fromS + count * everyS + 40;
   const motions = [quakeAt(EPICENTRE, 5, ORIGIN_S), aftershocks, quakeAt(EPICENTRE, 5, lastS)];
   const rules = earthquakeRules().map((rule) => ({

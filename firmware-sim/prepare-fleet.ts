@@ -3,79 +3,79 @@ import type { AttackChoice } from './attack/attack-kind.ts';
 import { placeAttackedFleet } from './attack/place-attacked-fleet.ts';
 import { planAttackers, type PlannedAttacker } from './attack/plan-attackers.ts';
 import { surveyRecording, type RecordingSurvey } from './replay/survey-recording.ts';
-import { hasLiars } from './scenarios/field/field-scenario.ts';
-import { liarSites } from './scenarios/field/liars.ts';
-import type { Placement } from './fleet/create-device.ts';
+import { hasSybilAttack } from './scenarios/field/field-scenario.ts';
+import { sybilSites } from './scenarios/field/sybil-sites.ts';
+import type { DevicePlacement } from './fleet/create-device.ts';
 import { openFleet, type Fleet } from './fleet/fleet.ts';
 import type { FleetDevice } from './fleet/fleet-device.ts';
 import { placeDemoFleet } from './fleet/place-demo-fleet.ts';
 import { placeReplayFleet } from './fleet/place-replay-fleet.ts';
 import { placeScenarioFleet } from './fleet/place-scenario-fleet.ts';
 
-export interface EnlistedFleet<Survey> {
+export interface PreparedFleet<Survey> {
   readonly fleet: Fleet;
   readonly devices: readonly FleetDevice[];
   /** Display names, by device id. */
   readonly names: ReadonlyMap<string, string | undefined>;
-  /** One for each attacker. */
+  /** `reserved` holds one device per attacker, in the same order. */
   readonly attackers: readonly PlannedAttacker[];
   readonly reserved: readonly FleetDevice[];
   readonly survey: Survey;
 }
 
-interface ScenarioEnlistment {
+interface ScenarioFleetOptions {
   readonly folder: string;
   readonly deviceCount: number;
   readonly seed: number;
-  /** By its name, which decides whose the devices are. */
+  /** Scenario name, which determines the devices' locations and owners. */
   readonly scenario: string;
   readonly attack: AttackChoice;
 }
 
-interface ReplayEnlistment {
+interface ReplayFleetOptions {
   readonly folder: string;
-  /** Of the recording. */
+  /** Path of the recording. */
   readonly path: string;
   readonly attack: AttackChoice;
 }
 
-/** Opens the fleet of the scenarios, with at least so many devices. The caller closes the fleet. */
-export function enlistScenarioFleet({
+/** Opens the scenario fleet and creates any missing devices. The caller must dispose the fleet. */
+export function prepareScenarioFleet({
   folder,
   deviceCount,
   seed,
   scenario,
   attack,
-}: ScenarioEnlistment): EnlistedFleet<undefined> {
+}: ScenarioFleetOptions): PreparedFleet<undefined> {
   const stations = scenario === 'demo' ? placeDemoFleet(deviceCount) : undefined;
-  const liars = hasLiars(scenario) ? liarSites(seed, deviceCount) : undefined;
-  const square = placeScenarioFleet(deviceCount, seed, liars);
+  const sybils = hasSybilAttack(scenario) ? sybilSites(seed, deviceCount) : undefined;
+  const square = placeScenarioFleet(deviceCount, seed, sybils);
   const fleet = openFleet(join(folder, 'sim.json'));
-  const isKnown = (placements: readonly Placement[]): boolean => placements.some(({ id }) => fleet.has(id));
+  const isKnown = (placements: readonly DevicePlacement[]): boolean => placements.some(({ id }) => fleet.has(id));
   // A demo installed by an earlier release has registered the square fleet, which would go offline if it were replaced.
   const placements = stations !== undefined && (isKnown(stations) || !isKnown(square)) ? stations : square;
-  return { fleet, ...enlist(fleet, placements, attack), survey: undefined };
+  return { fleet, ...addDevices(fleet, placements, attack), survey: undefined };
 }
 
-/** Opens the fleet of the recordings, with at least the devices of this one. The caller closes the fleet. */
-export async function enlistReplayFleet({
+/** Opens the replay fleet and creates any missing devices of this recording. The caller must dispose the fleet. */
+export async function prepareReplayFleet({
   folder,
   path,
   attack,
-}: ReplayEnlistment): Promise<EnlistedFleet<RecordingSurvey>> {
+}: ReplayFleetOptions): Promise<PreparedFleet<RecordingSurvey>> {
   const survey = await surveyRecording(path);
   const placements = placeReplayFleet(path, survey.deviceIds);
   const fleet = openFleet(join(folder, 'openeew.json'));
-  return { fleet, ...enlist(fleet, placements, attack), survey };
+  return { fleet, ...addDevices(fleet, placements, attack), survey };
 }
 
-function enlist(fleet: Fleet, placements: readonly Placement[], attack: AttackChoice) {
+function addDevices(fleet: Fleet, placements: readonly DevicePlacement[], attack: AttackChoice) {
   const attackers = planAttackers(attack, placements.length);
-  const enlisted = fleet.enlist([...placements, ...placeAttackedFleet(attackers)]);
+  const added = fleet.ensureDevices([...placements, ...placeAttackedFleet(attackers)]);
   return {
-    devices: enlisted.slice(0, placements.length),
+    devices: added.slice(0, placements.length),
     names: new Map(placements.map(({ id, name }) => [id, name])),
     attackers,
-    reserved: enlisted.slice(placements.length),
+    reserved: added.slice(placements.length),
   };
 }
