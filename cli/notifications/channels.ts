@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { channelChangeSchema, newChannelSchema, type ChannelChange } from '../../contracts/operations/channels.ts';
 import * as changes from '../../control/notifications/channels/change-channels.ts';
 import { findChannel, listChannels as list } from '../../control/notifications/channels/list-channels.ts';
-import { tryChannel } from '../../control/notifications/channels/try-channel.ts';
+import { sendTestNotification } from '../../control/notifications/channels/send-test.ts';
 import { findDelivery } from '../../control/notifications/deliveries/list-deliveries.ts';
 import { parseInput } from '../../control/outcome.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
@@ -64,7 +64,7 @@ export async function rotateSecret(
 ): Promise<void> {
   const overlapS = parseDuration(overlap) / 1000;
   await withSealed(async (stores) => {
-    tellSecret(options, takeOutcome(await changes.rotateSecret(stores, localOperator(), id, overlapS)));
+    tellSecret(options, takeOutcome(await changes.rotateWebhookSecret(stores, localOperator(), id, overlapS)));
   });
 }
 
@@ -74,7 +74,7 @@ export async function testChannel(
 ): Promise<void> {
   await withSealed(async (stores) => {
     const { unconfirmed } = takeOutcome(await findChannel(stores, localOperator(), id));
-    const queued = await tryChannel(stores, localOperator(), id, to);
+    const queued = await sendTestNotification(stores, localOperator(), id, to);
     // The channel exists, so what was not found is the default recipient: the operating system user.
     if (!queued.ok && queued.error.code === 'not-found' && to === undefined) {
       throw new CommandFailure(`${id} has no recipients of its own: add --to <username>`, { code: 'not-found' });
@@ -102,7 +102,7 @@ async function apply(id: string, change: ChannelChange, options: OutputOptions, 
   });
 }
 
-function tellSecret(options: OutputOptions, { id, secret }: changes.KeptChannel): void {
+function tellSecret(options: OutputOptions, { id, secret }: changes.SavedChannel): void {
   tellResult(options, { channel: id, secret }, secret === null ? [] : [secret]);
   if (options.json !== true) tellAside(secret === null ? `${id} is added` : `${id} signs with this secret from now on`);
 }

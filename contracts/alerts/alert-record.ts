@@ -1,18 +1,21 @@
 import { z } from 'zod';
 import { transitionSchema, type Transition } from './alert-transition.ts';
 
-/** What is known of an alert beside its state, until a while after its end: a value of the hash of alert records. */
+/**
+ * A value in the Redis hash of alert records: an alert's latest transition and history, retained for a while after it
+ * ends.
+ */
 const alertRecordSchema = z.object({
-  /** The last one. */
+  /** The latest transition. */
   transition: transitionSchema,
-  /** Those before it, oldest first; of a long life the first and the last ones. */
+  /** Earlier transitions, oldest first. A long history is cut to the first and the most recent ones. */
   earlier: z.array(z.object({ version: z.int(), decided_us: z.int() })),
 });
 export type AlertRecord = z.infer<typeof alertRecordSchema>;
 
-const MOST_EARLIER = 20;
+const MAX_EARLIER_VERSIONS = 20;
 
-/** Undefined for what this version cannot read. */
+/** Returns undefined if this release cannot parse the record. */
 export function parseAlertRecord(json: string): AlertRecord | undefined {
   try {
     return alertRecordSchema.parse(JSON.parse(json));
@@ -21,15 +24,18 @@ export function parseAlertRecord(json: string): AlertRecord | undefined {
   }
 }
 
-/** @param before of the same identity, perhaps of another life */
-export function formatNextRecord(before: AlertRecord | undefined, transition: Transition): string {
+/** @param before the previous record for the same rule and subject, which may belong to an earlier alert */
+export function serialiseNextAlertRecord(before: AlertRecord | undefined, transition: Transition): string {
   const isSame = before?.transition.alert_id === transition.alert_id;
   const { version, decided_us } = before?.transition ?? transition;
   const earlier = isSame ? [...before.earlier, { version, decided_us }] : [];
-  const kept = earlier.length > MOST_EARLIER ? [...earlier.slice(0, 1), ...earlier.slice(1 - MOST_EARLIER)] : earlier;
-  return JSON.stringify({ transition, earlier: kept } satisfies AlertRecord);
+  const retained =
+    earlier.length > MAX_EARLIER_VERSIONS
+      ? [...earlier.slice(0, 1), ...earlier.slice(1 - MAX_EARLIER_VERSIONS)]
+      : earlier;
+  return JSON.stringify({ transition, earlier: retained } satisfies AlertRecord);
 }
 
-export function isOver({ transition: { kind } }: AlertRecord): boolean {
+export function hasAlertEnded({ transition: { kind } }: AlertRecord): boolean {
   return kind === 'cleared' || kind === 'cancelled';
 }

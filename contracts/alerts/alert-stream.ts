@@ -4,40 +4,40 @@ import { transitionSchema } from './alert-transition.ts';
 import { parseCursor } from './cursor.ts';
 
 /**
- * Messages of `/ws/alerts`, as JSON text; docs/asyncapi.json describes them for others. A member that a client does not know
- * is none of its business: new ones come without a new version.
+ * WebSocket subprotocol of `/ws/alerts`, whose JSON messages are documented in docs/asyncapi.json. Clients must ignore
+ * unknown fields: new ones are added without a version change.
  */
 export const SUBPROTOCOL = 'telltale.v1';
-/** Before a token among the subprotocols that a client offers: a browser can send one in no other header. */
+/** Prefix of a token passed as a WebSocket subprotocol, the only handshake header that a browser can set. */
 export const BEARER_SUBPROTOCOL_PREFIX = 'bearer.';
 
 const cursor = z
   .string()
   .refine((text) => parseCursor(text) !== undefined, 'must be a cursor, such as 1795250000000-0');
-/** Names one history of the stream: cursors of another one mean nothing. */
+/** Identifies one incarnation of the stream. Cursors are only comparable within an epoch. */
 const epoch = z.string().regex(/^[A-Za-z0-9_-]{1,64}$/, 'must be an epoch');
-const place = z.object({ epoch, cursor });
-/** Where a client stands: it has everything up to here. */
-export type Place = z.infer<typeof place>;
+const streamPosition = z.object({ epoch, cursor });
+/** The position up to which a client has received the alert stream. */
+export type StreamPosition = z.infer<typeof streamPosition>;
 
-const LONGEST_TOKEN = 8192;
+const MAX_TOKEN_LENGTH = 8192;
 
 export const clientMessageSchema = z.discriminatedUnion('type', [
-  /** Also of a socket that has a token: a new one goes on where the old one ends. */
-  z.strictObject({ type: z.literal('authenticate'), token: z.string().min(1).max(LONGEST_TOKEN) }),
-  /** The whole set, in place of the one before. With `resume`, what was missed comes first. */
+  /** Also used on an authenticated socket, to replace the token before it expires. */
+  z.strictObject({ type: z.literal('authenticate'), token: z.string().min(1).max(MAX_TOKEN_LENGTH) }),
+  /** Replaces all filters. With `resume`, missed transitions are replayed first. */
   z.strictObject({
     type: z.literal('subscribe'),
     filters: alertFiltersSchema.default([...DEFAULT_FILTERS]),
-    resume: place.optional(),
+    resume: streamPosition.optional(),
   }),
-  z.strictObject({ type: z.literal('resume'), ...place.shape }),
+  z.strictObject({ type: z.literal('resume'), ...streamPosition.shape }),
 ]);
 export type ClientMessage = z.infer<typeof clientMessageSchema>;
 
 export const CLIENT_MESSAGE_TYPES: readonly string[] = ['authenticate', 'subscribe', 'resume'];
 
-/** One transition. `filter` tells that an alert has come into what the client asked for, or has gone out of it. */
+/** One transition. `filter` is set when the alert starts or stops matching the client's filters. */
 export const alertMessageSchema = transitionSchema.extend({
   type: z.literal('alert'),
   epoch,
@@ -47,13 +47,13 @@ export const alertMessageSchema = transitionSchema.extend({
 export type AlertMessage = z.infer<typeof alertMessageSchema>;
 
 export const gapReasonSchema = z.enum([
-  /** What came after the cursor is no longer kept. */
+  /** Entries after the cursor have been trimmed from the stream. */
   'too-old',
-  /** The stream has never been there. */
+  /** The cursor is ahead of the stream's last entry. */
   'beyond-end',
-  /** The cursor is of another history. */
+  /** The cursor belongs to a different epoch. */
   'other-epoch',
-  /** The stream has lost its end, or all of it, while the client was connected. */
+  /** The stream lost some or all of its entries while the client was connected. */
   'log-lost',
 ]);
 export type GapReason = z.infer<typeof gapReasonSchema>;
@@ -75,42 +75,45 @@ export type ErrorCode = z.infer<typeof errorCodeSchema>;
 export const serverMessageSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('hello'),
-    ...place.shape,
-    /** Seconds between two heartbeats: a client that hears nothing for twice as long has no connection. */
+    ...streamPosition.shape,
+    /** Heartbeat interval in seconds. After two intervals without a message, a client should reconnect. */
     heartbeat_s: z.number().positive(),
-    /** Wait a random time below this; each time that it fails twice as long, up to the longest. */
+    /** Reconnect backoff: wait a random time below `min_ms`, doubling the bound after each failure up to `max_ms`. */
     reconnect: z.object({ min_ms: z.number().nonnegative(), max_ms: z.number().positive() }),
-    /** Whether a token has to come first. */
+    /** Whether the client must authenticate before subscribing. */
     token_required: z.boolean(),
   }),
   z.object({
     type: z.literal('authenticated'),
     account: z.string(),
     expires_at: z.iso.datetime(),
-    /** The same for a client whose clock is wrong: from now on, by the server's. */
+    /** Seconds until the token expires, for clients whose clock is wrong. */
     expires_in_s: z.number(),
   }),
-  /** What the client asked for is set. Alerts come from behind this cursor on. */
-  z.object({ type: z.literal('subscribed'), ...place.shape }),
-  /** Everything that was missed has been sent; from here on alerts come as they are decided. */
-  z.object({ type: z.literal('live'), ...place.shape }),
+  /** Confirms the filters. Alerts after this cursor follow. */
+  z.object({ type: z.literal('subscribed'), ...streamPosition.shape }),
+  /** The replay is complete; further alerts arrive in real time. */
+  z.object({ type: z.literal('live'), ...streamPosition.shape }),
   alertMessageSchema,
-  /** Transitions may be missing: alerts come from behind this cursor on, and `GET /v1/alerts/active` tells what is active. */
-  z.object({ type: z.literal('gap'), reason: gapReasonSchema, ...place.shape }),
+  /**
+   * Transitions may have been missed. Alerts after this cursor follow; `GET /v1/alerts/active` returns the current
+   * state.
+   */
+  z.object({ type: z.literal('gap'), reason: gapReasonSchema, ...streamPosition.shape }),
   z.object({
     type: z.literal('heartbeat'),
-    ...place.shape,
-    /** False while the server itself does not hear what is decided. */
+    ...streamPosition.shape,
+    /** False while the server is disconnected from the alert stream. */
     live: z.boolean(),
   }),
-  /** The server is about to end this connection. */
+  /** The server is about to close this connection. */
   z.object({ type: z.literal('reconnect'), after_ms: z.number().nonnegative() }),
   z.object({ type: z.literal('error'), code: errorCodeSchema, detail: z.string() }),
 ]);
 export type ServerMessage = z.infer<typeof serverMessageSchema>;
 
-/** `GET /v1/alerts/active`. */
-export const activeAlertsSchema = z.object({ ...place.shape, alerts: z.array(transitionSchema) });
+/** Response of `GET /v1/alerts/active`. */
+export const activeAlertsSchema = z.object({ ...streamPosition.shape, alerts: z.array(transitionSchema) });
 
 export const closeCodes = {
   invalidPayload: 1007,

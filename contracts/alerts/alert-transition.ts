@@ -1,33 +1,33 @@
 import { z } from 'zod';
 import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
 
-/** One change in the life of an alert. In the stream: one field, `transition`; the entry id is the cursor. */
+/** Field of a Redis stream entry that holds the transition as JSON. The entry id is the cursor. */
 export const TRANSITION_FIELD = 'transition';
-/** People are told of alerts for so long, should nobody have been there to tell them. */
-export const TOLD_WITHIN_MS = 24 * 3_600_000;
+/** Maximum age at which a transition is still notified, for example after a notifier outage. */
+export const MAX_NOTIFICATION_AGE_MS = 24 * 3_600_000;
 
 export const transitionSchema = z.object({
   alert_id: z.string(),
   rule: z.string(),
   rule_kind: z.string(),
   subject: z.string(),
-  /** 1 for raised, one more for each transition of this alert. */
+  /** Starts at 1 when the alert is raised and increases with each transition. */
   version: z.int().positive(),
   kind: transitionKindSchema,
   severity: severitySchema,
   status: capStatusSchema,
   headline: z.string(),
-  /** Event time of what caused it, Unix microseconds. */
+  /** Event time of the cause, in Unix microseconds. */
   at_us: z.int(),
-  /** When the platform decided it, Unix microseconds. */
+  /** When the platform decided the transition, in Unix microseconds. */
   decided_us: z.int(),
-  /** `detection`, or `operator:<name>`. */
+  /** Who caused the transition: `detection` or `operator:<name>`. */
   actor: z.string(),
-  /** That somebody looks after it, from that transition on. */
+  /** Who acknowledged the alert. Repeated in all later transitions. */
   acknowledged_by: z.string().optional(),
-  /** From when on somebody is needed again, Unix microseconds; without it whoever looks after it does so to the end. */
+  /** When the acknowledgement expires, in Unix microseconds. If absent, it lasts until the alert ends. */
   acknowledged_until_us: z.int().optional(),
-  /** What an operator had to say. */
+  /** The operator's comment. */
   note: z.string().optional(),
   position: z.object({ lat: z.number(), lon: z.number() }).nullable(),
   zones: z.array(z.string()),
@@ -36,20 +36,19 @@ export const transitionSchema = z.object({
 export type Transition = z.infer<typeof transitionSchema>;
 
 /**
- * Beside the transition of an operator, for the audit: by which way it was asked for. It is not published, because addresses are
- * nobody else's business.
+ * Stream entry field with the audit context of an operator's transition. Never published, as it contains an IP address.
  */
-export const ASKED_FIELD = 'asked';
+export const AUDIT_CONTEXT_FIELD = 'asked';
 
-const askedSchema = z.object({
+const auditContextSchema = z.object({
   via: z.enum(['cli', 'api', 'worker']),
   from: z.string().nullable(),
   role: z.enum(['viewer', 'operator', 'admin']),
 });
-export type Asked = z.infer<typeof askedSchema>;
+export type TransitionAuditContext = z.infer<typeof auditContextSchema>;
 
-export function parseAsked(json: string): Asked {
-  return askedSchema.parse(JSON.parse(json));
+export function parseTransitionAuditContext(json: string): TransitionAuditContext {
+  return auditContextSchema.parse(JSON.parse(json));
 }
 
 export function parseTransition(json: string): Transition | undefined {
@@ -62,8 +61,8 @@ export function parseTransition(json: string): Transition | undefined {
 }
 
 /**
- * What is published for a transition. `previous` is the cursor of the one before it in the stream, by which a listener sees
- * that it has missed something; workers of version 0.1 do not tell.
+ * A transition as published over Redis Pub/Sub. `previous` is the cursor of the preceding entry, which lets subscribers
+ * detect a missed message; workers of version 0.1 omit it.
  */
 export const publishedTransitionSchema = transitionSchema.extend({
   type: z.literal('alert'),

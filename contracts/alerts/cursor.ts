@@ -1,4 +1,4 @@
-/** Where a transition stands in the stream: the id of its entry, `<milliseconds>-<sequence>`. */
+/** A transition's position in the alert stream: its Redis entry id, `<milliseconds>-<sequence>`. */
 export interface Cursor {
   readonly ms: number;
   readonly seq: number;
@@ -6,7 +6,7 @@ export interface Cursor {
 
 const CURSOR = /^(0|[1-9][0-9]{0,15})-(0|[1-9][0-9]{0,15})$/;
 
-/** Before everything. */
+/** Sorts before every stream entry. */
 export const FIRST_CURSOR = '0-0';
 
 export function parseCursor(text: string): Cursor | undefined {
@@ -16,7 +16,7 @@ export function parseCursor(text: string): Cursor | undefined {
   return Number.isSafeInteger(cursor.ms) && Number.isSafeInteger(cursor.seq) ? cursor : undefined;
 }
 
-/** Below 0 when the first one is before the other. */
+/** Negative if `a` is before `b`, 0 if they are equal, otherwise positive. */
 export function compareCursors(a: Cursor, b: Cursor): number {
   return a.ms - b.ms || a.seq - b.seq;
 }

@@ -3,11 +3,17 @@ import { boxContains, boxesAround, distanceToBoxM, splitAtAntimeridian, type Box
 import { distanceM, type Position } from '../geo/position.ts';
 import { WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { capStatusSchema, severitySchema, type CapStatus, type Severity } from './alert.ts';
-import { matchZones, minIntensitySchema, peakWarnedIntensity, warnsOf, type ZonedAlert } from './warned-area.ts';
+import {
+  matchZones,
+  minIntensitySchema,
+  peakWarnedIntensity,
+  predictsIntensityInArea,
+  type ZonedAlert,
+} from './warned-area.ts';
 
-const MOST_ZONES = 50;
-const MOST_FILTERS = 20;
-const LONGEST_ZONE_ID = 64;
+const MAX_ZONES = 50;
+const MAX_FILTERS = 20;
+const MAX_ZONE_ID_LENGTH = 64;
 
 const RULE_KINDS = ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum'] as const;
 
@@ -20,48 +26,51 @@ const lon = z.number().min(-180).max(180);
  */
 const alertFilterSchema = z
   .strictObject({
-    /** In one of them. */
-    zones: z.array(z.string().min(1).max(LONGEST_ZONE_ID)).min(1).max(MOST_ZONES).optional(),
-    /** West, south, east, north (RFC 7946): degrees. West of 180 and east of -180 it goes across the antimeridian. */
+    /** Matches alerts in any of these zones. */
+    zones: z.array(z.string().min(1).max(MAX_ZONE_ID_LENGTH)).min(1).max(MAX_ZONES).optional(),
+    /** Bounding box in degrees: west, south, east, north (RFC 7946). It crosses the antimeridian if west > east. */
     bbox: z
       .tuple([lon, lat, lon, lat])
       .refine(([, south, , north]) => south <= north, 'south must not be above north')
       .optional(),
-    /** A circle, great-circle metres. */
+    /** A circle; the radius is a great-circle distance in metres. */
     near: z.strictObject({ lat, lon, radius_m: z.number().positive().max(20_100_000) }).optional(),
-    /** `Unknown` counts as the least. */
+    /** `Unknown` is the lowest severity. */
     min_severity: severitySchema.optional(),
-    /** Expected in the filter's area, else in the token's zones, else anywhere. Alerts without an estimate ignore it. */
+    /**
+     * Minimum intensity expected in the filter's area, else in the token's zones, else anywhere. Ignored for alerts
+     * without an estimate.
+     */
     min_intensity: minIntensitySchema.optional(),
-    /** Of the rule. */
+    /** Rule kinds to match. */
     kinds: z.array(z.enum(RULE_KINDS)).min(1).max(RULE_KINDS.length).optional(),
-    /** Exercises and tests have to be asked for. */
+    /** Exercise and test alerts are opt-in. */
     status: z.array(capStatusSchema).min(1).max(3).default(['Actual']),
   })
-  .refine(({ bbox, near }) => bbox === undefined || near === undefined, 'a box or a circle, not both')
+  .refine(({ bbox, near }) => bbox === undefined || near === undefined, 'set either bbox or near, not both')
   .refine(({ min_intensity: intensity, kinds }) => intensity === undefined || kinds?.includes('quorum') !== false, {
     path: ['min_intensity'],
     error: 'applies only to earthquakes: add quorum to kinds, or remove it',
   });
 export type AlertFilter = z.infer<typeof alertFilterSchema> & {
-  /** Of whoever asks, who hears of these alone. No client can say it: `limitToZones` does. */
+  /** Zones that the client may access. Set by `limitToZones`, never by the client. */
   readonly ownZones?: ReadonlySet<string>;
 };
 
-/** What a subscriber wants: whatever one of them lets through. */
-export const alertFiltersSchema = z.array(alertFilterSchema).min(1).max(MOST_FILTERS);
+/** A subscriber's filters. An alert matches if any filter matches. */
+export const alertFiltersSchema = z.array(alertFilterSchema).min(1).max(MAX_FILTERS);
 export type AlertFilters = readonly AlertFilter[];
 
-/** Everything that is actual. */
+/** Matches every alert with status `Actual`. */
 export const DEFAULT_FILTERS: AlertFilters = alertFiltersSchema.parse([{}]);
 
-/** What the same filters let through to somebody who may hear of these zones alone; undefined for all of them. */
+/** Restricts filters to the zones that a client may access. `ownZones` is undefined for access to all zones. */
 export function limitToZones(filters: AlertFilters, ownZones: ReadonlySet<string> | undefined): AlertFilters {
   if (ownZones === undefined) return filters;
   return ownZones.size === 0 ? [] : filters.map((filter) => ({ ...filter, ownZones }));
 }
 
-/** What of an alert is filtered by. */
+/** The alert fields that filters match on. */
 export interface FilteredAlert extends ZonedAlert {
   readonly severity: Severity;
   readonly status: CapStatus;
@@ -69,8 +78,8 @@ export interface FilteredAlert extends ZonedAlert {
   readonly position: Position | null;
 }
 
-/** The same text for filters that let the same through, as far as their members tell. */
-export function canonicalText(filters: AlertFilters): string {
+/** A canonical key: filters that differ only in order, duplicates or explicit defaults get the same key. */
+export function canonicalFilterKey(filters: AlertFilters): string {
   const texts = filters.map((filter) => {
     const { zones, bbox, near, min_severity: severity, kinds, status, ownZones } = filter;
     const sorted = (values: readonly string[] | undefined) => values && [...new Set(values)].sort();
@@ -90,18 +99,18 @@ export function canonicalText(filters: AlertFilters): string {
 
 const SEVERITIES = severitySchema.options;
 
-export function letsThrough(filters: AlertFilters, alert: FilteredAlert): boolean {
-  return filters.some((filter) => isWanted(filter, alert));
+export function matchesFilters(filters: AlertFilters, alert: FilteredAlert): boolean {
+  return filters.some((filter) => matchesFilter(filter, alert));
 }
 
-function isWanted(filter: AlertFilter, alert: FilteredAlert): boolean {
+function matchesFilter(filter: AlertFilter, alert: FilteredAlert): boolean {
   const { severity, status, rule_kind: kind, shaking } = alert;
   if (!filter.status.includes(status)) return false;
   if (filter.min_severity !== undefined && SEVERITIES.indexOf(severity) > SEVERITIES.indexOf(filter.min_severity)) {
     return false;
   }
   if (filter.kinds?.some((each) => each === kind) === false) return false;
-  if (!concerns(filter.ownZones, alert)) return false;
+  if (!affectsZones(filter.ownZones, alert)) return false;
   const { zones, bbox, near, ownZones, min_intensity: minIntensity } = filter;
   if (zones !== undefined && matchZones(zones, alert, minIntensity) === undefined) return false;
   if (bbox !== undefined || near !== undefined) return matchesArea(filter, alert);
@@ -110,17 +119,23 @@ function isWanted(filter: AlertFilter, alert: FilteredAlert): boolean {
   return peakWarnedIntensity(shaking) >= minIntensity;
 }
 
-/** Whether the alert lies in these zones or warns one of them. @param ownZones undefined for all */
-export function concerns(ownZones: ReadonlySet<string> | undefined, alert: ZonedAlert): boolean {
+/**
+ * Whether the alert lies in these zones or warns one of them.
+ * @param ownZones undefined for all zones
+ */
+export function affectsZones(ownZones: ReadonlySet<string> | undefined, alert: ZonedAlert): boolean {
   return ownZones === undefined || matchZones(ownZones, alert) !== undefined;
 }
 
-/** Whether somebody may hear of what lies in these zones. @param ownZones that are theirs; undefined for all */
-export function mayHear(ownZones: ReadonlySet<string> | undefined, zones: readonly string[]): boolean {
+/**
+ * Whether a client may access something that lies in `zones`.
+ * @param ownZones the client's zones; undefined for all zones
+ */
+export function canAccessAnyZone(ownZones: ReadonlySet<string> | undefined, zones: readonly string[]): boolean {
   return ownZones === undefined || zones.some((zone) => ownZones.has(zone));
 }
 
-/** An alert without a position is in no box and no circle. */
+/** An alert without a position is outside every box and circle. */
 function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, alert: FilteredAlert): boolean {
   const { position, shaking } = alert;
   const boxes = bbox === undefined ? [] : splitAtAntimeridian(...bbox);
@@ -133,24 +148,25 @@ function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, a
     (near === undefined ? boxes.some((box) => boxContains(box, position)) : distanceToM(position) === 0);
   if (shaking === undefined) return isInside;
   if (isInside && minIntensity === undefined) return true;
-  return warnsOf(shaking, minIntensity ?? WARNING_INTENSITY, distanceToM);
+  return predictsIntensityInArea(shaking, minIntensity ?? WARNING_INTENSITY, distanceToM);
 }
 
 /** Bounding boxes of the filter's area; undefined if it has neither `bbox` nor `near`. */
-export function boxesOf({ bbox, near }: AlertFilter): readonly Box[] | undefined {
+export function filterBoundingBoxes({ bbox, near }: AlertFilter): readonly Box[] | undefined {
   if (bbox !== undefined) return splitAtAntimeridian(...bbox);
   return near && boxesAround(near, near.radius_m);
 }
 
 /**
- * How an alert stands to filters after a transition: within as before, come in, gone out, or gone where whoever asks may hear
- * nothing of it. Undefined for whom it is nothing.
+ * How a transition changes whether an alert matches: it still matches, starts to, stops, or moves to zones that the
+ * client may not access (`vanish`).
  */
 export type MatchChange = 'within' | 'enter' | 'leave' | 'vanish';
 
 /**
- * @param before of the same alert, as it was before; undefined for a new one
- * @param isEnd what is over comes in nowhere
+ * Returns undefined if the client should not receive the transition.
+ * @param before the alert's previous version; undefined for a new alert
+ * @param isEnd true if the alert has ended, in which case it never enters a filter
  */
 export function decideMatchChange(
   filters: AlertFilters,
@@ -158,10 +174,11 @@ export function decideMatchChange(
   after: FilteredAlert,
   isEnd: boolean,
 ): MatchChange | undefined {
-  const is = letsThrough(filters, after);
-  if (before === undefined) return is ? 'within' : undefined;
-  const was = letsThrough(filters, before);
-  if (was && !is) return filters.some(({ ownZones }) => concerns(ownZones, after)) ? 'leave' : 'vanish';
-  if (was) return 'within';
-  return is && !isEnd ? 'enter' : undefined;
+  const matches = matchesFilters(filters, after);
+  if (before === undefined) return matches ? 'within' : undefined;
+  const matchedBefore = matchesFilters(filters, before);
+  if (matchedBefore && !matches)
+    return filters.some(({ ownZones }) => affectsZones(ownZones, after)) ? 'leave' : 'vanish';
+  if (matchedBefore) return 'within';
+  return matches && !isEnd ? 'enter' : undefined;
 }

@@ -1,20 +1,23 @@
 import { alertIdOf, type TransitionKind } from './alert.ts';
 
-/** Where in the log the cause of a transition lies: entry id and position in it. Causes of one subject are in one shard, so they have an order. */
-export interface Cause {
+/**
+ * Log position of the reading that caused a transition: entry id and index within the entry. A subject's causes are all
+ * in one shard, so they are totally ordered.
+ */
+export interface TransitionCause {
   readonly entryMs: number;
   readonly entrySeq: number;
   readonly index: number;
 }
 
-/** State of an alert's identity (rule, subject) over all its lives. */
+/** State of the latest alert for one (rule, subject) pair. */
 export interface AlertState {
   readonly alertId: string;
   readonly version: number;
   readonly active: boolean;
-  /** An operator took it back: what it was about may go on. */
+  /** True if an operator cancelled the alert; its condition may still hold. */
   readonly cancelled?: boolean | undefined;
-  readonly cause: Cause;
+  readonly cause: TransitionCause;
 }
 
 export interface NextTransition {
@@ -24,21 +27,17 @@ export interface NextTransition {
 }
 
 /**
- *              raised                    updated
- *   (none) ─────────────▶ active ◀──────────────────┐
- *                          │  └──────────────────────┘
- *                          │ cleared, cancelled
- *                          ▼
- *                        ended ──── raised: a new life, version 1 ────▶ active
+ * The alert state machine: `raised` starts a new alert at version 1 unless one is active, `updated` keeps it active,
+ * and `cleared` or `cancelled` ends it.
  *
- * Undefined when the transition has no place: its cause was used already (a replay of the log after a crash), or the alert
- * is not in a state that it can follow.
+ * Returns undefined if the transition is invalid in the current state, or if its cause was already processed (log
+ * replay after a crash).
  */
 export function decideTransition(
   identity: { readonly rule: string; readonly subject: string },
   before: AlertState | undefined,
   kind: TransitionKind,
-  cause: Cause,
+  cause: TransitionCause,
 ): NextTransition | undefined {
   if (before !== undefined && compareCauses(cause, before.cause) <= 0) return undefined;
   if (kind === 'raised') {
@@ -57,10 +56,10 @@ export function decideTransition(
 }
 
 /**
- * What an operator does to an active alert. It has no cause in the log: what detection finds next has its place behind it.
- * Undefined when the alert is over.
+ * An operator's transition of an active alert. It keeps the previous cause, so the next detected transition still
+ * applies. Returns undefined if the alert has ended.
  */
-export function decideByOperator(
+export function decideOperatorTransition(
   before: AlertState | undefined,
   kind: 'updated' | 'cancelled',
 ): NextTransition | undefined {
@@ -75,6 +74,6 @@ export function decideByOperator(
   };
 }
 
-function compareCauses(a: Cause, b: Cause): number {
+function compareCauses(a: TransitionCause, b: TransitionCause): number {
   return a.entryMs - b.entryMs || a.entrySeq - b.entrySeq || a.index - b.index;
 }

@@ -3,26 +3,29 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { z } from 'zod';
 import { shakingSchema } from '../seismology/shaking.ts';
 
-/** CAP 1.2 severities, worst first. */
+/** CAP 1.2 severities, most severe first. */
 export const severitySchema = z.enum(['Extreme', 'Severe', 'Moderate', 'Minor', 'Unknown']);
 export type Severity = z.infer<typeof severitySchema>;
 
-/** CAP 1.2 status: only `Actual` asks people to act. */
+/** CAP 1.2 status. Only `Actual` alerts call for action. */
 export const capStatusSchema = z.enum(['Actual', 'Exercise', 'Test']);
 export type CapStatus = z.infer<typeof capStatusSchema>;
 
 /** Most serious first. */
 const STATUSES: readonly CapStatus[] = ['Actual', 'Exercise', 'Test'];
 
-/** What an alert is when several things say what it may be: an exercise on one side is an exercise. */
-export function leastSerious(...statuses: readonly CapStatus[]): CapStatus {
+/** Combines statuses by taking the least serious: if any input is an exercise, the alert is at most an exercise. */
+export function leastSeriousStatus(...statuses: readonly CapStatus[]): CapStatus {
   return STATUSES[Math.max(0, ...statuses.map((status) => STATUSES.indexOf(status)))] ?? 'Actual';
 }
 
-/** The most serious that so many agree on: a few test devices among many make no test of an alert. */
-export function statusOfMany(statuses: readonly CapStatus[], enough: number): CapStatus {
+/**
+ * The most serious status that at least `minCount` devices support, so that a few test devices do not downgrade an
+ * actual alert.
+ */
+export function quorumStatus(statuses: readonly CapStatus[], minCount: number): CapStatus {
   const found = STATUSES.find(
-    (_, rank) => statuses.filter((status) => STATUSES.indexOf(status) <= rank).length >= enough,
+    (_, rank) => statuses.filter((status) => STATUSES.indexOf(status) <= rank).length >= minCount,
   );
   return found ?? 'Test';
 }
@@ -30,7 +33,7 @@ export function statusOfMany(statuses: readonly CapStatus[], enough: number): Ca
 export const transitionKindSchema = z.enum(['raised', 'updated', 'cleared', 'cancelled']);
 export type TransitionKind = z.infer<typeof transitionKindSchema>;
 
-/** A reading that convinced a rule. */
+/** A reading that triggered the rule. */
 export const evidenceReadingSchema = z.object({
   device: z.string(),
   metric: z.string(),
@@ -49,17 +52,17 @@ const originSchema = z.object({
 
 export const evidenceSchema = z.object({
   rule_version: z.int(),
-  /** Where there is one. */
+  /** The rule's threshold, if it has one. */
   limit: z.number().optional(),
-  /** That a geofence is about. */
+  /** The zone of a geofence rule. */
   zone: z.string().optional(),
-  /** What was compared with the limit, where that is not the value of a reading. */
+  /** The value that was compared with the threshold, if it is not a raw reading. */
   measure: z.number().optional(),
-  /** In which the rule is meant, and values are told; of a rate in a second. Without it they are in the primary units of the metrics. */
+  /** Unit of the threshold and values (per second for a rate). If absent, each metric's primary unit applies. */
   unit: z.string().optional(),
-  /** Of the devices that should have heard it, those that did. */
+  /** Share of the eligible stations that triggered. */
   fraction: z.number().optional(),
-  /** Where and when it began, as far as arrivals tell. */
+  /** Hypocentre and origin time, estimated from arrival times. */
   origin: originSchema.optional(),
   /** Magnitude and expected intensity of an earthquake. */
   shaking: shakingSchema.optional(),
@@ -68,8 +71,8 @@ export const evidenceSchema = z.object({
 export type Evidence = z.infer<typeof evidenceSchema>;
 
 /**
- * The identity of one life of an alert: a version 8 UUID (RFC 9562) made from rule, subject and the log entry that
- * raised it, so that evaluating the same entry again names the same alert.
+ * Derives the alert id, a version 8 UUID (RFC 9562), from rule, subject and the log entry that raised the alert.
+ * Replaying the entry yields the same id.
  */
 export function alertIdOf(ruleId: string, subject: string, raisedBy: string): string {
   const hash = bytesToHex(sha256(utf8ToBytes(JSON.stringify([ruleId, subject, raisedBy]))));

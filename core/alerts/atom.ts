@@ -1,12 +1,12 @@
-/** A feed of alerts (Atom, RFC 4287), as those who collect CAP messages read it. */
-import { element, escapeAttribute } from './cap.ts';
+/** Atom feed (RFC 4287) of alerts, in the form that CAP aggregators expect. */
+import { xmlElement, escapeAttribute } from './cap.ts';
 
 export interface AtomFeed {
-  /** Absolute URI under which it is found; names it too. */
+  /** Absolute URL of the feed, also used as its id. */
   readonly url: string;
   readonly title: string;
   readonly author: string;
-  /** Of the newest change, Unix microseconds. */
+  /** Time of the latest change, in Unix microseconds. */
   readonly updatedUs: number;
   readonly entries: readonly AtomEntry[];
 }
@@ -19,9 +19,9 @@ export interface AtomEntry {
   /** Unix microseconds. */
   readonly publishedUs: number;
   readonly updatedUs: number;
-  /** Such as the severity. */
+  /** Category terms, such as the severity. */
   readonly categories: readonly string[];
-  /** Absolute URI of its CAP message. */
+  /** Absolute URL of the entry's CAP message. */
   readonly capUrl: string;
 }
 
@@ -29,20 +29,20 @@ export function writeAtom({ url, title, author, updatedUs, entries }: AtomFeed):
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<feed xmlns="http://www.w3.org/2005/Atom">',
-    element('id', url),
-    element('title', title),
-    element('updated', atomTime(updatedUs)),
-    `<author>${element('name', author)}</author>`,
+    xmlElement('id', url),
+    xmlElement('title', title),
+    xmlElement('updated', atomTime(updatedUs)),
+    `<author>${xmlElement('name', author)}</author>`,
     `<link rel="self" type="application/atom+xml" href="${escapeAttribute(url)}"/>`,
     ...entries.map((entry) =>
       [
         '<entry>',
-        element('id', `urn:uuid:${entry.id}`),
-        element('title', entry.title),
-        element('published', atomTime(entry.publishedUs)),
-        element('updated', atomTime(entry.updatedUs)),
+        xmlElement('id', `urn:uuid:${entry.id}`),
+        xmlElement('title', entry.title),
+        xmlElement('published', atomTime(entry.publishedUs)),
+        xmlElement('updated', atomTime(entry.updatedUs)),
         ...entry.categories.map((term) => `<category term="${escapeAttribute(term)}"/>`),
-        element('summary', entry.summary),
+        xmlElement('summary', entry.summary),
         `<link rel="alternate" type="application/cap+xml" href="${escapeAttribute(entry.capUrl)}"/>`,
         '</entry>',
       ].join('\n'),
@@ -52,7 +52,7 @@ export function writeAtom({ url, title, author, updatedUs, entries }: AtomFeed):
   ].join('\n');
 }
 
-/** RFC 3339. */
+/** Formats a time as RFC 3339. */
 function atomTime(unixUs: number): string {
   return new Date(Math.floor(unixUs / 1000)).toISOString();
 }

@@ -11,7 +11,7 @@ export interface Circle {
   readonly radiusM: number;
 }
 
-/** Their union is the warned area; the largest first, and none inside another. */
+/** Circles whose union is the warned area, largest first. Circles inside a larger one are omitted. */
 export function warnedCircles({ warned }: Shaking): readonly Circle[] {
   const circles = warned
     .map((footprint) => ({ lat: footprint.lat, lon: footprint.lon, radiusM: warnedRadiusM(footprint) ?? 0 }))
@@ -22,7 +22,7 @@ export function warnedCircles({ warned }: Shaking): readonly Circle[] {
   );
 }
 
-/** By the current estimate; undefined while there is none. */
+/** Peak intensity of the current estimate; undefined without an estimate. */
 function peakIntensity(shaking: Shaking): number | undefined {
   const footprints = expectedFootprints(shaking);
   return footprints.length === 0 ? undefined : intensityBy(footprints, () => 0);
@@ -32,7 +32,7 @@ export function shakingParameters(shaking: Shaking): readonly (readonly [string,
   const [magnitude, peak] = [shaking.magnitude, peakIntensity(shaking)];
   return [
     ...(magnitude === undefined ? [] : [['magnitude', magnitude.toFixed(1)] as const]),
-    // Rounded down, so that it agrees with the class.
+    // Rounded down, to stay consistent with the intensity class.
     ...(peak === undefined ? [] : [['maxIntensityMMI', (Math.floor(peak * 10) / 10).toFixed(1)] as const]),
   ];
 }

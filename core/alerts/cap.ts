@@ -1,9 +1,9 @@
 /**
- * Alerts as messages of the Common Alerting Protocol 1.2 (OASIS), `application/cap+xml`.
+ * Serialises alerts as Common Alerting Protocol 1.2 messages (OASIS), `application/cap+xml`.
  *
- *   raised → Alert     updated → Update     cleared → Update with AllClear     cancelled → Cancel
+ * raised → Alert, updated → Update, cleared → Update with AllClear, cancelled → Cancel.
  *
- * Each message but the first refers to those before it that are known. Elements stand in the order of the schema.
+ * Each message references the alert's known earlier messages. Elements are in schema order.
  */
 import { boxesAround } from '../geo/box.ts';
 import { LocalPlane } from '../geo/local-plane.ts';
@@ -12,7 +12,7 @@ import type { CapStatus, Evidence, Severity, TransitionKind } from './alert.ts';
 import { shakingParameters, type Circle } from './cap-shaking.ts';
 import { withUnitOfMeasure, withUnitOfReading } from './evidence-text.ts';
 
-/** One transition of an alert, as far as a message tells it. */
+/** The transition fields that a CAP message uses. */
 export interface CapTransition {
   readonly alert_id: string;
   readonly version: number;
@@ -30,24 +30,24 @@ export interface CapTransition {
 }
 
 export interface CapSource {
-  /** Who says it, such as a domain name: no white space, commas, `<` and `&`. */
+  /** Sender id, such as a domain name. Must not contain white space, commas, `<` or `&`. */
   readonly sender: string;
   readonly senderName?: string | undefined;
-  /** RFC 3066. */
+  /** Language tag (RFC 3066). */
   readonly language?: string | undefined;
   readonly category: 'Geo' | 'Met' | 'Safety' | 'Fire' | 'Env' | 'Infra' | 'Other';
-  /** What it is, such as `Earthquake`. */
+  /** Event type, such as `Earthquake`. */
   readonly event: string;
   readonly description: string;
   readonly instruction?: string | undefined;
   readonly responseType: 'Shelter' | 'Evacuate' | 'Prepare' | 'Execute' | 'Avoid' | 'Monitor' | 'Assess' | 'None';
-  /** The message counts this long. */
+  /** Seconds until the message expires. */
   readonly expiresAfterS: number;
 }
 
 export type CapArea = { readonly description: string } & (
   | {
-      /** Three corners or more; they are closed here. */
+      /** At least three vertices. The writer closes the ring. */
       readonly polygon: readonly Position[];
     }
   | { readonly circle: Circle }
@@ -55,61 +55,61 @@ export type CapArea = { readonly description: string } & (
 
 const NAMESPACE = 'urn:oasis:names:tc:emergency:cap:1.2';
 const MESSAGE_TYPES = { raised: 'Alert', updated: 'Update', cleared: 'Update', cancelled: 'Cancel' } as const;
-/** What is written in the list of references, where white space and commas separate. */
+/** The sender appears in `<references>`, where white space and commas are separators. */
 const SENDER = /^[^\s,<&]+$/;
-/** About a metre. */
+/** Five decimal places of a degree are about one metre. */
 const DECIMALS = 5;
-const CORNERS = 24;
+const POLYGON_VERTICES = 24;
 
-/** The last transition of an alert, and those before it, oldest first. */
+/** An alert's latest transition and its earlier ones, oldest first. */
 export interface CapHistory {
   readonly transition: CapTransition;
   readonly earlier: readonly Pick<CapTransition, 'version' | 'decided_us'>[];
 }
 
 /**
- * The message of the last transition.
+ * Serialises the latest transition as a CAP message.
  *
- * @throws when the sender cannot be one, or an area has no three corners
+ * @throws if the sender is invalid or a polygon has fewer than three vertices
  */
 export function writeCap(
   { transition: last, earlier }: CapHistory,
   source: CapSource,
   areas: readonly CapArea[],
 ): string {
-  if (!isCapSender(source.sender)) throw new Error('the sender of a CAP message has no spaces, commas, < and &');
-  const isOver = last.kind === 'cleared' || last.kind === 'cancelled';
+  if (!isCapSender(source.sender)) throw new Error('a CAP sender must not contain spaces, commas, < or &');
+  const hasEnded = last.kind === 'cleared' || last.kind === 'cancelled';
   const references = earlier
     .map((before) => ({ ...before, alert_id: last.alert_id }))
     .map((before) => `${source.sender},${identifierOf(before)},${sentOf(before)}`);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<alert xmlns="${NAMESPACE}">`,
-    element('identifier', identifierOf(last)),
-    element('sender', source.sender),
-    element('sent', sentOf(last)),
-    element('status', last.status),
-    element('msgType', MESSAGE_TYPES[last.kind]),
-    element('scope', 'Public'),
-    references.length === 0 ? '' : element('references', references.join(' ')),
-    element('incidents', last.alert_id),
+    xmlElement('identifier', identifierOf(last)),
+    xmlElement('sender', source.sender),
+    xmlElement('sent', sentOf(last)),
+    xmlElement('status', last.status),
+    xmlElement('msgType', MESSAGE_TYPES[last.kind]),
+    xmlElement('scope', 'Public'),
+    references.length === 0 ? '' : xmlElement('references', references.join(' ')),
+    xmlElement('incidents', last.alert_id),
     '<info>',
-    element('language', source.language ?? 'en-US'),
-    element('category', source.category),
-    element('event', source.event),
-    element('responseType', isOver ? 'AllClear' : source.responseType),
-    element('urgency', isOver ? 'Past' : 'Immediate'),
-    element('severity', last.severity),
-    element('certainty', last.kind === 'cancelled' ? 'Unlikely' : 'Observed'),
-    element('effective', sentOf(last)),
-    element('onset', capTime(last.at_us)),
-    element('expires', capTime(last.decided_us + source.expiresAfterS * 1e6)),
-    source.senderName === undefined ? '' : element('senderName', source.senderName),
-    element('headline', last.headline),
-    element('description', source.description),
-    source.instruction === undefined || isOver ? '' : element('instruction', source.instruction),
+    xmlElement('language', source.language ?? 'en-US'),
+    xmlElement('category', source.category),
+    xmlElement('event', source.event),
+    xmlElement('responseType', hasEnded ? 'AllClear' : source.responseType),
+    xmlElement('urgency', hasEnded ? 'Past' : 'Immediate'),
+    xmlElement('severity', last.severity),
+    xmlElement('certainty', last.kind === 'cancelled' ? 'Unlikely' : 'Observed'),
+    xmlElement('effective', sentOf(last)),
+    xmlElement('onset', capTime(last.at_us)),
+    xmlElement('expires', capTime(last.decided_us + source.expiresAfterS * 1e6)),
+    source.senderName === undefined ? '' : xmlElement('senderName', source.senderName),
+    xmlElement('headline', last.headline),
+    xmlElement('description', source.description),
+    source.instruction === undefined || hasEnded ? '' : xmlElement('instruction', source.instruction),
     ...parametersOf(last).map(
-      ([name, value]) => `<parameter>${element('valueName', name)}${element('value', value)}</parameter>`,
+      ([name, value]) => `<parameter>${xmlElement('valueName', name)}${xmlElement('value', value)}</parameter>`,
     ),
     ...areas.map(areaOf),
     '</info>',
@@ -124,26 +124,29 @@ export function isCapSender(text: string): boolean {
   return SENDER.test(text);
 }
 
-/** Around a place, for whoever knows no better area. */
+/** Approximates a circle with a polygon, as the fallback area of an alert. */
 export function circleAround(centre: Position, radiusM: number): readonly Position[] {
   const plane = new LocalPlane(centre);
-  return Array.from({ length: CORNERS }, (_, corner) => {
-    const angle = (2 * Math.PI * corner) / CORNERS;
+  return Array.from({ length: POLYGON_VERTICES }, (_, corner) => {
+    const angle = (2 * Math.PI * corner) / POLYGON_VERTICES;
     return plane.toPosition({ x: radiusM * Math.cos(angle), y: radiusM * Math.sin(angle) });
   });
 }
 
-/** A polygon that contains the circle, because more consumers read polygons. Across the antimeridian or a pole it would be ambiguous. */
+/**
+ * A polygon that contains the circle, as more consumers support polygons. Falls back to the circle across the
+ * antimeridian or a pole, where a polygon is ambiguous.
+ */
 export function areaCovering(circle: Circle, description: string): CapArea {
-  const radiusM = circle.radiusM / Math.cos(Math.PI / CORNERS);
+  const radiusM = circle.radiusM / Math.cos(Math.PI / POLYGON_VERTICES);
   if (boxesAround(circle, radiusM).some(({ east }) => east === 180)) return { description, circle };
-  const polygon = Array.from({ length: CORNERS }, (_, corner) =>
-    destination(circle, (-360 * corner) / CORNERS, radiusM),
+  const polygon = Array.from({ length: POLYGON_VERTICES }, (_, corner) =>
+    destination(circle, (-360 * corner) / POLYGON_VERTICES, radiusM),
   );
   return { description, polygon };
 }
 
-/** Whole seconds of UTC, which CAP writes with the offset -00:00, and never as Z. */
+/** Formats a time in whole UTC seconds. CAP requires the offset -00:00 and forbids Z. */
 export function capTime(unixUs: number): string {
   return `${new Date(Math.floor(unixUs / 1e6) * 1000).toISOString().slice(0, 19)}-00:00`;
 }
@@ -162,7 +165,7 @@ function parametersOf({ rule, rule_kind: kind, evidence }: CapTransition): reado
   return [
     ['rule', `${rule} version ${version}`],
     ...(measure === undefined ? [] : [['measure', withUnitOfMeasure(String(measure), kind, evidence)] as const]),
-    // Without a unit a number says little to those who read messages.
+    // Thresholds and readings are omitted unless their unit is known.
     ...(unit === undefined || limit === undefined
       ? []
       : [['limit', withUnitOfMeasure(String(limit), kind, evidence)] as const]),
@@ -175,36 +178,37 @@ function parametersOf({ rule, rule_kind: kind, evidence }: CapTransition): reado
   ];
 }
 
-/** Latitude before longitude, and the first corner once more at the end. */
+/** CAP puts latitude before longitude and repeats a polygon's first vertex at the end. */
 function areaOf(area: CapArea): string {
   if ('circle' in area) {
     const circle = `${pointOf(area.circle)} ${Math.ceil(area.circle.radiusM / 1000)}`;
-    return `<area>${element('areaDesc', area.description)}${element('circle', circle)}</area>`;
+    return `<area>${xmlElement('areaDesc', area.description)}${xmlElement('circle', circle)}</area>`;
   }
   const { description, polygon } = area;
   const [first] = polygon;
-  if (first === undefined || polygon.length < 3) throw new Error(`the area ${description} has no three corners`);
+  if (first === undefined || polygon.length < 3)
+    throw new Error(`the area ${description} has fewer than three vertices`);
   const corners = [...polygon, first].map(pointOf);
-  return `<area>${element('areaDesc', description)}${element('polygon', corners.join(' '))}</area>`;
+  return `<area>${xmlElement('areaDesc', description)}${xmlElement('polygon', corners.join(' '))}</area>`;
 }
 
 function pointOf({ lat, lon }: Position): string {
   return `${lat.toFixed(DECIMALS)},${lon.toFixed(DECIMALS)}`;
 }
 
-/** One XML element with text in it. */
-export function element(name: string, text: string): string {
+/** An XML element with escaped text content. */
+export function xmlElement(name: string, text: string): string {
   return `<${name}>${escapeText(text)}</${name}>`;
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
 
-/** Text between double quotes. */
+/** Escapes text for a double-quoted XML attribute. */
 export function escapeAttribute(text: string): string {
   return escapeText(text).replaceAll('"', '&quot;');
 }
 
-/** What XML 1.0 cannot hold at all, control characters and lone surrogates, becomes a question mark. */
+/** Escapes XML text. Control characters and lone surrogates, which XML 1.0 forbids, become question marks. */
 function escapeText(text: string): string {
   return text
     .replace(/[^\t\n\r\u{20}-\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu, '?')

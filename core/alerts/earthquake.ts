@@ -11,7 +11,10 @@ export function isEarthquakeRule(rule: Rule): boolean {
   return rule.wave.fast_m_s >= SEISMIC_SPEED.min && rule.wave.fast_m_s <= SEISMIC_SPEED.max;
 }
 
-/** @param rule undefined if it is unavailable: a located quorum then counts, so that no warning is withheld */
+/**
+ * @param rule undefined if unavailable; any located quorum alert then counts as an earthquake, so that no warning is
+ * withheld
+ */
 export function isEarthquake(
   transition: { readonly rule_kind: string; readonly kind: TransitionKind; readonly evidence: Evidence },
   rule: Rule | undefined,

@@ -1,18 +1,20 @@
 import type { Evidence } from './alert.ts';
 
-/** What of a rule's evidence is in its unit: a ratio, a number of votes and seconds of silence are not. */
-const IN_UNIT: ReadonlyMap<string, string> = new Map([
+/**
+ * Unit suffix by rule kind. Other kinds measure ratios, station counts or seconds, which are not in the rule's unit.
+ */
+const UNIT_SUFFIXES: ReadonlyMap<string, string> = new Map([
   ['threshold', ''],
   ['rate', ' per s'],
 ]);
 
-/** A limit or a measure with its unit, as people read it. */
+/** Appends the unit to a formatted threshold or measure. */
 export function withUnitOfMeasure(value: string, ruleKind: string, { unit }: Pick<Evidence, 'unit'>): string {
-  const per = IN_UNIT.get(ruleKind);
-  return unit === undefined || per === undefined ? value : `${value} ${unit}${per}`;
+  const suffix = UNIT_SUFFIXES.get(ruleKind);
+  return unit === undefined || suffix === undefined ? value : `${value} ${unit}${suffix}`;
 }
 
-/** The value of a reading with its unit. */
+/** Appends the unit to a formatted reading value. */
 export function withUnitOfReading(value: string, { unit }: Pick<Evidence, 'unit'>): string {
   return unit === undefined ? value : `${value} ${unit}`;
 }

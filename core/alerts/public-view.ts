@@ -10,7 +10,7 @@ export interface PublicView {
   readonly alert_id: string;
   readonly rule: string;
   readonly rule_kind: string;
-  /** Repeats the alert id. */
+  /** Set to the alert id, as the real subject is private. */
   readonly subject: string;
   readonly version: number;
   readonly kind: TransitionKind;
@@ -29,7 +29,7 @@ export interface PublicView {
 
 type Source = Omit<PublicView, 'actor' | 'evidence'> & { readonly actor: string; readonly evidence: Evidence };
 
-/** The allow-list. Never spread the source: a new field must stay private until it is added here. */
+/** Copies only allow-listed fields. Never spread the source: a new field must stay private until it is added here. */
 export function toPublicView(earthquake: Source): PublicView {
   const { position, evidence } = earthquake;
   return {

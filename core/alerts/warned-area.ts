@@ -1,4 +1,6 @@
-/** Whom an earthquake concerns by its expected shaking. Shared by stream filters, tokens and notification routes. */
+/**
+ * Matches earthquakes to zones and areas by expected shaking. Shared by stream filters, tokens and notification routes.
+ */
 import { z } from 'zod';
 import type { Position } from '../geo/position.ts';
 import { MAX_INTENSITY, MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
@@ -8,7 +10,7 @@ import type { Evidence } from './alert.ts';
 
 const INTENSITY_RANGE = `must be a Modified Mercalli intensity from ${WARNING_INTENSITY} (weak) to ${MAX_INTENSITY}, as a number`;
 
-/** Nobody is warned below III, so a lower minimum would promise what it cannot deliver. */
+/** No warning is issued below intensity III, so a lower minimum is rejected. */
 export const minIntensitySchema = z
   .number(INTENSITY_RANGE)
   .min(WARNING_INTENSITY, INTENSITY_RANGE)
@@ -16,7 +18,7 @@ export const minIntensitySchema = z
 
 export interface ZonedAlert {
   readonly zones: readonly string[];
-  /** `evidence.shaking`. */
+  /** The transition's `evidence.shaking`. */
   readonly shaking?: Shaking | undefined;
 }
 
@@ -25,7 +27,7 @@ export type ZoneMatch = 'zone' | 'warned';
 
 export type WarnedZones = NonNullable<Shaking['warned_zones']>;
 
-/** One alert is matched against many filters, and may warn thousands of zones. */
+/** Cached lookup tables: one alert is matched against many filters and may warn thousands of zones. */
 const indexes = new WeakMap<WarnedZones, ReadonlyMap<string, number>>();
 
 function indexOf(warnedZones: WarnedZones): ReadonlyMap<string, number> {
@@ -36,10 +38,10 @@ function indexOf(warnedZones: WarnedZones): ReadonlyMap<string, number> {
   return index;
 }
 
-/** The highest intensity that any version expected anywhere. */
+/** The highest intensity that any version of the alert predicted anywhere. */
 export const peakWarnedIntensity = ({ warned }: Shaking): number => intensityBy(warned, () => 0);
 
-/** The highest intensity that any version expected in these zones; I if none of them is warned. */
+/** The highest intensity that any version of the alert predicted in these zones; intensity I if none is warned. */
 export function warnedIntensityInZones({ warned_zones: warnedZones }: Shaking, zones: Iterable<string>): number {
   if (warnedZones === undefined) return MIN_INTENSITY;
   const index = indexOf(warnedZones);
@@ -49,9 +51,9 @@ export function warnedIntensityInZones({ warned_zones: warnedZones }: Shaking, z
 }
 
 /**
- * How an alert concerns these zones; undefined if it does not.
+ * How an alert affects these zones; undefined if it does not.
  *
- * @param minIntensity required in the zones, even if the earthquake lies in one. Alerts without `shaking` ignore it.
+ * @param minIntensity required in the zones, even if the earthquake lies in one. Ignored for alerts without `shaking`.
  */
 export function matchZones(
   zones: ReadonlySet<string> | readonly string[],
@@ -80,7 +82,7 @@ export function limitWarnedZones<T extends Pick<Evidence, 'shaking'>>(evidence: 
   return { ...evidence, shaking: { ...shaking, warned_zones: own } };
 }
 
-/** Every zone of the lists with its highest intensity; the strongest first. */
+/** Merges lists of warned zones, keeping each zone's highest intensity. Sorted strongest first. */
 export function mergeWarnedZones(lists: readonly WarnedZones[]): WarnedZones {
   const highest = new Map<string, WarnedZones[number]>();
   for (const list of lists) {
@@ -92,10 +94,10 @@ export function mergeWarnedZones(lists: readonly WarnedZones[]): WarnedZones {
 }
 
 /**
- * What was warned stays warned to the alert's end, even if a zone is redrawn, or a worker that takes over has not loaded
- * the zones yet or estimates less than the one before it had published.
+ * Ensures that the warned area never shrinks during an alert, even if a zone is redrawn, or a worker that takes over
+ * has no zones loaded yet or computes a lower estimate.
  */
-export function retainWarned(evidence: Evidence, before: Evidence | undefined): Evidence {
+export function retainWarnedArea(evidence: Evidence, before: Evidence | undefined): Evidence {
   const earlier = before?.shaking;
   if (earlier === undefined) return evidence;
   const shaking = evidence.shaking ?? earlier;
@@ -111,19 +113,26 @@ export function retainWarned(evidence: Evidence, before: Evidence | undefined): 
   };
 }
 
-/** How far from its centre a footprint expects intensity III; undefined if it does nowhere. */
+/** Radius within which a footprint predicts intensity III or more; undefined if it never does. */
 export function warnedRadiusM({ rings }: Footprint): number | undefined {
   const index = rings.findLastIndex(({ intensity }) => intensity >= WARNING_INTENSITY);
   const [inner, outer] = [rings[index], rings[index + 1]];
-  // Without a ring of exactly III, interpolation crosses it before the next ring.
+  // If no ring is exactly intensity III, use the next ring out as an upper bound.
   return inner === undefined || inner.intensity === WARNING_INTENSITY ? inner?.radius_m : (outer ?? inner).radius_m;
 }
 
-/** Largest first: for most filters the first footprint then decides. */
+/** Cache of footprints sorted largest first, so that most filters match on the first one. */
 const bySize = new WeakMap<readonly Footprint[], readonly Footprint[]>();
 
-/** Whether any version expected this intensity in an area. @param distanceToM as for `intensityBy` */
-export function warnsOf({ warned }: Shaking, intensity: number, distanceToM: (centre: Position) => number): boolean {
+/**
+ * Whether any version of the alert predicted this intensity in an area.
+ * @param distanceToM distance from a footprint's centre to the area
+ */
+export function predictsIntensityInArea(
+  { warned }: Shaking,
+  intensity: number,
+  distanceToM: (centre: Position) => number,
+): boolean {
   let footprints = bySize.get(warned);
   if (footprints === undefined) {
     footprints = warned.toSorted((a, b) => (warnedRadiusM(b) ?? 0) - (warnedRadiusM(a) ?? 0));

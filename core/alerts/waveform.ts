@@ -1,9 +1,12 @@
-/** Readings around an alert as plots show them: without what was constant before it, such as gravity. Times are Unix milliseconds. */
+/**
+ * Prepares the readings around an alert for plotting, with the baseline (such as gravity) removed. Times are Unix
+ * milliseconds.
+ */
 
-/** Of one metric of one device in one step. */
+/** Aggregate of one device's metric over one time step. */
 export interface MetricStep {
   readonly metric: string;
-  /** Counted from the beginning. */
+  /** Zero-based index of the time step. */
   readonly step: number;
   readonly min: number;
   readonly max: number;
@@ -11,86 +14,89 @@ export interface MetricStep {
   readonly count: number;
 }
 
-export interface Sample {
+export interface WaveformSample {
   readonly metric: string;
   readonly ms: number;
   readonly value: number;
 }
 
-export interface Envelope {
+export interface WaveformEnvelope {
   readonly stepMs: number;
   readonly min: readonly (number | null)[];
   readonly max: readonly (number | null)[];
 }
 
-export interface Traces {
+export interface WaveformTraces {
   readonly fromMs: number;
   readonly stepMs: number;
   readonly traces: readonly { readonly metric: string; readonly values: readonly (number | null)[] }[];
 }
 
-/** Of a plot nobody reads more. */
-const DIGITS = 4;
-const MOST_VALUES = 1500;
+/** Significant digits of plotted values. */
+const SIGNIFICANT_DIGITS = 4;
+const MAX_POINTS = 1500;
 
-/** What each metric was on average before a step; where nothing came before it, over all. */
-export function findLevels(steps: readonly MetricStep[], beforeStep: number): ReadonlyMap<string, number> {
-  const levels = new Map<string, number>();
+/** Each metric's mean before `beforeStep`, or over all steps if there is no earlier data. */
+export function computeBaselines(steps: readonly MetricStep[], beforeStep: number): ReadonlyMap<string, number> {
+  const baselines = new Map<string, number>();
   for (const [metric, all] of byMetric(steps)) {
     const before = all.filter(({ step }) => step < beforeStep);
     const quiet = before.length > 0 ? before : all;
     const count = quiet.reduce((sum, each) => sum + each.count, 0);
-    levels.set(metric, quiet.reduce((sum, each) => sum + each.sum, 0) / count);
+    baselines.set(metric, quiet.reduce((sum, each) => sum + each.sum, 0) / count);
   }
-  return levels;
+  return baselines;
 }
 
-/** The smallest and the largest value of any metric; steps are at least as long as the device takes from one reading to the next. */
-export function drawEnvelope(
+/** The minimum and maximum over all metrics per step. Steps are widened to at least the device's sampling interval. */
+export function computeEnvelope(
   steps: readonly MetricStep[],
-  levels: ReadonlyMap<string, number>,
+  baselines: ReadonlyMap<string, number>,
   { length, stepMs }: { readonly length: number; readonly stepMs: number },
-): Envelope | undefined {
+): WaveformEnvelope | undefined {
   if (steps.length === 0) return undefined;
   const gaps = [...byMetric(steps).values()].map((all) => medianGap(all.map(({ step }) => step)));
   const gap = Math.min(...gaps, length);
-  // A little longer, so that no step falls between two readings.
+  // Widen by one more step, so that no bucket falls between two readings.
   const joined = gap <= 1 ? 1 : gap + 1;
   const size = Math.ceil(length / joined);
   const min = Array<number | null>(size).fill(null);
   const max = Array<number | null>(size).fill(null);
   for (const each of steps) {
-    const level = levels.get(each.metric) ?? 0;
-    const place = Math.floor(each.step / joined);
-    min[place] = Math.min(min[place] ?? Infinity, each.min - level);
-    max[place] = Math.max(max[place] ?? -Infinity, each.max - level);
+    const baseline = baselines.get(each.metric) ?? 0;
+    const index = Math.floor(each.step / joined);
+    min[index] = Math.min(min[index] ?? Infinity, each.min - baseline);
+    max[index] = Math.max(max[index] ?? -Infinity, each.max - baseline);
   }
-  return { stepMs: stepMs * joined, min: min.map(shorten), max: max.map(shorten) };
+  return { stepMs: stepMs * joined, min: min.map(roundValue), max: max.map(roundValue) };
 }
 
-/** Each metric by itself, at the rate of the device. Undefined for too few readings to see a movement in. */
-export function drawTraces(samples: readonly Sample[], levels: ReadonlyMap<string, number>): Traces | undefined {
+/** One trace per metric at the device's sampling rate. Undefined if there are too few samples to plot. */
+export function computeTraces(
+  samples: readonly WaveformSample[],
+  baselines: ReadonlyMap<string, number>,
+): WaveformTraces | undefined {
   const metrics = [...byMetric(samples)].sort(([a], [b]) => (a < b ? -1 : 1));
   const periodMs = Math.min(...metrics.map(([, all]) => medianGap(all.map(({ ms }) => ms))));
   const fromMs = Math.min(...samples.map(({ ms }) => ms));
-  const longMs = Math.max(...samples.map(({ ms }) => ms)) - fromMs;
-  if (!Number.isFinite(periodMs) || longMs / periodMs < LEAST_VALUES) return undefined;
-  const stepMs = Math.max(periodMs, longMs / MOST_VALUES);
-  const length = Math.round(longMs / stepMs) + 1;
+  const durationMs = Math.max(...samples.map(({ ms }) => ms)) - fromMs;
+  if (!Number.isFinite(periodMs) || durationMs / periodMs < MIN_POINTS) return undefined;
+  const stepMs = Math.max(periodMs, durationMs / MAX_POINTS);
+  const length = Math.round(durationMs / stepMs) + 1;
   const traces = metrics.map(([metric, all]) => {
-    const level = levels.get(metric) ?? 0;
+    const baseline = baselines.get(metric) ?? 0;
     const values = Array<number | null>(length).fill(null);
     for (const { ms, value } of all) {
-      const place = Math.round((ms - fromMs) / stepMs);
-      // Of several in one step the strongest counts.
-      if (Math.abs(value - level) >= Math.abs(values[place] ?? 0)) values[place] = value - level;
+      const index = Math.round((ms - fromMs) / stepMs);
+      // When downsampling, keep the largest amplitude in each step.
+      if (Math.abs(value - baseline) >= Math.abs(values[index] ?? 0)) values[index] = value - baseline;
     }
-    return { metric, values: values.map(shorten) };
+    return { metric, values: values.map(roundValue) };
   });
   return { fromMs, stepMs, traces };
 }
 
-const LEAST_VALUES = 12;
+const MIN_POINTS = 12;
 
 function byMetric<T extends { readonly metric: string }>(items: readonly T[]): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
@@ -112,6 +118,6 @@ function medianGap(times: readonly number[]): number {
   return gaps[gaps.length >> 1] ?? Infinity;
 }
 
-function shorten(value: number | null): number | null {
-  return value === null ? null : Number(value.toPrecision(DIGITS));
+function roundValue(value: number | null): number | null {
+  return value === null ? null : Number(value.toPrecision(SIGNIFICANT_DIGITS));
 }

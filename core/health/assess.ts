@@ -6,19 +6,19 @@ import { LEVELS, type Finding, type Level } from './finding.ts';
 import { stoppedBy } from './pipeline.ts';
 import type { RuleModel } from './rule-model.ts';
 
-export type Answer = 'yes' | 'no' | 'unknown';
+export type YesNoUnknown = 'yes' | 'no' | 'unknown';
 
 export interface RuleHealth {
   readonly rule: Rule;
-  readonly canFire: Answer;
+  readonly canFire: YesNoUnknown;
   /** `stream`: no route matches, in an installation that has declared itself stream-only. */
-  readonly notifies: Answer | 'stream';
+  readonly notifies: YesNoUnknown | 'stream';
   readonly findings: readonly Finding[];
 }
 
 export interface RuleContext {
   readonly model: RuleModel;
-  /** Undefined while it is unknown. */
+  /** Undefined while device states are unavailable. */
   readonly states: DeviceStates | undefined;
   /** Undefined while the routing is unknown. */
   readonly delivery: DeliveryCheck | undefined;
@@ -29,7 +29,7 @@ export interface RuleContext {
   readonly nowMs: number;
 }
 
-/** Can the rule fire, and would anyone be notified? */
+/** Checks whether the rule can fire and whether anyone would be notified. */
 export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
   const { model, states, delivery, platform, isStreamOnly, nowMs } = context;
   const stopped = new Set(platform.map(stoppedBy));
@@ -53,7 +53,7 @@ export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
       : delivery === undefined || places.length === 0 || isUnprobed
         ? 'unknown'
         : 'yes';
-  // Nobody has to be notified of an exercise, and `no-channel` is reported once for all rules.
+  // Exercise rules need no recipients, and `no-channel` is reported once for all rules.
   const isReported = undelivered !== undefined && !usesStream && rule.status === 'Actual' && context.hasChannels;
   return {
     rule,
@@ -67,7 +67,7 @@ export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
   };
 }
 
-/** What a new installation still lacks. A missing channel is a problem once a real alert can be raised. */
+/** Findings for incomplete setup. A missing channel becomes a problem once an actual alert can be raised. */
 export function checkSetup(rules: readonly RuleHealth[], context: RuleContext): readonly Finding[] {
   const actual = rules.filter(({ rule }) => rule.status === 'Actual');
   const findings: Finding[] = [];
@@ -83,14 +83,17 @@ export function checkSetup(rules: readonly RuleHealth[], context: RuleContext): 
 }
 
 /** Whether a real earthquake would be detected, for the public page. */
-export function canDetectEarthquakes(rules: readonly RuleHealth[]): Answer {
+export function canDetectEarthquakes(rules: readonly RuleHealth[]): YesNoUnknown {
   const answers = rules
     .filter(({ rule }) => rule.status === 'Actual' && isEarthquakeRule(rule))
     .map(({ canFire }) => canFire);
   return answers.includes('yes') ? 'yes' : answers.includes('unknown') ? 'unknown' : 'no';
 }
 
-/** Stations of exercise rules count only if there is no real rule. Null if there is none at all, or nothing is known. */
+/**
+ * Counts online seismic stations; those of exercise rules count only if there is no actual rule. Null without an
+ * earthquake rule or device states.
+ */
 export function countOnlineStations({ model, states }: Pick<RuleContext, 'model' | 'states'>): number | null {
   const rules = model.alerting.filter((rule) => rule.kind === 'quorum').filter((rule) => isEarthquakeRule(rule));
   if (states === undefined || rules.length === 0) return null;
@@ -99,10 +102,10 @@ export function countOnlineStations({ model, states }: Pick<RuleContext, 'model'
   return new Set(stations.map(({ device }) => device).filter((device) => states.connection(device) === 'online')).size;
 }
 
-/** The worst level; `ok` without findings. */
-export const statusOf = (findings: readonly Finding[]): Level | 'ok' =>
+/** The most severe level among the findings; `ok` if there are none. */
+export const overallHealthStatus = (findings: readonly Finding[]): Level | 'ok' =>
   LEVELS.find((level) => findings.some((finding) => finding.level === level)) ?? 'ok';
 
-/** Stable, so that the platform comes before rules within a level. */
-export const worstFirst = (findings: readonly Finding[]): readonly Finding[] =>
+/** Sorts by severity. The sort is stable, so platform findings precede rule findings within a level. */
+export const sortFindingsBySeverity = (findings: readonly Finding[]): readonly Finding[] =>
   findings.toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));

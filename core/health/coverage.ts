@@ -8,11 +8,11 @@ import type { FleetDevice } from './finding.ts';
 /** The devices whose readings reach a rule. */
 export interface RuleDevices {
   readonly usable: readonly FleetDevice[];
-  /** They send its metrics only in units that cannot be converted to the rule's. */
+  /** Devices that send the rule's metrics only in units that cannot be converted to the rule's unit. */
   readonly wrongUnit: readonly FleetDevice[];
-  /** They would be usable if they were enabled. */
+  /** Devices that would be usable if they were enabled. */
   readonly disabled: readonly FleetDevice[];
-  /** The rule selects them by id or tag, but they have never sent any of its metrics. */
+  /** Devices that the rule selects by id or tag, but that have never sent any of its metrics. */
   readonly lacking: readonly FleetDevice[];
 }
 
@@ -25,9 +25,9 @@ const NO_DEVICES: RuleDevices = noDevices();
 const inputKeyOf = (rule: DeviceRule): string => JSON.stringify([rule.scope, unitOf(rule), rule.status]);
 
 /** Which devices each enabled rule evaluates, by the worker's own index and unit conversion. Valid for one registry version. */
-export class Coverage {
+export class RuleCoverage {
   readonly devices: readonly FleetDevice[];
-  /** Including disabled ones. */
+  /** All rules by id, including disabled ones. */
   readonly rules: ReadonlyMap<string, Rule>;
   readonly #byRule = new Map<string, RuleDevices>();
 
@@ -66,20 +66,23 @@ export class Coverage {
     }
   }
 
-  /** Rules with the same input share one object. */
-  of(rule: string): RuleDevices {
+  /** The devices of a rule. Rules with the same input share one result object. */
+  devicesOf(rule: string): RuleDevices {
     return this.#byRule.get(rule) ?? NO_DEVICES;
   }
 
   /** Registered devices in a rule's scope that have not sent anything yet. */
-  awaitedBy(rule: DeviceRule): readonly FleetDevice[] {
+  pendingDevicesOf(rule: DeviceRule): readonly FleetDevice[] {
     return this.devices.filter((device) => device.metrics.size === 0 && isInScope(rule, targetOf(device)));
   }
 }
 
 const targetOf = ({ id, zones, tags }: FleetDevice) => ({ device: id, zones, tags });
 
-/** Finds the rules that select a device by its id or a tag. A zone alone holds devices of every kind. */
+/**
+ * Finds the rules that select a device by id or tag. Zone-only scopes are excluded, as a zone contains devices of every
+ * kind.
+ */
 function indexSelections(rules: readonly DeviceRule[]): (device: FleetDevice) => Iterable<DeviceRule> {
   const [byId, byTag] = [new Map<string, DeviceRule[]>(), new Map<string, DeviceRule[]>()];
   for (const rule of rules) {
@@ -94,7 +97,7 @@ function indexSelections(rules: readonly DeviceRule[]): (device: FleetDevice) =>
   };
 }
 
-/** Each rule that gets readings of the device, and whether it can convert any of them. */
+/** Maps each rule that receives the device's readings to whether it can convert any of them to its unit. */
 function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<DeviceRule, boolean> {
   const target = targetOf(device);
   const matched = new Map<DeviceRule, boolean>();

@@ -1,4 +1,4 @@
-import { leastSerious, type CapStatus } from '../alerts/alert.ts';
+import { leastSeriousStatus, type CapStatus } from '../alerts/alert.ts';
 import { unitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule } from '../detection/rules/rule.ts';
 import type { RuleDevices } from './coverage.ts';
@@ -8,7 +8,7 @@ import { checkBooleans, checkLeftOut, checkOverdue, metricsOf, type LeftOut } fr
 
 /** Whether the device can raise an alert of this status: a simulated one raises only exercises. */
 export const canRaise = (status: CapStatus, device: FleetDevice): boolean =>
-  leastSerious(status, device.status) === status;
+  leastSeriousStatus(status, device.status) === status;
 
 export interface DeviceRuleInput extends RuleDevices {
   /** Those of `usable` that can raise an alert of the rule's status. */

@@ -6,7 +6,7 @@ import { unitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, QuorumRule } from '../detection/rules/rule.ts';
 import type { Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
-import type { Coverage } from './coverage.ts';
+import type { RuleCoverage } from './coverage.ts';
 import { canRaise } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import { sampleOf, type Finding, type FleetDevice } from './finding.ts';
@@ -28,7 +28,7 @@ export interface QuorumNetwork {
 }
 
 /** @param isNewInstallation no device that could raise such an alert has sent anything yet */
-export function checkNetwork(rule: QuorumRule, coverage: Coverage, isNewInstallation: boolean): QuorumNetwork {
+export function checkNetwork(rule: QuorumRule, coverage: RuleCoverage, isNewInstallation: boolean): QuorumNetwork {
   const triggers = rule.triggers
     .flatMap((id) => coverage.rules.get(id) ?? [])
     .filter((each): each is DeviceRule => each.kind !== 'quorum' && each.enabled && each.emits === 'trigger');
@@ -38,7 +38,7 @@ export function checkNetwork(rule: QuorumRule, coverage: Coverage, isNewInstalla
     missing.length === 0 ? [] : [{ code: 'trigger-missing', level, facts: { triggers: missing } }];
   if (triggers.length === 0) return { stations: [], findings, canAgree: false };
   const inScope = new Set(
-    triggers.flatMap((trigger) => [...coverage.of(trigger.id).usable, ...coverage.awaitedBy(trigger)]),
+    triggers.flatMap((trigger) => [...coverage.devicesOf(trigger.id).usable, ...coverage.pendingDevicesOf(trigger)]),
   );
   const eligible = [...inScope].filter((device) => canRaise(rule.status, device));
   const stations = eligible.flatMap((record) => {
@@ -64,12 +64,12 @@ interface Counts {
 
 function explainTooFew(
   { k }: QuorumRule,
-  coverage: Coverage,
+  coverage: RuleCoverage,
   triggers: readonly DeviceRule[],
   { inScope, eligible, placed, level }: Counts,
 ): Finding {
   for (const trigger of triggers) {
-    const { wrongUnit } = coverage.of(trigger.id);
+    const { wrongUnit } = coverage.devicesOf(trigger.id);
     if (wrongUnit.length === 0) continue;
     return { code: 'unit-mismatch', level: 'problem', facts: { ...sampleOf(wrongUnit), unit: unitOf(trigger) ?? '' } };
   }

@@ -2,7 +2,7 @@ import type { CapStatus } from '../alerts/alert.ts';
 import { isEarthquakeRule } from '../alerts/earthquake.ts';
 import { mutesAt } from '../detection/rules/active-hours.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../detection/rules/rule.ts';
-import { Coverage, type RuleDevices } from './coverage.ts';
+import { RuleCoverage, type RuleDevices } from './coverage.ts';
 import type { AlertPlace } from './delivery.ts';
 import { canRaise, checkDeviceRule } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
@@ -37,7 +37,7 @@ export class RuleModel {
   readonly registry: Registry;
   /** The enabled rules that raise alerts, by id. Trigger rules are checked through their quorums. */
   readonly alerting: readonly Rule[];
-  readonly #coverage: Coverage;
+  readonly #coverage: RuleCoverage;
   readonly #networks = new Map<QuorumRule, QuorumNetwork & Pick<Input, 'places'>>();
   readonly #inputs = new Map<RuleDevices, Input>();
   readonly #places = new Map<string, AlertPlace>();
@@ -46,7 +46,7 @@ export class RuleModel {
 
   constructor(registry: Registry) {
     this.registry = registry;
-    this.#coverage = new Coverage(registry.rules, registry.devices, registry.disabledDevices);
+    this.#coverage = new RuleCoverage(registry.rules, registry.devices, registry.disabledDevices);
     this.alerting = registry.rules
       .filter((rule) => rule.enabled && (rule.kind === 'quorum' || rule.emits === 'alert'))
       .sort((a, b) => a.id.localeCompare(b.id));
@@ -68,7 +68,7 @@ export class RuleModel {
 
   /** Whether any device of this registry sends what the rule reads. */
   hasDevices(rule: DeviceRule): boolean {
-    const { usable, wrongUnit } = this.#coverage.of(rule.id);
+    const { usable, wrongUnit } = this.#coverage.devicesOf(rule.id);
     return usable.length + wrongUnit.length > 0;
   }
 
@@ -112,7 +112,7 @@ export class RuleModel {
 
   #checkDevices(rule: DeviceRule, states: DeviceStates | undefined): readonly Finding[] {
     return checkDeviceRule(rule, {
-      ...this.#coverage.of(rule.id),
+      ...this.#coverage.devicesOf(rule.id),
       eligible: this.#inputOf(rule).eligible,
       leftOut: this.#inputOf(rule).leftOut,
       states,
@@ -122,7 +122,7 @@ export class RuleModel {
   }
 
   #inputOf(rule: DeviceRule): Input {
-    const devices = this.#coverage.of(rule.id);
+    const devices = this.#coverage.devicesOf(rule.id);
     let input = this.#inputs.get(devices);
     if (input === undefined) {
       const eligible = devices.usable.filter((device) => canRaise(rule.status, device));

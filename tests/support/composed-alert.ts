@@ -7,7 +7,7 @@ import type { SendReason } from '../../core/notifications/delivery.ts';
 import { trackChange, type AlertChange, type TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { NamedPlace } from '../../core/places/place.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
-import { placeOfEmail } from '../../control/notifications/subscribers/subscriptions.ts';
+import { subscriberSealContext } from '../../control/notifications/subscribers/subscriptions.ts';
 import { writeAlertMail } from '../../services/notifier/messages/alert-mail.ts';
 import type { Language } from '../../services/notifier/messages/texts.ts';
 import { JobComposer, type ComposerContext } from '../../services/notifier/send/job-composer.ts';
@@ -62,7 +62,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     ] as const;
   const subscriber = {
     ...{ id: SUBSCRIBER, language, time_zone: 'UTC', position: home },
-    email_sealed: keyRing.seal('eva@example.org', placeOfEmail(SUBSCRIBER)),
+    email_sealed: keyRing.seal('eva@example.org', subscriberSealContext(SUBSCRIBER)),
   };
   const channel = { zones: null, configuration: { kind: 'email' } } as StoredChannel;
   const context = {

@@ -9,7 +9,7 @@ import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { addAccount } from '../../control/identity/accounts/add-account.ts';
 import type { KnownAccount } from '../../control/identity/accounts/stored-account.ts';
-import { addChannel, type KeptChannel } from '../../control/notifications/channels/change-channels.ts';
+import { addChannel, type SavedChannel } from '../../control/notifications/channels/change-channels.ts';
 import { addRoute, changeRoute } from '../../control/notifications/routes/change-routes.ts';
 import { loadRoutes } from '../../control/notifications/routes/stored-route.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
@@ -110,11 +110,11 @@ export class Notifying implements AsyncDisposable {
     return valueOf(await addAccount(this.accounts, ADMIN, account));
   }
 
-  async addChannel(channel: object): Promise<KeptChannel> {
+  async addChannel(channel: object): Promise<SavedChannel> {
     return valueOf(await addChannel(this.accounts, ADMIN, newChannelSchema.parse(channel)));
   }
 
-  async addMailChannel(port: number, more: object = {}): Promise<KeptChannel> {
+  async addMailChannel(port: number, more: object = {}): Promise<SavedChannel> {
     const server = { host: '127.0.0.1', port, security: 'none', from: 'alerts@example.org' };
     return await this.addChannel({ kind: 'email', name: 'Mail', ...server, ...more });
   }

@@ -7,10 +7,10 @@ import { changeAccount } from '../../control/identity/accounts/change-account.ts
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
 import { addPushTarget } from '../../control/notifications/channels/push-subscriptions.ts';
 import type { ChannelStores } from '../../control/notifications/channels/stored-channel.ts';
-import { receiptOf } from '../../control/notifications/drills/receipts.ts';
+import { createDrillReceipt } from '../../control/notifications/drills/receipts.ts';
 import { startDrill } from '../../control/notifications/drills/start-drill.ts';
 import { addRoute } from '../../control/notifications/routes/change-routes.ts';
-import { mailTokenOf } from '../../control/notifications/routes/stop-mails.ts';
+import { createOptOutToken } from '../../control/notifications/routes/email-opt-out.ts';
 import { ADMIN, valueOf } from './control.ts';
 
 export const PUSH_KEYS = { p256dh: 'B'.repeat(87), auth: 'a'.repeat(22) };
@@ -48,11 +48,11 @@ export async function tellPeople(stores: ChannelStores, made: Map<string, string
   const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM deliveries WHERE about->>'drill' = $1`, [
     made.get('north-drill'),
   ]);
-  made.set('receipt', receiptOf(stores.keyRing, rows[0]?.id ?? ''));
+  made.set('receipt', createDrillReceipt(stores.keyRing, rows[0]?.id ?? ''));
   const { rows: people } = await stores.database.query<{ id: string }>(
     `SELECT id FROM accounts WHERE handle = 'viewer'`,
   );
-  made.set('mail-token', mailTokenOf(stores.keyRing, 'to-north', people[0]?.id ?? ''));
+  made.set('mail-token', createOptOutToken(stores.keyRing, 'to-north', people[0]?.id ?? ''));
   const viewer = { ...ADMIN, name: 'operator:viewer', via: 'api' } as const;
   const target = { endpoint: 'https://push.example.org/1', keys: PUSH_KEYS, label: 'Phone' };
   made.set('push', valueOf(await addPushTarget(stores, viewer, target)).id);

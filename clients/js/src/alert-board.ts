@@ -3,96 +3,99 @@ import { Backoff } from './backoff.ts';
 import { isBehind, type ActiveAlerts, type AlertMessage, type Transition } from './messages.ts';
 import { Timers } from './timers.ts';
 
-/** What of a client a board needs. */
+/** The part of `AlertClient` that `AlertBoard` uses. */
 export type FollowedClient = Pick<AlertClient, 'active' | 'on' | 'place' | 'state'>;
 
 const RETRY = { min_ms: 1000, max_ms: 30_000 };
 
 /**
- * The alerts that are active, of those that a client asks for: what a list or a map shows. It asks the server at first, after a
- * gap and after other filters, and applies what comes meanwhile on top of the answer.
+ * The active alerts that match a client's filters, for a list or a map. Fetches a snapshot at start, after a gap and
+ * after a filter change, then applies the transitions that arrived during the fetch.
  */
 export class AlertBoard {
   readonly #client: FollowedClient;
   readonly #onChange: (board: AlertBoard) => void;
-  readonly #ends: (() => void)[];
+  readonly #unsubscribers: (() => void)[];
   readonly #timers = new Timers<'retry'>();
   readonly #backoff = new Backoff(RETRY.min_ms, RETRY.max_ms);
   #alerts = new Map<string, Transition>();
   #isComplete = false;
-  /** What has come since the server was asked; undefined while it is not. */
-  #meanwhile: AlertMessage[] | undefined;
+  /** Transitions received while a snapshot is being fetched; undefined if no fetch is in progress. */
+  #buffered: AlertMessage[] | undefined;
 
-  /** @param onChange called after each change, also of `isComplete` */
+  /** @param onChange called whenever `alerts` or `isComplete` changes */
   constructor(client: FollowedClient, onChange: (board: AlertBoard) => void) {
     this.#client = client;
     this.#onChange = onChange;
     const on = <Type extends keyof ClientEvents>(type: Type, listener: (event: ClientEvents[Type]) => void) =>
       client.on(type, listener);
-    this.#ends = [
-      on('alert', (alert) => this.#take(alert)),
-      on('gap', () => this.#ask()),
-      on('filters', () => this.#ask()),
+    this.#unsubscribers = [
+      on('alert', (alert) => this.#onAlert(alert)),
+      on('gap', () => this.#refresh()),
+      on('filters', () => this.#refresh()),
       on('state', (state) => {
-        if (state === 'live' && !this.#isComplete && this.#meanwhile === undefined) this.#ask();
+        if (state === 'live' && !this.#isComplete && this.#buffered === undefined) this.#refresh();
       }),
     ];
-    if (client.state === 'live') this.#ask();
+    if (client.state === 'live') this.#refresh();
   }
 
-  /** By alert id, each with its last transition. */
+  /** The latest transition of each active alert, by alert id. */
   get alerts(): ReadonlyMap<string, Transition> {
     return this.#alerts;
   }
 
-  /** False while alerts may be missing: before the first answer, and after a gap or other filters until the next one. */
+  /**
+   * False while alerts may be missing: until the first snapshot, and from a gap or filter change until the next
+   * snapshot.
+   */
   get isComplete(): boolean {
     return this.#isComplete;
   }
 
   close(): void {
-    for (const end of this.#ends) end();
+    for (const unsubscribe of this.#unsubscribers) unsubscribe();
     this.#timers.stopAll();
-    // An answer that is still to come is nobody's.
-    this.#meanwhile = undefined;
+    // Discard the response of a fetch that is still in flight.
+    this.#buffered = undefined;
   }
 
-  #take(alert: AlertMessage): void {
-    this.#meanwhile?.push(alert);
+  #onAlert(alert: AlertMessage): void {
+    this.#buffered?.push(alert);
     apply(this.#alerts, alert);
     this.#onChange(this);
   }
 
-  #ask(): void {
-    const meanwhile: AlertMessage[] = [];
-    this.#meanwhile = meanwhile;
+  #refresh(): void {
+    const buffered: AlertMessage[] = [];
+    this.#buffered = buffered;
     this.#timers.stop('retry');
     this.#isComplete = false;
     this.#onChange(this);
     const { place } = this.#client;
     this.#client.active().then(
-      (answer) => {
-        if (this.#meanwhile !== meanwhile) return;
-        // Of a server that has heard less than what the client was told already.
-        if (place?.epoch === answer.epoch && isBehind(answer, place)) this.#askLater();
-        else this.#replaceBy(answer, meanwhile);
+      (snapshot) => {
+        if (this.#buffered !== buffered) return;
+        // Retry if the snapshot comes from a server that lags behind this client's stream position.
+        if (place?.epoch === snapshot.epoch && isBehind(snapshot, place)) this.#scheduleRefresh();
+        else this.#applySnapshot(snapshot, buffered);
       },
       () => {
-        if (this.#meanwhile === meanwhile) this.#askLater();
+        if (this.#buffered === buffered) this.#scheduleRefresh();
       },
     );
   }
 
-  #askLater(): void {
-    this.#timers.start('retry', this.#backoff.next(), () => this.#ask());
+  #scheduleRefresh(): void {
+    this.#timers.start('retry', this.#backoff.next(), () => this.#refresh());
   }
 
-  #replaceBy(answer: ActiveAlerts, meanwhile: readonly AlertMessage[]): void {
+  #applySnapshot(snapshot: ActiveAlerts, buffered: readonly AlertMessage[]): void {
     this.#backoff.reset();
-    this.#meanwhile = undefined;
-    this.#alerts = new Map(answer.alerts.map((alert) => [alert.alert_id, alert]));
-    for (const alert of meanwhile) {
-      if (alert.epoch !== answer.epoch || isBehind(answer, alert)) apply(this.#alerts, alert);
+    this.#buffered = undefined;
+    this.#alerts = new Map(snapshot.alerts.map((alert) => [alert.alert_id, alert]));
+    for (const alert of buffered) {
+      if (alert.epoch !== snapshot.epoch || isBehind(snapshot, alert)) apply(this.#alerts, alert);
     }
     this.#isComplete = true;
     this.#onChange(this);
@@ -102,7 +105,7 @@ export class AlertBoard {
 function apply(alerts: Map<string, Transition>, alert: AlertMessage): void {
   const known = alerts.get(alert.alert_id);
   if (known !== undefined && known.version >= alert.version) return;
-  const isOver = alert.kind === 'cleared' || alert.kind === 'cancelled' || alert.filter === 'leave';
-  if (isOver) alerts.delete(alert.alert_id);
+  const hasEnded = alert.kind === 'cleared' || alert.kind === 'cancelled' || alert.filter === 'leave';
+  if (hasEnded) alerts.delete(alert.alert_id);
   else alerts.set(alert.alert_id, alert);
 }

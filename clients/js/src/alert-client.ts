@@ -3,7 +3,7 @@ import { Backoff } from './backoff.ts';
 import { Connection } from './connection.ts';
 import { globals, type WebSocketConstructor } from './globals.ts';
 import { Listeners } from './listeners.ts';
-import { LastPlace } from './last-place.ts';
+import { StreamPosition } from './stream-position.ts';
 import {
   parseServerMessage,
   type ActiveAlerts,
@@ -15,7 +15,7 @@ import {
   type Place,
   type ServerMessage,
 } from './messages.ts';
-import { readActive } from './read-active.ts';
+import { fetchActiveAlerts } from './read-active.ts';
 import { Timers } from './timers.ts';
 
 /**
@@ -26,46 +26,49 @@ import { Timers } from './timers.ts';
 export type ClientState = 'connecting' | 'catching-up' | 'live' | 'waiting' | 'closed';
 
 export interface ClientEvents {
-  /** Each transition once, in its order. */
+  /** An alert transition. Each is emitted once, in stream order. */
   alert: AlertMessage;
-  /** Transitions may have been missed: ask `active()` what is active. */
+  /** Transitions may have been missed: call `active()` for the currently active alerts. */
   gap: GapMessage;
   state: ClientState;
-  /** Where the client stands has changed: keep it, and give it as `resume` another day. */
+  /** The stream position advanced. Persist it and pass it as the `resume` option after a restart. */
   place: Place;
-  /** Other filters hold from here on: what else is active, `active()` tells. */
+  /** New filters took effect. Call `active()` for already active alerts that now match. */
   filters: readonly AlertFilter[];
-  /** False while the server itself does not hear what is decided: no alert may mean nothing. */
+  /** False while the server is disconnected from the alert stream, so alerts may be delayed. */
   hearing: boolean;
-  /** What the server has to say against the client, or why it cannot be reached. It goes on by itself. */
+  /** A server error or connection failure. The client recovers automatically. */
   problem: { readonly code: ErrorCode | 'connection-lost' | 'silent' | 'no-token'; readonly detail: string };
 }
 
 export interface AlertClientOptions {
-  /** Such as `wss://alerts.example.org/ws/alerts`. */
+  /** WebSocket URL, such as `wss://alerts.example.org/ws/alerts`. */
   readonly url: string;
-  /** What is wanted: whatever one of them lets through. Everything that is actual, unless told. */
+  /** An alert is delivered if it matches any filter. Default: all alerts with status `Actual`. */
   readonly filters?: readonly AlertFilter[];
-  /** Sent on every connection; a function is asked for each connection and shortly before a token ends. */
+  /**
+   * Access token, sent on every connection. A function is called on each connection and shortly before the token
+   * expires.
+   */
   readonly token?: string | (() => string | Promise<string>);
-  /** What came behind this place is told first. One that is none, as after the storage was damaged, is told as a gap. */
+  /** Stream position to resume from: later transitions are replayed first. An invalid value causes a `gap` event. */
   readonly resume?: Place | null;
-  /** Where there is none built in, as in Node 20: the one of the package `ws`. */
+  /** WebSocket implementation for runtimes without one, such as Node 20. Use the `ws` package. */
   readonly WebSocket?: WebSocketConstructor;
 }
 
-/** That is actual. */
-const EVERYTHING: readonly AlertFilter[] = [{}];
-const HELLO_WITHIN_MS = 10_000;
-/** Heartbeats that may be missing. */
-const HEARTBEATS = 2.2;
+/** An empty filter matches every alert with status `Actual`. */
+const DEFAULT_FILTERS: readonly AlertFilter[] = [{}];
+const HELLO_TIMEOUT_MS = 10_000;
+/** Heartbeat intervals without any message after which the connection is considered dead. */
+const MAX_MISSED_HEARTBEATS = 2.2;
 const STABLE_AFTER_MS = 60_000;
-/** Before the first hello. */
+/** Reconnect backoff until the server's `hello` supplies its own. */
 const RECONNECT = { min_ms: 1000, max_ms: 30_000 };
 const RENEW_BEFORE_MS = 30_000;
-const RENEW_AGAIN_MS = 1000;
-const SUBSCRIBE_EVERY_MS = 500;
-const LONGEST_TIMER_MS = 2_000_000_000;
+const RENEW_RETRY_MS = 1000;
+const SUBSCRIBE_INTERVAL_MS = 500;
+const MAX_TIMER_MS = 2_000_000_000;
 /** A slow token service must not hold up alerts that need no token. */
 const OPTIONAL_TOKEN_WAIT_MS = 3000;
 /** Reply of a fully public server without keys. Its code is `invalid-message`, but the subscription is unaffected. */
@@ -73,7 +76,7 @@ const TOKEN_NOT_NEEDED = 'no token is needed here';
 
 type TimerName = 'token' | 'watch' | 'reconnect' | 'stable' | 'renew' | 'subscribe';
 
-/** A subscriber of `/ws/alerts` that stays one: it comes back, goes on where it was, and tells each alert once. */
+/** Client for `/ws/alerts`. Reconnects automatically, resumes from its last position and emits each transition once. */
 export class AlertClient implements AsyncIterable<AlertMessage> {
   readonly #options: AlertClientOptions;
   readonly #connection: Connection;
@@ -81,31 +84,31 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
   readonly #queues = new Set<AlertQueue<AlertMessage>>();
   readonly #listeners = new Listeners<ClientEvents>();
   readonly #timers = new Timers<TimerName>();
-  readonly #place: LastPlace;
+  readonly #position: StreamPosition;
   readonly #onOnline = (): void => this.reconnectNow();
-  /** A connection that is cut silently seems alive for two heartbeats; a new one shows at once whether there is a way. */
+  /** Reconnect when the browser goes offline: a half-open connection would take two heartbeats to detect. */
   readonly #onOffline = (): void => {
-    if (this.#state !== 'waiting') this.#lose('connection-lost', 'the browser has no network');
+    if (this.#state !== 'waiting') this.#onConnectionLost('connection-lost', 'the browser is offline');
   };
   #filters: readonly AlertFilter[] | undefined;
-  /** The last that the server took. */
+  /** The last filters that the server accepted. */
   #acceptedFilters: readonly AlertFilter[] | undefined;
   #state: ClientState = 'waiting';
-  #isHearing = true;
-  #heartbeatMs = HELLO_WITHIN_MS;
-  /** That the server has asked for, milliseconds. */
+  #isServerLive = true;
+  #heartbeatMs = HELLO_TIMEOUT_MS;
+  /** Reconnect delay requested by the server, in milliseconds. */
   #reconnectAfterMs: number | undefined;
 
-  /** Connects at once. */
+  /** Connects immediately. */
   constructor(options: AlertClientOptions) {
     const implementation = options.WebSocket ?? globals.WebSocket;
     if (implementation === undefined) {
-      throw new Error('There is no WebSocket here: give the one of the package "ws" as the option WebSocket.');
+      throw new Error('No global WebSocket: pass the class from the package "ws" as the option WebSocket.');
     }
     this.#options = options;
     this.#connection = new Connection(implementation);
     this.#filters = options.filters;
-    this.#place = new LastPlace(options.resume);
+    this.#position = new StreamPosition(options.resume);
     globals.addEventListener?.('online', this.#onOnline);
     globals.addEventListener?.('offline', this.#onOffline);
     this.#connect();
@@ -115,17 +118,17 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     return this.#state;
   }
 
-  /** Undefined until the first connection. */
+  /** The current stream position; undefined until the first connection. */
   get place(): Place | undefined {
-    return this.#place.current;
+    return this.#position.current;
   }
 
-  /** Answers a function that ends it. */
+  /** Adds an event listener. Returns a function that removes it. */
   on<Type extends keyof ClientEvents>(type: Type, listener: (event: ClientEvents[Type]) => void): () => void {
     return this.#listeners.add(type, listener);
   }
 
-  /** The alerts from now on; the loop ends with `close`, and leaving it closes nothing. */
+  /** Iterates over future alerts until `close()`. Breaking out of the loop does not close the client. */
   [Symbol.asyncIterator](): AsyncIterator<AlertMessage, undefined> {
     const queue = new AlertQueue<AlertMessage>(() => this.#queues.delete(queue));
     if (this.#state === 'closed') queue.close();
@@ -133,20 +136,20 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     return queue;
   }
 
-  /** The whole set, in place of the one before. */
+  /** Replaces all filters. */
   subscribe(filters: readonly AlertFilter[]): void {
     this.#filters = filters;
-    // A map that is moved asks many times a second, and the server hears two.
+    // Throttle: panning a map changes filters many times a second, and the server allows two messages a second.
     if (this.#timers.has('subscribe')) return;
-    this.#saySubscribe();
+    this.#sendFilterChange();
   }
 
-  /** What is active, of what the client wants or of something else; rejects when the server does not answer. */
+  /** Fetches the active alerts that match the filters (by default the client's own). Rejects if the request fails. */
   async active(filters = this.#filters): Promise<ActiveAlerts> {
-    return await readActive(this.#options.url, filters, await this.#token());
+    return await fetchActiveAlerts(this.#options.url, filters, await this.#token());
   }
 
-  /** Does not wait any longer: the network is back, or the screen is on. */
+  /** Skips the remaining reconnect delay, for example when the network returns or the app is resumed. */
   reconnectNow(): void {
     if (this.#state !== 'waiting') return;
     this.#timers.stop('reconnect');
@@ -155,7 +158,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
 
   close(): void {
     if (this.#state === 'closed') return;
-    this.#letGo();
+    this.#disconnect();
     globals.removeEventListener?.('online', this.#onOnline);
     globals.removeEventListener?.('offline', this.#onOffline);
     this.#setState('closed');
@@ -164,63 +167,63 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
   }
 
   #connect(): void {
-    this.#letGo();
+    this.#disconnect();
     this.#setState('connecting');
-    // Whoever was told may have ended it.
+    // A state listener may have closed the client.
     if (this.#hasState('closed')) return;
     this.#reconnectAfterMs = undefined;
     try {
       this.#connection.open(this.#options.url, {
         received: (data) => this.#receive(data),
-        closed: (code) => this.#lose('connection-lost', `the connection has ended (${code})`),
+        closed: (code) => this.#onConnectionLost('connection-lost', `the connection was closed (${code})`),
       });
     } catch (error) {
-      // An address that is none is nothing that time mends.
+      // The URL is invalid, so retrying cannot help.
       this.close();
       throw error;
     }
-    this.#watch(HELLO_WITHIN_MS);
+    this.#resetIdleTimer(HELLO_TIMEOUT_MS);
   }
 
   #receive(data: unknown): void {
     const message = parseServerMessage(data);
-    this.#watch(this.#heartbeatMs);
+    this.#resetIdleTimer(this.#heartbeatMs);
     if (message !== undefined) this.#handle(message);
   }
 
   #handle(message: ServerMessage): void {
     switch (message.type) {
       case 'hello':
-        void this.#begin(message);
+        void this.#onHello(message);
         return;
       case 'authenticated':
-        this.#renewBefore(message.expires_in_s);
+        this.#scheduleRenewal(message.expires_in_s);
         return;
       case 'subscribed':
         this.#acceptedFilters = this.#filters;
-        // Nothing is known of what was before.
-        if (this.#place.current === undefined) this.#moveTo(message);
-        if (this.#place.takeLoss()) {
+        // No position to resume from: start at the server's.
+        if (this.#position.current === undefined) this.#moveTo(message);
+        if (this.#position.takeLoss()) {
           this.#listeners.emit('gap', { ...message, type: 'gap', reason: 'other-epoch' });
         }
-        // Also unasked, when a new token lets hear of other zones.
-        if (this.#hasState('live')) this.#listeners.emit('filters', this.#filters ?? EVERYTHING);
+        // The server also sends `subscribed` when a renewed token grants different zones.
+        if (this.#hasState('live')) this.#listeners.emit('filters', this.#filters ?? DEFAULT_FILTERS);
         return;
       case 'live':
         this.#setState('live');
-        this.#hearing(true);
+        this.#setServerLive(true);
         this.#moveTo(message);
         return;
       case 'alert':
-        this.#tell(message);
+        this.#emitAlert(message);
         return;
       case 'gap':
-        this.#place.forget();
+        this.#position.reset();
         this.#moveTo(message);
         this.#listeners.emit('gap', message);
         return;
       case 'heartbeat':
-        this.#hearing(message.live);
+        this.#setServerLive(message.live);
         if (this.#state === 'live') this.#moveTo(message);
         return;
       case 'reconnect':
@@ -228,48 +231,48 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
         return;
       case 'error':
         if (message.detail === TOKEN_NOT_NEEDED) return;
-        if (message.code === 'invalid-message') this.#takeBack();
+        if (message.code === 'invalid-message') this.#revertRejected();
         this.#listeners.emit('problem', message);
     }
   }
 
-  /** What the server does not take it would not take with the next connection either: a client that insists is deaf. */
-  #takeBack(): void {
+  /** Drops rejected filters or a rejected resume position. Resending them on every reconnect would block all alerts. */
+  #revertRejected(): void {
     const isSubscribing = this.#hasState('catching-up');
     if (this.#acceptedFilters !== undefined && this.#filters !== this.#acceptedFilters) {
       this.#filters = this.#acceptedFilters;
-    } else if (isSubscribing && this.#place.current !== undefined) {
-      this.#place.lose();
+    } else if (isSubscribing && this.#position.current !== undefined) {
+      this.#position.markLost();
     } else return;
-    if (isSubscribing) this.#sayWhatIsWanted();
+    if (isSubscribing) this.#sendSubscription();
   }
 
-  async #begin({ heartbeat_s: heartbeatS, reconnect, token_required: needsToken }: HelloMessage): Promise<void> {
-    this.#heartbeatMs = heartbeatS * HEARTBEATS * 1000;
-    this.#backoff.bound(reconnect.min_ms, reconnect.max_ms);
-    this.#watch(this.#heartbeatMs);
+  async #onHello({ heartbeat_s: heartbeatS, reconnect, token_required: needsToken }: HelloMessage): Promise<void> {
+    this.#heartbeatMs = heartbeatS * MAX_MISSED_HEARTBEATS * 1000;
+    this.#backoff.setRange(reconnect.min_ms, reconnect.max_ms);
+    this.#resetIdleTimer(this.#heartbeatMs);
     this.#timers.start('stable', STABLE_AFTER_MS, () => this.#backoff.reset());
     if (needsToken && !(await this.#authenticate())) return;
     if (!needsToken && this.#options.token !== undefined && !(await this.#offerToken())) return;
     this.#setState('catching-up');
-    this.#sayWhatIsWanted();
+    this.#sendSubscription();
   }
 
-  #sayWhatIsWanted(): void {
-    this.#connection.send({ type: 'subscribe', filters: this.#filters, resume: this.#place.current });
+  #sendSubscription(): void {
+    this.#connection.send({ type: 'subscribe', filters: this.#filters, resume: this.#position.current });
   }
 
-  /** Whether the token has been sent on the connection for which it was asked. */
+  /** Sends the required token. Returns false if that failed or the connection was replaced meanwhile. */
   async #authenticate(): Promise<boolean> {
     const isCurrent = this.#connection.watch();
     try {
       const token = await this.#token();
       if (!isCurrent()) return false;
-      if (token === undefined) throw new Error('the server asks for a token, and the option token is not there');
+      if (token === undefined) throw new Error('the server requires a token: set the option token');
       this.#connection.send({ type: 'authenticate', token });
       return true;
     } catch (error) {
-      if (isCurrent()) this.#lose('no-token', textOf(error));
+      if (isCurrent()) this.#onConnectionLost('no-token', errorMessage(error));
       return false;
     }
   }
@@ -282,7 +285,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     return isCurrent();
   }
 
-  /** The connection is good until its token ends: what fails is tried again. */
+  /** Sends a fresh token. Failures are retried, as the connection stays valid until the old token expires. */
   async #renew(): Promise<void> {
     const isCurrent = this.#connection.watch();
     try {
@@ -290,8 +293,8 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
       if (isCurrent() && token !== undefined) this.#connection.send({ type: 'authenticate', token });
     } catch (error) {
       if (!isCurrent()) return;
-      this.#timers.start('renew', RENEW_AGAIN_MS, () => void this.#renew());
-      this.#listeners.emit('problem', { code: 'no-token', detail: textOf(error) });
+      this.#timers.start('renew', RENEW_RETRY_MS, () => void this.#renew());
+      this.#listeners.emit('problem', { code: 'no-token', detail: errorMessage(error) });
     }
   }
 
@@ -300,61 +303,63 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     return typeof token === 'function' ? await token() : token;
   }
 
-  #renewBefore(expiresInS: number): void {
+  #scheduleRenewal(expiresInS: number): void {
     if (typeof this.#options.token !== 'function') return;
     const leftMs = expiresInS * 1000;
-    const afterMs = Math.max(RENEW_AGAIN_MS, leftMs / 2, leftMs - RENEW_BEFORE_MS);
-    this.#timers.start('renew', Math.min(LONGEST_TIMER_MS, afterMs), () => void this.#renew());
+    const afterMs = Math.max(RENEW_RETRY_MS, leftMs / 2, leftMs - RENEW_BEFORE_MS);
+    this.#timers.start('renew', Math.min(MAX_TIMER_MS, afterMs), () => void this.#renew());
   }
 
-  #tell(alert: AlertMessage): void {
-    const place = this.#place.moveTo(alert);
+  #emitAlert(alert: AlertMessage): void {
+    const place = this.#position.moveTo(alert);
     if (place === undefined) return;
     for (const queue of this.#queues) queue.push(alert);
     this.#listeners.emit('alert', alert);
-    // Whoever keeps the place has had the alert.
+    // Emitted after `alert`, so a persisted position never skips an unhandled alert.
     this.#listeners.emit('place', place);
   }
 
   #moveTo(message: Place): void {
-    const place = this.#place.moveTo(message);
+    const place = this.#position.moveTo(message);
     if (place !== undefined) this.#listeners.emit('place', place);
   }
 
-  #hearing(isHearing: boolean): void {
-    if (this.#isHearing === isHearing) return;
-    this.#isHearing = isHearing;
-    this.#listeners.emit('hearing', isHearing);
+  #setServerLive(isLive: boolean): void {
+    if (this.#isServerLive === isLive) return;
+    this.#isServerLive = isLive;
+    this.#listeners.emit('hearing', isLive);
   }
 
-  #saySubscribe(): void {
+  #sendFilterChange(): void {
     const filters = this.#filters;
     if (filters === undefined || !(this.#hasState('live') || this.#hasState('catching-up'))) return;
     this.#connection.send({ type: 'subscribe', filters });
-    this.#timers.start('subscribe', SUBSCRIBE_EVERY_MS, () => {
-      if (this.#filters !== filters) this.#saySubscribe();
+    this.#timers.start('subscribe', SUBSCRIBE_INTERVAL_MS, () => {
+      if (this.#filters !== filters) this.#sendFilterChange();
     });
   }
 
-  /** A connection over which nothing comes may be none. */
-  #watch(ms: number): void {
-    this.#timers.start('watch', ms, () => this.#lose('silent', `nothing was heard for ${Math.round(ms / 1000)} s`));
+  /** Treats the connection as dead if no message arrives within `ms`. */
+  #resetIdleTimer(ms: number): void {
+    this.#timers.start('watch', ms, () =>
+      this.#onConnectionLost('silent', `no message received for ${Math.round(ms / 1000)} s`),
+    );
   }
 
-  #lose(code: ClientEvents['problem']['code'], detail: string): void {
-    this.#letGo();
-    // Before anybody is told: who is told may connect at once, or end it.
+  #onConnectionLost(code: ClientEvents['problem']['code'], detail: string): void {
+    this.#disconnect();
+    // Start the timer before emitting: a listener may reconnect or close the client.
     this.#timers.start('reconnect', this.#reconnectAfterMs ?? this.#backoff.next(), () => this.#connect());
     this.#setState('waiting');
     this.#listeners.emit('problem', { code, detail });
   }
 
-  #letGo(): void {
+  #disconnect(): void {
     this.#timers.stopAll();
     this.#connection.close();
   }
 
-  /** A method, for it changes while others are told. */
+  /** A method rather than a comparison, because listeners can change the state and TypeScript would narrow it. */
   #hasState(state: ClientState): boolean {
     return this.#state === state;
   }
@@ -366,6 +371,6 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
   }
 }
 
-function textOf(error: unknown): string {
+function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

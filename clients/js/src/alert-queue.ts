@@ -1,4 +1,4 @@
-/** What has come and was not taken yet, for one `for await`. */
+/** Buffers the items of one `for await` loop until it consumes them. */
 export class AlertQueue<T> implements AsyncIterator<T, undefined> {
   readonly #items: T[] = [];
   readonly #waiting: ((result: IteratorResult<T, undefined>) => void)[] = [];
@@ -16,7 +16,7 @@ export class AlertQueue<T> implements AsyncIterator<T, undefined> {
     else waiting({ done: false, value: item });
   }
 
-  /** Nothing more comes; what has come can still be taken. */
+  /** Ends the iteration once the buffered items are consumed. */
   close(): void {
     this.#isClosed = true;
     for (const waiting of this.#waiting.splice(0)) waiting({ done: true, value: undefined });

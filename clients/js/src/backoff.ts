@@ -1,6 +1,6 @@
-const MOST_DOUBLINGS = 16;
+const MAX_DOUBLINGS = 16;
 
-/** Full jitter: a random time below a bound that doubles with each failure, so that clients do not come back together. */
+/** Exponential backoff with full jitter, so that clients do not all reconnect at the same time. */
 export class Backoff {
   #minMs: number;
   #maxMs: number;
@@ -13,20 +13,20 @@ export class Backoff {
     this.#random = random;
   }
 
-  /** What the server asks for. */
-  bound(minMs: number, maxMs: number): void {
+  /** Sets the delay range, as announced by the server. */
+  setRange(minMs: number, maxMs: number): void {
     this.#minMs = minMs;
     this.#maxMs = maxMs;
   }
 
   /** Milliseconds to wait before the next attempt. */
   next(): number {
-    const bound = Math.min(this.#maxMs, this.#minMs * 2 ** Math.min(this.#failures, MOST_DOUBLINGS));
+    const bound = Math.min(this.#maxMs, this.#minMs * 2 ** Math.min(this.#failures, MAX_DOUBLINGS));
     this.#failures += 1;
     return this.#random() * bound;
   }
 
-  /** The connection has been good for a while. */
+  /** Restarts from the minimum delay. Call once a connection has been stable. */
   reset(): void {
     this.#failures = 0;
   }

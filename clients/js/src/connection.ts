@@ -2,15 +2,15 @@ import type { WebSocketConstructor, WebSocketLike } from './globals.ts';
 import type { ClientMessage } from './messages.ts';
 
 const SUBPROTOCOL = 'telltale.v1';
-/** What browsers say of a connection that ended without a word. */
-const ENDED_SILENTLY = 1006;
+/** WebSocket close code for a connection that ended without a close frame. */
+const ABNORMAL_CLOSURE = 1006;
 
 export interface ConnectionEvents {
   readonly received: (data: unknown) => void;
   readonly closed: (code: number) => void;
 }
 
-/** One socket at a time. Those before it are nobody's any more, whenever they notice. */
+/** Holds one WebSocket at a time and ignores late events from earlier sockets. */
 export class Connection {
   readonly #WebSocket: WebSocketConstructor;
   #socket: WebSocketLike | undefined;
@@ -19,7 +19,7 @@ export class Connection {
     this.#WebSocket = implementation;
   }
 
-  /** @throws when the address is none */
+  /** @throws if the URL is invalid */
   open(url: string, { received, closed }: ConnectionEvents): void {
     const socket = new this.#WebSocket(url, [SUBPROTOCOL]);
     this.#socket = socket;
@@ -29,12 +29,12 @@ export class Connection {
       };
     };
     socket.onmessage = ifCurrent(({ data }) => received(data));
-    socket.onclose = ifCurrent(({ code }) => closed(code ?? ENDED_SILENTLY));
-    // A close follows it.
+    socket.onclose = ifCurrent(({ code }) => closed(code ?? ABNORMAL_CLOSURE));
+    // Every error event is followed by a close event, which handles it.
     socket.onerror = () => undefined;
   }
 
-  /** Answers a function that tells whether the connection of now is still there. */
+  /** Returns a function that reports whether the current socket is still in use. */
   watch(): () => boolean {
     const socket = this.#socket;
     return () => socket !== undefined && this.#socket === socket;
@@ -44,7 +44,7 @@ export class Connection {
     try {
       this.#socket?.send(JSON.stringify(message));
     } catch {
-      // It is about to be closed, and told so.
+      // The socket is closing; its close event handles the failure.
     }
   }
 
@@ -54,7 +54,7 @@ export class Connection {
     try {
       socket?.close(1000);
     } catch {
-      // It was none yet, or is none any more.
+      // The socket is not open yet or is already closed.
     }
   }
 }

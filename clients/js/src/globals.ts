@@ -1,4 +1,4 @@
-/** What the client needs of the place it runs in: browsers, React Native and Node 22 have all of it. */
+/** The subset of the WebSocket API that the client uses. Browsers, React Native and Node 22 provide it. */
 export interface WebSocketLike {
   onopen: ((event: never) => void) | null;
   onmessage: ((event: never) => void) | null;
@@ -26,5 +26,5 @@ interface Globals {
   readonly removeEventListener?: (type: string, listener: () => void) => void;
 }
 
-// The package has the types of no environment: each has others.
+// Typed by hand so that the package depends on neither DOM nor Node types.
 export const globals = globalThis as unknown as Globals;

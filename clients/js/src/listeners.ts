@@ -1,19 +1,19 @@
 import { globals } from './globals.ts';
 
-/** Who is told of which events. */
+/** A minimal typed event emitter. */
 export class Listeners<Events extends object> {
-  readonly #of = new Map<keyof Events, Set<(event: never) => void>>();
+  readonly #byType = new Map<keyof Events, Set<(event: never) => void>>();
 
-  /** Answers a function that ends it. */
+  /** Returns a function that removes the listener. */
   add<Type extends keyof Events>(type: Type, listener: (event: Events[Type]) => void): () => void {
-    const listeners = this.#of.get(type) ?? new Set();
-    this.#of.set(type, listeners.add(listener));
+    const listeners = this.#byType.get(type) ?? new Set();
+    this.#byType.set(type, listeners.add(listener));
     return () => listeners.delete(listener);
   }
 
-  /** A listener that throws keeps nobody else from hearing; it is reported as any error that nobody has caught. */
+  /** An exception in one listener does not stop the others; it is reported as an uncaught error. */
   emit<Type extends keyof Events>(type: Type, event: Events[Type]): void {
-    for (const listener of [...(this.#of.get(type) ?? [])]) {
+    for (const listener of [...(this.#byType.get(type) ?? [])]) {
       try {
         listener(event as never);
       } catch (error) {

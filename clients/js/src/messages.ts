@@ -1,15 +1,17 @@
-/** The messages of `/ws/alerts` as their client sees them; docs/asyncapi.json describes them one by one. */
+/** Client-side types for the messages of `/ws/alerts`. docs/asyncapi.json is the reference. */
 
-/** CAP 1.2, worst first. */
+/** CAP 1.2 severity, most severe first. */
 export type Severity = 'Extreme' | 'Severe' | 'Moderate' | 'Minor' | 'Unknown';
-/** Only `Actual` asks people to act. */
+/** CAP 1.2 status. Only `Actual` alerts call for action. */
 export type CapStatus = 'Actual' | 'Exercise' | 'Test';
 export type RuleKind = 'threshold' | 'rate' | 'deviation' | 'absence' | 'geofence' | 'quorum';
 
-/** All of it has to hold; what is left out asks for nothing, but for `status`, which is `['Actual']`. */
+/**
+ * All given fields must match. An omitted field matches everything, except `status`, which defaults to `['Actual']`.
+ */
 export interface AlertFilter {
   readonly zones?: readonly string[];
-  /** West, south, east, north, degrees. */
+  /** Bounding box in degrees: west, south, east, north. */
   readonly bbox?: readonly [number, number, number, number];
   readonly near?: { readonly lat: number; readonly lon: number; readonly radius_m: number };
   readonly min_severity?: Severity;
@@ -19,7 +21,7 @@ export interface AlertFilter {
   readonly status?: readonly CapStatus[];
 }
 
-/** Where a client stands in the stream: it has everything up to here. Keep it to go on from it another day. */
+/** A position in the alert stream. Persist it to resume from there after a restart. */
 export interface Place {
   readonly epoch: string;
   readonly cursor: string;
@@ -34,13 +36,13 @@ export interface Footprint {
 
 /** The expected shaking of an earthquake. Read it with `shakingAt`. */
 export interface Shaking {
-  /** Absent until it can be estimated. */
+  /** Absent until the magnitude can be estimated. */
   readonly magnitude?: number | undefined;
   /** The current estimate around the epicentre. Absent without a magnitude. */
   readonly source?: Footprint | undefined;
-  /** Around the sites that measured strong shaking. */
+  /** Footprints around the sites that measured strong shaking. */
   readonly sites: readonly Footprint[];
-  /** Covers this and every earlier version: it never shrinks. */
+  /** The warned area of this and all earlier versions of the alert. It never shrinks. */
   readonly warned: readonly Footprint[];
   readonly s_wave_m_s: number;
   /** Centre of the first estimate. It is the same in every version, so a title made from it does not change. */
@@ -54,7 +56,7 @@ export interface Evidence {
   readonly limit?: number | undefined;
   readonly zone?: string | undefined;
   readonly measure?: number | undefined;
-  /** In which the values are, where the rule names one. */
+  /** Unit of the values, if the rule specifies one. */
   readonly unit?: string | undefined;
   readonly fraction?: number | undefined;
   readonly origin?:
@@ -75,13 +77,13 @@ export interface Evidence {
   }[];
 }
 
-/** One change in the life of an alert. Times are Unix microseconds. */
+/** One state change of an alert. Times are Unix microseconds. */
 export interface Transition {
   readonly alert_id: string;
   readonly rule: string;
   readonly rule_kind: string;
   readonly subject: string;
-  /** 1 for raised, one more for each transition of this alert. */
+  /** Starts at 1 when the alert is raised and increases with each transition. */
   readonly version: number;
   readonly kind: 'raised' | 'updated' | 'cleared' | 'cancelled';
   readonly severity: Severity;
@@ -89,10 +91,10 @@ export interface Transition {
   readonly headline: string;
   readonly at_us: number;
   readonly decided_us: number;
-  /** `detection`, or `operator:<name>`. */
+  /** Who caused the transition: `detection` or `operator:<name>`. */
   readonly actor: string;
   readonly acknowledged_by?: string | undefined;
-  /** From when on somebody is needed again, Unix microseconds. */
+  /** When the acknowledgement expires, in Unix microseconds. */
   readonly acknowledged_until_us?: number | undefined;
   readonly note?: string | undefined;
   readonly position: { readonly lat: number; readonly lon: number } | null;
@@ -102,7 +104,7 @@ export interface Transition {
 
 export interface AlertMessage extends Transition, Place {
   readonly type: 'alert';
-  /** The alert has come into what was asked for, or has gone out of it. */
+  /** Set when this transition makes the alert start or stop matching the client's filters. */
   readonly filter?: 'enter' | 'leave' | undefined;
 }
 
@@ -155,7 +157,7 @@ export type ClientMessage =
     }
   | ({ readonly type: 'resume' } & Place);
 
-/** `GET /v1/alerts/active`. */
+/** Response of `GET /v1/alerts/active`. */
 export interface ActiveAlerts extends Place {
   readonly alerts: readonly Transition[];
 }
@@ -163,7 +165,7 @@ export interface ActiveAlerts extends Place {
 const EPOCH = /^[\w-]{1,64}$/;
 const CURSOR = /^(0|[1-9]\d{0,15})-(0|[1-9]\d{0,15})$/;
 
-/** Undefined for what is none: another version of the server may say more than this client knows. */
+/** Returns undefined for invalid or unknown messages: a newer server may send types that this client does not know. */
 export function parseServerMessage(data: unknown): ServerMessage | undefined {
   if (typeof data !== 'string') return undefined;
   let value: unknown;
@@ -190,7 +192,7 @@ export function parseServerMessage(data: unknown): ServerMessage | undefined {
   }
 }
 
-/** Undefined for what is none: a place that was kept may have been damaged, or be somebody else's. */
+/** Returns undefined for an invalid value, such as a corrupted persisted position. */
 export function parsePlace(value: unknown): Place | undefined {
   if (typeof value !== 'object' || value === null || !hasPlace(value)) return undefined;
   const { epoch, cursor } = value as Place;
@@ -205,7 +207,7 @@ function matches(value: unknown, shape: RegExp): boolean {
   return typeof value === 'string' && shape.test(value);
 }
 
-/** Whether the first of two places of one epoch is behind the other. */
+/** Whether position `one` is before `other`. Both must be in the same epoch. */
 export function isBehind(one: Place, other: Place): boolean {
   const [ms, seq] = partsOf(one);
   const [otherMs, otherSeq] = partsOf(other);

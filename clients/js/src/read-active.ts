@@ -1,13 +1,13 @@
 import { globals } from './globals.ts';
 import type { ActiveAlerts, AlertFilter } from './messages.ts';
 
-/** `GET /v1/alerts/active` of the server whose sockets are at `ws://…/ws/alerts`. Rejects when it does not answer. */
-export async function readActive(
+/** Calls `GET /v1/alerts/active` on the server that `socketUrl` points to. Rejects if the request fails. */
+export async function fetchActiveAlerts(
   socketUrl: string,
   filters: readonly AlertFilter[] | undefined,
   token: string | undefined,
 ): Promise<ActiveAlerts> {
-  if (globals.fetch === undefined) throw new Error('There is no fetch here.');
+  if (globals.fetch === undefined) throw new Error('No global fetch: this runtime needs a fetch polyfill.');
   const path = socketUrl.replace(/^ws/, 'http').replace(/\/ws\/alerts.*$/, '/v1/alerts/active');
   const url = filters === undefined ? path : `${path}?filters=${encodeURIComponent(JSON.stringify(filters))}`;
   const response = await globals.fetch(url, {

@@ -8,9 +8,12 @@ interface Position {
 export interface LocalShaking {
   /** Modified Mercalli intensity by the current estimate, from 1 to 10. It may fall in a later version. */
   readonly intensity: number;
-  /** Its integer part: 3 is weak, 4 light, 5 moderate, 6 strong, 7 very strong, 8 severe, 9 violent, 10 extreme. */
+  /**
+   * Integer part of the intensity: 3 is weak, 4 light, 5 moderate, 6 strong, 7 very strong, 8 severe, 9 violent, 10
+   * extreme.
+   */
   readonly intensityClass: number;
-  /** The highest intensity that any version expected. Filters use this one. */
+  /** The highest intensity that any version of the alert predicted here. Filters use this value. */
   readonly warnedIntensity: number;
   /** When the S wave arrives, Unix microseconds. Undefined while the earthquake is not located. */
   readonly arrivalUs: number | undefined;
@@ -19,7 +22,7 @@ export interface LocalShaking {
 const EARTH_RADIUS_M = 6_371_008.8;
 const RADIANS = Math.PI / 180;
 const MIN_INTENSITY = 1;
-/** Intensity is close to linear in the logarithm of the distance plus this. */
+/** Intensity is nearly linear in log(distance + this offset). */
 const INTERPOLATION_OFFSET_M = 10_000;
 
 /**
@@ -51,14 +54,14 @@ function intensityAt(footprints: readonly Footprint[], position: Position): numb
   return Math.max(MIN_INTENSITY, ...footprints.map((each) => interpolate(each, distanceM(each, position))));
 }
 
-function interpolate({ rings }: Footprint, awayM: number): number {
-  const index = rings.findIndex((ring) => awayM <= ring.radius_m);
+function interpolate({ rings }: Footprint, fromCentreM: number): number {
+  const index = rings.findIndex((ring) => fromCentreM <= ring.radius_m);
   const [inner, outer] = [rings[index - 1], rings[index]];
   if (outer === undefined) return MIN_INTENSITY;
   if (inner === undefined) return outer.intensity;
   const logRatio = (radiusM: number): number =>
     Math.log((radiusM + INTERPOLATION_OFFSET_M) / (inner.radius_m + INTERPOLATION_OFFSET_M));
-  return inner.intensity + (logRatio(awayM) / logRatio(outer.radius_m)) * (outer.intensity - inner.intensity);
+  return inner.intensity + (logRatio(fromCentreM) / logRatio(outer.radius_m)) * (outer.intensity - inner.intensity);
 }
 
 function distanceM(a: Position, b: Position): number {

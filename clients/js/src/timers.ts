@@ -1,6 +1,6 @@
 import { globals, type TimerId } from './globals.ts';
 
-/** Timers that have names: one that is started again takes the place of the one before. */
+/** Named timeouts. Starting a timer cancels the running one of the same name. */
 export class Timers<Name extends string> {
   readonly #running = new Map<Name, TimerId>();
 

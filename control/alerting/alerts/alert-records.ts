@@ -1,4 +1,4 @@
-import { isOver, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { hasAlertEnded, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
@@ -18,5 +18,5 @@ export async function loadAlertRecords(
 }
 
 export function activeAmong(records: ReadonlyMap<string, AlertRecord>): readonly (readonly [string, AlertRecord])[] {
-  return [...records].filter(([, record]) => !isOver(record));
+  return [...records].filter(([, record]) => !hasAlertEnded(record));
 }

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import type { Asked, Transition } from '../../../contracts/alerts/alert-transition.ts';
+import type { TransitionAuditContext, Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { Actor } from '../../actor.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import type { AuditAction } from '../../security/audit/audit-entry.ts';
@@ -7,11 +7,11 @@ import type { AuditAction } from '../../security/audit/audit-entry.ts';
 interface StoredAction {
   readonly cursor: string;
   readonly transition: Transition;
-  readonly asked?: Asked;
+  readonly asked?: TransitionAuditContext;
 }
 
 /** Of an operator whose way nobody has told, as that of an earlier version. */
-const UNTOLD: Asked = { via: 'worker', from: null, role: 'operator' };
+const UNTOLD: TransitionAuditContext = { via: 'worker', from: null, role: 'operator' };
 
 /** Writes down what operators did to alerts, as the last part of the transaction that stores it for the first time. */
 export async function auditAlertActions(client: PoolClient, stored: readonly StoredAction[]): Promise<void> {

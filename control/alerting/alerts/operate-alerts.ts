@@ -1,4 +1,4 @@
-import { isOver, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { hasAlertEnded, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { AlertNote } from '../../../contracts/operations/alerts.ts';
 import { accept } from '../../../core/result.ts';
@@ -87,7 +87,7 @@ async function act(
   }
   const { via, from, role } = actor;
   const name = handleOf(actor);
-  if (action.until === 'released' && !isOver(record)) {
+  if (action.until === 'released' && !hasAlertEnded(record)) {
     const { acknowledged_by: by } = record.transition;
     if (by === undefined) return accept(record.transition);
     if (by !== name) return refuse('forbidden', `${by} has acknowledged it, not ${name}`);

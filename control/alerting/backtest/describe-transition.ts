@@ -1,4 +1,4 @@
-import { leastSerious, type CapStatus, type Evidence, type Severity } from '../../../core/alerts/alert.ts';
+import { leastSeriousStatus, type CapStatus, type Evidence, type Severity } from '../../../core/alerts/alert.ts';
 import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
 
 /** One line of the result; times are ISO 8601. */
@@ -37,7 +37,7 @@ export function describeTransition(
     rule_kind: rule.kind,
     subject: 'device' in rest ? rest.device : rest.transition.subject,
     severity,
-    status: transition.status ?? leastSerious(rule.status, device?.status ?? 'Actual'),
+    status: transition.status ?? leastSeriousStatus(rule.status, device?.status ?? 'Actual'),
     position: position === undefined ? null : { lat: position.lat, lon: position.lon },
     evidence,
   };

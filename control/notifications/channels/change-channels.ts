@@ -16,12 +16,12 @@ import {
   type StoredChannel,
 } from './stored-channel.ts';
 import { authorizeChannel, authorizeChannelZones } from './channel-scope.ts';
-import { isSealed, type ChannelConfiguration, type WebhookSecret } from './configuration.ts';
-import { refuseRedirect } from './refuse-redirect.ts';
+import { isSealedField, type ChannelConfiguration, type WebhookSecret } from './configuration.ts';
+import { rejectDestinationChange } from './destination-change.ts';
 
-export interface KeptChannel {
+export interface SavedChannel {
   readonly id: string;
-  /** What a webhook is signed with, told this once; null for other kinds. */
+  /** The webhook signing secret, returned only this once; null for other channel kinds. */
   readonly secret: string | null;
 }
 
@@ -31,7 +31,7 @@ export async function addChannel(
   { database, keyRing }: ChannelStores,
   actor: Actor,
   channel: NewChannel,
-): Promise<Outcome<KeptChannel>> {
+): Promise<Outcome<SavedChannel>> {
   const { name } = channel;
   const configuration = configure(channel);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
@@ -45,7 +45,7 @@ export async function addChannel(
       [id, kind, name, settings, sealed, zones],
     );
     if (rowCount === 0) return refuse('channel-exists', `the channel ${id} already exists: choose another id`);
-    const after = { name, zones, ...auditedMembers(configuration) };
+    const after = { name, zones, ...auditedFields(configuration) };
     return accept({
       result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
       facts: [{ action: 'channel.add', subject: subjectOfChannel(id), before: null, after }],
@@ -53,7 +53,10 @@ export async function addChannel(
   });
 }
 
-/** Ids keep only Latin letters, so different names in other scripts would collide: those get a numbered id. */
+/**
+ * Derives an id from the name. Ids keep only Latin letters, so names in other scripts get a numeric suffix to avoid
+ * collisions.
+ */
 async function deriveId(client: PoolClient, { name, kind }: NewChannel): Promise<string> {
   const derived = idFromName(name);
   if (derived !== 'unnamed' && !/(?!\p{Script=Latin})\p{L}/u.test(name)) return derived;
@@ -65,27 +68,30 @@ async function deriveId(client: PoolClient, { name, kind }: NewChannel): Promise
   return id;
 }
 
-/** What is undefined stays. @param seen the version that the actor has seen; undefined: whatever it is */
+/**
+ * Updates a channel; undefined fields are left unchanged.
+ * @param expectedVersion for optimistic locking; undefined skips the check
+ */
 export async function changeChannel(
   { database, keyRing }: ChannelStores,
   actor: Actor,
   id: string,
   { disabled, zones, ...change }: ChannelChange,
-  seen?: number,
-): Promise<Outcome<KeptChannel>> {
+  expectedVersion?: number,
+): Promise<Outcome<SavedChannel>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const locked = await lockChannel(client, keyRing, actor, id);
     if (!locked.ok) return locked;
     const before = locked.value;
-    if (seen !== undefined && seen !== before.version) {
-      const detail = `${id} was changed by somebody else: version ${seen} was seen, and it is ${before.version}`;
+    if (expectedVersion !== undefined && expectedVersion !== before.version) {
+      const detail = `${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${before.version}`;
       return refuse('version-mismatch', detail);
     }
     const { configuration: old } = before;
     const merged = applyChange(before, change);
     if (!merged.ok) return merged;
     const { name, configuration: next } = merged.value;
-    const redirected = refuseRedirect(old, change);
+    const redirected = rejectDestinationChange(old, change);
     if (redirected !== undefined) return redirected;
     if (zones !== undefined) {
       const allowed = await authorizeChannelZones(client, actor, { id, kind: old.kind, zones });
@@ -94,13 +100,13 @@ export async function changeChannel(
     const oldOwner = { zones: before.zones, needs_review: before.needs_review };
     const owner = zones === undefined ? oldOwner : { zones, needs_review: false };
     const [was, is] = [
-      { name: before.name, disabled: before.disabled, ...oldOwner, ...auditedMembers(old) },
-      { name, disabled: disabled ?? before.disabled, ...owner, ...auditedMembers(next) },
+      { name: before.name, disabled: before.disabled, ...oldOwner, ...auditedFields(old) },
+      { name, disabled: disabled ?? before.disabled, ...owner, ...auditedFields(next) },
     ];
     const compared = compareMembers<AuditedMembers>(was, is);
     if (compared === undefined) return accept({ result: { id, secret: null }, facts: [] });
     const { settings, sealed } = sealConfiguration(keyRing, id, next);
-    // Whether it works is to be seen anew.
+    // Clear the failure state: it described the old settings.
     await client.query(
       `UPDATE channels SET name = $2, settings = $3, sealed = $4, disabled = $5, failing_since = NULL, failure = NULL,
          zones = $6, needs_review = $7, version = version + 1 WHERE id = $1`,
@@ -133,13 +139,13 @@ function applyChange(
     : merged;
 }
 
-/** A new secret for a webhook. What is sent is signed with the one before too until the overlap ends. */
-export async function rotateSecret(
+/** Rotates a webhook's signing secret. Requests are also signed with the old secret until the overlap ends. */
+export async function rotateWebhookSecret(
   { database, keyRing }: ChannelStores,
   actor: Actor,
   id: string,
   overlapS: number,
-): Promise<Outcome<KeptChannel>> {
+): Promise<Outcome<SavedChannel>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const locked = await lockChannel(client, keyRing, actor, id);
     if (!locked.ok) return locked;
@@ -164,7 +170,7 @@ export async function rotateSecret(
   });
 }
 
-/** With all that was told by it. Routes have to name another one first. */
+/** Deletes a channel and its delivery history. Fails while a route uses the channel. */
 export async function removeChannel(
   { database, keyRing }: ChannelStores,
   actor: Actor,
@@ -181,10 +187,10 @@ export async function removeChannel(
       [id],
     );
     if (rows.length > 0) {
-      return refuse('channel-used', `routes use it: ${rows.map((route) => route.id).join(', ')}`);
+      return refuse('channel-used', `the channel is used by these routes: ${rows.map((route) => route.id).join(', ')}`);
     }
     await client.query('DELETE FROM channels WHERE id = $1', [id]);
-    const before = { name: channel.name, ...auditedMembers(channel.configuration) };
+    const before = { name: channel.name, ...auditedFields(channel.configuration) };
     return accept({
       result: null,
       facts: [{ action: 'channel.remove', subject: subjectOfChannel(id), before, after: null }],
@@ -204,7 +210,7 @@ async function lockChannel(
   return channel === undefined ? noSuchChannel(id) : accept(channel);
 }
 
-/** @param before of the same channel, whose own keys stay */
+/** @param before the channel's previous configuration, whose generated keys are preserved */
 function configure(channel: NewChannel, before?: ChannelConfiguration): ChannelConfiguration {
   const { id: _id, name: _name, ...fields } = channel;
   if (fields.kind === 'webhook')
@@ -215,7 +221,7 @@ function configure(channel: NewChannel, before?: ChannelConfiguration): ChannelC
 
 const keysOf = ({ public_key, private_key }: ReturnType<typeof createVapidKeys>) => ({ public_key, private_key });
 
-/** RFC 8292: a point and a number of P-256, base64url. */
+/** Generates a VAPID key pair (RFC 8292): P-256, base64url-encoded. */
 function createVapidKeys(): { readonly public_key: string; readonly private_key: string } {
   const curve = createECDH('prime256v1');
   curve.generateKeys();
@@ -225,15 +231,15 @@ function createVapidKeys(): { readonly public_key: string; readonly private_key:
   };
 }
 
-/** The audit log conceals values by the field's name, so sealed fields and addresses get such a name. */
-function auditedMembers({ kind, ...fields }: ChannelConfiguration): AuditedMembers {
+/** The audit log redacts values by field name, so encrypted fields and addresses are renamed to match its patterns. */
+function auditedFields({ kind, ...fields }: ChannelConfiguration): AuditedMembers {
   const nameOf = (field: string): string =>
     AUDITED_AS[`${kind}.${field}`] ??
-    (isSealed(kind, field) && !ALREADY_CONCEALED.has(field) ? `${field}_secret` : field);
+    (isSealedField(kind, field) && !ALREADY_REDACTED.has(field) ? `${field}_secret` : field);
   return { kind, ...Object.fromEntries(Object.entries(fields).map(([field, value]) => [nameOf(field), value])) };
 }
 
-const ALREADY_CONCEALED = new Set(['password', 'token', 'url', 'secrets']);
+const ALREADY_REDACTED = new Set(['password', 'token', 'url', 'secrets']);
 
 const AUDITED_AS: Readonly<Record<string, string>> = {
   'email.to': 'emails',

@@ -4,7 +4,7 @@ import { refuseUnknownZones } from '../../identity/accounts/change-accounts.ts';
 import { refuseWider } from '../../identity/accounts/refuse-wider.ts';
 import type { Actor } from '../../actor.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
-import { channelsUsedBy, isRouteSeenBy, zonesOfRoute } from '../routes/route-scope.ts';
+import { channelsUsedBy, routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';
 import { loadRoutes } from '../routes/stored-route.ts';
 import { coversZones, type Zones } from '../../zone-scope.ts';
 import { noSuchChannel, type StoredChannel } from './stored-channel.ts';
@@ -17,13 +17,14 @@ const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id
   OR EXISTS (SELECT FROM jsonb_array_elements(r.definition->'escalation') step WHERE step->'channels' ? c.id))`;
 
 /**
- * SQL condition: the channel `c` is a problem to report. Disabling a channel by hand clears `failing_since`, so a
- * disabled one that has it was disabled by its receiver (410). That matters for as long as a route relies on it.
+ * SQL condition: the channel `c` is failing and should be reported. Disabling a channel manually clears
+ * `failing_since`, so a disabled channel with it set was disabled by an HTTP 410 response. That is reported while a
+ * route uses the channel.
  */
-export const IS_FAILING = `c.failing_since IS NOT NULL
+export const IS_CHANNEL_FAILING = `c.failing_since IS NOT NULL
   AND (NOT c.disabled OR EXISTS (SELECT FROM routes r WHERE ${IS_USED_BY_ROUTE}))`;
 
-/** Checked again at send time: the channel may have changed since the message was queued. */
+/** Whether sign-in links may be sent through this channel. Rechecked at send time, as the channel may have changed. */
 export const mayCarrySignInLinks = ({ configuration, zones, needs_review: needsReview }: StoredChannel): boolean =>
   configuration.kind === 'email' && configuration.to.length === 0 && zones === null && !needsReview;
 
@@ -33,17 +34,17 @@ export const mayCarrySignInLinks = ({ configuration, zones, needs_review: needsR
  *
  * @param zones parameter, such as `$1`
  */
-export const isChannelSeenBy = (zones: string): string => `CASE
+export const channelVisibleSql = (zones: string): string => `CASE
   WHEN ${zones}::text[] IS NULL THEN true
   WHEN cardinality(${zones}::text[]) = 0 THEN false
   WHEN c.zones IS NOT NULL THEN c.zones && ${zones}::text[]
   WHEN c.kind <> 'webhook' AND coalesce((c.settings->>'recipients')::int, 0) = 0 THEN true
-  ELSE (SELECT coalesce(bool_or(${isRouteSeenBy(zones)}), true) FROM routes r WHERE ${IS_USED_BY_ROUTE}) END`;
+  ELSE (SELECT coalesce(bool_or(${routeVisibleSql(zones)}), true) FROM routes r WHERE ${IS_USED_BY_ROUTE}) END`;
 
-/** Locks the channel's row, and refuses unless the actor holds all its zones. */
+/** Locks the channel's row. Rejects the request unless the actor has access to all of the channel's zones. */
 export async function authorizeChannel(client: PoolClient, actor: Actor, id: string): Promise<Outcome<undefined>> {
   const { rows } = await client.query<{ zones: Zones }>(
-    `SELECT c.zones FROM channels c WHERE c.id = $2 AND ${isChannelSeenBy('$1')} FOR UPDATE OF c`,
+    `SELECT c.zones FROM channels c WHERE c.id = $2 AND ${channelVisibleSql('$1')} FOR UPDATE OF c`,
     [actor.zones, id],
   );
   const [channel] = rows;

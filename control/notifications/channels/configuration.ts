@@ -5,9 +5,9 @@ import { PRESETS } from '../../../contracts/operations/channel-types/webhook.ts'
 import { FIELD_POLICIES, PROVIDER_SCHEMAS, type ChannelType } from '../../../contracts/operations/channels.ts';
 
 const webhookSecretSchema = z.object({
-  /** `whsec_` and base64. */
+  /** `whsec_` followed by the base64-encoded key. */
   secret: z.string(),
-  /** Expiry in Unix milliseconds; null for the newest. */
+  /** Expiry in Unix milliseconds; null for the current secret. */
   until_ms: z.number().nullable(),
 });
 export type WebhookSecret = z.infer<typeof webhookSecretSchema>;
@@ -34,7 +34,7 @@ const protocolSchema = z.discriminatedUnion('kind', [
     preset: z.enum(PRESETS),
     token: z.string().nullable(),
     ca: z.string().nullish(),
-    /** The newest first. */
+    /** Signing secrets, newest first. */
     secrets: z.array(webhookSecretSchema),
   }),
   z.object({
@@ -64,23 +64,23 @@ interface Columns {
   readonly secrets: object;
 }
 
-export function isSealed(kind: ChannelType, field: string): boolean {
+export function isSealedField(kind: ChannelType, field: string): boolean {
   const { credentials, sealed } = FIELD_POLICIES[kind];
   return credentials.includes(field) || sealed.includes(field);
 }
 
 /**
- * Release 38b2dba may run beside this one. It stops notifying altogether if one row has a kind or preset that it does
- * not know, but ignores unknown keys. So those channels are stored under the key `extended` of a webhook that it can
- * parse and that reaches nobody (RFC 6761).
+ * Release 38b2dba may run alongside this one. It stops all notifications if one row has an unknown kind or preset, but
+ * ignores unknown keys. Newer channels are therefore stored under the key `extended` of this placeholder webhook, whose
+ * host never resolves (RFC 6761).
  */
 const PLACEHOLDER = { url: 'https://needs-a-newer-release.invalid/', token: null, secrets: [] };
 const RELEASED_PRESETS: readonly string[] = ['standard', 'home-assistant', 'ntfy'];
 
-export function toColumns(configuration: ChannelConfiguration): Columns {
+export function toChannelColumns(configuration: ChannelConfiguration): Columns {
   const { kind, ...fields } = configuration;
   const pick = (sealed: boolean): object =>
-    Object.fromEntries(Object.entries(fields).filter(([field]) => isSealed(kind, field) === sealed));
+    Object.fromEntries(Object.entries(fields).filter(([field]) => isSealedField(kind, field) === sealed));
   const [settings, secrets] = [pick(false), pick(true)];
   if (configuration.kind === 'email') {
     const { name, address } = parseMailbox(configuration.from);
@@ -98,7 +98,7 @@ export function toColumns(configuration: ChannelConfiguration): Columns {
   };
 }
 
-export function fromColumns({ kind, settings, secrets }: Columns): ChannelConfiguration {
+export function fromChannelColumns({ kind, settings, secrets }: Columns): ChannelConfiguration {
   const fields: Readonly<Record<string, unknown>> =
     'extended' in settings && 'extended' in secrets
       ? { ...(settings.extended as object), ...(secrets.extended as object) }

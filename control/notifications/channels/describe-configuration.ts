@@ -1,14 +1,14 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import { FIELD_POLICIES } from '../../../contracts/operations/channels.ts';
-import { isSealed, type ChannelConfiguration } from './configuration.ts';
+import { isSealedField, type ChannelConfiguration } from './configuration.ts';
 
-/** The part of a configuration that the API returns. Credentials and webhook URLs are never in it. */
+/** The part of a configuration that the API returns. Never includes credentials or webhook URLs. */
 export function describeConfiguration(
   configuration: ChannelConfiguration,
   showsRecipients: boolean,
 ): Pick<Channel, 'where' | 'settings' | 'unconfirmed'> {
   const { kind, ...fields } = configuration;
-  const readable = Object.entries(fields).filter(([field, value]) => !isSealed(kind, field) && value !== null);
+  const readable = Object.entries(fields).filter(([field, value]) => !isSealedField(kind, field) && value !== null);
   const settings: Channel['settings'] = {
     ...Object.fromEntries(readable),
     ...('to' in fields && { recipients: fields.to.length, ...(showsRecipients && { to: fields.to }) }),
@@ -20,7 +20,8 @@ export function describeConfiguration(
     return { where: host, settings: { ...settings, user, has_password: password !== null, ...client } };
   }
   if (configuration.kind === 'push') return { where: 'phones and browsers', settings };
-  // Home Assistant answers 200 for unknown webhook ids; Teams and Twilio answer before they try to deliver.
+  // Success does not confirm delivery: Home Assistant returns 200 for unknown webhook ids, and Teams and Twilio respond
+  // before delivering.
   const isUnconfirmed = kind === 'twilio' || settings.preset === 'home-assistant' || settings.preset === 'teams';
   const url = 'url' in configuration ? configuration.url : (configuration.api_url ?? FIELD_POLICIES[kind].apiUrl);
   return { where: new URL(url ?? '').host, settings, ...(isUnconfirmed && { unconfirmed: true }) };

@@ -5,20 +5,20 @@ import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cu
 import type { Outcome } from '../../outcome.ts';
 import { loadChannels, noSuchChannel, type ChannelStores, type StoredChannel } from './stored-channel.ts';
 import { coversZones, intersectZones } from '../../zone-scope.ts';
-import { isChannelSeenBy } from './channel-scope.ts';
+import { channelVisibleSql } from './channel-scope.ts';
 import { describeConfiguration } from './describe-configuration.ts';
 
-const RECENT = 24;
-const LATELY = '7 days';
+const RECENT_ATTEMPTS = 24;
+const MEDIAN_WINDOW = '7 days';
 
-interface Record {
+interface DeliveryStatsRow {
   readonly channel_id: string;
-  /** The newest first. */
+  /** Recent delivery attempts, newest first. */
   readonly recent: readonly { readonly at: string; readonly failure: string | null }[];
   readonly half_within_s: number | null;
 }
 
-/** In the order of their ids, each with how it fares. */
+/** Lists channels by id, with their delivery statistics. */
 export async function listChannels(
   stores: ChannelStores,
   actor: Actor,
@@ -26,11 +26,11 @@ export async function listChannels(
 ): Promise<Outcome<{ items: Channel[]; next: string | null }>> {
   const forbidden = refuseBelow('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = parsePlace(idPlaceSchema, after);
-  if (!place.ok) return place;
+  const cursor = parsePlace(idPlaceSchema, after);
+  if (!cursor.ok) return cursor;
   const { rows } = await stores.database.query<{ id: string }>(
-    `SELECT id FROM channels c WHERE ($1::text IS NULL OR id > $1) AND ${isChannelSeenBy('$3')} ORDER BY id LIMIT $2`,
-    [place.value?.[0] ?? null, limit + 1, actor.zones],
+    `SELECT id FROM channels c WHERE ($1::text IS NULL OR id > $1) AND ${channelVisibleSql('$3')} ORDER BY id LIMIT $2`,
+    [cursor.value?.[0] ?? null, limit + 1, actor.zones],
   );
   const page = pageOfRows(rows, limit, { map: ({ id }) => id, place: ({ id }) => [id] });
   return accept({ items: await describeChannels(stores, actor, page.items), next: page.next });
@@ -48,25 +48,29 @@ async function describeChannels(
   actor: Actor,
   ids: readonly string[],
 ): Promise<Channel[]> {
-  const { rows } = await database.query<Record>(
+  const { rows } = await database.query<DeliveryStatsRow>(
     `SELECT c.id AS channel_id,
        (SELECT coalesce(json_agg(json_build_object('at', a.at, 'failure', a.failure)), '[]') FROM (
-          SELECT at, failure FROM delivery_attempts WHERE channel_id = c.id ORDER BY at DESC LIMIT ${RECENT}) a) AS recent,
+          SELECT at, failure FROM delivery_attempts WHERE channel_id = c.id ORDER BY at DESC LIMIT ${RECENT_ATTEMPTS}) a) AS recent,
        (SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY extract(epoch FROM d.took)) FROM (
           SELECT o.done_at - o.wanted_at AS took FROM delivery_attempts a
           JOIN deliveries o ON o.id = a.delivery_id AND o.state = 'delivered' AND o.purpose IN ('alert', 'drill')
-          WHERE a.channel_id = c.id AND a.failure IS NULL AND a.at > now() - interval '${LATELY}'
+          WHERE a.channel_id = c.id AND a.failure IS NULL AND a.at > now() - interval '${MEDIAN_WINDOW}'
           ORDER BY a.at DESC LIMIT 200) d)::float8 AS half_within_s
-     FROM channels c WHERE c.id = ANY($1) AND ${isChannelSeenBy('$2')}`,
+     FROM channels c WHERE c.id = ANY($1) AND ${channelVisibleSql('$2')}`,
     [ids, actor.zones],
   );
-  const records = new Map(rows.map((row) => [row.channel_id, row]));
-  const channels = await loadChannels(database, keyRing, [...records.keys()]);
-  return channels.map((channel) => describe(actor, channel, records.get(channel.id)));
+  const statsById = new Map(rows.map((row) => [row.channel_id, row]));
+  const channels = await loadChannels(database, keyRing, [...statsById.keys()]);
+  return channels.map((channel) => describe(actor, channel, statsById.get(channel.id)));
 }
 
-function describe(actor: Actor, { configuration, ...channel }: StoredChannel, record: Record | undefined): Channel {
-  const recent = record?.recent ?? [];
+function describe(
+  actor: Actor,
+  { configuration, ...channel }: StoredChannel,
+  stats: DeliveryStatsRow | undefined,
+): Channel {
+  const recent = stats?.recent ?? [];
   const [last] = recent;
   const isFailing = channel.failing_since !== null;
   return {
@@ -80,7 +84,7 @@ function describe(actor: Actor, { configuration, ...channel }: StoredChannel, re
     failure: channel.failure,
     last: last === undefined ? null : { at: new Date(last.at).toISOString(), failure: last.failure },
     recent: recent.map(({ failure }) => failure === null).reverse(),
-    half_within_s: record?.half_within_s ?? null,
+    half_within_s: stats?.half_within_s ?? null,
     ...describeConfiguration(configuration, mayDo(actor, 'admin') && coversZones(actor.zones, channel.zones)),
   };
 }

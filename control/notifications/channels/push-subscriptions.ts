@@ -10,20 +10,20 @@ import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { ChannelStores } from './stored-channel.ts';
 
-export interface StoredTarget extends PushTarget {
+export interface StoredPushTarget extends PushTarget {
   readonly id: string;
 }
 
 export const MAX_PUSH_TARGETS = 20;
 const idOf = (endpoint: string): string => createHash('sha256').update(endpoint).digest('base64url');
-const placeOf = (id: string) => ({ table: 'push_subscriptions', column: 'sealed', row: id });
-const OWN = `account_id = (SELECT id FROM accounts WHERE 'operator:' || handle = $1)`;
+const sealContextOf = (id: string) => ({ table: 'push_subscriptions', column: 'sealed', row: id });
+const IS_OWN_ACCOUNT = `account_id = (SELECT id FROM accounts WHERE 'operator:' || handle = $1)`;
 
 export async function loadPushTargets(
   database: Pool,
   keyRing: KeyRing,
   accountId: string,
-): Promise<readonly StoredTarget[]> {
+): Promise<readonly StoredPushTarget[]> {
   const { rows } = await database.query<{ id: string; sealed: string }>(
     'SELECT id, sealed FROM push_subscriptions WHERE account_id = $1 ORDER BY created_at DESC LIMIT $2',
     [accountId, MAX_PUSH_TARGETS],
@@ -34,15 +34,15 @@ export async function loadPushTargets(
 export const openPushTarget = (
   { id, sealed }: { readonly id: string; readonly sealed: string },
   keyRing: KeyRing,
-): StoredTarget => ({ id, ...pushTargetSchema.parse(JSON.parse(keyRing.open(sealed, placeOf(id)))) });
+): StoredPushTarget => ({ id, ...pushTargetSchema.parse(JSON.parse(keyRing.open(sealed, sealContextOf(id)))) });
 
-/** Keys to subscribe with, and the browsers and apps that the actor has switched it on in. */
+/** Lists the push channels' public keys and the actor's subscribed browsers. */
 export async function listOwnPush({ database }: DatabaseStore, { name }: Actor): Promise<Outcome<OwnPush>> {
   const { rows: channels } = await database.query<OwnPush['channels'][number]>(
     `SELECT id, name, settings->>'public_key' AS public_key FROM channels WHERE kind = 'push' AND NOT disabled ORDER BY id`,
   );
   const { rows: devices } = await database.query<{ id: string; label: string; created_at: Date }>(
-    `SELECT id, label, created_at FROM push_subscriptions WHERE ${OWN} ORDER BY created_at DESC LIMIT $2`,
+    `SELECT id, label, created_at FROM push_subscriptions WHERE ${IS_OWN_ACCOUNT} ORDER BY created_at DESC LIMIT $2`,
     [name, MAX_PUSH_TARGETS],
   );
   return accept({
@@ -51,7 +51,7 @@ export async function listOwnPush({ database }: DatabaseStore, { name }: Actor):
   });
 }
 
-/** A browser that is given to somebody else is theirs from then on. */
+/** Subscribes a browser for the actor. An endpoint that another account had subscribed is reassigned. */
 export async function addPushTarget(
   { database, keyRing }: ChannelStores,
   actor: Actor,
@@ -63,9 +63,9 @@ export async function addPushTarget(
       `INSERT INTO push_subscriptions (id, account_id, sealed, label)
        SELECT $2, id, $3, $4 FROM accounts WHERE 'operator:' || handle = $1
        ON CONFLICT (id) DO UPDATE SET account_id = excluded.account_id, sealed = excluded.sealed, label = excluded.label`,
-      [actor.name, id, keyRing.seal(JSON.stringify(target), placeOf(id)), label],
+      [actor.name, id, keyRing.seal(JSON.stringify(target), sealContextOf(id)), label],
     );
-    if (rowCount === 0) return refuse('forbidden', 'this needs an account, not a machine token');
+    if (rowCount === 0) return refuse('forbidden', 'this requires a user account, not an API token');
     return accept({
       result: { id },
       facts: [{ action: 'push.add', subject: `push:${id}`, before: null, after: { label } }],
@@ -76,14 +76,14 @@ export async function addPushTarget(
 export async function removePushTarget({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const { rows } = await client.query<{ label: string }>(
-      `DELETE FROM push_subscriptions WHERE ${OWN} AND id = $2 RETURNING label`,
+      `DELETE FROM push_subscriptions WHERE ${IS_OWN_ACCOUNT} AND id = $2 RETURNING label`,
       [actor.name, id],
     );
-    const [gone] = rows;
-    if (gone === undefined) return refuse('not-found', `you have no browser with the id ${id}`);
+    const [removed] = rows;
+    if (removed === undefined) return refuse('not-found', `you have no browser with the id ${id}`);
     return accept({
       result: null,
-      facts: [{ action: 'push.remove', subject: `push:${id}`, before: { ...gone }, after: null }],
+      facts: [{ action: 'push.remove', subject: `push:${id}`, before: { ...removed }, after: null }],
     });
   });
 }

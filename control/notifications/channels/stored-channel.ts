@@ -2,9 +2,9 @@ import type { Pool } from 'pg';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { fromColumns, toColumns, type ChannelConfiguration } from './configuration.ts';
+import { fromChannelColumns, toChannelColumns, type ChannelConfiguration } from './configuration.ts';
 
-/** What channels are kept with: secrets and addresses are sealed. */
+/** The database, and the key ring that encrypts channel secrets and addresses. */
 export interface ChannelStores extends DatabaseStore {
   readonly keyRing: KeyRing;
 }
@@ -14,7 +14,7 @@ export interface StoredChannel {
   readonly name: string;
   readonly disabled: boolean;
   readonly version: number;
-  /** Zones whose admins manage it; null for a shared channel. */
+  /** Zones whose admins manage the channel; null for a shared channel. */
   readonly zones: readonly string[] | null;
   readonly needs_review: boolean;
   readonly failing_since: Date | null;
@@ -30,7 +30,7 @@ export type ChannelRow = Omit<StoredChannel, 'configuration'> & {
 
 export const CHANNEL_COLUMNS =
   'id, kind, name, disabled, version, zones, needs_review, failing_since, failure, settings, sealed';
-const placeOf = (id: string) => ({ table: 'channels', column: 'sealed', row: id });
+const sealContextOf = (id: string) => ({ table: 'channels', column: 'sealed', row: id });
 
 export async function loadChannels(
   database: Pick<Pool, 'query'>,
@@ -41,12 +41,12 @@ export async function loadChannels(
     `SELECT ${CHANNEL_COLUMNS} FROM channels WHERE $1::text[] IS NULL OR id = ANY($1) ORDER BY id`,
     [ids ?? null],
   );
-  return rows.map((row) => openChannel(row, keyRing));
+  return rows.map((row) => decryptChannel(row, keyRing));
 }
 
-export function openChannel({ kind, settings, sealed, ...row }: ChannelRow, keyRing: KeyRing): StoredChannel {
-  const secrets = JSON.parse(keyRing.open(sealed, placeOf(row.id))) as object;
-  return { ...row, configuration: fromColumns({ kind, settings, secrets }) };
+export function decryptChannel({ kind, settings, sealed, ...row }: ChannelRow, keyRing: KeyRing): StoredChannel {
+  const secrets = JSON.parse(keyRing.open(sealed, sealContextOf(row.id))) as object;
+  return { ...row, configuration: fromChannelColumns({ kind, settings, secrets }) };
 }
 
 /** Values for the columns of `channels` that hold a configuration. */
@@ -55,8 +55,8 @@ export function sealConfiguration(
   id: string,
   configuration: ChannelConfiguration,
 ): { readonly kind: string; readonly settings: string; readonly sealed: string } {
-  const { kind, settings, secrets } = toColumns(configuration);
-  return { kind, settings: JSON.stringify(settings), sealed: keyRing.seal(JSON.stringify(secrets), placeOf(id)) };
+  const { kind, settings, secrets } = toChannelColumns(configuration);
+  return { kind, settings: JSON.stringify(settings), sealed: keyRing.seal(JSON.stringify(secrets), sealContextOf(id)) };
 }
 
 export const subjectOfChannel = (id: string): string => `channel:${id}`;

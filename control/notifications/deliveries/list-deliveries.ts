@@ -8,11 +8,11 @@ import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
 import { pageOfRows, parsePlace } from '../../cursor.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { isChannelSeenBy } from '../channels/channel-scope.ts';
-import { isRouteSeenBy } from '../routes/route-scope.ts';
+import { channelVisibleSql } from '../channels/channel-scope.ts';
+import { routeVisibleSql } from '../routes/route-scope.ts';
 import { sharesZoneSql } from '../../zone-scope.ts';
 
-export type DeliveryChoice = Partial<Omit<z.output<typeof deliveriesQuerySchema>, 'limit'>> & {
+export type DeliveryQuery = Partial<Omit<z.output<typeof deliveriesQuerySchema>, 'limit'>> & {
   readonly limit: number;
 };
 
@@ -24,19 +24,19 @@ type DeliveryRow = Omit<Delivery, 'created_at' | 'due_at' | 'done_at' | 'attempt
   readonly attempts: readonly Delivery['attempts'][number][];
 };
 
-/** When it was planned, Unix microseconds, and its id. */
-const placeSchema = z.tuple([z.string().regex(/^\d{1,18}$/), z.uuid()]);
+/** Pagination cursor: creation time in Unix microseconds, and delivery id. */
+const cursorSchema = z.tuple([z.string().regex(/^\d{1,18}$/), z.uuid()]);
 
-/** Who was told, the newest first: of alerts that the actor may see, and what was for the actor. */
+/** Lists deliveries, newest first: those of alerts visible to the actor, and those addressed to the actor. */
 export async function listDeliveries(
   { database }: DatabaseStore,
   actor: Actor,
-  choice: DeliveryChoice,
+  query: DeliveryQuery,
 ): Promise<Outcome<{ items: Delivery[]; next: string | null }>> {
-  const place = parsePlace(placeSchema, choice.after);
+  const place = parsePlace(cursorSchema, query.after);
   if (!place.ok) return place;
-  const rows = await loadDeliveries(database, actor, { ...choice, limit: choice.limit + 1, before: place.value });
-  const page = pageOfRows(rows, choice.limit, {
+  const rows = await loadDeliveries(database, actor, { ...query, limit: query.limit + 1, before: place.value });
+  const page = pageOfRows(rows, query.limit, {
     map: describeDelivery,
     place: ({ created_us: createdUs, id }) => [createdUs, id],
   });
@@ -51,17 +51,18 @@ export async function findDelivery({ database }: DatabaseStore, actor: Actor, id
 export const noSuchDelivery = (id: string): Outcome<never> => refuse('not-found', `no message has the id ${id}`);
 
 /**
- * $1 is the actor's zones, $2 its name. An alert may span zones, so route, channel and recipient must be visible too. Without a route
- * (deleted, or a public subscriber) the alert must lie within the zones. Of an earthquake that only warns the zones, the warnings of visible
- * routes are shown: an escalation could name whoever acknowledged it.
+ * SQL condition: the delivery is visible to the actor ($1 zones, $2 name). An alert may span zones, so route, channel
+ * and recipient must be visible too. Without a route (deleted, or a public subscriber) the alert must lie within the
+ * zones. For an earthquake that only warns the zones, escalations are hidden: they could name the person who
+ * acknowledged it.
  */
-const IS_SEEN = `CASE WHEN $1::text[] IS NULL THEN true
+const IS_VISIBLE = `CASE WHEN $1::text[] IS NULL THEN true
   WHEN a.id IS NULL THEN 'operator:' || p.handle = $2 OR (d.purpose = 'test' AND c.zones <@ $1)
   ELSE (${isAlertSeenBy('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${IS_WARNED_ONLY}))
-    AND ${isChannelSeenBy('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
-    AND coalesce((SELECT ${isRouteSeenBy('$1')} FROM routes r WHERE r.id = d.route_id), a.zones <@ $1) END`;
+    AND ${channelVisibleSql('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
+    AND coalesce((SELECT ${routeVisibleSql('$1')} FROM routes r WHERE r.id = d.route_id), a.zones <@ $1) END`;
 
-interface RowChoice extends Omit<DeliveryChoice, 'after'> {
+interface RowQuery extends Omit<DeliveryQuery, 'after'> {
   readonly id?: string;
   readonly before?: readonly [string, string] | undefined;
 }
@@ -69,7 +70,7 @@ interface RowChoice extends Omit<DeliveryChoice, 'after'> {
 async function loadDeliveries(
   database: Pool,
   { zones, name }: Actor,
-  { id, before, alert, channel, route, drill, state, limit }: RowChoice,
+  { id, before, alert, channel, route, drill, state, limit }: RowQuery,
 ): Promise<readonly DeliveryRow[]> {
   const { rows } = await database.query<DeliveryRow>(
     `SELECT d.id, d.purpose, d.route_id AS route, d.state, d.reason, d.created_at, d.due_at, d.done_at,
@@ -84,7 +85,7 @@ async function loadDeliveries(
         FROM delivery_attempts t WHERE t.delivery_id = d.id) AS attempts
      FROM deliveries d JOIN channels c ON c.id = d.channel_id LEFT JOIN alerts a ON a.id = d.alert_id
      LEFT JOIN accounts p ON 'account:' || p.id = d.recipient
-     WHERE ${IS_SEEN}
+     WHERE ${IS_VISIBLE}
        AND ($3::uuid IS NULL OR d.id = $3)
        AND ($4::bigint IS NULL OR (d.created_at, d.id) < (timestamptz 'epoch' + $4 * interval '1 microsecond', $5::uuid))
        AND ($6::uuid IS NULL OR d.alert_id = $6) AND ($7::text IS NULL OR d.channel_id = $7)

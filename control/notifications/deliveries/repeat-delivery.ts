@@ -11,8 +11,8 @@ import { zonesOfRoute } from '../routes/route-scope.ts';
 import { loadRoutes } from '../routes/stored-route.ts';
 import { coversZones } from '../../zone-scope.ts';
 
-/** Sends a message once more that has arrived, has failed or was left out, with the same id: a receiver that has it knows it. */
-export async function repeatDelivery(stores: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
+/** Resends a delivered, failed or skipped notification. The id is unchanged, so receivers can deduplicate it. */
+export async function resendDelivery(stores: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
   const found = await findDelivery(stores, actor, id);
   if (!found.ok) return found;
   if (await reachesOtherZones(stores, actor, found.value)) {
@@ -24,7 +24,7 @@ export async function repeatDelivery(stores: DatabaseStore, actor: Actor, id: st
        WHERE id = $1 AND state <> 'waiting'`,
       [id],
     );
-    if (rowCount === 0) return refuse('delivery-waits', 'the message is already on its way');
+    if (rowCount === 0) return refuse('delivery-waits', 'the message is already queued');
     return accept({
       result: null,
       facts: [
@@ -39,7 +39,7 @@ export async function repeatDelivery(stores: DatabaseStore, actor: Actor, id: st
   });
 }
 
-/** True for an alert of several zones that a shared route sent to a channel's fixed destination, such as a regional siren. */
+/** True if a shared route sent a multi-zone alert to a channel's fixed destination, such as a regional siren. */
 async function reachesOtherZones({ database }: DatabaseStore, actor: Actor, delivery: Delivery): Promise<boolean> {
   if (actor.zones === null || delivery.alert === null || delivery.recipient !== null) return false;
   const [route] = await loadRoutes(database, { id: delivery.route ?? '' });

@@ -6,7 +6,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { findDrill } from './find-drills.ts';
 import { noSuchDrill, subjectOfDrill } from './start-drill.ts';
 
-/** Before its time; what is not told yet is told no more. */
+/** Ends a drill early. Notifications that are still queued are not sent. */
 export async function endDrill(stores: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
   const found = await findDrill(stores, actor, id);
   if (!found.ok) return found;

@@ -10,10 +10,10 @@ import { noSuchDrill } from './start-drill.ts';
 
 type DrillRow = Omit<Drill, 'starts_at' | 'ends_at'> & { readonly starts_at: Date; readonly ends_at: Date };
 
-/** When it begins, Unix milliseconds, and its id. */
-const placeSchema = z.tuple([z.number(), z.uuid()]);
+/** Pagination cursor: start time in Unix milliseconds, and drill id. */
+const cursorSchema = z.tuple([z.number(), z.uuid()]);
 
-/** The newest first. */
+/** Lists drills, newest first. */
 export async function listDrills(
   { database }: DatabaseStore,
   actor: Actor,
@@ -21,14 +21,14 @@ export async function listDrills(
 ): Promise<Outcome<{ items: Drill[]; next: string | null }>> {
   const forbidden = refuseBelow('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = parsePlace(placeSchema, after);
+  const place = parsePlace(cursorSchema, after);
   if (!place.ok) return place;
   const [beforeMs, beforeId] = place.value ?? [null, null];
   const rows = await loadDrills(database, actor, { beforeMs, beforeId, limit: limit + 1 });
   return accept(pageOfRows(rows, limit, { map: describe, place: ({ starts_at: at, id }) => [at.getTime(), id] }));
 }
 
-/** Who was reached, how fast and how. */
+/** The drill's report: who was reached, how quickly and through which channel. */
 export async function findDrill({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<DrillReport>> {
   const forbidden = refuseBelow('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
@@ -56,18 +56,18 @@ async function hasOtherParticipants(database: Pool, { zones }: Actor, id: string
   return rowCount !== 0;
 }
 
-interface DrillChoice {
+interface DrillQuery {
   readonly id?: string;
   readonly beforeMs?: number | null;
   readonly beforeId?: string | null;
   readonly limit: number;
 }
 
-/** Those with somebody whom the actor may see; others are counted in none. */
+/** Loads drills that have a participant visible to the actor. The counts include only visible participants. */
 async function loadDrills(
   database: Pool,
   { zones }: Actor,
-  { id, beforeMs, beforeId, limit }: DrillChoice,
+  { id, beforeMs, beforeId, limit }: DrillQuery,
 ): Promise<readonly DrillRow[]> {
   const { rows } = await database.query<DrillRow>(
     `SELECT g.id, g.name, g.created_by AS by, g.time_zone, g.starts_at, g.ends_at, g.ended_by,
@@ -97,7 +97,10 @@ const describe = (row: DrillRow): Drill => ({
 
 type ParticipantRow = Omit<Participant, 'reached_at'> & { readonly reached_at: Date | null };
 
-/** Those who were not reached first. Of several channels that were tried, the one that was answered or that arrived. */
+/**
+ * Loads participants, unreached ones first. If several channels were tried, shows the one that was confirmed or
+ * delivered.
+ */
 async function loadParticipants(database: Pool, { zones }: Actor, id: string): Promise<Participant[]> {
   const { rows } = await database.query<ParticipantRow>(
     `SELECT json_build_object('handle', a.handle, 'name', a.name) AS person,

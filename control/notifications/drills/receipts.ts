@@ -2,12 +2,14 @@ import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 
 const PURPOSE = 'drill receipt';
 
-/** Proves that somebody has a message of a drill in hand. Nobody else can make one, and it is kept nowhere. */
-export const receiptOf = (keyRing: KeyRing, deliveryId: string): string =>
+/**
+ * Token that proves possession of a drill notification. It is an HMAC, so it cannot be forged and need not be stored.
+ */
+export const createDrillReceipt = (keyRing: KeyRing, deliveryId: string): string =>
   `${deliveryId}.${keyRing.hash(PURPOSE, deliveryId).toString('base64url')}`;
 
-/** The id of the message; undefined for what is no receipt. */
-export function readReceipt(keyRing: KeyRing, receipt: string): string | undefined {
-  const [deliveryId = '', proof = ''] = receipt.split('.');
-  return keyRing.isHash(Buffer.from(proof, 'base64url'), PURPOSE, deliveryId) ? deliveryId : undefined;
+/** Returns the delivery id, or undefined if the token is invalid. */
+export function verifyDrillReceipt(keyRing: KeyRing, receipt: string): string | undefined {
+  const [deliveryId = '', signature = ''] = receipt.split('.');
+  return keyRing.isHash(Buffer.from(signature, 'base64url'), PURPOSE, deliveryId) ? deliveryId : undefined;
 }

@@ -9,7 +9,7 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { isChannelSeenBy } from '../channels/channel-scope.ts';
+import { channelVisibleSql } from '../channels/channel-scope.ts';
 
 const NIGHT_FROM_H = 22;
 const NIGHT_TO_H = 7;
@@ -17,7 +17,7 @@ const NIGHT_TO_H = 7;
 export const subjectOfDrill = (id: string): string => `drill:${id}`;
 export const noSuchDrill = (id: string): Outcome<never> => refuse('not-found', `there is no drill ${id}`);
 
-/** Sends an exercise to people, now or at a time; see receipts.ts for how they answer. */
+/** Starts or schedules a drill. Participants confirm receipt with the token from receipts.ts. */
 export async function startDrill(
   { database }: DatabaseStore,
   actor: Actor,
@@ -27,18 +27,21 @@ export async function startDrill(
   const nowMs = Date.now();
   const startsMs = at === undefined ? nowMs : localMomentMs(at, timeZone);
   if (startsMs < nowMs - 60_000) {
-    const detail = 'lies in the past: choose a later time';
+    const detail = 'is in the past: choose a later time';
     return refuse('schema-invalid', `at ${detail}`, [{ pointer: '/at', detail }]);
   }
   if (!atNight && isNight(startsMs, timeZone)) {
-    const detail = `people sleep between ${NIGHT_FROM_H}:00 and 0${NIGHT_TO_H}:00 (${timeZone}): say at_night, or choose another time`;
+    const detail = `the drill would start at night, between ${NIGHT_FROM_H}:00 and 0${NIGHT_TO_H}:00 (${timeZone}): set at_night, or choose another time`;
     return refuse('drill-at-night', detail);
   }
   const id = randomUUID();
   return await changeWithAudit(database, actor, 'operator', async (client) => {
     const usable = await findChannels(client, actor, channels);
     if (usable.length === 0)
-      return refuse('no-mail', 'none of the channels writes to people: name a mail server or web push');
+      return refuse(
+        'no-mail',
+        'none of the channels can address individual users: choose an email or web push channel',
+      );
     const [starts, ends] = [startsMs, startsMs + lastsS * 1000].map((ms) => new Date(ms));
     await client.query(
       'INSERT INTO drills (id, name, created_by, time_zone, starts_at, ends_at) VALUES ($1, $2, $3, $4, $5, $6)',
@@ -51,7 +54,7 @@ export async function startDrill(
       [id, to.people, rolesFrom(to.roles), actor.zones],
     );
     if (rows.length === 0)
-      return refuse('schema-invalid', 'to names nobody', [{ pointer: '/to', detail: 'names nobody' }]);
+      return refuse('schema-invalid', 'to matches no account', [{ pointer: '/to', detail: 'matches no account' }]);
     await client.query(
       `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about, wanted_at, due_at)
        SELECT gen_random_uuid(), 'drill', $2, $3, 'account:' || account_id, $4, $5, $5 FROM unnest($1::text[]) AS p (account_id)`,
@@ -74,11 +77,11 @@ function isNight(ms: number, timeZone: string): boolean {
 const rolesFrom = (roles: NewDrill['to']['roles']): readonly string[] =>
   ROLES.slice(Math.min(...roles.map((role) => ROLES.indexOf(role)), ROLES.length));
 
-/** Those that write to people, the failing ones last. */
+/** Of the given channels, those that can address individual users; failing ones last. */
 async function findChannels(client: PoolClient, { zones }: Actor, ids: readonly string[]): Promise<readonly string[]> {
   const { rows } = await client.query<{ id: string }>(
     `SELECT id FROM channels c WHERE id = ANY($1) AND NOT disabled AND kind <> 'webhook'
-       AND ${isChannelSeenBy('$2')}
+       AND ${channelVisibleSql('$2')}
      ORDER BY failing_since IS NOT NULL, array_position($1, id)`,
     [ids, zones],
   );

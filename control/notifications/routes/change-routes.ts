@@ -7,8 +7,8 @@ import { compareMembers, type AuditedMembers } from '../../security/audit/audit-
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { refuse, type MemberError, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { formatDefinition, loadRoutes, noSuchRoute, subjectOfRoute, type StoredRoute } from './stored-route.ts';
-import { isChannelSeenBy } from '../channels/channel-scope.ts';
+import { serialiseRouteDefinition, loadRoutes, noSuchRoute, subjectOfRoute, type StoredRoute } from './stored-route.ts';
+import { channelVisibleSql } from '../channels/channel-scope.ts';
 import { coversZones, sharesZoneSql } from '../../zone-scope.ts';
 import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
 
@@ -21,11 +21,11 @@ export async function addRoute(
   const id = given ?? idFromName(route.name);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     if (actor.zones?.length === 0) return refuse('forbidden', `${actor.name} has no zone: ask a global admin for one`);
-    const refused = await refuseUnknown(client, actor, route);
-    if (!refused.ok) return refused;
+    const validated = await validateReferences(client, actor, route);
+    if (!validated.ok) return validated;
     const { rowCount } = await client.query(
       'INSERT INTO routes (id, definition, reach, all_clear, min_intensity) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING',
-      [id, formatDefinition(route), actor.zones, route.all_clear, route.min_intensity ?? null],
+      [id, serialiseRouteDefinition(route), actor.zones, route.all_clear, route.min_intensity ?? null],
     );
     if (rowCount === 0) return refuse('route-exists', `the route ${id} already exists: choose another id`);
     return accept({
@@ -36,39 +36,39 @@ export async function addRoute(
 }
 
 export interface RouteChange {
-  /** The whole of it. */
+  /** Replaces the entire definition. */
   readonly route?: Route | undefined;
   readonly disabled?: boolean | undefined;
 }
 
-/** @param seen the version that the actor has seen; undefined: whatever it is */
+/** @param expectedVersion for optimistic locking; undefined skips the check */
 export async function changeRoute(
   { database }: DatabaseStore,
   actor: Actor,
   id: string,
   change: RouteChange,
-  seen?: number,
+  expectedVersion?: number,
 ): Promise<Outcome<StoredRoute>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     await client.query('SELECT FROM routes WHERE id = $1 FOR UPDATE', [id]);
     const [before] = await loadRoutes(client, { zones: actor.zones, id });
     if (before === undefined) return noSuchRoute(id);
-    if (!coversZones(actor.zones, zonesOfRoute(before))) return refuseShared(id);
-    if (seen !== undefined && seen !== before.version) {
-      const detail = `${id} was changed by somebody else: version ${seen} was seen, and it is ${before.version}`;
+    if (!coversZones(actor.zones, zonesOfRoute(before))) return rejectSharedRoute(id);
+    if (expectedVersion !== undefined && expectedVersion !== before.version) {
+      const detail = `${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${before.version}`;
       return refuse('version-mismatch', detail);
     }
     const { route: fields = before.route, disabled = before.disabled } = change;
     const route = { ...fields, all_clear: fields.all_clear ?? before.route.all_clear };
-    const refused = change.route === undefined ? accept(undefined) : await refuseUnknown(client, actor, route);
-    if (!refused.ok) return refused;
+    const validated = change.route === undefined ? accept(undefined) : await validateReferences(client, actor, route);
+    if (!validated.ok) return validated;
     const reach = change.route === undefined ? before.reach : actor.zones;
     const was: AuditedMembers = { ...before.route, disabled: before.disabled };
-    const compared = compareMembers<AuditedMembers>(was, { ...withoutMissing(was, route), disabled });
+    const compared = compareMembers<AuditedMembers>(was, { ...withRemovedAsNull(was, route), disabled });
     if (compared === undefined) return accept({ result: before, facts: [] });
     await client.query(
       'UPDATE routes SET definition = $2, reach = $3, disabled = $4, all_clear = $5, min_intensity = $6, version = version + 1 WHERE id = $1',
-      [id, formatDefinition(route), reach, disabled, route.all_clear, route.min_intensity ?? null],
+      [id, serialiseRouteDefinition(route), reach, disabled, route.all_clear, route.min_intensity ?? null],
     );
     return accept({
       result: { id, route, reach, disabled, version: before.version + 1 },
@@ -81,9 +81,10 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const [route] = await loadRoutes(client, { zones: actor.zones, id });
     if (route === undefined) return noSuchRoute(id);
-    if (!coversZones(actor.zones, zonesOfRoute(route))) return refuseShared(id);
+    if (!coversZones(actor.zones, zonesOfRoute(route))) return rejectSharedRoute(id);
     await client.query('DELETE FROM routes WHERE id = $1', [id]);
-    // The notifier would skip these too, but may not be running. The end of an alert is still owed.
+    // The notifier would skip these deliveries too, but may not be running. All-clears and cancellations are still
+    // sent.
     await client.query(
       `UPDATE deliveries SET state = 'skipped', reason = 'the route was removed', done_at = now()
        WHERE route_id = $1 AND state = 'waiting' AND kind NOT IN ('cleared', 'cancelled')`,
@@ -97,16 +98,16 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
   });
 }
 
-const refuseShared = (id: string): Outcome<never> =>
+const rejectSharedRoute = (id: string): Outcome<never> =>
   refuse('forbidden', `the route ${id} also serves other zones: ask a global admin`);
 
-/** Members that are gone are told as null. */
-function withoutMissing(before: AuditedMembers, after: Route): AuditedMembers {
+/** Sets removed fields to null, so that the audit log shows their removal. */
+function withRemovedAsNull(before: AuditedMembers, after: Route): AuditedMembers {
   return { ...Object.fromEntries(Object.keys(before).map((name) => [name, null])), ...after };
 }
 
-/** A name that was mistyped tells nobody, and nobody finds out until it matters. */
-async function refuseUnknown(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
+/** Rejects unknown channels, users and zones: a typo would otherwise go unnoticed until an alert is missed. */
+async function validateReferences(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
   if (route.min_intensity !== undefined && route.kinds?.includes('quorum') === false) {
     const detail = 'applies only to earthquakes: add quorum to kinds, or remove it';
     return refuse('schema-invalid', `min_intensity ${detail}`, [{ pointer: '/min_intensity', detail }]);
@@ -114,14 +115,14 @@ async function refuseUnknown(client: PoolClient, actor: Actor, route: Route): Pr
   const people = [...route.to.people, ...route.escalation.flatMap(({ to }) => to.people)];
   const { rows } = await client.query<{ kind: string; id: string }>(
     `SELECT 'channel' AS kind, id FROM unnest($1::text[]) AS given (id)
-       WHERE NOT EXISTS (SELECT FROM channels c WHERE c.id = given.id AND ${isChannelSeenBy('$4')})
+       WHERE NOT EXISTS (SELECT FROM channels c WHERE c.id = given.id AND ${channelVisibleSql('$4')})
      UNION SELECT 'account', id FROM unnest($2::text[]) AS given (id)
        WHERE NOT EXISTS (SELECT FROM accounts a WHERE a.handle = given.id AND (a.zones = '{}' OR ${sharesZoneSql('$4', 'a.zones')}))
      UNION SELECT 'zone', id FROM unnest($3::text[]) AS given (id)
        WHERE NOT EXISTS (SELECT FROM zones z WHERE z.id = given.id AND ($4::text[] IS NULL OR z.id = ANY($4)))`,
     [channelsUsedBy(route), people, route.zones ?? [], actor.zones],
   );
-  if (rows.length === 0) return await refuseNarrowChannel(client, actor, route);
+  if (rows.length === 0) return await validateChannelZones(client, actor, route);
   const errors = rows.map(({ kind, id }): MemberError => ({
     pointer: { channel: '/channels', account: '/to/people', zone: '/zones' }[kind] ?? '',
     detail: `there is no ${kind} ${id}`,
@@ -130,7 +131,7 @@ async function refuseUnknown(client: PoolClient, actor: Actor, route: Route): Pr
 }
 
 /** A zone's channel delivers only that zone's alerts, so a wider route would silently drop the others. */
-async function refuseNarrowChannel(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
+async function validateChannelZones(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
   const { rows } = await client.query<{ id: string; zones: string[] | null }>(
     'SELECT id, zones FROM channels WHERE id = ANY($1) ORDER BY id FOR SHARE',
     [channelsUsedBy(route)],

@@ -10,19 +10,19 @@ import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
 import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadRoutes, loadStoppedMails, noSuchRoute, type StoredRoute } from './stored-route.ts';
+import { loadRoutes, loadEmailOptOuts, noSuchRoute, type StoredRoute } from './stored-route.ts';
 import { coversZones } from '../../zone-scope.ts';
-import { loadForeignHandles, redactRoute, zonesOfRoute } from './route-scope.ts';
+import { loadOtherZoneUsernames, redactRoute, zonesOfRoute } from './route-scope.ts';
 
-export const PREVIEW_DAYS = 30;
-/** The newest: what a route does shows in a few. */
-const MOST_ALERTS = 5000;
+export const ROUTE_PREVIEW_DAYS = 30;
+/** The preview counts only this many of the most recent alerts. */
+const MAX_PREVIEW_ALERTS = 5000;
 
 interface PastAlert extends RoutedAlert {
   readonly at_ms: number;
 }
 
-/** In the order of their ids, each with how many alerts of the last 30 days it is about. */
+/** Lists routes by id, each with the number of alerts that it matched in the last 30 days. */
 export async function listRoutes(
   { database }: DatabaseStore,
   actor: Actor,
@@ -46,7 +46,7 @@ export async function findRoute({ database }: DatabaseStore, actor: Actor, id: s
   return accept(describe(row));
 }
 
-/** How many alerts of the last 30 days a route would have told, before anybody saves it. */
+/** Counts the alerts of the last 30 days that an unsaved route would have matched. */
 export async function previewRoute({ database }: DatabaseStore, actor: Actor, route: Route): Promise<number> {
   return countRouted(route, actor.zones, await loadPastAlerts(database, actor));
 }
@@ -57,8 +57,8 @@ async function loadDescriber(
   actor: Actor,
 ): Promise<(stored: StoredRoute) => ListedRoute> {
   const past = await loadPastAlerts(database, actor);
-  const foreign = await loadForeignHandles(database, actor.zones);
-  const stopped = (await loadStoppedMails(database)).filter(({ handle }) => !foreign.has(handle));
+  const foreign = await loadOtherZoneUsernames(database, actor.zones);
+  const stopped = (await loadEmailOptOuts(database)).filter(({ handle }) => !foreign.has(handle));
   return ({ id, version, disabled, route, reach }) => ({
     id,
     version,
@@ -80,8 +80,8 @@ async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Ac
      FROM alerts a LEFT JOIN LATERAL (
        SELECT evidence -> 'shaking' AS shaking FROM alert_transitions
        WHERE a.rule_kind = 'quorum' AND alert_id = a.id AND evidence ? 'shaking' ORDER BY version DESC LIMIT 1) t ON true
-     WHERE raised_at > now() - interval '${PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1 OR ${IS_WARNED_ONLY})
-     ORDER BY raised_at DESC LIMIT ${MOST_ALERTS}`,
+     WHERE raised_at > now() - interval '${ROUTE_PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1 OR ${IS_WARNED_ONLY})
+     ORDER BY raised_at DESC LIMIT ${MAX_PREVIEW_ALERTS}`,
     [zones],
   );
   // A zone-limited actor must not learn from a count which other zones were warned.

@@ -12,12 +12,12 @@ export const channelsUsedBy = ({ channels, escalation }: Route): readonly string
 ];
 
 /** SQL condition: the route `r` delivers alerts of one of the zones. @param zones parameter, such as `$1` */
-export const isRouteSeenBy = (zones: string): string =>
+export const routeVisibleSql = (zones: string): string =>
   `(${zones}::text[] IS NULL OR (cardinality(${zones}::text[]) > 0 AND ${sharesZoneSql(zones, 'r.reach')}
     AND (r.definition->'zones' IS NULL OR r.definition->'zones' ?| ${zones}::text[])))`;
 
-/** Handles of accounts that share no zone with the given ones. */
-export async function loadForeignHandles(database: Pool, zones: Zones): Promise<ReadonlySet<string>> {
+/** Usernames of the accounts that share no zone with `zones`. */
+export async function loadOtherZoneUsernames(database: Pool, zones: Zones): Promise<ReadonlySet<string>> {
   if (zones === null) return new Set();
   const { rows } = await database.query<{ handle: string }>(
     'SELECT handle FROM accounts WHERE NOT (zones && $1 OR zones <@ $1)',
@@ -26,10 +26,13 @@ export async function loadForeignHandles(database: Pool, zones: Zones): Promise<
   return new Set(rows.map(({ handle }) => handle));
 }
 
-/** A route without other zones and their people. */
-export function redactRoute(route: Route, zones: Zones, foreignHandles: ReadonlySet<string>): Route {
+/** Removes other zones and their users from a route, for a zone-limited reader. */
+export function redactRoute(route: Route, zones: Zones, hiddenUsernames: ReadonlySet<string>): Route {
   if (zones === null) return route;
-  const redact = (to: Audience): Audience => ({ ...to, people: to.people.filter((each) => !foreignHandles.has(each)) });
+  const redact = (to: Audience): Audience => ({
+    ...to,
+    people: to.people.filter((each) => !hiddenUsernames.has(each)),
+  });
   return {
     ...route,
     ...(route.zones !== undefined && { zones: route.zones.filter((zone) => zones.includes(zone)) }),

@@ -1,12 +1,12 @@
 import type { Pool } from 'pg';
 import { routeSchema, type Route } from '../../../contracts/operations/routes.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
-import { isRouteSeenBy } from './route-scope.ts';
+import { routeVisibleSql } from './route-scope.ts';
 
 export interface StoredRoute {
   readonly id: string;
   readonly route: Route & { readonly all_clear: boolean };
-  /** Zones that whoever wrote it may see; null for everywhere. */
+  /** Zones that the route's author may access; null for all zones. */
   readonly reach: readonly string[] | null;
   readonly disabled: boolean;
   readonly version: number;
@@ -20,52 +20,52 @@ export type RouteRow = Omit<StoredRoute, 'route'> & {
 
 export const ROUTE_COLUMNS = 'id, definition, all_clear, min_intensity, reach, disabled, version';
 
-export const openRoute = ({ definition, all_clear, min_intensity, ...row }: RouteRow): StoredRoute => ({
+export const parseRouteRow = ({ definition, all_clear, min_intensity, ...row }: RouteRow): StoredRoute => ({
   ...row,
   route: { ...routeSchema.parse(definition), all_clear, ...(typeof min_intensity === 'number' && { min_intensity }) },
 });
 
 /** Release 38b2dba rejects a definition with an unknown field, so later fields have columns of their own. */
-export const formatDefinition = ({
+export const serialiseRouteDefinition = ({
   all_clear: _allClear,
   min_intensity: _minIntensity,
   ...definition
 }: Route): string => JSON.stringify(definition);
 
 /**
- * In the order of their ids.
+ * Loads routes, ordered by id.
  *
- * @param zones of whoever asks: routes of other zones do not exist for them
+ * @param zones the caller's zones; routes of other zones are omitted
  */
 export async function loadRoutes(
   database: Pick<Pool, 'query'>,
-  { zones, after, limit, id }: RouteChoice = {},
+  { zones, after, limit, id }: RouteQuery = {},
 ): Promise<readonly StoredRoute[]> {
   const { rows } = await database.query<RouteRow>(
-    `SELECT ${ROUTE_COLUMNS} FROM routes r WHERE ${isRouteSeenBy('$1')}
+    `SELECT ${ROUTE_COLUMNS} FROM routes r WHERE ${routeVisibleSql('$1')}
        AND ($2::text IS NULL OR id > $2) AND ($3::text IS NULL OR id = $3) ORDER BY id LIMIT $4`,
     [zones ?? null, after ?? null, id ?? null, limit ?? null],
   );
-  return rows.map(openRoute);
+  return rows.map(parseRouteRow);
 }
 
-export interface RouteChoice {
+export interface RouteQuery {
   readonly zones?: readonly string[] | null;
   readonly after?: string | undefined;
   readonly limit?: number;
   readonly id?: string;
 }
 
-export interface StoppedMails {
+export interface EmailOptOut {
   readonly route: string;
-  /** Its id, and its handle. */
+  /** Account id. */
   readonly account: string;
   readonly handle: string;
 }
 
-/** Who wants no more mails of which route. */
-export async function loadStoppedMails(database: Pick<Pool, 'query'>): Promise<readonly StoppedMails[]> {
-  const { rows } = await database.query<StoppedMails>(
+/** Loads the accounts that unsubscribed from a route's emails. */
+export async function loadEmailOptOuts(database: Pick<Pool, 'query'>): Promise<readonly EmailOptOut[]> {
+  const { rows } = await database.query<EmailOptOut>(
     `SELECT s.route_id AS route, s.account_id AS account, a.handle FROM stopped_mails s JOIN accounts a ON a.id = s.account_id
      ORDER BY a.handle`,
   );

@@ -6,10 +6,14 @@ import { findNearestTown } from '../../alerting/places/gazetteer.ts';
 const IN_TOWN_KM = 6;
 
 /**
- * Names a subscription's area after the nearest named place or town. Anyone can subscribe any address, so no text of theirs
- * may reach an email.
+ * Names a subscription's area after the nearest named place or town. Anyone can subscribe any address, so emails must
+ * not contain user-supplied text.
  */
-export function namePlace(position: Position, named: readonly Place[], language: NewSubscription['language']): string {
+export function nameSubscriptionArea(
+  position: Position,
+  named: readonly Place[],
+  language: NewSubscription['language'],
+): string {
   const awayM = (place: Place): number => distanceM(position, place.position);
   const town = findNearestTown(position);
   const [nearest] = [

@@ -10,10 +10,10 @@ import { describeNear, describeShaking } from '../../alerting/places/alert-place
 const STRONG_INTENSITY = 6;
 
 /**
- * The public view of an earthquake, with what the public page and subscriber emails add to it: the nearest town, wave
- * speeds, aggregates over all devices, and the reason for a cancellation. Needs no store.
+ * The public view of an earthquake, plus what the public page and subscriber emails need: the nearest town, wave
+ * speeds, station aggregates and the cancellation reason. Does no I/O.
  *
- * @param rule its definition, possibly written by another version
+ * @param rule the rule's definition, possibly written by another release
  */
 export function toPublicAlert(transition: Transition, rule: unknown, named: readonly Place[]): PublicAlert {
   const view = toPublicView(transition);
@@ -36,7 +36,7 @@ export function toPublicAlert(transition: Transition, rule: unknown, named: read
   };
 }
 
-/** Whole seconds: an exact travel time would give one device's distance from the epicentre. */
+/** Rounded to whole seconds: an exact travel time would reveal one device's distance from the epicentre. */
 function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert['agreement'] {
   const agreement = describeAgreement(rule, evidence, () => false);
   if (agreement === null) return null;

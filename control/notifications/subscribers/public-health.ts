@@ -5,20 +5,23 @@ import type { HealthMonitor } from '../../system/health/monitor.ts';
 import { toProof } from '../../system/health/present.ts';
 
 const REFRESH_AFTER_MS = 3000;
-/** How long the viewer who triggers a refresh waits for it. */
+/** Maximum time that a request waits for the refresh it triggered. */
 const WAIT_MS = 200;
-/** An older answer says nothing about the present. */
+/** Beyond this age, the cached status is reported as unknown. */
 const MAX_AGE_MS = 30_000;
 
 const DETECTION = { yes: 'available', no: 'unavailable', unknown: 'unknown' } as const;
 
 type PublicState = Pick<PublicPage, 'detection' | 'proved_at' | 'stations_online'>;
 
-/** What the public page says about health: stale-while-revalidate, so that no warning waits for a health check. */
+/**
+ * Detection status for the public page. Cached with stale-while-revalidate, so that no warning waits for a health
+ * check.
+ */
 export class PublicHealth {
   readonly #monitor: HealthMonitor;
   #state: PublicState = { detection: 'unknown', proved_at: null, stations_online: null };
-  /** Monotonic time. */
+  /** Monotonic time of the last successful refresh. */
   #readMs = -Infinity;
   #isRefreshing = false;
 

@@ -5,11 +5,11 @@ import { Places } from '../../alerting/places/list-places.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listEarthquakes } from './stored-earthquakes.ts';
 
-export const HISTORY_MS = 30 * 86_400_000;
-export const MAX_ALERTS = 50;
-export const MAX_PLACES = 200;
+export const PUBLIC_HISTORY_MS = 30 * 86_400_000;
+export const MAX_PUBLIC_ALERTS = 50;
+export const MAX_PUBLIC_PLACES = 200;
 const REFRESH_AFTER_MS = 3000;
-/** How long the viewer who triggers a refresh waits for it. */
+/** Maximum time that a request waits for the refresh it triggered. */
 const WAIT_MS = 200;
 
 interface History extends Pick<PublicPage, 'places'> {
@@ -24,7 +24,7 @@ export class PublicHistory {
   readonly #onOutage: (error: unknown) => void;
   #places = new Places();
   #history: History = { alerts: [], places: [], isComplete: false };
-  /** Monotonic time; infinite while a refresh is running. */
+  /** Monotonic time of the next refresh; infinite while one is running. */
   #refreshAtMs = 0;
   #isFailing = false;
 
@@ -34,7 +34,7 @@ export class PublicHistory {
     this.#onOutage = onOutage;
   }
 
-  /** Never rejects, and never hangs with the database. */
+  /** Never rejects, and returns cached data if the database hangs. */
   async read(): Promise<History> {
     if (performance.now() >= this.#refreshAtMs) await waitAtMost(WAIT_MS, this.#refresh());
     return this.#history;
@@ -43,8 +43,12 @@ export class PublicHistory {
   async #refresh(): Promise<void> {
     this.#refreshAtMs = Infinity;
     try {
-      const alerts = await listEarthquakes(this.#stores.database, new Date(Date.now() - HISTORY_MS), MAX_ALERTS);
-      const listed = await this.#places.list(this.#stores, PLATFORM, { limit: MAX_PLACES });
+      const alerts = await listEarthquakes(
+        this.#stores.database,
+        new Date(Date.now() - PUBLIC_HISTORY_MS),
+        MAX_PUBLIC_ALERTS,
+      );
+      const listed = await this.#places.list(this.#stores, PLATFORM, { limit: MAX_PUBLIC_PLACES });
       const places = listed.ok ? [...listed.value.items] : [];
       // Do not cache an empty list: the first devices of a new installation should show up at once.
       if (places.every(({ named }) => named === true)) this.#places = new Places();

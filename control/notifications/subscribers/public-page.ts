@@ -7,7 +7,7 @@ import { findTownsAround } from '../../alerting/places/gazetteer.ts';
 import { describeNamedPlace } from '../../alerting/places/named-places.ts';
 import { readLiveEarthquakes } from './live-earthquakes.ts';
 import { PublicHealth } from './public-health.ts';
-import { HISTORY_MS, MAX_ALERTS, MAX_PLACES, type PublicHistory } from './public-history.ts';
+import { PUBLIC_HISTORY_MS, MAX_PUBLIC_ALERTS, MAX_PUBLIC_PLACES, type PublicHistory } from './public-history.ts';
 
 const AROUND_EPICENTRE_M = 150_000;
 
@@ -35,12 +35,12 @@ export class PublicPages {
       readLiveEarthquakes(this.#stores.redis, named),
       this.#stores.contacts.read(),
     ]);
-    // Redis forgets an alert an hour after its end, which a database outage can outlast.
+    // Redis drops an alert an hour after it ends, and a database outage can last longer.
     const remembered = this.#shown.filter(({ id }) => !history.isComplete || live.some((alert) => alert.id === id));
     const alerts = mergeVersions([...remembered, ...history.alerts, ...live])
-      .filter(({ began_at: beganAt }) => Date.parse(beganAt) >= Date.now() - HISTORY_MS)
+      .filter(({ began_at: beganAt }) => Date.parse(beganAt) >= Date.now() - PUBLIC_HISTORY_MS)
       .sort((a, b) => b.began_at.localeCompare(a.began_at))
-      .filter(({ state }, index) => index < MAX_ALERTS || state === 'active');
+      .filter(({ state }, index) => index < MAX_PUBLIC_ALERTS || state === 'active');
     this.#shown = alerts;
     const storedTowns = history.places.filter((place) => place.named !== true);
     const towns = storedTowns.length > 0 ? storedTowns : placesAround(alerts);
@@ -76,6 +76,6 @@ function placesAround(alerts: readonly PublicAlert[]): PublicPage['places'] {
     wave === null ? (shaking?.warned ?? []) : { lon: wave.origin.coordinates[0], lat: wave.origin.coordinates[1] },
   );
   return findTownsAround(epicentres, AROUND_EPICENTRE_M)
-    .slice(0, MAX_PLACES)
+    .slice(0, MAX_PUBLIC_PLACES)
     .map(({ id, name, position }) => ({ id, name, position: toPoint(position) }));
 }

@@ -10,30 +10,33 @@ import type { ChannelStores } from '../channels/stored-channel.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
-import { namePlace } from './name-place.ts';
+import { nameSubscriptionArea } from './name-place.ts';
 
 const CONFIRM_WITHIN = '2 days';
-/** Nobody gets more first mails than this a day, whoever asks for them. */
-const MOST_FIRST_MAILS = 3;
-/** Of all together within an hour: a form that anybody can fill in is no way to write to the world. */
-const MOST_IN_HOUR = 500;
+/** Maximum number of pending confirmation emails per address. */
+const MAX_PENDING_PER_ADDRESS = 3;
+/** Global hourly limit on unconfirmed subscriptions, so that the public form cannot be used to send spam. */
+const MAX_PENDING_PER_HOUR = 500;
 const PURPOSE = 'subscription';
 
-export const placeOfEmail = (id: string) => ({ table: 'subscribers', column: 'email_sealed', row: id });
+export const subscriberSealContext = (id: string) => ({ table: 'subscribers', column: 'email_sealed', row: id });
 const subjectOf = (id: string): string => `subscriber:${id}`;
-/** Whoever subscribes has no account, and is known by nothing but the mail. */
+/** Subscribers have no account, so the audit log records the platform and the client's IP address. */
 const actorFrom = (from: string | null): Actor => ({ ...PLATFORM, via: 'api', from });
 
-/** Proves that somebody has a mail to this subscriber; kept nowhere. */
-export const tokenOf = (keyRing: KeyRing, id: string): string =>
+/** Token for the confirm and unsubscribe links in a subscriber's emails. It is an HMAC, so it need not be stored. */
+export const createSubscriberToken = (keyRing: KeyRing, id: string): string =>
   `${id}.${keyRing.hash(PURPOSE, id).toString('base64url')}`;
 
-function readToken(keyRing: KeyRing, token: string): string | undefined {
-  const [id = '', proof = ''] = token.split('.');
-  return keyRing.isHash(Buffer.from(proof, 'base64url'), PURPOSE, id) ? id : undefined;
+function verifyToken(keyRing: KeyRing, token: string): string | undefined {
+  const [id = '', signature = ''] = token.split('.');
+  return keyRing.isHash(Buffer.from(signature, 'base64url'), PURPOSE, id) ? id : undefined;
 }
 
-/** Sends a mail with a link; only who follows it is told anything from then on. What was subscribed to before holds until then. */
+/**
+ * Double opt-in: sends a confirmation email. An existing subscription of the address stays active until the new one is
+ * confirmed.
+ */
 export async function subscribe(
   { database, keyRing }: ChannelStores,
   { email, position, radius_km: radiusKm, min_intensity: minIntensity, language, time_zone: timeZone }: NewSubscription,
@@ -45,30 +48,34 @@ export async function subscribe(
     await client.query(
       `DELETE FROM subscribers WHERE confirmed_at IS NULL AND created_at < now() - interval '${CONFIRM_WITHIN}'`,
     );
-    const channels = await findMailChannels(client);
-    if (channels.length === 0) return refuse('no-mail', 'this platform sends no mails yet');
+    const channels = await findEmailChannels(client);
+    if (channels.length === 0) return refuse('no-mail', 'no email channel is configured');
     const { rows } = await client.query<{ own: number; all: number }>(
       `SELECT count(*) FILTER (WHERE email_hash = $1)::int AS own, count(*) FILTER (WHERE created_at > now() - interval '1 hour')::int AS all
        FROM subscribers WHERE confirmed_at IS NULL`,
       [hash],
     );
-    const [asked = { own: 0, all: 0 }] = rows;
-    // The answer is the same: nobody learns who is subscribed.
-    if (asked.own >= MOST_FIRST_MAILS) return accept({ result: null, facts: [] });
-    if (asked.all >= MOST_IN_HOUR) {
+    const [pending = { own: 0, all: 0 }] = rows;
+    // Respond as on success, so that the response does not reveal who has subscribed.
+    if (pending.own >= MAX_PENDING_PER_ADDRESS) return accept({ result: null, facts: [] });
+    if (pending.all >= MAX_PENDING_PER_HOUR) {
       return {
         ok: false,
-        error: { code: 'quota-exceeded', detail: 'too many ask at once: try again in an hour', retryAfterS: 3600 },
+        error: {
+          code: 'quota-exceeded',
+          detail: 'too many subscription requests: try again in an hour',
+          retryAfterS: 3600,
+        },
       };
     }
     const [lon, lat] = position.coordinates;
-    const place = namePlace({ lat, lon }, await listNamedPlaces(client, PLATFORM), language);
+    const place = nameSubscriptionArea({ lat, lon }, await listNamedPlaces(client, PLATFORM), language);
     const about = { place, radius_km: radiusKm, min_intensity: minIntensity };
     await client.query(
       `INSERT INTO subscribers (id, email_sealed, email_hash, place, position, radius_m, language, time_zone, min_intensity)
        VALUES ($1, $2, $3, $4, ST_SetSRID(ST_MakePoint($5, $6), 4326)::geography, $7, $8, $9, $10)`,
       [
-        ...[id, keyRing.seal(email, placeOfEmail(id)), hash, place, lon, lat],
+        ...[id, keyRing.seal(email, subscriberSealContext(id)), hash, place, lon, lat],
         ...[Math.round(radiusKm * 1000), language, timeZone, minIntensity ?? null],
       ],
     );
@@ -91,13 +98,13 @@ export interface Subscription {
   readonly min_intensity?: number;
 }
 
-/** In place of every other area of the same address. */
+/** Confirms a subscription and deletes all others of the same address. */
 export async function confirmSubscription(
   { database, keyRing }: ChannelStores,
   token: string,
   from: string | null,
 ): Promise<Outcome<Subscription>> {
-  const id = readToken(keyRing, token);
+  const id = verifyToken(keyRing, token);
   return await changeWithAudit(database, actorFrom(from), 'admin', async (client) => {
     const { rows } = await client.query<
       Subscription & { minimum: number | null; email_hash: Buffer; was_confirmed: boolean }
@@ -121,13 +128,13 @@ export async function confirmSubscription(
   });
 }
 
-/** The address is gone with it; what was sent to it is kept without. */
+/** Deletes the subscriber and the address. The delivery history is retained without the address. */
 export async function endSubscription(
   { database, keyRing }: ChannelStores,
   token: string,
   from: string | null,
 ): Promise<Outcome<null>> {
-  const id = readToken(keyRing, token);
+  const id = verifyToken(keyRing, token);
   return await changeWithAudit(database, actorFrom(from), 'admin', async (client) => {
     if (id === undefined) return noSuchSubscription();
     const { rows } = await client.query<{ place: string }>('DELETE FROM subscribers WHERE id = $1 RETURNING place', [
@@ -143,7 +150,7 @@ export async function endSubscription(
 const noSuchSubscription = () => refuse('not-found', 'this link has expired: subscribe again');
 
 /** Shared mail servers, the failing ones last. Those with fixed recipients are used only if there is no other. */
-async function findMailChannels(client: PoolClient): Promise<readonly string[]> {
+async function findEmailChannels(client: PoolClient): Promise<readonly string[]> {
   const { rows } = await client.query<{ id: string; is_plain: boolean }>(
     `SELECT id, ${IS_SHARED_MAIL_SERVER} AS is_plain FROM channels WHERE kind = 'email' AND NOT disabled AND zones IS NULL
      ORDER BY failing_since IS NOT NULL, id`,

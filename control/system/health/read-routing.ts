@@ -6,7 +6,12 @@ import type { Recipients } from '../../../core/health/delivery.ts';
 import type { Person, RoutingChannel } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { channelsUsedBy } from '../../notifications/routes/route-scope.ts';
-import { openRoute, ROUTE_COLUMNS, type RouteRow, type StoredRoute } from '../../notifications/routes/stored-route.ts';
+import {
+  parseRouteRow,
+  ROUTE_COLUMNS,
+  type RouteRow,
+  type StoredRoute,
+} from '../../notifications/routes/stored-route.ts';
 import { coversZones } from '../../zone-scope.ts';
 
 interface ChannelRow {
@@ -135,7 +140,7 @@ export function toRouting({
   const unreadableRoutes: string[] = [];
   for (const row of routeRows) {
     try {
-      routes.push(openRoute(row));
+      routes.push(parseRouteRow(row));
     } catch {
       if (!row.disabled) unreadableRoutes.push(row.id);
     }

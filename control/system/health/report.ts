@@ -1,8 +1,13 @@
-import { checkSetup, statusOf, worstFirst, type RuleHealth } from '../../../core/health/assess.ts';
+import {
+  checkSetup,
+  overallHealthStatus,
+  sortFindingsBySeverity,
+  type RuleHealth,
+} from '../../../core/health/assess.ts';
 import type { Finding, Level } from '../../../core/health/finding.ts';
 import { findOfflineZones } from '../../../core/health/offline-zones.ts';
 import { mayDo, type Actor } from '../../actor.ts';
-import { isChannelSeenBy } from '../../notifications/channels/channel-scope.ts';
+import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
 import { coversZones, type Zones } from '../../zone-scope.ts';
 import { findWrongClocks } from './read-device-states.ts';
@@ -27,7 +32,7 @@ export async function writeReport(stores: HealthStores, snapshot: Snapshot, view
   const model = modelOfZones(snapshot.model, zones);
   const rules = assessRules(snapshot, zones);
   const isRegistryKnown = snapshot.pipeline !== undefined && zones?.length !== 0;
-  const withSymptoms = worstFirst([
+  const withSymptoms = sortFindingsBySeverity([
     ...snapshot.platform,
     ...(snapshot.routing === undefined ? [{ code: 'routing-unknown', level: 'unknown', facts: {} } as const] : []),
     ...(isRegistryKnown ? checkSetup(rules, snapshot) : []),
@@ -45,7 +50,7 @@ export async function writeReport(stores: HealthStores, snapshot: Snapshot, view
     ...(await checkDevices(stores, snapshot, zones)),
   ]);
   const findings = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
-  return { status: statusOf(findings), findings, withSymptoms, rules, snapshot };
+  return { status: overallHealthStatus(findings), findings, withSymptoms, rules, snapshot };
 }
 
 /** While readings do not reach the rules, every device looks offline. Without a worker, the probe stops there too. */
@@ -91,7 +96,7 @@ async function checkChannels(
   let failing = routing?.failingChannels ?? [];
   if (zones !== null && failing.length > 0) {
     const seen = await database
-      ?.query<{ id: string }>(`SELECT id FROM channels c WHERE ${isChannelSeenBy('$1')}`, [zones])
+      ?.query<{ id: string }>(`SELECT id FROM channels c WHERE ${channelVisibleSql('$1')}`, [zones])
       .catch(() => undefined);
     failing = failing.filter(({ id }) => seen?.rows.some((row) => row.id === id));
   }

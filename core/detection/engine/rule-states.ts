@@ -1,4 +1,4 @@
-import { leastSerious, type CapStatus } from '../../alerts/alert.ts';
+import { leastSeriousStatus, type CapStatus } from '../../alerts/alert.ts';
 import type { SkipRecorder } from '../../sensor-health/skipped-readings.ts';
 import { Downtime } from '../../telemetry/downtime.ts';
 import { TimerWheel } from '../../time/timer-wheel.ts';
@@ -415,7 +415,7 @@ export class RuleStates {
     if (raisedAs === undefined || state === undefined || state.kind === 'absence' || !raisesAlerts(rule)) return [];
     const status = statusOf(rule, target);
     const isPublished = state.held !== true && late?.catchUp?.excursion === undefined;
-    if (!isPublished || leastSerious(status, raisedAs) === status) return [];
+    if (!isPublished || leastSeriousStatus(status, raisedAs) === status) return [];
     const ended = { ...withoutLasting(state), raised: false };
     kept.raisedAs = undefined;
     kept.late = late && withoutActive(late, ended);
@@ -435,7 +435,8 @@ export class RuleStates {
 
 const NOTHING: readonly CausedTransition[] = [];
 
-const statusOf = (rule: DeviceRule, { status = 'Actual' }: RuleTarget): CapStatus => leastSerious(rule.status, status);
+const statusOf = (rule: DeviceRule, { status = 'Actual' }: RuleTarget): CapStatus =>
+  leastSeriousStatus(rule.status, status);
 
 function noteStatus(
   kept: Kept,

@@ -1,7 +1,7 @@
 import {
-  leastSerious,
+  leastSeriousStatus,
   severitySchema,
-  statusOfMany,
+  quorumStatus,
   type CapStatus,
   type Evidence,
   type Severity,
@@ -234,11 +234,11 @@ export function severityOfEvent(rule: QuorumRule, { members, shaking, told }: De
 
 /** What k votes or two sites with strong motion agree on, and no more serious than the rule. */
 export function statusOf(rule: QuorumRule, { members, strongMotionStatus = 'Test' }: DescribedEvent): CapStatus {
-  const byVotes = statusOfMany(
+  const byVotes = quorumStatus(
     votersAmong(members).map(({ status }) => status),
     rule.k,
   );
-  return leastSerious(rule.status, statusOfMany([byVotes, strongMotionStatus], 1));
+  return leastSeriousStatus(rule.status, quorumStatus([byVotes, strongMotionStatus], 1));
 }
 
 type DescribedEvent = Pick<QuorumEvent, 'subject' | 'members'> & Partial<QuorumEvent>;

@@ -1,5 +1,5 @@
 /** Decides whether the newest trigger completes a quorum for a new event. */
-import { leastSerious, type CapStatus } from '../../alerts/alert.ts';
+import { leastSeriousStatus, type CapStatus } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rules/rule.ts';
@@ -78,7 +78,8 @@ export function raise(
   // An Actual vote in an exercise stays open for an Actual alert.
   const isSpent = (trigger: Trigger): boolean =>
     found.members.includes(trigger) &&
-    (!isEarthquake || leastSerious(rule.status, trigger.status, status) === leastSerious(rule.status, trigger.status));
+    (!isEarthquake ||
+      leastSeriousStatus(rule.status, trigger.status, status) === leastSeriousStatus(rule.status, trigger.status));
   const open = before.open.filter((trigger) => !isSpent(trigger) && !passedOver.includes(trigger));
   const raised = publishRaised(rule, { ...before, open }, event, network, fraction);
   const magnitude = raised.state.events.at(-1)?.shaking?.magnitude ?? Infinity;

@@ -1,5 +1,5 @@
 /** Estimates the origin of an event again as its stations report more onsets. */
-import { leastSerious } from '../../alerts/alert.ts';
+import { leastSeriousStatus } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { isPhaseOf } from './earthquake/wavefield.ts';
@@ -24,7 +24,7 @@ export function relocate(rule: QuorumRule, event: QuorumEvent, network: Network)
   if (before === undefined && !isEarthquakeRule(rule)) return event;
   const status = statusOf(rule, event);
   const isTrusted = (onset: Trigger): boolean =>
-    !isEarthquakeRule(rule) || leastSerious(onset.status, status) === status;
+    !isEarthquakeRule(rule) || leastSeriousStatus(onset.status, status) === status;
   const sites = votersAmong(inOrder(onsetsOf(rule, event).filter(isTrusted)));
   const later = laterOnsetsOf(event, sites);
   const count = sites.length + later.length;

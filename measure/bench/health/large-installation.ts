@@ -4,7 +4,7 @@ import type { ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { DeviceRecordJson } from '../../../contracts/redis/registry.ts';
 import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/redis/shard.ts';
-import { formatDefinition } from '../../../control/notifications/routes/stored-route.ts';
+import { serialiseRouteDefinition } from '../../../control/notifications/routes/stored-route.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import { PIPELINE_LINKS, WORKER_STREAMS } from '../../../core/health/finding.ts';
@@ -82,7 +82,7 @@ export async function createInstallation({ database, redis }: Stores): Promise<v
   );
   for (const { id } of zones) {
     const route = routeSchema.parse({ zones: [id], to: { roles: ['operator'] }, channels: ['mail'] });
-    await database.query('INSERT INTO routes (id, definition) VALUES ($1, $2)', [id, formatDefinition(route)]);
+    await database.query('INSERT INTO routes (id, definition) VALUES ($1, $2)', [id, serialiseRouteDefinition(route)]);
   }
 }
 

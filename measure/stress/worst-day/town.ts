@@ -7,7 +7,7 @@ import { hashEmail } from '../../../control/identity/accounts/stored-account.ts'
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
-import { placeOfEmail } from '../../../control/notifications/subscribers/subscriptions.ts';
+import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { ADMIN, valueOf } from '../../../tests/support/control.ts';
 import { EPICENTRE, storeQuorums } from '../../../tests/support/earthquakes.ts';
 import type { Receivers } from './receivers.ts';
@@ -34,7 +34,11 @@ export async function addTown(stores: ChannelStores, receivers: Receivers): Prom
 export async function addSubscribers({ database, keyRing }: ChannelStores, count: number): Promise<void> {
   const rows = Array.from({ length: count }, (_, index) => {
     const [id, email] = [randomUUID(), `resident-${index}@example.org`];
-    return { id, sealed: keyRing.seal(email, placeOfEmail(id)), hash: hashEmail(keyRing, email).toString('hex') };
+    return {
+      id,
+      sealed: keyRing.seal(email, subscriberSealContext(id)),
+      hash: hashEmail(keyRing, email).toString('hex'),
+    };
   });
   await database.query(
     `INSERT INTO subscribers (id, email_sealed, email_hash, place, position, radius_m, language, time_zone, confirmed_at)

@@ -1,15 +1,19 @@
-import { formatNextRecord, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import {
+  serialiseNextAlertRecord,
+  parseAlertRecord,
+  type AlertRecord,
+} from '../../../contracts/alerts/alert-record.ts';
 import { formatAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
-import type { Asked, Transition } from '../../../contracts/alerts/alert-transition.ts';
+import type { TransitionAuditContext, Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels, redisKeys, type FenceTag } from '../../../contracts/redis/redis-keys.ts';
 import {
-  decideByOperator,
+  decideOperatorTransition,
   decideTransition,
   type AlertState,
-  type Cause,
+  type TransitionCause,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
-import { retainWarned } from '../../../core/alerts/warned-area.ts';
+import { retainWarnedArea } from '../../../core/alerts/warned-area.ts';
 import { isAtLeast } from '../../../core/notifications/route-match.ts';
 import { channelIn } from '../channel-in.ts';
 import { defineScript, type Script } from '../script.ts';
@@ -19,7 +23,7 @@ import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
 
 /** A transition that a rule asks for; identity and version are the log's to give. */
 export interface TransitionRequest {
-  readonly cause: Cause;
+  readonly cause: TransitionCause;
   readonly transition: Omit<Transition, 'alert_id' | 'version' | 'decided_us'>;
 }
 
@@ -59,7 +63,7 @@ export interface OperatorAction {
   /** Of `updated`: from when on somebody is needed again, Unix microseconds; `released` when nobody looks after it any more. */
   readonly until?: number | 'released' | undefined;
   /** For the audit. */
-  readonly asked?: Asked | undefined;
+  readonly asked?: TransitionAuditContext | undefined;
 }
 
 type Decide = (
@@ -175,7 +179,7 @@ export class AlertLog {
       // A higher severity needs a new acknowledgement.
       const isWorse = transition.kind === 'updated' && !isAtLeast(before?.severity ?? 'Extreme', transition.severity);
       const last = isWorse ? undefined : before;
-      const evidence = retainWarned(transition.evidence, before?.evidence);
+      const evidence = retainWarnedArea(transition.evidence, before?.evidence);
       const keepsSeverity = before?.evidence.shaking !== undefined && isAtLeast(before.severity, transition.severity);
       const severity = keepsSeverity ? before.severity : transition.severity;
       const acknowledgement = takenOn(last?.acknowledged_by, last?.acknowledged_until_us);
@@ -191,7 +195,7 @@ export class AlertLog {
   async appendByOperator(action: OperatorAction): Promise<Transition | undefined> {
     const { field, alertId, kind, name, note, until, asked } = action;
     const decide: Decide = (state, record) => {
-      const next = state?.alertId === alertId ? decideByOperator(state, kind) : undefined;
+      const next = state?.alertId === alertId ? decideOperatorTransition(state, kind) : undefined;
       if (next === undefined || record === undefined) return undefined;
       const { note: _before, acknowledged_by: by, acknowledged_until_us: byUntil, ...last } = record.transition;
       const transition = {
@@ -215,7 +219,7 @@ export class AlertLog {
     field: string,
     fence: Fence,
     decide: Decide,
-    { guess, asked }: { readonly guess?: KeptAlert; readonly asked?: Asked | undefined },
+    { guess, asked }: { readonly guess?: KeptAlert; readonly asked?: TransitionAuditContext | undefined },
   ): Promise<Transition | undefined> {
     let isGuess = guess !== undefined;
     let before = guess ?? (await this.#read(field));
@@ -235,7 +239,7 @@ export class AlertLog {
         version: next.version,
         decided_us: Date.now() * 1000,
       };
-      const after = { state: formatAlertState(next.state), record: formatNextRecord(record, complete) };
+      const after = { state: formatAlertState(next.state), record: serialiseNextAlertRecord(record, complete) };
       const reply = await this.#append(
         [redisKeys.alerts, redisKeys.alertState, redisKeys.alertFence, redisKeys.alertRecords],
         [

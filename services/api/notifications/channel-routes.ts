@@ -15,12 +15,12 @@ import {
   addChannel,
   changeChannel,
   removeChannel,
-  rotateSecret,
-  type KeptChannel,
+  rotateWebhookSecret,
+  type SavedChannel,
 } from '../../../control/notifications/channels/change-channels.ts';
 import { findChannel, listChannels } from '../../../control/notifications/channels/list-channels.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { tryChannel } from '../../../control/notifications/channels/try-channel.ts';
+import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Operations } from '../http/operation.ts';
@@ -113,7 +113,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     body: rotateSecretSchema,
     reply: newChannelReplySchema,
     handle: async ({ actor }, { params: { id }, body, reply }) =>
-      await withSecret(stores, actor, reply, await rotateSecret(stores, actor, id, body.overlap_s)),
+      await withSecret(stores, actor, reply, await rotateWebhookSecret(stores, actor, id, body.overlap_s)),
   });
 
   operations.add({
@@ -126,7 +126,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     params: namedParams,
     reply: triedChannelSchema,
     status: 202,
-    handle: async ({ actor }, { params: { id } }) => await tryChannel(stores, actor, id),
+    handle: async ({ actor }, { params: { id } }) => await sendTestNotification(stores, actor, id),
   });
 }
 
@@ -139,7 +139,7 @@ async function withSecret(
   stores: ChannelStores,
   actor: Actor,
   reply: FastifyReply,
-  kept: Outcome<KeptChannel>,
+  kept: Outcome<SavedChannel>,
 ): Promise<Outcome<z.output<typeof newChannelReplySchema>>> {
   if (!kept.ok) return kept;
   const channel = tell(reply, await findChannel(stores, actor, kept.value.id));

@@ -14,7 +14,7 @@ import {
 } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { findDelivery, listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
-import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
+import { resendDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
 import type { Operations } from '../http/operation.ts';
 
 const TAG = 'Notifications';
@@ -56,7 +56,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
     reply: deliverySchema,
     status: 202,
     handle: async ({ actor }, { params: { id } }) => {
-      const repeated = await repeatDelivery(stores, actor, id);
+      const repeated = await resendDelivery(stores, actor, id);
       return repeated.ok ? await findDelivery(stores, actor, id) : repeated;
     },
   });

@@ -9,7 +9,7 @@ import {
 import { pageQuerySchema } from '../../../contracts/api/parts.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { answerDrill } from '../../../control/notifications/drills/answer-drill.ts';
+import { confirmDrillReceipt } from '../../../control/notifications/drills/confirm-receipt.ts';
 import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
 import { findDrill, listDrills } from '../../../control/notifications/drills/find-drills.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
@@ -92,6 +92,6 @@ export function addDrillRoutes(
     tag: TAG,
     body: answerDrillSchema,
     reply: answeredDrillSchema,
-    handle: async ({ body, request }) => await answerDrill(stores, body.receipt, addressOf(request)),
+    handle: async ({ body, request }) => await confirmDrillReceipt(stores, body.receipt, addressOf(request)),
   });
 }

@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { isMailToken, switchMails } from '../../../control/notifications/routes/stop-mails.ts';
+import { isOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
 import { endSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
 import type { Operations } from '../http/operation.ts';
 
@@ -31,13 +31,14 @@ export function addLeaveRoutes(
     ...{ method: 'POST', path: `${LEAVE}:token`, summary: 'Unsubscribe', tag, params },
     ...{ reply: z.null(), status: 204 },
     handle: async ({ params: { token }, request }) =>
-      isMailToken(token)
-        ? await switchMails(stores, token, false, addressOf(request))
+      isOptOutToken(token)
+        ? await setRouteEmailsEnabled(stores, token, false, addressOf(request))
         : await endSubscription(stores, token, addressOf(request)),
   });
   operations.addOpen({
     ...{ method: 'DELETE', path: `${LEAVE}:token`, summary: 'Get the mails of a route again', tag, params },
     ...{ reply: z.null(), status: 204 },
-    handle: async ({ params: { token }, request }) => await switchMails(stores, token, true, addressOf(request)),
+    handle: async ({ params: { token }, request }) =>
+      await setRouteEmailsEnabled(stores, token, true, addressOf(request)),
   });
 }

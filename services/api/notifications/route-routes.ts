@@ -18,7 +18,7 @@ import { addRoute, changeRoute, removeRoute } from '../../../control/notificatio
 import {
   findRoute,
   listRoutes,
-  PREVIEW_DAYS,
+  ROUTE_PREVIEW_DAYS,
   previewRoute,
 } from '../../../control/notifications/routes/list-routes.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
@@ -82,7 +82,7 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
     handle: async ({ actor }, { body, query }) => {
       const draft = { id: '', route: { ...body, all_clear: true }, reach: actor.zones, disabled: false };
       const warnings = await warnAboutRoute(stores, actor, draft, query.language);
-      return accept({ alerts: await previewRoute(stores, actor, body), days: PREVIEW_DAYS, ...ifAny(warnings) });
+      return accept({ alerts: await previewRoute(stores, actor, body), days: ROUTE_PREVIEW_DAYS, ...ifAny(warnings) });
     },
   });
 

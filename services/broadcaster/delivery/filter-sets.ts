@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import RBush from 'rbush';
 import {
-  boxesOf,
-  canonicalText,
+  filterBoundingBoxes,
+  canonicalFilterKey,
   type AlertFilter,
   type AlertFilters,
   type MatchChange,
@@ -66,7 +66,7 @@ export class FilterSets {
     const filters = limitToAudience(wanted, audience);
     const key = createHash('sha256')
       .update(audienceKey(audience))
-      .update(canonicalText(filters))
+      .update(canonicalFilterKey(filters))
       .digest('base64url')
       .slice(0, KEY_LENGTH);
     const known = this.#sets.get(key);
@@ -116,7 +116,9 @@ export class FilterSets {
   }
 
   #index(set: FilterSet): void {
-    const boxes = set.filters.flatMap((filter) => (boxesOf(filter) ?? []).map((box) => ({ ...toRectangle(box), set })));
+    const boxes = set.filters.flatMap((filter) =>
+      (filterBoundingBoxes(filter) ?? []).map((box) => ({ ...toRectangle(box), set })),
+    );
     for (const box of boxes) this.#boxes.insert(box);
     if (boxes.length > 0) this.#boxesOf.set(set, boxes);
     for (const zone of zonesOf(set)) {
@@ -124,7 +126,7 @@ export class FilterSets {
       if (sets === undefined) this.#byZone.set(zone, new Set([set]));
       else sets.add(set);
     }
-    if (set.filters.some((filter) => boxesOf(filter) === undefined && indexedZones(filter) === undefined)) {
+    if (set.filters.some((filter) => filterBoundingBoxes(filter) === undefined && indexedZones(filter) === undefined)) {
       this.#everywhere.add(set);
     }
   }
@@ -133,7 +135,9 @@ export class FilterSets {
 /** Of filters that nothing else tells the place of. */
 function zonesOf(set: FilterSet): ReadonlySet<string> {
   return new Set(
-    set.filters.flatMap((filter) => (boxesOf(filter) === undefined ? [...(indexedZones(filter) ?? [])] : [])),
+    set.filters.flatMap((filter) =>
+      filterBoundingBoxes(filter) === undefined ? [...(indexedZones(filter) ?? [])] : [],
+    ),
   );
 }
 

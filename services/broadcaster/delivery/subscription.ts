@@ -1,4 +1,4 @@
-import type { GapReason, Place } from '../../../contracts/alerts/alert-stream.ts';
+import type { GapReason, StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import { compareCursors, parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
 import { DEFAULT_FILTERS, type AlertFilters, type MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
@@ -95,7 +95,7 @@ export class Subscription {
   }
 
   /** Sets the filters in place of those before. With a place, what came behind it is sent first. */
-  async subscribe(filters: AlertFilters, resume?: Place): Promise<void> {
+  async subscribe(filters: AlertFilters, resume?: StreamPosition): Promise<void> {
     this.#wanted = filters;
     if (resume === undefined) {
       this.#applyFilters();
@@ -117,7 +117,7 @@ export class Subscription {
   }
 
   /** With the filters that there are, or everything that is actual. */
-  async resume(place: Place): Promise<void> {
+  async resume(place: StreamPosition): Promise<void> {
     await this.#resumeAt(place);
   }
 
@@ -189,7 +189,7 @@ export class Subscription {
     this.pump();
   }
 
-  async #resumeAt({ epoch, cursor: text }: Place): Promise<void> {
+  async #resumeAt({ epoch, cursor: text }: StreamPosition): Promise<void> {
     const cursor = parseCursor(text);
     this.#resuming += 1;
     let isKnown = true;

@@ -1,7 +1,7 @@
-import { isOver, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { hasAlertEnded, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Recent } from '../../../control/recent.ts';
-import { concerns } from '../../../core/alerts/alert-filter.ts';
+import { affectsZones } from '../../../core/alerts/alert-filter.ts';
 import { writeAtom } from '../../../core/alerts/atom.ts';
 import { summarise, writeAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -55,7 +55,7 @@ export class AlertDocuments {
   #writeFeed(records: readonly AlertRecord[]): string {
     const { publicUrl, senderName } = this.#options;
     const newestFirst = records
-      .filter((record) => !isOver(record))
+      .filter((record) => !hasAlertEnded(record))
       .sort((a, b) => b.transition.decided_us - a.transition.decided_us)
       .slice(0, MOST_ENTRIES);
     return writeAtom({
@@ -101,6 +101,6 @@ function viewOf(record: AlertRecord, audience: Audience, registry: RegistryExcer
   const { transition, earlier } = record;
   const quorum = isQuorum(transition) ? new QuorumViews(transition, registry) : undefined;
   if (audience === 'public') return quorum?.publicView && { transition: quorum.publicView, earlier };
-  if (!concerns(audience, { zones: transition.zones, shaking: transition.evidence.shaking })) return undefined;
+  if (!affectsZones(audience, { zones: transition.zones, shaking: transition.evidence.shaking })) return undefined;
   return { transition: quorum?.forZones(audience) ?? transition, earlier };
 }

@@ -1,4 +1,4 @@
-import type { GapReason, Place, ServerMessage } from '../../../contracts/alerts/alert-stream.ts';
+import type { GapReason, StreamPosition, ServerMessage } from '../../../contracts/alerts/alert-stream.ts';
 import type { Cursor } from '../../../contracts/alerts/cursor.ts';
 import type { AlertFilters, MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { HttpResponse } from '../../../platform/http/uws.ts';
@@ -50,7 +50,7 @@ export class EventStream implements Outlet {
     });
   }
 
-  async open(filters: AlertFilters, resume: Place | undefined): Promise<void> {
+  async open(filters: AlertFilters, resume: StreamPosition | undefined): Promise<void> {
     await this.#subscription.subscribe(filters, resume);
   }
 

@@ -1,4 +1,4 @@
-import type { Place } from '../../../contracts/alerts/alert-stream.ts';
+import type { StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import { parseCursor } from '../../../contracts/alerts/cursor.ts';
 import type { MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -151,7 +151,7 @@ function readQuery({ query, lastEventId }: Exchange): { readonly filters: string
 }
 
 /** `<epoch>/<cursor>`; what is no such text is a place that nobody has been at. */
-function parseEventId(id: string): Place | undefined {
+function parseEventId(id: string): StreamPosition | undefined {
   if (id === '') return undefined;
   const [epoch = '', cursor = ''] = id.split('/', 2);
   return parseCursor(cursor) === undefined ? { epoch: '', cursor: '0-0' } : { epoch, cursor };

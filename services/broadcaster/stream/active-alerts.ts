@@ -1,5 +1,5 @@
 import type { AlertFilters } from '../../../core/alerts/alert-filter.ts';
-import { letsThrough } from '../../../core/alerts/alert-filter.ts';
+import { matchesFilters } from '../../../core/alerts/alert-filter.ts';
 import type { AlertFacts } from '../views/alert-facts.ts';
 import type { AlertViews } from '../views/alert-views.ts';
 import { limitToAudience, type Audience } from '../views/audience.ts';
@@ -34,7 +34,7 @@ export class ActiveAlerts {
     const filters = limitToAudience(wanted, audience);
     return [...this.#alerts.values()].flatMap((views) => {
       const view = views.for(audience);
-      return view !== undefined && letsThrough(filters, view.facts) ? [view.body] : [];
+      return view !== undefined && matchesFilters(filters, view.facts) ? [view.body] : [];
     });
   }
 }

@@ -1,5 +1,5 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import { mayHear } from '../../../core/alerts/alert-filter.ts';
+import { canAccessAnyZone } from '../../../core/alerts/alert-filter.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
 import { limitWarnedZones, matchZones } from '../../../core/alerts/warned-area.ts';
@@ -36,7 +36,7 @@ export class QuorumViews {
     const evidence = limitWarnedZones(transition.evidence, zones);
     const { shaking } = evidence;
     const isWarnedOnly = matchZones(zones, { zones: transition.zones, shaking }) === 'warned';
-    const isVisible = this.#readingZones.map((deviceZones) => mayHear(zones, deviceZones));
+    const isVisible = this.#readingZones.map((deviceZones) => canAccessAnyZone(zones, deviceZones));
     const key = JSON.stringify([isWarnedOnly || isVisible.map(Number).join(''), shaking?.warned_zones]);
     const view =
       this.#byVisibleParts.get(key) ??

@@ -1,5 +1,5 @@
 import { generateRequestDetails, getVapidHeaders } from 'web-push';
-import type { StoredTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { AddressTracker } from '../../../platform/sending/address-results.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
@@ -60,7 +60,7 @@ class PushSender implements TypeSender<'push'> {
     return this.#stateOf(channel).outages.isTotal ? { ...withoutWait, concerns: 'channel' } : sent;
   }
 
-  async #push(channel: ChannelOf<'push'>, content: PushBody, { endpoint, keys }: StoredTarget): Promise<Sent> {
+  async #push(channel: ChannelOf<'push'>, content: PushBody, { endpoint, keys }: StoredPushTarget): Promise<Sent> {
     let request;
     try {
       request = generateRequestDetails({ endpoint, keys }, JSON.stringify(content), {

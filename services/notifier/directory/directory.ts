@@ -1,7 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { openChannel, type StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
-import { openRoute, type StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
+import { decryptChannel, type StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
+import { parseRouteRow, type StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -67,10 +67,10 @@ export class Directory {
   #apply(part: string, rows: unknown): void {
     if (part.startsWith(SUBSCRIBERS)) this.subscribers.set(part, rows as readonly SubscriberEntry[]);
     const { routes, channels, accounts, stoppedMails, causes } = { [part]: rows } as Partial<DirectoryRows>;
-    if (routes) this.routes = this.#openEach(routes, openRoute);
+    if (routes) this.routes = this.#openEach(routes, parseRouteRow);
     if (channels) {
       this.channels = this.#openEach(channels, ({ failing_since: since, ...row }) =>
-        openChannel({ ...row, failing_since: since === null ? null : new Date(since) }, this.#keyRing),
+        decryptChannel({ ...row, failing_since: since === null ? null : new Date(since) }, this.#keyRing),
       );
       this.hasUnreadableChannel = channels.some(({ id, disabled }) => !disabled && !this.channels.has(id));
     }

@@ -1,6 +1,10 @@
 import { parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { parseAlertState } from '../../../contracts/redis/alert-state.ts';
-import { parseTransition, TOLD_WITHIN_MS, TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
+import {
+  parseTransition,
+  MAX_NOTIFICATION_AGE_MS,
+  TRANSITION_FIELD,
+} from '../../../contracts/alerts/alert-transition.ts';
 import { compareCursors, FIRST_CURSOR, parseCursor } from '../../../contracts/alerts/cursor.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
@@ -138,7 +142,7 @@ export class AlertFeed {
       // Another read may have applied it meanwhile.
       if (!isAfter(entryId, this.cursor)) continue;
       const { alert_id: id, decided_us: decidedUs } = transition;
-      const isOld = decidedUs / 1000 < nowMs - TOLD_WITHIN_MS;
+      const isOld = decidedUs / 1000 < nowMs - MAX_NOTIFICATION_AGE_MS;
       if (!isOld || this.#dispatcher.logs.findAlert(id) !== undefined)
         this.#dispatcher.receive(this.classify(transition), nowMs);
     }

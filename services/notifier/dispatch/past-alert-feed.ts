@@ -1,4 +1,4 @@
-import { TOLD_WITHIN_MS } from '../../../contracts/alerts/alert-transition.ts';
+import { MAX_NOTIFICATION_AGE_MS } from '../../../contracts/alerts/alert-transition.ts';
 import { FIRST_CURSOR } from '../../../contracts/alerts/cursor.ts';
 import { parsePastAlert } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -41,7 +41,7 @@ export class PastAlertFeed {
       this.#cursor = id;
       const transitions = parsePastAlert(fields);
       if (transitions === undefined) log.error({ entry: id }, 'a past alert cannot be read and is not notified');
-      else if (transitions[0].decided_us / 1000 >= nowMs - TOLD_WITHIN_MS) {
+      else if (transitions[0].decided_us / 1000 >= nowMs - MAX_NOTIFICATION_AGE_MS) {
         const changes = transitions.map((transition) => ({ change: { ...transition, past: true } }));
         this.#dispatcher.import(changes, nowMs);
       }

@@ -1,5 +1,5 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
-import type { StoredTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
 import type { AlertNews } from './alert-news.ts';
 import type { Notice } from './notice.ts';
@@ -23,7 +23,7 @@ export interface Message {
   readonly routeName: string | null;
   /** Of the account or subscriber; null if there is none, as on a channel with a fixed destination. */
   readonly email: string | null;
-  readonly pushTargets: readonly StoredTarget[];
+  readonly pushTargets: readonly StoredPushTarget[];
   /** One alert, or several in a summary. Empty if there is a `notice`. */
   readonly news: readonly AlertNews[];
   /** A test, a drill or an account email. */

@@ -1,7 +1,7 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
 import { loadAccounts, type KnownAccount } from '../../../control/identity/accounts/stored-account.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { placeOfEmail } from '../../../control/notifications/subscribers/subscriptions.ts';
+import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
 import { accountIdOf } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
@@ -60,6 +60,8 @@ export async function loadOutboxMessage(
     person,
     language: person?.language ?? sealed?.language ?? 'en',
     subscriber:
-      sealed === null ? undefined : { id: sealed.id, email: keyRing.open(sealed.email, placeOfEmail(sealed.id)) },
+      sealed === null
+        ? undefined
+        : { id: sealed.id, email: keyRing.open(sealed.email, subscriberSealContext(sealed.id)) },
   };
 }

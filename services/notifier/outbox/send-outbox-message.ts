@@ -5,7 +5,7 @@ import {
   type ChannelStores,
   type StoredChannel,
 } from '../../../control/notifications/channels/stored-channel.ts';
-import { tokenOf } from '../../../control/notifications/subscribers/subscriptions.ts';
+import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { failed } from '../../../platform/sending/sent.ts';
 import type { Message } from '../messages/message.ts';
 import type { Attempt, AttemptSend } from '../send-job.ts';
@@ -86,7 +86,7 @@ async function compose(
     pushTargets: isPush ? await loadPushTargets(database, keyRing, person.id) : [],
     news: [],
     notice: await writeNotice(stores, message, publicUrl),
-    leaveUrl: subscriber && `${publicUrl}/leave/${tokenOf(keyRing, subscriber.id)}`,
+    leaveUrl: subscriber && `${publicUrl}/leave/${createSubscriberToken(keyRing, subscriber.id)}`,
     addresses: message.about?.addresses,
   };
 }

@@ -1,6 +1,6 @@
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { receiptOf } from '../../../control/notifications/drills/receipts.ts';
-import { tokenOf } from '../../../control/notifications/subscribers/subscriptions.ts';
+import { createDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
+import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { romanNumeral } from '../../../core/seismology/intensity.ts';
 import { levelOf } from '../messages/describe-shaking.ts';
 import { EARTHQUAKE_TEXTS } from '../messages/earthquake-texts.ts';
@@ -17,12 +17,12 @@ export async function writeNotice(stores: ChannelStores, message: OutboxMessage,
     case 'account':
       return await writeAccountNotice(stores, message, publicUrl);
     case 'drill': {
-      const url = `${publicUrl}/drills/${String(about?.['drill'])}#got=${receiptOf(stores.keyRing, id)}`;
+      const url = `${publicUrl}/drills/${String(about?.['drill'])}#got=${createDrillReceipt(stores.keyRing, id)}`;
       const title = String(about?.['name']);
       return { status: 'Exercise', title, text: texts.drill, action: { text: texts.gotIt, url } };
     }
     case 'subscription': {
-      const url = `${publicUrl}/public#confirm=${tokenOf(stores.keyRing, subscriber?.id ?? '')}`;
+      const url = `${publicUrl}/public#confirm=${createSubscriberToken(stores.keyRing, subscriber?.id ?? '')}`;
       const place = String(about?.['place']);
       const { title, text, action } = texts.subscription(place, describeCondition(place, message));
       return {

@@ -2,7 +2,7 @@ import { DatabaseError, type Pool } from 'pg';
 import type { ProvedLink } from '../../../contracts/api/proof.ts';
 import { parseProbeRecord, type ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { IS_FAILING } from '../../../control/notifications/channels/channel-scope.ts';
+import { IS_CHANNEL_FAILING } from '../../../control/notifications/channels/channel-scope.ts';
 import { readRedisClockMs } from '../../../control/system/health/read-pipeline.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -53,7 +53,7 @@ export class ProbeLog {
          SELECT link, CASE WHEN failure IS NULL THEN now() END, failure, now() FROM (
            SELECT * FROM json_to_recordset($1) AS given (link text, failure text)
            UNION ALL SELECT 'channels', (
-             SELECT concat(name, ': ', failure) FROM channels c WHERE ${IS_FAILING} ORDER BY failing_since LIMIT 1)) f
+             SELECT concat(name, ': ', failure) FROM channels c WHERE ${IS_CHANNEL_FAILING} ORDER BY failing_since LIMIT 1)) f
          ON CONFLICT (link) DO UPDATE SET proved_at = coalesce(excluded.proved_at, proofs.proved_at), failure = excluded.failure,
            looked_at = excluded.looked_at`,
         [JSON.stringify(results.map(([link, failure]) => ({ link, failure })))],

@@ -1,10 +1,10 @@
 import { placeOfEmail as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
 import { openPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
-import { mailTokenOf } from '../../../control/notifications/routes/stop-mails.ts';
+import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';
 import {
-  placeOfEmail as placeOfSubscriberEmail,
-  tokenOf,
+  subscriberSealContext as placeOfSubscriberEmail,
+  createSubscriberToken,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { intersectZones, type Zones } from '../../../control/zone-scope.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
@@ -110,8 +110,8 @@ export class JobComposer {
       return this.#write(item, message, { ...zones, isSubscriber, language, timeZone, home: subscriber?.position });
     });
     const leaveToken = subscriber
-      ? tokenOf(keyRing, subscriber.id)
-      : account && route && mailTokenOf(keyRing, route.id, account.id);
+      ? createSubscriberToken(keyRing, subscriber.id)
+      : account && route && createOptOutToken(keyRing, route.id, account.id);
     return {
       id,
       // A repeated escalation or reminder reports the end of an alert that is over.

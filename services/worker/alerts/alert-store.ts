@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Asked, Transition } from '../../../contracts/alerts/alert-transition.ts';
+import type { TransitionAuditContext, Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { auditAlertActions } from '../../../control/alerting/alerts/audit-alerts.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
@@ -7,7 +7,7 @@ export interface StoredTransition {
   readonly cursor: string;
   readonly transition: Transition;
   /** Of an operator: by which way. */
-  readonly asked?: Asked;
+  readonly asked?: TransitionAuditContext;
   readonly isPast?: boolean;
 }
 

@@ -1,4 +1,4 @@
-import { isOver, parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { hasAlertEnded, parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { parseAlertState } from '../../../contracts/redis/alert-state.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -24,7 +24,9 @@ export class PruneAlerts {
     await this.#forget(redisKeys.alertRecords, (json) => {
       const record = parseAlertRecord(json);
       return (
-        record !== undefined && isOver(record) && record.transition.decided_us < (nowMs - RECORD_AFTER_END_MS) * 1000
+        record !== undefined &&
+        hasAlertEnded(record) &&
+        record.transition.decided_us < (nowMs - RECORD_AFTER_END_MS) * 1000
       );
     });
     await this.#forget(redisKeys.alertState, (json) => {

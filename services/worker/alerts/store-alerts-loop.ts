@@ -1,6 +1,6 @@
 import {
-  ASKED_FIELD,
-  parseAsked,
+  AUDIT_CONTEXT_FIELD,
+  parseTransitionAuditContext,
   parseTransition,
   TRANSITION_FIELD,
 } from '../../../contracts/alerts/alert-transition.ts';
@@ -23,8 +23,8 @@ export class StoreAlertsLoop extends StoreStreamLoop<StoredTransition> {
           log.error({ entry: id }, 'a transition cannot be read; it is not stored');
           return undefined;
         }
-        const asked = fieldOf(fields, ASKED_FIELD);
-        return { cursor: id, transition, ...(asked !== undefined && { asked: parseAsked(asked) }) };
+        const asked = fieldOf(fields, AUDIT_CONTEXT_FIELD);
+        return { cursor: id, transition, ...(asked !== undefined && { asked: parseTransitionAuditContext(asked) }) };
       },
       store: async (transitions) => {
         await store.store(transitions);

@@ -1,4 +1,4 @@
-import { TOLD_WITHIN_MS } from '../../../contracts/alerts/alert-transition.ts';
+import { MAX_NOTIFICATION_AGE_MS } from '../../../contracts/alerts/alert-transition.ts';
 import { FIRST_CURSOR } from '../../../contracts/alerts/cursor.ts';
 import { parsePastAlert } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -26,5 +26,9 @@ export async function storePastAlerts(redis: Redis, store: AlertStore, log: Logg
     }),
   );
   await redis.set(redisKeys.pastAlertsStored, last);
-  await redis.xtrim(redisKeys.pastAlerts, 'MINID', Math.min(Number.parseInt(last, 10), Date.now() - TOLD_WITHIN_MS));
+  await redis.xtrim(
+    redisKeys.pastAlerts,
+    'MINID',
+    Math.min(Number.parseInt(last, 10), Date.now() - MAX_NOTIFICATION_AGE_MS),
+  );
 }

@@ -6,7 +6,7 @@ import {
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
 import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
-import type { Cause } from '../../../core/alerts/alert-state.ts';
+import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
 import { Quorums, type QuorumDecision } from '../../../core/detection/quorum/quorums.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -186,7 +186,7 @@ export class AssociateLoop {
   async #advance(association: Association, rules: readonly QuorumRule[]): Promise<void> {
     if (performance.now() < this.#advanceDueMs) return;
     this.#advanceDueMs = performance.now() + EVERY_MS;
-    const causeOf = (index: number): Cause => causeAt(association.position, BY_TIME + index);
+    const causeOf = (index: number): TransitionCause => causeAt(association.position, BY_TIME + index);
     if (!association.isSettled) await this.#takeBackOrphans(association, rules);
     await this.#tell(association, association.quorums.advance(rules, Date.now() * 1000), causeOf, undefined);
   }
@@ -211,7 +211,7 @@ export class AssociateLoop {
   async #tell(
     { token }: Association,
     decisions: readonly QuorumDecision[],
-    causeOf: (index: number) => Cause,
+    causeOf: (index: number) => TransitionCause,
     receivedUs: number | undefined,
   ): Promise<void> {
     for (const [index, decision] of decisions.entries()) {

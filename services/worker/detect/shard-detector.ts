@@ -9,8 +9,8 @@ import {
   switchesOf,
 } from '../../../contracts/redis/pack-readings.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
-import { leastSerious } from '../../../core/alerts/alert.ts';
-import type { Cause } from '../../../core/alerts/alert-state.ts';
+import { leastSeriousStatus } from '../../../core/alerts/alert.ts';
+import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
 import { Detector, hearingOf, noteHeard, type ArrivedPack } from '../../../core/detection/kinds/detector.ts';
 import type { RuleReport } from '../../../core/detection/signal/ground-motion.ts';
 import { withoutLasting } from '../../../core/detection/engine/order.ts';
@@ -199,7 +199,7 @@ export class ShardDetector {
   }
 
   /** Behind all that the entry at the position can have caused. */
-  #causeByTime({ place, dueUs }: TimedTransition): Cause {
+  #causeByTime({ place, dueUs }: TimedTransition): TransitionCause {
     const { entryMs, entrySeq } = causeAt(this.#position, 0);
     // The entry may be up to a second newer, and more where a rule has changed: each has a place of its own all the same.
     const sinceMs = Math.max(-LONGEST_BEFORE_MS, dueUs / 1000 - entryMs);
@@ -289,7 +289,7 @@ function targetOf({ id, zones, tags, status }: DeviceRecord): RuleTarget {
 
 interface ToldCause extends Pick<CausedTransition, 'rule' | 'transition'> {
   readonly device: DeviceRecord;
-  readonly cause: Cause;
+  readonly cause: TransitionCause;
 }
 
 /** @param receivedUs of the pack that caused them, Unix microseconds */
@@ -329,7 +329,7 @@ export function describe(
     subject: device.id,
     kind: transition.kind,
     severity: transition.severity,
-    status: transition.status ?? leastSerious(rule.status, device.status),
+    status: transition.status ?? leastSeriousStatus(rule.status, device.status),
     headline: rule.headline,
     at_us: transition.atUs,
     actor: 'detection',

@@ -1,5 +1,5 @@
 import type { Waveform } from '../../../contracts/api/alerts.ts';
-import { drawEnvelope, drawTraces, findLevels } from '../../../core/alerts/waveform.ts';
+import { computeEnvelope, computeTraces, computeBaselines } from '../../../core/alerts/waveform.ts';
 import type { Measured, Span } from './measured.ts';
 
 /** Of what one device has measured. */
@@ -31,12 +31,12 @@ export async function drawWaveform(
 ): Promise<KeptWaveform | undefined> {
   const stepMs = Math.max(SHORTEST_STEP_MS, Math.ceil((span.toMs - span.fromMs) / MOST_STEPS));
   const steps = await measured.readSteps(device, metrics, span, stepMs);
-  const levels = findLevels(steps, Math.floor((eventMs - span.fromMs) / stepMs));
+  const levels = computeBaselines(steps, Math.floor((eventMs - span.fromMs) / stepMs));
   const length = Math.ceil((span.toMs - span.fromMs) / stepMs);
-  const whole = drawEnvelope(steps, levels, { length, stepMs });
+  const whole = computeEnvelope(steps, levels, { length, stepMs });
   if (whole === undefined) return undefined;
   const near = triggerMs === undefined ? undefined : await readNear(measured, { device, metrics }, triggerMs);
-  const traces = near && drawTraces(near, levels);
+  const traces = near && computeTraces(near, levels);
   const momentOf = (ms: number): string => new Date(ms).toISOString();
   return {
     unit,

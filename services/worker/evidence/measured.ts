@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import type { MetricStep, Sample } from '../../../core/alerts/waveform.ts';
+import type { MetricStep, WaveformSample } from '../../../core/alerts/waveform.ts';
 
 /** Unix milliseconds. */
 export interface Span {
@@ -55,8 +55,8 @@ export class Measured {
     return steps;
   }
 
-  async readSamples(device: string, metric: string, { fromMs, toMs }: Span): Promise<readonly Sample[]> {
-    return await this.#read<Sample>(
+  async readSamples(device: string, metric: string, { fromMs, toMs }: Span): Promise<readonly WaveformSample[]> {
+    return await this.#read<WaveformSample>(
       `SELECT m.name AS metric, extract(epoch FROM r.time)::float8 * 1000 AS ms, r.value
        FROM ${NAMED} AND ${WITHIN} AND r.value IS NOT NULL ORDER BY r.time LIMIT 10000`,
       [device, [metric], fromMs, toMs],

@@ -1,4 +1,4 @@
-import { TOLD_WITHIN_MS } from '../../../contracts/alerts/alert-transition.ts';
+import { MAX_NOTIFICATION_AGE_MS } from '../../../contracts/alerts/alert-transition.ts';
 import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -49,7 +49,7 @@ export class LogTrimmer {
   async trimAlerts(keepMs: number): Promise<void> {
     const untold = await this.#readBacklog(redisKeys.alerts, consumerGroups.notify);
     const untoldMs = untold === undefined || untold.entries === 0 ? 0 : untold.ageS * 1000 + KEEP_MS;
-    const isLosing = untoldMs > Math.max(keepMs, TOLD_WITHIN_MS);
+    const isLosing = untoldMs > Math.max(keepMs, MAX_NOTIFICATION_AGE_MS);
     if (isLosing && !this.#isLosing) {
       this.#log.error(
         { entries: untold?.entries },
@@ -57,7 +57,7 @@ export class LogTrimmer {
       );
     }
     this.#isLosing = isLosing;
-    const neededMs = Math.max(keepMs, Math.min(untoldMs, TOLD_WITHIN_MS));
+    const neededMs = Math.max(keepMs, Math.min(untoldMs, MAX_NOTIFICATION_AGE_MS));
     await this.#trim([redisKeys.alerts], [consumerGroups.storeAlerts, '', Math.ceil(neededMs)]);
   }
 

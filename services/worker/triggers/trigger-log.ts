@@ -1,12 +1,12 @@
 import { formatTrigger, type LoggedTrigger } from '../../../contracts/redis/trigger.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Cause } from '../../../core/alerts/alert-state.ts';
+import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import { FencedError, type Fence } from '../../../platform/redis/alert-log/alert-log.ts';
 
 export interface TriggerRequest {
-  readonly cause: Cause;
+  readonly cause: TransitionCause;
   readonly logged: LoggedTrigger;
 }
 

@@ -1,4 +1,4 @@
-import { mailTokenOf } from '../../../control/notifications/routes/stop-mails.ts';
+import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { PUSH_KEYS } from '../../support/told-people.ts';
 import type { Platform } from './platform.ts';
@@ -67,7 +67,7 @@ export async function seedTargets(
     accounts: { own: ['northerner'], foreign: ['canary-account', 'root', 'both-zones'] },
     channels: { own: ['north-spare'], shared: ['mail', 'siren'], foreign: ['canary-siren', 'canary-hook'] },
     routes: { own: ['night'], shared: ['shared-route'], foreign: ['canary-route', 'canary-own-route'] },
-    leave: { own: [mailTokenOf(api.accounts.keyRing, 'north-route', northerner)] },
+    leave: { own: [createOptOutToken(api.accounts.keyRing, 'north-route', northerner)] },
     jobs: { foreign: [String(job['id'])] },
     blocks: { foreign: await ids('api_blocks') },
     'api-keys': await split('api_keys', `device_id = 'north-1'`),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
-import { activeAlertsSchema, type AlertMessage, type Place } from '../../../contracts/alerts/alert-stream.ts';
+import { activeAlertsSchema, type AlertMessage, type StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ALL } from '../../support/alert-subscriber.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
@@ -34,7 +34,9 @@ after(async () => {
 
 const subjects = (alerts: readonly AlertMessage[]): readonly string[] => alerts.map(({ subject }) => subject);
 
-async function active(query = ''): Promise<Place & { readonly alerts: readonly { readonly subject: string }[] }> {
+async function active(
+  query = '',
+): Promise<StreamPosition & { readonly alerts: readonly { readonly subject: string }[] }> {
   const response = await fetch(`${broadcaster.httpUrl}/v1/alerts/active${query}`);
   assert.equal(response.status, 200, await response.clone().text());
   return activeAlertsSchema.parse(await response.json());

@@ -4,7 +4,7 @@ import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import {
   alertFiltersSchema,
   decideMatchChange,
-  letsThrough,
+  matchesFilters,
   type AlertFilters,
 } from '../../../core/alerts/alert-filter.ts';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
@@ -99,6 +99,6 @@ test('each of 500 clients with filters of its own gets exactly what a look at ev
         expected,
       ),
     );
-    for (const alert of subscriber.alerts) assert.ok(letsThrough(filters, alert) || alert.filter === 'leave');
+    for (const alert of subscriber.alerts) assert.ok(matchesFilters(filters, alert) || alert.filter === 'leave');
   }
 });

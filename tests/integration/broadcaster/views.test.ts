@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import { SignJWT } from 'jose';
 import { WebSocket } from 'ws';
 import { AlertClient, type AlertClientOptions } from '../../../clients/js/src/alert-client.ts';
-import type { Place } from '../../../contracts/alerts/alert-stream.ts';
+import type { StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
@@ -26,7 +26,7 @@ let keys: SigningKeys;
 let server: TestRedis;
 let log: TestAlertLog;
 let broadcaster: RunningBroadcaster;
-let start: Place;
+let start: StreamPosition;
 const transitions: Transition[] = [];
 
 const startBroadcaster = async () =>
@@ -69,7 +69,7 @@ async function sign(claims: Readonly<Record<string, unknown>> = {}): Promise<str
 interface Request {
   readonly token?: string | undefined;
   readonly filter?: object;
-  readonly resume?: Place;
+  readonly resume?: StreamPosition;
 }
 
 async function subscribe({ token, filter = {}, resume }: Request = {}, at = broadcaster): Promise<AlertSubscriber> {

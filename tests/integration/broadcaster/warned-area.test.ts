@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { SignJWT } from 'jose';
-import { activeAlertsSchema, type Place } from '../../../contracts/alerts/alert-stream.ts';
+import { activeAlertsSchema, type StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { Shaking } from '../../../core/seismology/shaking.ts';
 import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
@@ -27,7 +27,7 @@ let keys: SigningKeys;
 let server: TestRedis;
 let log: TestAlertLog;
 let broadcaster: RunningBroadcaster;
-let start: Place;
+let start: StreamPosition;
 let alertId: string;
 let cityToken: string;
 let live: Record<keyof ReturnType<typeof requests>, AlertSubscriber>;
@@ -54,7 +54,7 @@ const requests = () =>
     sensorToken: { zones: ['south'] },
   }) satisfies Record<string, Request>;
 
-async function subscribe({ zones, filter = {} }: Request, resume?: Place): Promise<AlertSubscriber> {
+async function subscribe({ zones, filter = {} }: Request, resume?: StreamPosition): Promise<AlertSubscriber> {
   const subscriber = await broadcaster.open();
   if (zones !== undefined) subscriber.say({ type: 'authenticate', token: await sign(zones) });
   subscriber.say({ type: 'subscribe', filters: [filter], resume });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { deadLetterFields } from '../../../contracts/redis/dead-letter.ts';
-import { formatNextRecord } from '../../../contracts/alerts/alert-record.ts';
+import { serialiseNextAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { createTransition } from '../../support/alert-requests.ts';
@@ -22,7 +22,11 @@ before(async () => {
   const letter = { reason: 'unreadable', entry: '1-0', error: HOSTILE, pack } as const;
   await redis.xadd(redisKeys.deadLetters(0), '*', ...deadLetterFields(letter));
   const transition = { ...createTransition('raised', { rule: 'r', alert: 1, version: 1, atUs: 1 }), headline: HOSTILE };
-  await redis.hset(redisKeys.alertRecords, 'r', formatNextRecord(undefined, { ...transition, subject: HOSTILE }));
+  await redis.hset(
+    redisKeys.alertRecords,
+    'r',
+    serialiseNextAlertRecord(undefined, { ...transition, subject: HOSTILE }),
+  );
   await database.query(`INSERT INTO ip_blocks (network, reason, registry_version) VALUES ('192.0.2.7/32', $1, 1)`, [
     HOSTILE,
   ]);

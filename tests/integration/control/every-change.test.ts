@@ -45,18 +45,18 @@ import {
   addChannel,
   changeChannel,
   removeChannel,
-  rotateSecret,
+  rotateWebhookSecret,
 } from '../../../control/notifications/channels/change-channels.ts';
 import { addPushTarget, removePushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
-import { tryChannel } from '../../../control/notifications/channels/try-channel.ts';
-import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
-import { answerDrill } from '../../../control/notifications/drills/answer-drill.ts';
-import { receiptOf } from '../../../control/notifications/drills/receipts.ts';
+import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
+import { resendDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
+import { confirmDrillReceipt } from '../../../control/notifications/drills/confirm-receipt.ts';
+import { createDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
 import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { openProver } from '../../../control/system/health/open-prover.ts';
 import { addRoute, changeRoute, removeRoute } from '../../../control/notifications/routes/change-routes.ts';
-import { mailTokenOf, switchMails } from '../../../control/notifications/routes/stop-mails.ts';
+import { createOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
 import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
 import { listAudit } from '../../../control/security/audit/list-audit.ts';
 import { readAudit } from '../../../control/security/audit/read-audit.ts';
@@ -97,7 +97,7 @@ import {
   confirmSubscription,
   endSubscription,
   subscribe,
-  tokenOf,
+  createSubscriberToken,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
@@ -354,13 +354,13 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     valueOf(await addChannel(people, ADMIN, valueOf(parseInput(newChannelSchema, channel))));
   },
   changeChannel: async () => valueOf(await changeChannel(people, ADMIN, 'siren', { name: 'The siren' })),
-  rotateSecret: async () => valueOf(await rotateSecret(people, ADMIN, 'siren', 60)),
+  rotateSecret: async () => valueOf(await rotateWebhookSecret(people, ADMIN, 'siren', 60)),
   tryChannel: async () => {
-    deliveryId = valueOf(await tryChannel(people, ADMIN, 'siren')).delivery;
+    deliveryId = valueOf(await sendTestNotification(people, ADMIN, 'siren')).delivery;
   },
   repeatDelivery: async () => {
     await stores.database.query(`UPDATE deliveries SET state = 'failed'`);
-    valueOf(await repeatDelivery(people, ADMIN, deliveryId));
+    valueOf(await resendDelivery(people, ADMIN, deliveryId));
   },
   inviteByMail: async () => {
     const server = { kind: 'email', name: 'Mail', host: 'smtp.example.org', from: 'alerts@example.org' };
@@ -378,7 +378,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   answerDrill: async () => {
     const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM deliveries WHERE purpose = 'drill'`);
-    valueOf(await answerDrill(people, receiptOf(people.keyRing, rows[0]?.id ?? ''), null));
+    valueOf(await confirmDrillReceipt(people, createDrillReceipt(people.keyRing, rows[0]?.id ?? ''), null));
   },
   endDrill: async () => valueOf(await endDrill(people, ADMIN, drillId)),
   subscribe: async () => {
@@ -386,7 +386,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const input = { email: 'eva@example.org', time_zone: 'UTC', ...place };
     valueOf(await subscribe(people, valueOf(parseInput(newSubscriptionSchema, input)), null));
     const { rows } = await stores.database.query<{ id: string }>('SELECT id FROM subscribers');
-    subscription = tokenOf(people.keyRing, rows[0]?.id ?? '');
+    subscription = createSubscriberToken(people.keyRing, rows[0]?.id ?? '');
   },
   confirmSubscription: async () => valueOf(await confirmSubscription(people, subscription, null)),
   endSubscription: async () => valueOf(await endSubscription(people, subscription, null)),
@@ -397,8 +397,8 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   changeRoute: async () => valueOf(await changeRoute(people, ADMIN, 'everybody', { disabled: true })),
   switchMails: async () => {
     const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM accounts WHERE handle = 'maria'`);
-    const token = mailTokenOf(people.keyRing, 'everybody', rows[0]?.id ?? '');
-    valueOf(await switchMails(people, token, false, null));
+    const token = createOptOutToken(people.keyRing, 'everybody', rows[0]?.id ?? '');
+    valueOf(await setRouteEmailsEnabled(people, token, false, null));
   },
   removeRoute: async () => valueOf(await removeRoute(people, ADMIN, 'everybody')),
   removeChannel: async () => valueOf(await removeChannel(people, ADMIN, 'siren')),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
-import { answerDrill } from '../../../control/notifications/drills/answer-drill.ts';
+import { confirmDrillReceipt } from '../../../control/notifications/drills/confirm-receipt.ts';
 import { findDrill } from '../../../control/notifications/drills/find-drills.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -40,8 +40,8 @@ test('people answer an exercise, and the report says who, how fast and by what',
     const mail = server.mails.find(({ recipients }) => recipients.includes(`${name}@example.org`));
     assert.ok(mail);
     const [, receipt = ''] = /#got=(\S+)/.exec(partOf(mail, 'text/plain')) ?? [];
-    assert.equal(valueOf(await answerDrill(platform.accounts, receipt, null)).person, name);
-    const forged = await answerDrill(platform.accounts, `${receipt.split('.')[0] ?? ''}.AAAA`, null);
+    assert.equal(valueOf(await confirmDrillReceipt(platform.accounts, receipt, null)).person, name);
+    const forged = await confirmDrillReceipt(platform.accounts, `${receipt.split('.')[0] ?? ''}.AAAA`, null);
     assert.equal(forged.ok, false);
   }
   const report = await eventually(async () => {

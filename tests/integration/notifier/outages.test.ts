@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
-import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
+import { resendDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -196,7 +196,7 @@ test('repeating the start of an alert that has ended sends its end, so the siren
   const [start] = await untilHistory(platform, ['raised delivered']);
   await platform.tell('cleared');
   await untilHistory(platform, ['raised delivered', 'cleared delivered']);
-  valueOf(await repeatDelivery(platform.accounts, ADMIN, start?.id ?? ''));
+  valueOf(await resendDelivery(platform.accounts, ADMIN, start?.id ?? ''));
   await siren.untilEvents(['raised', 'cleared', 'cleared']);
   assert.equal(receiver.posts[2]?.headers['webhook-id'], start?.id);
   await untilHistory(platform, ['raised delivered', 'cleared delivered']);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRules } from '../../../cli/rules-file.ts';
-import { tryChannel } from '../../../control/notifications/channels/try-channel.ts';
+import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
 import { compareJson } from '../../support/compat/compare-json.ts';
 import { fixturePath, loadFixture } from '../../support/compat/fixtures.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -61,7 +61,8 @@ test('every webhook preset sends the fields and values that 38b2dba sent, for ev
     'earthquake cancelled': () => platform.tell('cancelled', { ...EARTHQUAKE, actor: 'operator:ana' }),
     'exercise raised': () => platform.tell('raised', { status: 'Exercise' }),
     'exercise cleared': () => platform.tell('cleared', { status: 'Exercise' }),
-    'channel tested': () => Promise.all(PRESETS.map(async (id) => valueOf(await tryChannel({ database }, ADMIN, id)))),
+    'channel tested': () =>
+      Promise.all(PRESETS.map(async (id) => valueOf(await sendTestNotification({ database }, ADMIN, id)))),
   };
   const recorded = loadFixture('38b2dba', 'webhooks.json') as Readonly<Record<string, object>>;
   assert.deepEqual(Object.keys(recorded), Object.keys(events));

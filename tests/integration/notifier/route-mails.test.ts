@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
-import { switchMails } from '../../../control/notifications/routes/stop-mails.ts';
+import { setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
 import { openBacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -80,16 +80,16 @@ test('whoever stops the mails of a route gets no more of them, and gets them aga
   assert.equal(headerOf(mail, 'list-unsubscribe-post'), 'List-Unsubscribe=One-Click');
   assert.ok(partOf(mail, 'text/plain').includes('#take'), 'an operator may take it on all the same');
   const [, token = ''] = /\/leave\/([^>]+)>/.exec(headerOf(mail, 'list-unsubscribe')) ?? [];
-  const forged = await switchMails(platform.accounts, token.replace('everything', 'other'), false, null);
+  const forged = await setRouteEmailsEnabled(platform.accounts, token.replace('everything', 'other'), false, null);
   assert.equal(forged.ok, false);
 
-  valueOf(await switchMails(platform.accounts, token, false, null));
+  valueOf(await setRouteEmailsEnabled(platform.accounts, token, false, null));
   let count = 0;
   // What the notifier knows of routes is a second old at most.
   await eventually(async () => assert.equal(await countPlanned(`stopped-${(count += 1)}`), 0));
   const findStopped = async () => valueOf(await findRoute(platform.stores, ADMIN, 'everything')).without_mails;
   assert.deepEqual(await findStopped(), ['marta']);
-  valueOf(await switchMails(platform.accounts, token, true, null));
+  valueOf(await setRouteEmailsEnabled(platform.accounts, token, true, null));
   await eventually(async () => assert.equal(await countPlanned(`again-${(count += 1)}`), 1));
   assert.deepEqual(await findStopped(), []);
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { Webhook } from 'standardwebhooks';
-import { rotateSecret } from '../../../control/notifications/channels/change-channels.ts';
+import { rotateWebhookSecret } from '../../../control/notifications/channels/change-channels.ts';
 import { findChannel } from '../../../control/notifications/channels/list-channels.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
-import { repeatDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
+import { resendDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { headersOf, HookReceiver, jsonOf, type ReceivedPost } from '../../support/hook-receiver.ts';
@@ -70,11 +70,11 @@ test('a receiver can verify who tells it, and hears of every change', async () =
 });
 
 test('while a secret is rotated both sign', async () => {
-  const { secret: next } = valueOf(await rotateSecret(platform.accounts, ADMIN, 'siren', 3600));
+  const { secret: next } = valueOf(await rotateWebhookSecret(platform.accounts, ADMIN, 'siren', 3600));
   await platform.tell('raised', { subject: 'dev-2' });
   const post = await nextPost();
   for (const each of [secret, next ?? '']) new Webhook(each).verify(post.body, headersOf(post));
-  const { secret: last } = valueOf(await rotateSecret(platform.accounts, ADMIN, 'siren', 0));
+  const { secret: last } = valueOf(await rotateWebhookSecret(platform.accounts, ADMIN, 'siren', 0));
   receiver.posts.length = 0;
   await platform.tell('raised', { subject: 'dev-3' });
   const newest = await nextPost();
@@ -90,7 +90,7 @@ test('a message can be sent once more, with its id', async () => {
     assert.equal(delivery.state, 'delivered');
     return delivery;
   });
-  valueOf(await repeatDelivery(platform.accounts, ADMIN, id));
+  valueOf(await resendDelivery(platform.accounts, ADMIN, id));
   await eventually(() =>
     assert.deepEqual(
       receiver.posts.map(({ headers }) => headers['webhook-id']),
@@ -138,7 +138,7 @@ test('410 ends it: nothing more is posted until somebody switches the channel on
     return delivery.id;
   });
   await platform.tell('raised', { subject: 'dev-8' });
-  valueOf(await repeatDelivery(platform.accounts, ADMIN, id));
+  valueOf(await resendDelivery(platform.accounts, ADMIN, id));
   await eventually(async () =>
     assert.equal(
       valueOf(await listDeliveries(platform.accounts, ADMIN, { limit: 1 })).items[0]?.reason,

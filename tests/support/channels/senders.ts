@@ -3,8 +3,8 @@ import { createECDH, randomUUID } from 'node:crypto';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import {
-  fromColumns,
-  toColumns,
+  fromChannelColumns,
+  toChannelColumns,
   type ChannelConfiguration,
 } from '../../../control/notifications/channels/configuration.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
@@ -49,7 +49,7 @@ export function channelOf(input: object): StoredChannel {
       private_key: vapid.getPrivateKey('base64url'),
     }),
   };
-  const configuration = fromColumns(toColumns({ ...fields, ...generated } as ChannelConfiguration));
+  const configuration = fromChannelColumns(toChannelColumns({ ...fields, ...generated } as ChannelConfiguration));
   const health = { disabled: false, needs_review: false, failing_since: null, failure: null };
   return { id: randomUUID(), name, version: 1, zones: null, ...health, configuration };
 }

@@ -11,7 +11,7 @@ test('the time is anywhere below a bound that doubles up to the longest, and beg
   );
   upper.reset();
   assert.equal(Math.ceil(upper.next()), 1000);
-  upper.bound(10, 20);
+  upper.setRange(10, 20);
   upper.reset();
   assert.deepEqual([upper.next(), upper.next(), upper.next()].map(Math.ceil), [10, 20, 20]);
   const lower = new Backoff(1000, 30_000, () => 0);

@@ -1,5 +1,5 @@
 /** The magnitude and expected shaking of an earthquake, from what its stations have measured so far. */
-import { leastSerious } from '../../../alerts/alert.ts';
+import { leastSeriousStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { intensityClass } from '../../../seismology/intensity.ts';
 import { estimateMagnitude, MIN_SIGNAL_TO_NOISE, type StationAmplitude } from '../../../seismology/magnitude.ts';
@@ -54,7 +54,7 @@ function amplitudeOf(rule: QuorumRule, origin: Origin, station: Measurement): St
 /** One for each site and owner. Exercise devices never influence an Actual alert. */
 function trustedStations(rule: QuorumRule, event: QuorumEvent): readonly Measurement[] {
   const status = statusOf(rule, event);
-  const trusted = (event.measurements ?? []).filter((station) => leastSerious(station.status, status) === status);
+  const trusted = (event.measurements ?? []).filter((station) => leastSeriousStatus(station.status, status) === status);
   return votersAmong(trusted.sort((a, b) => (a.onset?.timeUs ?? a.untilUs) - (b.onset?.timeUs ?? b.untilUs)));
 }
 

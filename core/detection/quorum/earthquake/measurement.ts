@@ -1,5 +1,5 @@
 /** Attributes the motion reports of stations to the earthquakes that caused them. */
-import { leastSerious } from '../../../alerts/alert.ts';
+import { leastSeriousStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { largestPeaks } from '../../../seismology/motion.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
@@ -61,7 +61,7 @@ function hasRoomFor(rule: QuorumRule, event: QuorumEvent, { site, owner, status 
     (other) => (site !== null && other.site === site) || (owner !== null && other.owner === owner),
   );
   const ofEvent = event.told.status ?? statusOf(rule, event);
-  return (alike?.length ?? 0) < MAX_OF_ONE_VOTE && leastSerious(ofEvent, status) === ofEvent;
+  return (alike?.length ?? 0) < MAX_OF_ONE_VOTE && leastSeriousStatus(ofEvent, status) === ofEvent;
 }
 
 function measure(

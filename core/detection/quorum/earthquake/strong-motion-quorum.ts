@@ -5,7 +5,7 @@
  * Two sites can be disturbed by chance at once, so their neighbours are checked too. Quiet ones must not outnumber moving ones,
  * and a third site must be moving. Two sites alone suffice only where no other is near enough to confirm them.
  */
-import { leastSerious, statusOfMany } from '../../../alerts/alert.ts';
+import { leastSeriousStatus, quorumStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { predominantFrequencyHz } from '../../../seismology/motion.ts';
 import { STRONG_SITES, SUSTAINED_S } from '../../../seismology/strong-motion.ts';
@@ -86,7 +86,7 @@ export function findStrongMotion(
       // The same entry may carry a vote that becomes the subject of another event.
       subject: `${newest.trigger.id}-m`,
       members: inOrder(pair.map((station) => voteOf(station, events.length === 0))),
-      strongMotionStatus: statusOfMany(statuses, STRONG_SITES),
+      strongMotionStatus: quorumStatus(statuses, STRONG_SITES),
     };
   }
   return undefined;
@@ -141,13 +141,13 @@ function areAlike(a: MovingStation, b: MovingStation): boolean {
 
 function isConfirmed(rule: QuorumRule, pair: readonly [MovingStation, MovingStation], network: Network): boolean {
   const [a, b] = pair;
-  const status = leastSerious(a.trigger.status, b.trigger.status);
+  const status = leastSeriousStatus(a.trigger.status, b.trigger.status);
   // A station that moves but cannot confirm does not contradict either.
   const isWitness = (device: string): boolean => {
     const station = network.moving?.get(device);
     return (
       station === undefined ||
-      (station.isFixed && station.fault === undefined && leastSerious(station.trigger.status, status) === status)
+      (station.isFixed && station.fault === undefined && leastSeriousStatus(station.trigger.status, status) === status)
     );
   };
   const neighbourhoods = pair.map((site) => neighboursOf(site, pair, network, isWitness));

@@ -1,5 +1,5 @@
 /** What a known earthquake explains: where its waves are at a given time, and how strong they should be there. */
-import { leastSerious, type CapStatus } from '../../../alerts/alert.ts';
+import { leastSeriousStatus, type CapStatus } from '../../../alerts/alert.ts';
 import { distanceM, type Position } from '../../../geo/position.ts';
 import { peakAccelerationMS2 } from '../../../seismology/attenuation.ts';
 import { expectedIntensity, MIN_INTENSITY } from '../../../seismology/intensity.ts';
@@ -37,8 +37,8 @@ export function eventsExplaining(
   events: readonly QuorumEvent[],
   status: CapStatus,
 ): readonly QuorumEvent[] {
-  const own = leastSerious(rule.status, status);
-  return events.filter((event) => leastSerious(event.told.status ?? statusOf(rule, event), own) === own);
+  const own = leastSeriousStatus(rule.status, status);
+  return events.filter((event) => leastSeriousStatus(event.told.status ?? statusOf(rule, event), own) === own);
 }
 
 /** Whether the earthquake is, or may still become, large enough to trigger a station there. */

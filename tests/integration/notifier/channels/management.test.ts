@@ -9,7 +9,7 @@ import { channelChangeSchema } from '../../../../contracts/operations/channels.t
 import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
 import { changeChannel, removeChannel } from '../../../../control/notifications/channels/change-channels.ts';
 import { findChannel } from '../../../../control/notifications/channels/list-channels.ts';
-import { tryChannel } from '../../../../control/notifications/channels/try-channel.ts';
+import { sendTestNotification } from '../../../../control/notifications/channels/send-test.ts';
 import { findDelivery } from '../../../../control/notifications/deliveries/list-deliveries.ts';
 import { startDrill } from '../../../../control/notifications/drills/start-drill.ts';
 import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
@@ -83,7 +83,7 @@ for (const id of ['telegram', 'pushover', 'pagerduty', 'twilio', 'slack', 'disco
     const { name, kind, settings } = await find(id);
     assert.deepEqual([name, settings.preset ?? kind, settings.rate_per_minute], ['Renamed', id, 600]);
 
-    const { delivery } = valueOf(await tryChannel(platform.stores, ADMIN, id));
+    const { delivery } = valueOf(await sendTestNotification(platform.stores, ADMIN, id));
     await eventually(async () =>
       assert.equal(valueOf(await findDelivery(platform.accounts, ADMIN, delivery)).state, 'delivered'),
     );

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  formatNextRecord,
-  isOver,
+  serialiseNextAlertRecord,
+  hasAlertEnded,
   parseAlertRecord,
   type AlertRecord,
 } from '../../../../contracts/alerts/alert-record.ts';
@@ -29,7 +29,7 @@ const transition = (version: number, changes: Partial<Transition> = {}): Transit
 
 function recordAfter(transitions: readonly Transition[]): AlertRecord {
   let record: AlertRecord | undefined;
-  for (const next of transitions) record = parseAlertRecord(formatNextRecord(record, next));
+  for (const next of transitions) record = parseAlertRecord(serialiseNextAlertRecord(record, next));
   assert.ok(record !== undefined);
   return record;
 }
@@ -63,7 +63,7 @@ test('of a long life the first one and the last nineteen are kept', () => {
 
 test('what was cleared or cancelled is over', () => {
   const over = (['raised', 'updated', 'cleared', 'cancelled'] as const).filter((kind) =>
-    isOver({ transition: transition(2, { kind }), earlier: [] }),
+    hasAlertEnded({ transition: transition(2, { kind }), earlier: [] }),
   );
   assert.deepEqual(over, ['cleared', 'cancelled']);
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  ASKED_FIELD,
-  parseAsked,
+  AUDIT_CONTEXT_FIELD,
+  parseTransitionAuditContext,
   parseTransition,
   publishedTransitionSchema,
-  TOLD_WITHIN_MS,
+  MAX_NOTIFICATION_AGE_MS,
   TRANSITION_FIELD,
 } from '../../../../contracts/alerts/alert-transition.ts';
 import { damageEach } from '../../../support/damaged-records.ts';
@@ -36,12 +36,16 @@ test('of an operator it is known by which way, from where and in which role some
     { via: 'api', from: null, role: 'operator' },
     { via: 'worker', from: '192.0.2.1', role: 'viewer' },
   ] as const) {
-    assert.deepEqual(parseAsked(JSON.stringify(asked)), asked);
-    for (const { what, record } of damageEach(asked)) assert.throws(() => parseAsked(JSON.stringify(record)), what);
+    assert.deepEqual(parseTransitionAuditContext(JSON.stringify(asked)), asked);
+    for (const { what, record } of damageEach(asked))
+      assert.throws(() => parseTransitionAuditContext(JSON.stringify(record)), what);
   }
-  assert.throws(() => parseAsked('{"via":"mail","from":null,"role":"admin"}'));
+  assert.throws(() => parseTransitionAuditContext('{"via":"mail","from":null,"role":"admin"}'));
 });
 
 test('names and times that other versions know stay what they are', () => {
-  assert.deepEqual([TRANSITION_FIELD, ASKED_FIELD, TOLD_WITHIN_MS], ['transition', 'asked', 86_400_000]);
+  assert.deepEqual(
+    [TRANSITION_FIELD, AUDIT_CONTEXT_FIELD, MAX_NOTIFICATION_AGE_MS],
+    ['transition', 'asked', 86_400_000],
+  );
 });

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   alertFiltersSchema,
-  boxesOf,
-  canonicalText,
+  filterBoundingBoxes,
+  canonicalFilterKey,
   decideMatchChange,
-  letsThrough,
+  matchesFilters,
   limitToZones,
   type AlertFilters,
   type FilteredAlert,
@@ -46,15 +46,15 @@ for (const [what, filter, expected] of [
   ['its zone in a box beside it', { zones: ['hungary'], bbox: [0, 0, 1, 1] }, false],
 ] as const) {
   test(`a severe quake at 47.5, 19 is ${expected ? '' : 'not '}told to who asks for ${what}`, () => {
-    assert.equal(letsThrough(parse(filter), quake), expected);
+    assert.equal(matchesFilters(parse(filter), quake), expected);
   });
 }
 
 test('an exercise, and what happens at no place, is told only to who asks for it or for no place', () => {
-  assert.equal(letsThrough(parse({}), { ...quake, status: 'Exercise' }), false);
-  assert.equal(letsThrough(parse({ status: ['Test', 'Exercise'] }), { ...quake, status: 'Exercise' }), true);
-  assert.equal(letsThrough(parse({ bbox: [-180, -90, 180, 90] }), { ...quake, position: null }), false);
-  assert.equal(letsThrough(parse({}), { ...quake, position: null }), true);
+  assert.equal(matchesFilters(parse({}), { ...quake, status: 'Exercise' }), false);
+  assert.equal(matchesFilters(parse({ status: ['Test', 'Exercise'] }), { ...quake, status: 'Exercise' }), true);
+  assert.equal(matchesFilters(parse({ bbox: [-180, -90, 180, 90] }), { ...quake, position: null }), false);
+  assert.equal(matchesFilters(parse({}), { ...quake, position: null }), true);
 });
 
 test('an alert that changes comes into filters, stays in them or goes out; one that is over comes in nowhere', () => {
@@ -117,8 +117,8 @@ test('a filter says why a box is none', () => {
 });
 
 test('one filter that wants it is enough', () => {
-  assert.equal(letsThrough(parse({ kinds: ['absence'] }, { zones: ['hungary'] }), quake), true);
-  assert.equal(letsThrough(parse({ kinds: ['absence'] }, { zones: ['vienna'] }), quake), false);
+  assert.equal(matchesFilters(parse({ kinds: ['absence'] }, { zones: ['hungary'] }), quake), true);
+  assert.equal(matchesFilters(parse({ kinds: ['absence'] }, { zones: ['vienna'] }), quake), false);
 });
 
 for (const [bbox, lon, lat, expected] of [
@@ -134,7 +134,7 @@ for (const [bbox, lon, lat, expected] of [
   [[170, 20, -170, 40], -169.9, 30, false],
 ] as const) {
   test(`${lon}, ${lat} is ${expected ? '' : 'not '}in the box ${bbox.join(', ')}`, () => {
-    assert.equal(letsThrough(parse({ bbox }), { ...quake, position: { lat, lon } }), expected);
+    assert.equal(matchesFilters(parse({ bbox }), { ...quake, position: { lat, lon } }), expected);
   });
 }
 
@@ -142,7 +142,7 @@ test('a circle reaches as far as its radius, and that far', () => {
   const position = { lat: 0, lon: 1 };
   const radius = distanceM({ lat: 0, lon: 0 }, position);
   const isWanted = (radiusM: number) =>
-    letsThrough(parse({ near: { lat: 0, lon: 0, radius_m: radiusM } }), { ...quake, position });
+    matchesFilters(parse({ near: { lat: 0, lon: 0, radius_m: radiusM } }), { ...quake, position });
   assert.equal(isWanted(radius), true);
   assert.equal(isWanted(radius - 0.001), false);
 });
@@ -166,19 +166,19 @@ test('filters that differ in one member are not the same; what asks for everythi
     { status: ['Test'] },
     { status: ['Test', 'Actual'] },
   ];
-  assert.equal(new Set(different.map((filter) => canonicalText(parse(filter)))).size, different.length);
+  assert.equal(new Set(different.map((filter) => canonicalFilterKey(parse(filter)))).size, different.length);
   const everything = { kinds: ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum'] };
   for (const filter of [everything, { min_severity: 'Unknown' }, { status: ['Actual', 'Actual'] }]) {
-    assert.equal(canonicalText(parse(filter)), canonicalText(parse({})));
+    assert.equal(canonicalFilterKey(parse(filter)), canonicalFilterKey(parse({})));
   }
-  assert.equal(canonicalText(parse({ zones: ['a'] }, {}, {})), canonicalText(parse({}, { zones: ['a'] })));
+  assert.equal(canonicalFilterKey(parse({ zones: ['a'] }, {}, {})), canonicalFilterKey(parse({}, { zones: ['a'] })));
 });
 
 function boxesNear(lat: number, lon: number, degrees: number) {
   const [filter] = parse({ near: { lat, lon, radius_m: degrees * 111_194 } });
   assert.ok(filter !== undefined);
   const round = (value: number) => Math.round(value * 1000) / 1000;
-  return boxesOf(filter)?.map(({ west, south, east, north }) => [west, south, east, north].map(round));
+  return filterBoundingBoxes(filter)?.map(({ west, south, east, north }) => [west, south, east, north].map(round));
 }
 
 test('a circle has the smallest box around it; two of them at the antimeridian, and every meridian around a pole', () => {
@@ -195,7 +195,7 @@ test('a circle has the smallest box around it; two of them at the antimeridian, 
 });
 
 test('a box is its own, in two parts where it goes across the antimeridian, and no filter of places has none', () => {
-  const boxes = (filter: unknown) => parse(filter).map(boxesOf)[0];
+  const boxes = (filter: unknown) => parse(filter).map(filterBoundingBoxes)[0];
   assert.deepEqual(boxes({ bbox: [1, 2, 3, 4] }), [{ west: 1, south: 2, east: 3, north: 4 }]);
   assert.deepEqual(boxes({ bbox: [1, 2, 1, 2] }), [{ west: 1, south: 2, east: 1, north: 2 }]);
   assert.deepEqual(boxes({ bbox: [3, 2, 1, 4] }), [
@@ -212,13 +212,13 @@ test('filters that are said in another order are the same, and let the same thro
     {},
     { zones: ['a', 'b'], kinds: ['quorum', 'rate'] },
   );
-  assert.equal(canonicalText(set), canonicalText(same));
+  assert.equal(canonicalFilterKey(set), canonicalFilterKey(same));
   fc.assert(
     fc.property(limitedSets, limitedSets, alerts, (one, other, alert) => {
-      if (canonicalText(one) === canonicalText(other)) {
-        assert.equal(letsThrough(one, alert), letsThrough(other, alert));
+      if (canonicalFilterKey(one) === canonicalFilterKey(other)) {
+        assert.equal(matchesFilters(one, alert), matchesFilters(other, alert));
       }
-      assert.equal(canonicalText([...one].reverse()), canonicalText(one));
+      assert.equal(canonicalFilterKey([...one].reverse()), canonicalFilterKey(one));
     }),
     { numRuns: 1000 },
   );
@@ -228,7 +228,7 @@ test('whoever may hear of some zones hears what filters let through and what lie
   fc.assert(
     fc.property(filterSets, ownZones, alerts, (filters, zones, alert) => {
       const mayHear = zones === undefined || alert.zones.some((zone) => zones.has(zone));
-      assert.equal(letsThrough(limitToZones(filters, zones), alert), mayHear && letsThrough(filters, alert));
+      assert.equal(matchesFilters(limitToZones(filters, zones), alert), mayHear && matchesFilters(filters, alert));
     }),
     { numRuns: 1000 },
   );
@@ -236,11 +236,11 @@ test('whoever may hear of some zones hears what filters let through and what lie
 
 test('an alert in two zones is heard by whoever may hear of one and asks for the other', () => {
   const asked = parse({ zones: ['hungary'] });
-  assert.equal(letsThrough(limitToZones(asked, new Set(['budapest'])), quake), true);
-  assert.equal(letsThrough(limitToZones(asked, new Set(['hungary', 'vienna'])), quake), true);
-  assert.equal(letsThrough(limitToZones(asked, new Set(['vienna'])), quake), false);
+  assert.equal(matchesFilters(limitToZones(asked, new Set(['budapest'])), quake), true);
+  assert.equal(matchesFilters(limitToZones(asked, new Set(['hungary', 'vienna'])), quake), true);
+  assert.equal(matchesFilters(limitToZones(asked, new Set(['vienna'])), quake), false);
   assert.deepEqual(limitToZones(asked, new Set()), [], 'who may hear of no zone asks for nothing');
-  assert.equal(letsThrough(limitToZones(parse({}), new Set(['vienna'])), { ...quake, zones: [] }), false);
+  assert.equal(matchesFilters(limitToZones(parse({}), new Set(['vienna'])), { ...quake, zones: [] }), false);
 });
 
 test('an alert that goes where one may hear nothing of it vanishes; one that only fits no longer leaves', () => {
@@ -255,11 +255,11 @@ test('an alert that goes where one may hear nothing of it vanishes; one that onl
 
 test('zones of whoever asks make other filters, and nobody can ask for them', () => {
   const texts = [undefined, ['a'], ['a', 'b'], []].map((zones) =>
-    canonicalText(limitToZones(parse({}), zones && new Set(zones))),
+    canonicalFilterKey(limitToZones(parse({}), zones && new Set(zones))),
   );
   assert.equal(new Set(texts).size, texts.length);
-  assert.equal(canonicalText(limitToZones(parse({}), new Set(['b', 'a']))), texts[2]);
-  assert.notEqual(canonicalText(parse({ zones: ['a'] })), texts[1]);
+  assert.equal(canonicalFilterKey(limitToZones(parse({}), new Set(['b', 'a']))), texts[2]);
+  assert.notEqual(canonicalFilterKey(parse({ zones: ['a'] })), texts[1]);
   for (const name of ['ownZones', 'own_zones']) {
     assert.equal(alertFiltersSchema.safeParse([{ [name]: ['a'] }]).success, false);
   }
@@ -269,9 +269,9 @@ test('the boxes of a filter have every place that it lets through', () => {
   fc.assert(
     fc.property(filterSets, alerts, (filters, alert) => {
       for (const filter of filters) {
-        const boxes = boxesOf(filter);
+        const boxes = filterBoundingBoxes(filter);
         const { position } = alert;
-        if (boxes === undefined || position === null || !letsThrough([filter], alert)) continue;
+        if (boxes === undefined || position === null || !matchesFilters([filter], alert)) continue;
         const isIn = boxes.some(
           ({ west, south, east, north }) =>
             position.lon >= west && position.lon <= east && position.lat >= south && position.lat <= north,
@@ -287,6 +287,6 @@ test('the box of a circle has the places on its very edge', () => {
   const centre = { lat: 0, lon: 0 };
   const [filter] = parse({ near: { ...centre, radius_m: distanceM(centre, { lat: 1, lon: 0 }) } });
   assert.ok(filter !== undefined);
-  const [box] = boxesOf(filter) ?? [];
+  const [box] = filterBoundingBoxes(filter) ?? [];
   assert.ok(box !== undefined && box.north >= 1 && box.east >= 1);
 });

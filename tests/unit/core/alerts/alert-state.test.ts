@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decideByOperator, decideTransition, type AlertState } from '../../../../core/alerts/alert-state.ts';
+import { decideOperatorTransition, decideTransition, type AlertState } from '../../../../core/alerts/alert-state.ts';
 import { formatAlertState, parseAlertState } from '../../../../contracts/redis/alert-state.ts';
 
 const identity = { rule: 'r', subject: 'dev-1' };
@@ -77,18 +77,18 @@ test('an operator updates or cancels what is active, under the cause that it had
   const raised = decideTransition(identity, undefined, 'raised', at(1))?.state;
   assert.ok(raised !== undefined);
   const { alertId, cause } = raised;
-  const updated = decideByOperator(raised, 'updated');
+  const updated = decideOperatorTransition(raised, 'updated');
   assert.ok(updated !== undefined);
   assert.deepEqual(updated, { alertId, version: 2, state: { alertId, version: 2, active: true, cause } });
-  const cancelled = decideByOperator(updated.state, 'cancelled');
+  const cancelled = decideOperatorTransition(updated.state, 'cancelled');
   assert.ok(cancelled !== undefined);
   assert.deepEqual(cancelled, {
     alertId,
     version: 3,
     state: { alertId, version: 3, active: false, cancelled: true, cause },
   });
-  assert.equal(decideByOperator(cancelled.state, 'updated'), undefined);
-  assert.equal(decideByOperator(undefined, 'cancelled'), undefined);
+  assert.equal(decideOperatorTransition(cancelled.state, 'updated'), undefined);
+  assert.equal(decideOperatorTransition(undefined, 'cancelled'), undefined);
 });
 
 test('the state after a transition has its version, its cause and whether it is active', () => {

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { alertIdOf, evidenceSchema, leastSerious, statusOfMany } from '../../../../core/alerts/alert.ts';
+import { alertIdOf, evidenceSchema, leastSeriousStatus, quorumStatus } from '../../../../core/alerts/alert.ts';
 
 test('an exercise or a test on one side makes the alert one', () => {
-  assert.equal(leastSerious(), 'Actual');
-  assert.equal(leastSerious('Actual', 'Actual'), 'Actual');
-  assert.equal(leastSerious('Exercise', 'Actual'), 'Exercise');
-  assert.equal(leastSerious('Exercise', 'Test', 'Actual'), 'Test');
+  assert.equal(leastSeriousStatus(), 'Actual');
+  assert.equal(leastSeriousStatus('Actual', 'Actual'), 'Actual');
+  assert.equal(leastSeriousStatus('Exercise', 'Actual'), 'Exercise');
+  assert.equal(leastSeriousStatus('Exercise', 'Test', 'Actual'), 'Test');
 });
 
 test('many are as serious as enough of them are', () => {
   const statuses = ['Actual', 'Test', 'Exercise', 'Actual'] as const;
-  assert.equal(statusOfMany(statuses, 2), 'Actual');
-  assert.equal(statusOfMany(statuses, 3), 'Exercise');
-  assert.equal(statusOfMany(statuses, 4), 'Test');
-  assert.equal(statusOfMany(statuses, 5), 'Test');
+  assert.equal(quorumStatus(statuses, 2), 'Actual');
+  assert.equal(quorumStatus(statuses, 3), 'Exercise');
+  assert.equal(quorumStatus(statuses, 4), 'Test');
+  assert.equal(quorumStatus(statuses, 5), 'Test');
 });
 
 test('the identity of an alert is what it was in every release', () => {

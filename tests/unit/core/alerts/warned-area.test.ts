@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   alertFiltersSchema,
-  canonicalText,
-  letsThrough,
+  canonicalFilterKey,
+  matchesFilters,
   limitToZones,
   type FilteredAlert,
 } from '../../../../core/alerts/alert-filter.ts';
@@ -46,26 +46,26 @@ for (const [magnitude, filter, expected] of [
   [7, { zones: ['coast'], min_intensity: 7 }, false],
 ] as const) {
   test(`an M${magnitude} at 0, 0 ${expected ? 'matches' : 'does not match'} ${JSON.stringify(filter)}`, () => {
-    assert.equal(letsThrough(parse(filter), earthquake(magnitude)), expected);
+    assert.equal(matchesFilters(parse(filter), earthquake(magnitude)), expected);
   });
 }
 
 test('shaking reaches a box across the antimeridian', () => {
-  assert.equal(letsThrough(parse({ bbox: [-179, -1, -170, 1] }), earthquake(6, { lat: 0, lon: 179.5 })), true);
-  assert.equal(letsThrough(parse({ bbox: [-178, -1, -170, 1] }), earthquake(6, { lat: 0, lon: 179.5 })), false);
+  assert.equal(matchesFilters(parse({ bbox: [-179, -1, -170, 1] }), earthquake(6, { lat: 0, lon: 179.5 })), true);
+  assert.equal(matchesFilters(parse({ bbox: [-178, -1, -170, 1] }), earthquake(6, { lat: 0, lon: 179.5 })), false);
 });
 
 test('min_intensity hides no alert that has no estimate of shaking', () => {
   const flood = { ...earthquake(7), rule_kind: 'threshold', shaking: undefined };
   for (const area of [{}, { zones: ['coast'] }, { near: near(0) }]) {
-    assert.equal(letsThrough(parse({ ...area, min_intensity: 9 }), flood), true);
+    assert.equal(matchesFilters(parse({ ...area, min_intensity: 9 }), flood), true);
   }
-  assert.equal(letsThrough(parse({ near: near(1), min_intensity: 3 }), flood), false);
+  assert.equal(matchesFilters(parse({ near: near(1), min_intensity: 3 }), flood), false);
 });
 
 test("without an area of its own, min_intensity applies to the token's zones", () => {
   const matches = (filter: unknown, zone: string) =>
-    letsThrough(limitToZones(parse(filter), new Set([zone])), earthquake(7));
+    matchesFilters(limitToZones(parse(filter), new Set([zone])), earthquake(7));
   assert.deepEqual([matches({}, 'city'), matches({}, 'island')], [true, false]);
   assert.deepEqual([matches({ min_intensity: 5 }, 'city'), matches({ min_intensity: 5 }, 'coast')], [false, true]);
 });
@@ -87,5 +87,5 @@ test('a meaningless min_intensity is refused with the fix', () => {
 });
 
 test('filters that differ in min_intensity share no subscription', () => {
-  assert.equal(new Set([{}, { min_intensity: 3 }, { min_intensity: 4 }].map(parse).map(canonicalText)).size, 3);
+  assert.equal(new Set([{}, { min_intensity: 3 }, { min_intensity: 4 }].map(parse).map(canonicalFilterKey)).size, 3);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { routeSchema } from '../../../../contracts/operations/routes.ts';
 import { toRouting } from '../../../../control/system/health/read-routing.ts';
-import { formatDefinition } from '../../../../control/notifications/routes/stored-route.ts';
+import { serialiseRouteDefinition } from '../../../../control/notifications/routes/stored-route.ts';
 import { RULE_TEMPLATES } from '../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { DeliveryCheck } from '../../../../core/health/delivery.ts';
@@ -66,7 +66,7 @@ function codesOf(changes: Partial<DeviceStates>): string[] {
 }
 
 function undelivered(rules: readonly Rule[], route: object): string[] {
-  const definition: unknown = JSON.parse(formatDefinition(routeSchema.parse({ channels: ['hook'], ...route })));
+  const definition: unknown = JSON.parse(serialiseRouteDefinition(routeSchema.parse({ channels: ['hook'], ...route })));
   const hook = { id: 'hook', kind: 'webhook', name: '', version: 1, disabled: false, zones: null, settings: {} };
   const routing = toRouting({
     routes: [

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import {
-  canonicalText,
+  canonicalFilterKey,
   decideMatchChange,
   limitToZones,
   type AlertFilters,
@@ -27,11 +27,11 @@ test('the index finds exactly the sets that a look at each of them finds, while 
         stream.append(alert),
         ...(later === null ? [] : [stream.append({ ...later, version: 2, kind: 'updated' })]),
       ];
-      const distinct = new Map<string, AlertFilters>(held.map(({ filters }) => [canonicalText(filters), filters]));
+      const distinct = new Map<string, AlertFilters>(held.map(({ filters }) => [canonicalFilterKey(filters), filters]));
       assert.equal(sets.size, distinct.size);
       for (const entry of entries) {
         const found = [...sets.concerned(entry)].map(
-          ([{ filters }, matchChange]) => `${canonicalText(filters)} ${matchChange}`,
+          ([{ filters }, matchChange]) => `${canonicalFilterKey(filters)} ${matchChange}`,
         );
         const expected = [...distinct].flatMap(([text, filters]) => {
           const matchChange = decideMatchChange(filters, entry.before, entry.facts, entry.facts.isEnd);

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { Registry } from 'prom-client';
 import type { GapReason } from '../../../../contracts/alerts/alert-stream.ts';
 import type { Cursor } from '../../../../contracts/alerts/cursor.ts';
-import { alertFiltersSchema, DEFAULT_FILTERS, letsThrough } from '../../../../core/alerts/alert-filter.ts';
+import { alertFiltersSchema, DEFAULT_FILTERS, matchesFilters } from '../../../../core/alerts/alert-filter.ts';
 import { FilterSets, type FilterSet } from '../../../../services/broadcaster/delivery/filter-sets.ts';
 import { Subscription, type Outlet } from '../../../../services/broadcaster/delivery/subscription.ts';
 import { createBroadcasterMetrics } from '../../../../services/broadcaster/metrics.ts';
@@ -310,7 +310,7 @@ test('whatever happens in whatever order, everything behind the earliest place c
       world.outlet.room = Infinity;
       world.subscription.pump();
       const expected = world.stream.all
-        .filter(({ at, facts }) => at.ms > from && letsThrough(SEVERE, facts))
+        .filter(({ at, facts }) => at.ms > from && matchesFilters(SEVERE, facts))
         .map(({ at }) => at.ms);
       assert.deepEqual(
         [...world.outlet.places].sort((a, b) => a - b),

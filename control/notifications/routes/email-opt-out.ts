@@ -8,46 +8,47 @@ import { refuse, type Outcome } from '../../outcome.ts';
 import { subjectOfRoute } from './stored-route.ts';
 
 const PURPOSE = 'route-mails';
-/** In no id of a route. */
-const BETWEEN = '~';
+/** Cannot occur in a route id. */
+const SEPARATOR = '~';
 
-/** Proves that somebody has a mail of this route; kept nowhere. */
-export function mailTokenOf(keyRing: KeyRing, route: string, account: string): string {
-  const id = `${route}${BETWEEN}${account}`;
+/** Token for the unsubscribe link in a route's emails. It is an HMAC, so it need not be stored. */
+export function createOptOutToken(keyRing: KeyRing, route: string, account: string): string {
+  const id = `${route}${SEPARATOR}${account}`;
   return `${id}.${keyRing.hash(PURPOSE, id).toString('base64url')}`;
 }
 
-/** Whether a link to end mails is that of an account. */
-export const isMailToken = (token: string): boolean => token.includes(BETWEEN);
+/** Whether an unsubscribe token belongs to an account rather than a public subscriber. */
+export const isOptOutToken = (token: string): boolean => token.includes(SEPARATOR);
 
 /**
- * Whoever has the mail may end such mails, or begin them again: mail programs do the first without anybody signing in.
+ * Unsubscribes an account from a route's emails, or resubscribes it. Needs only the token, because one-click
+ * unsubscribe (RFC 8058) does not sign in.
  *
- * @param from address of whoever asks
+ * @param from the client's IP address
  */
-export async function switchMails(
+export async function setRouteEmailsEnabled(
   { database, keyRing }: ChannelStores,
   token: string,
-  isWanted: boolean,
+  isEnabled: boolean,
   from: string | null,
 ): Promise<Outcome<null>> {
-  const [id = '', proof = ''] = token.split('.');
-  const [route = '', account = ''] = id.split(BETWEEN);
-  const isProved = keyRing.isHash(Buffer.from(proof, 'base64url'), PURPOSE, id);
+  const [id = '', signature = ''] = token.split('.');
+  const [route = '', account = ''] = id.split(SEPARATOR);
+  const isValid = keyRing.isHash(Buffer.from(signature, 'base64url'), PURPOSE, id);
   const { rows } = await database.query<{ handle: string }>('SELECT handle FROM accounts WHERE id = $1', [account]);
-  const handle = isProved ? rows[0]?.handle : undefined;
+  const handle = isValid ? rows[0]?.handle : undefined;
   if (handle === undefined) return refuse('not-found', 'this link has expired');
   const actor: Actor = { name: `operator:${handle}`, via: 'api', from, role: 'viewer', zones: null };
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
-    const isChanged = await (isWanted ? begin : stop)(client, route, account);
-    const was = { [`mails_to_${handle}`]: !isWanted };
-    const is = { [`mails_to_${handle}`]: isWanted };
+    const isChanged = await (isEnabled ? optIn : optOut)(client, route, account);
+    const was = { [`mails_to_${handle}`]: !isEnabled };
+    const is = { [`mails_to_${handle}`]: isEnabled };
     const fact = { action: 'route.change', subject: subjectOfRoute(route), before: was, after: is } as const;
     return accept({ result: null, facts: isChanged ? [fact] : [] });
   });
 }
 
-async function stop(client: PoolClient, route: string, account: string): Promise<boolean> {
+async function optOut(client: PoolClient, route: string, account: string): Promise<boolean> {
   const { rowCount } = await client.query(
     `INSERT INTO stopped_mails (route_id, account_id) SELECT id, $2 FROM routes WHERE id = $1 ON CONFLICT DO NOTHING`,
     [route, account],
@@ -55,7 +56,7 @@ async function stop(client: PoolClient, route: string, account: string): Promise
   return rowCount === 1;
 }
 
-async function begin(client: PoolClient, route: string, account: string): Promise<boolean> {
+async function optIn(client: PoolClient, route: string, account: string): Promise<boolean> {
   const { rowCount } = await client.query('DELETE FROM stopped_mails WHERE route_id = $1 AND account_id = $2', [
     route,
     account,

@@ -4,8 +4,14 @@ import type { ChannelConfiguration } from './configuration.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Stored credentials are write-only, so they must not follow a channel to a new destination. */
-export function refuseRedirect(configuration: ChannelConfiguration, change: ChannelChange): Outcome<never> | undefined {
+/**
+ * Rejects a change of destination unless the credentials are entered again. They are write-only, and could otherwise be
+ * sent to another host.
+ */
+export function rejectDestinationChange(
+  configuration: ChannelConfiguration,
+  change: ChannelChange,
+): Outcome<never> | undefined {
   const { credentials, destination } = FIELD_POLICIES[configuration.kind];
   const [stored, given]: readonly [Fields, Fields] = [configuration, change];
   const changed = destination.find((field) => given[field] !== undefined && given[field] !== (stored[field] ?? null));

@@ -9,11 +9,11 @@ import { noSuchChannel, subjectOfChannel } from './stored-channel.ts';
 import { authorizeChannel } from './channel-scope.ts';
 
 /**
- * Sends a test by a channel. Its delivery says what became of it.
+ * Queues a test notification. The returned delivery records the result.
  *
- * @param to handle of who gets it, where the channel has no recipients of its own
+ * @param to username of the recipient, for channels without fixed recipients
  */
-export async function tryChannel(
+export async function sendTestNotification(
   { database }: DatabaseStore,
   actor: Actor,
   id: string,
@@ -30,8 +30,8 @@ export async function tryChannel(
     );
     const [channel] = rows;
     if (channel === undefined) return noSuchChannel(id);
-    if (channel.disabled) return refuse('channel-disabled', `${id} is switched off`);
-    if (channel.recipient === null) return refuse('not-found', `there is no account ${to} to write to`);
+    if (channel.disabled) return refuse('channel-disabled', `${id} is disabled`);
+    if (channel.recipient === null) return refuse('not-found', `there is no account ${to} to send the test to`);
     const delivery = randomUUID();
     await client.query(`INSERT INTO deliveries (id, purpose, channel_id, recipient) VALUES ($1, 'test', $2, $3)`, [
       ...[delivery, id, channel.recipient],

@@ -3,17 +3,17 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
-import { readReceipt } from './receipts.ts';
+import { verifyDrillReceipt } from './receipts.ts';
 import { subjectOfDrill } from './start-drill.ts';
 
-export interface DrillAnswer {
+export interface DrillConfirmation {
   readonly name: string;
   readonly person: string;
-  /** From the beginning of the drill. */
+  /** Seconds from the start of the drill to the confirmation. */
   readonly after_s: number;
 }
 
-interface Asked extends DrillAnswer {
+interface ParticipantRow extends DrillConfirmation {
   readonly drill_id: string;
   readonly account_id: string;
   readonly handle: string;
@@ -22,42 +22,45 @@ interface Asked extends DrillAnswer {
   readonly is_answered: boolean;
 }
 
-/** Whoever has the message says that it has arrived. Said again, the first answer stays. @param from address of who says it */
-export async function answerDrill(
+/**
+ * Records that a participant received the drill notification. Idempotent: the first confirmation counts.
+ * @param from the client's IP address
+ */
+export async function confirmDrillReceipt(
   { database, keyRing }: ChannelStores,
   receipt: string,
   from: string | null,
-): Promise<Outcome<DrillAnswer>> {
-  const { rows } = await database.query<Asked>(
+): Promise<Outcome<DrillConfirmation>> {
+  const { rows } = await database.query<ParticipantRow>(
     `SELECT g.id AS drill_id, g.name, a.id AS account_id, a.handle, a.name AS person, d.channel_id, g.ends_at < now() AS is_over,
        p.answered_at IS NOT NULL AS is_answered,
        extract(epoch FROM coalesce(p.answered_at, now()) - g.starts_at)::float8 AS after_s
      FROM deliveries d JOIN drills g ON g.id::text = d.about->>'drill' JOIN accounts a ON 'account:' || a.id = d.recipient
      JOIN drill_people p ON p.drill_id = g.id AND p.account_id = a.id
      WHERE d.purpose = 'drill' AND d.id::text = $1`,
-    [readReceipt(keyRing, receipt) ?? ''],
+    [verifyDrillReceipt(keyRing, receipt) ?? ''],
   );
-  const [asked] = rows;
-  if (asked === undefined) return refuse('not-found', 'this is no message of a drill');
-  const { name, person, after_s: afterS } = asked;
-  const answer = { name, person, after_s: afterS };
-  if (asked.is_answered) return accept(answer);
-  if (asked.is_over) return refuse('drill-over', 'the drill is over: thank you all the same');
-  const actor: Actor = { name: `operator:${asked.handle}`, via: 'api', from, role: 'viewer', zones: [] };
+  const [participant] = rows;
+  if (participant === undefined) return refuse('not-found', 'this is not a valid drill link');
+  const { name, person, after_s: afterS } = participant;
+  const confirmation = { name, person, after_s: afterS };
+  if (participant.is_answered) return accept(confirmation);
+  if (participant.is_over) return refuse('drill-over', 'the drill has already ended');
+  const actor: Actor = { name: `operator:${participant.handle}`, via: 'api', from, role: 'viewer', zones: [] };
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     await client.query(
       `UPDATE drill_people SET answered_at = now(), channel_id = $3
        WHERE drill_id = $1 AND account_id = $2 AND answered_at IS NULL`,
-      [asked.drill_id, asked.account_id, asked.channel_id],
+      [participant.drill_id, participant.account_id, participant.channel_id],
     );
     return accept({
-      result: answer,
+      result: confirmation,
       facts: [
         {
           action: 'drill.answer',
-          subject: subjectOfDrill(asked.drill_id),
+          subject: subjectOfDrill(participant.drill_id),
           before: null,
-          after: { channel: asked.channel_id },
+          after: { channel: participant.channel_id },
         },
       ],
     });
