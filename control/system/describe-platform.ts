@@ -1,12 +1,12 @@
 import type { Platform } from '../../contracts/api/platform.ts';
 import { isSeenBy, type Actor } from '../actor.ts';
-import { RANKED_STATES, rankOf, type DeviceStores } from '../fleet/devices/contacts.ts';
+import { RANKED_STATES, stateRankSql, type DeviceStores } from '../fleet/devices/presence.ts';
 
 /** How many devices there are in each state, of those that an actor sees. */
 export async function countDevices({ database, contacts }: DeviceStores, actor: Actor): Promise<Platform['devices']> {
   const fleet = await contacts.read();
   const { rows } = await database.query<{ rank: number; devices: number }>(
-    `SELECT ${rankOf('$2', '$3')} AS rank, count(*)::int AS devices FROM devices d
+    `SELECT ${stateRankSql('$2', '$3')} AS rank, count(*)::int AS devices FROM devices d
      WHERE d.retired_at IS NULL AND ${isSeenBy('$1')} GROUP BY 1`,
     [actor.zones, fleet.online, fleet.late],
   );

@@ -1,10 +1,10 @@
-import { BlindSpotDesk } from '../../control/fleet/coverage/blind-spot-desk.ts';
-import { Contacts } from '../../control/fleet/devices/contacts.ts';
+import { CoverageService } from '../../control/fleet/coverage/coverage-service.ts';
+import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import { healthOf } from '../../control/system/health/monitor.ts';
 import type { JobDesk } from '../../control/system/jobs/job-desk.ts';
 import { RulesInForce } from '../../control/alerting/rules/rules-in-force.ts';
 import type { Stores } from '../../control/stores.ts';
-import { ZoneMembers } from '../../control/fleet/zones/zone-members.ts';
+import { ZoneMembershipCache } from '../../control/fleet/zones/zone-membership.ts';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { addInvitationRoutes } from './identity/accounts/invitation-routes.ts';
 import { addCredentialRoutes } from './fleet/credential-routes.ts';
@@ -37,13 +37,13 @@ export interface ResourceStores extends Stores {
 /** What is about devices and figures. */
 export function addResources(operations: Operations, given: ResourceStores, access: AlertAccess): void {
   const { database, redis, keyRing, jobs } = given;
-  const stores = { database, redis, contacts: new Contacts(redis), rules: new RulesInForce(database) };
+  const stores = { database, redis, contacts: new PresenceReader(redis), rules: new RulesInForce(database) };
   addPlatformRoutes(operations, stores, access);
   addHealthRoutes(operations, healthOf(stores));
   addDemoRoutes(operations, stores);
   addDeviceFileRoutes(operations, stores, jobs);
   addDeviceRoutes(operations, stores);
-  const blindSpots = new BlindSpotDesk(stores);
+  const blindSpots = new CoverageService(stores);
   const replays = new Replays(redis, keyRing);
   addDeviceChangeRoutes(operations, { ...stores, replays });
   addCredentialRoutes(operations, { ...stores, replays });
@@ -58,5 +58,5 @@ export function addResources(operations: Operations, given: ResourceStores, acce
   addRuleChangeRoutes(operations, { ...stores, replays });
   addBacktestRoutes(operations, jobs);
   addJobRoutes(operations, jobs);
-  addStatisticsRoutes(operations, { ...stores, members: new ZoneMembers(database), blindSpots });
+  addStatisticsRoutes(operations, { ...stores, members: new ZoneMembershipCache(database), blindSpots });
 }

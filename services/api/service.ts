@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { Contacts } from '../../control/fleet/devices/contacts.ts';
+import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import type { JobData } from '../../control/system/jobs/job-data.ts';
 import { JOB_OPTIONS, JobDesk } from '../../control/system/jobs/job-desk.ts';
 import { JobPapers } from '../../control/system/jobs/job-papers.ts';
@@ -164,7 +164,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   addNotificationRoutes(operations, stores, addressOfRequest);
   addLeaveRoutes(server, operations, stores, addressOfRequest);
   if (config.TELLTALE_API_PUBLIC_PAGE) {
-    const cache = new PageCache({ ...stores, contacts: new Contacts(redis) }, log);
+    const cache = new PageCache({ ...stores, contacts: new PresenceReader(redis) }, log);
     resources.defer('public page', () => cache.close());
     await cache.start();
     addPublicRoutes(operations, { ...stores, cache }, addressOfRequest);

@@ -44,8 +44,8 @@ export const JOBS: Readonly<Record<JobKind, RunJob>> = {
   'device-import': async ({ stores, papers }, actor, { id, input }, work) => {
     const imported = await importDevices(stores, actor, Buffer.from(importSchema.parse(input).content, 'base64'), {
       ...work,
-      decided: planSchema.optional().parse(await papers.read('plan', id)),
-      decide: async (plan) => await papers.write('plan', id, plan),
+      savedPlan: planSchema.optional().parse(await papers.read('plan', id)),
+      savePlan: async (plan) => await papers.write('plan', id, plan),
     });
     if (imported?.ok !== true || imported.value.mistake_count > 0) return imported;
     const warnings = await warnAboutFleet(stores, actor).catch(() => []);

@@ -8,7 +8,7 @@ import { newRouteSchema } from '../../contracts/operations/routes.ts';
 import { addAccount } from '../../control/identity/accounts/add-account.ts';
 import { loadCap } from '../../control/alerting/alerts/load-cap.ts';
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
-import { Contacts } from '../../control/fleet/devices/contacts.ts';
+import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import { addRoute } from '../../control/notifications/routes/change-routes.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
@@ -109,7 +109,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
       assert.match(await telltale('devices', 'show', 'fridge'), /too-cold +temperature +out_of_order/),
     );
     assert.match(await telltale('devices', 'show', 'cellar'), /interval +28800 s \(automatic\)/);
-    const cellarState = async () => (await new Contacts(redis).read()).stateOf({ id: 'cellar', disabled: false });
+    const cellarState = async () => (await new PresenceReader(redis).read()).stateOf({ id: 'cellar', disabled: false });
     assert.equal(await cellarState(), 'late');
     await telltale('devices', 'describe', 'cellar', '--report-interval', '1s');
     await eventually(async () => assert.equal(await cellarState(), 'silent'), 20_000);

@@ -4,10 +4,10 @@ import { deviceChangeSchema } from '../../contracts/operations/device.ts';
 import { newEnrolmentTokenSchema } from '../../contracts/operations/enrolment.ts';
 import type { Written } from '../../control/change-registry.ts';
 import { revokeApiKey, rotateApiKey } from '../../control/fleet/credentials/change-api-keys.ts';
-import { changeDevice } from '../../control/fleet/devices/change-device.ts';
+import { updateDevice } from '../../control/fleet/devices/change-device.ts';
 import { registerDevices, type DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
-import { disableDevice, enableDevice, retireDevice } from '../../control/fleet/devices/switch-device.ts';
-import { makeEnrolmentToken } from '../../control/fleet/enrolment/create-enrolment-token.ts';
+import { disableDevice, enableDevice, retireDevice } from '../../control/fleet/devices/set-device-status.ts';
+import { issueEnrolmentToken } from '../../control/fleet/enrolment/create-enrolment-token.ts';
 import { revokeKey } from '../../control/fleet/credentials/change-keys.ts';
 import { parseInput, type Outcome } from '../../control/outcome.ts';
 import { applyRules } from '../../control/alerting/rules/apply-rules.ts';
@@ -30,7 +30,7 @@ export class Registry {
 
   async describeDevice(id: string, change: object): Promise<string> {
     const parsed = valueOf(parseInput(deviceChangeSchema, change));
-    return versionOf(await changeDevice(this.#stores, ADMIN, id, parsed));
+    return versionOf(await updateDevice(this.#stores, ADMIN, id, parsed));
   }
 
   async disableDevice(id: string): Promise<string> {
@@ -62,7 +62,7 @@ export class Registry {
     token: EnrolmentTokenInput = {},
   ): Promise<{ readonly text: string; readonly version: string }> {
     const asked = valueOf(parseInput(newEnrolmentTokenSchema, token));
-    const made = valueOf(await makeEnrolmentToken(this.#stores, ADMIN, asked));
+    const made = valueOf(await issueEnrolmentToken(this.#stores, ADMIN, asked));
     return { text: made.result.token, version: made.registryVersion };
   }
 

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';
-import { addDevice as addNew, addDeviceAgain } from '../../../control/fleet/devices/add-device.ts';
+import { addDevice as addNew, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { localOperator } from '../../operator.ts';
 import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
@@ -41,7 +41,7 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
       async (stores) => {
         const added = await addNew(stores, localOperator(), withKey);
         const isKnown = !added.ok && added.error.code === 'device-exists';
-        return isKnown ? await addDeviceAgain(stores, localOperator(), withKey) : added;
+        return isKnown ? await reregisterDevice(stores, localOperator(), withKey) : added;
       },
       ({ api_key: apiKey, changed }) => {
         const made = { device: deviceId, key_id: keyId, api_key: apiKey, key_file: newKey ?? null };

@@ -1,4 +1,4 @@
-import { correctUnit as correct, forgetFirstUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { correctMetricUnit as correct, clearFirstSeenUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { meantUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -20,7 +20,7 @@ export async function correctUnit(device: string, metric: string, text: string, 
     }
     const { result, registryVersion } = takeOutcome(outcome);
     await untilProjected(redisUrl, registryVersion);
-    if (redisUrl !== undefined) await withRedis(redisUrl, (redis) => forgetFirstUnit(redis, device, metric));
+    if (redisUrl !== undefined) await withRedis(redisUrl, (redis) => clearFirstSeenUnit(redis, device, metric));
     const { unit_before: before, stored_before_is_now: setAside, is_back: isBack, ...corrected } = result;
     const back = isBack ? `; what it had in ${inUnit(unit)} before is back` : '';
     tellDone(

@@ -1,5 +1,5 @@
 import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
-import type { ClocksOff } from '../../../control/fleet/devices/clocks-off.ts';
+import type { ClockSkewSummary } from '../../../control/fleet/devices/clock-skew.ts';
 
 export const SET_CLOCKS =
   'set them by NTP, or by the server_time that ingest answers; "telltale devices clocks" has all of them';
@@ -8,7 +8,7 @@ export const SET_CLOCKS =
 export const FURTHEST = 3;
 
 /** Undefined when there is nothing to warn of. */
-export function describeClocksOff({ count, furthest }: ClocksOff): string | undefined {
+export function describeClocksOff({ count, furthest }: ClockSkewSummary): string | undefined {
   if (count === 0) return undefined;
   const named = furthest.map(({ device, offsetMs }) => `${device} ${describeOffset(offsetMs)}`).join(', ');
   const others = count > furthest.length ? ` and ${count - furthest.length} more` : '';

@@ -1,5 +1,5 @@
 import { deviceChangeSchema } from '../../../contracts/operations/device.ts';
-import { changeDevice } from '../../../control/fleet/devices/change-device.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { parseInput, refuse } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -42,7 +42,7 @@ export async function describeDevice(deviceId: string, options: DescribeOptions)
     tags,
     report_interval_s: intervalS,
   } = await applyChange(async (stores) => {
-    const outcome = await changeDevice(stores, localOperator(), deviceId, described);
+    const outcome = await updateDevice(stores, localOperator(), deviceId, described);
     if (outcome.ok || outcome.error.code !== 'not-found') return outcome;
     return refuse('not-found', `no device has the id ${deviceId}`);
   });

@@ -18,9 +18,9 @@ export async function importDeviceFile(file: string, options: OutputOptions): Pr
   const content = readFileBytes(file);
   const result = await withStores(async (stores) =>
     importDevices(stores, localOperator(), content, {
-      ...{ signal: NEVER, ending: NEVER, pace: ONE_FOR_ALL, decided: undefined },
+      ...{ signal: NEVER, ending: NEVER, pace: ONE_FOR_ALL, savedPlan: undefined },
       tell: () => Promise.resolve(),
-      decide: () => Promise.resolve(),
+      savePlan: () => Promise.resolve(),
     }),
   );
   if (result === undefined) throw new Error('nobody stops it');

@@ -1,7 +1,7 @@
 import { explainTagName, explainZoneName } from '../../../core/detection/rules/rule-validation.ts';
-import { listDevices as list, type ListedDevice } from '../../../control/fleet/devices/device-directory.ts';
+import { listDevices as list, type DeviceListEntry } from '../../../control/fleet/devices/device-directory.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { loadClocksOff } from '../../../control/fleet/devices/clocks-off.ts';
+import { loadClockSkewSummary } from '../../../control/fleet/devices/clock-skew.ts';
 
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
@@ -30,7 +30,7 @@ export async function listDevices(options: ListOptions): Promise<void> {
   refuseName('--tag', tag, explainTagName);
   const { devices, total, clocks } = await withStores(async ({ database }) => ({
     ...(await list({ database }, localOperator(), { zone, tag, disabled, retired, after, limit })),
-    clocks: await loadClocksOff(database, FURTHEST),
+    clocks: await loadClockSkewSummary(database, FURTHEST),
   }));
   tellResult(options, { total, devices }, devices.length === 0 ? ['no such device'] : format(devices));
   if (options.json !== true && devices.length === limit) {
@@ -46,7 +46,7 @@ function refuseName(option: string, name: string | undefined, explain: (name: st
   if (mistake !== undefined) throw new UsageFailure(`${option} ${mistake}`);
 }
 
-function format(devices: readonly ListedDevice[]): readonly string[] {
+function format(devices: readonly DeviceListEntry[]): readonly string[] {
   const hasNames = devices.some(({ name }) => name !== null);
   const rows = devices.map((each) => [
     each.device,
@@ -62,7 +62,7 @@ function format(devices: readonly ListedDevice[]): readonly string[] {
   return formatTable(heads, rows);
 }
 
-function standingOf({ disabled, retired_at: retiredAt, status }: ListedDevice): string {
+function standingOf({ disabled, retired_at: retiredAt, status }: DeviceListEntry): string {
   if (retiredAt !== null) return 'retired';
   return disabled ? 'disabled' : status;
 }

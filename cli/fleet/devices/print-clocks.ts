@@ -1,4 +1,4 @@
-import { listClocks } from '../../../control/fleet/devices/list-clocks.ts';
+import { listClockOffsets } from '../../../control/fleet/devices/list-clocks.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
@@ -14,7 +14,7 @@ export async function printClocks(options: OutputOptions & { readonly count: str
   if (!Number.isInteger(limit) || limit < 1 || limit > MAX_COUNT) {
     throw new UsageFailure(`--count is from 1 to ${MAX_COUNT}`);
   }
-  const clocks = await withStores((stores) => listClocks(stores, localOperator(), limit));
+  const clocks = await withStores((stores) => listClockOffsets(stores, localOperator(), limit));
   const rows = clocks.map((clock) => COLUMNS.map((column) => String(clock[column])));
   tellResult(options, { clocks }, formatTable(COLUMNS, rows));
 }

@@ -1,4 +1,4 @@
-import { listDevices, type ListedDevice } from '../../../control/fleet/devices/device-directory.ts';
+import { listDevices, type DeviceListEntry } from '../../../control/fleet/devices/device-directory.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -24,11 +24,11 @@ export async function selectDevices(
   stores: DatabaseStore,
   ids: readonly string[],
   { tag, prefix }: DeviceSelector,
-): Promise<readonly ListedDevice[]> {
+): Promise<readonly DeviceListEntry[]> {
   const wanted = new Set(ids);
-  const matches = ({ device }: ListedDevice): boolean =>
+  const matches = ({ device }: DeviceListEntry): boolean =>
     wanted.size > 0 ? wanted.has(device) : device.startsWith(prefix ?? '');
-  const selected: ListedDevice[] = [];
+  const selected: DeviceListEntry[] = [];
   for (const retired of [false, true]) {
     let after: string | undefined;
     do {

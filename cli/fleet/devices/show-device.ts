@@ -1,6 +1,6 @@
-import { describeHealth, describeProblems } from '../../../control/fleet/devices/describe-health.ts';
-import { findKnownDevice, type KnownDevice } from '../../../control/fleet/devices/device-directory.ts';
-import { listDeviceRefusals, type DeviceRefusal } from '../../../control/fleet/devices/device-refusals.ts';
+import { describeSensorHealth, describeSensorProblems } from '../../../control/fleet/devices/describe-health.ts';
+import { findDeviceRecord, type DeviceRecord } from '../../../control/fleet/devices/device-directory.ts';
+import { listDeviceRejections, type DeviceRejectionSummary } from '../../../control/fleet/devices/device-rejections.ts';
 import { readSensorState } from '../../../control/fleet/devices/sensor-health.ts';
 import { SensorMonitor } from '../../../core/sensor-health/sensor-monitor.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -12,11 +12,11 @@ import { formatHealth } from './format-health.ts';
 
 export async function showDevice(deviceId: string, options: OutputOptions): Promise<void> {
   await withStores(async (stores) => {
-    const device = await findKnownDevice(stores, localOperator(), deviceId);
+    const device = await findDeviceRecord(stores, localOperator(), deviceId);
     if (!device.ok)
       throw new CommandFailure(`${device.error.detail}: "telltale devices list" has them`, { code: device.error.code });
     const { refusals, sensor } = (await loadFromRedis(stores, deviceId)) ?? {};
-    const [health, problems] = [sensor && describeHealth(sensor), describeProblems(sensor?.problems ?? [])];
+    const [health, problems] = [sensor && describeSensorHealth(sensor), describeSensorProblems(sensor?.problems ?? [])];
     const learnedUs = sensor && new SensorMonitor(sensor).intervalUs;
     tellResult(options, { ...device.value, refusals: refusals ?? null, health: health ?? null, problems }, [
       ...format(device.value, learnedUs),
@@ -31,7 +31,7 @@ async function loadFromRedis({ database, redisUrl }: Stores, id: string) {
   if (redisUrl === undefined) return undefined;
   try {
     return await withRedis(redisUrl, async (redis) => {
-      const refusals = await listDeviceRefusals({ database, redis }, localOperator(), id);
+      const refusals = await listDeviceRejections({ database, redis }, localOperator(), id);
       return { refusals: refusals.ok ? refusals.value : [], sensor: await readSensorState(redis, id) };
     });
   } catch {
@@ -39,7 +39,7 @@ async function loadFromRedis({ database, redisUrl }: Stores, id: string) {
   }
 }
 
-function formatRefusals(refusals: readonly DeviceRefusal[] | undefined): readonly string[] {
+function formatRefusals(refusals: readonly DeviceRejectionSummary[] | undefined): readonly string[] {
   if (refusals === undefined)
     return ['', 'why it was refused is in Redis, which does not answer or is not named by REDIS_URL'];
   if (refusals.length === 0) return [];
@@ -52,7 +52,7 @@ function formatInterval(setS: number | null, learnedUs: number | undefined): str
   return learnedUs === undefined ? '-' : `${Number((learnedUs / 1e6).toFixed(1))} s (automatic)`;
 }
 
-function format(device: KnownDevice, learnedUs: number | undefined): readonly string[] {
+function format(device: DeviceRecord, learnedUs: number | undefined): readonly string[] {
   const { lat, lon, clock_offset_ms: offsetMs } = device;
   const facts = [
     ['device', device.device],
@@ -93,7 +93,7 @@ function format(device: KnownDevice, learnedUs: number | undefined): readonly st
   ];
 }
 
-function standing(key: KnownDevice['api_keys'][number]): string {
+function standing(key: DeviceRecord['api_keys'][number]): string {
   const now = new Date().toISOString();
   if (key.revoked_at !== null && key.revoked_at <= now) return 'revoked';
   if (key.not_after !== null && key.not_after < now) return 'expired';

@@ -1,5 +1,5 @@
 import type { Written } from '../../../control/change-registry.ts';
-import * as control from '../../../control/fleet/devices/switch-device.ts';
+import * as control from '../../../control/fleet/devices/set-device-status.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';

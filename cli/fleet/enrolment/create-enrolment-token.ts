@@ -1,5 +1,5 @@
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
-import { makeEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { parsePosition, type PositionOptions } from '../devices/position-option.ts';
 import { localOperator } from '../../operator.ts';
@@ -21,7 +21,7 @@ export async function printEnrolmentToken(options: EnrolmentTokenOptions): Promi
   const said = { device, site, owner, class: deviceClass, ttl_s: parseDuration(ttl) / 1000, ...parsePosition(options) };
   const asked = takeOutcome(parseInput(newEnrolmentTokenSchema, said), { device: '', ttl_s: '--ttl' });
   await applyChange(
-    (stores) => makeEnrolmentToken(stores, localOperator(), asked),
+    (stores) => issueEnrolmentToken(stores, localOperator(), asked),
     (made) => tellResult(options, made, [made.token]),
   );
 }

@@ -3,7 +3,7 @@ import type { Position } from '../../../core/geo/position.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 export interface CellGrid {
-  /** Width and height, degrees. */
+  /** Cell width and height in degrees. */
   readonly size: readonly [number, number];
   readonly cells: readonly Cell[];
   readonly inZones?: true;
@@ -16,23 +16,23 @@ interface Extent {
   readonly north: number;
 }
 
-const ACROSS = 40;
-const REACH_ACROSS = 64;
+const GRID_COLUMNS = 40;
+const REACH_GRID_COLUMNS = 64;
 const KM_PER_DEGREE = 111.195;
 const RADIANS = Math.PI / 180;
 
-/** What people care for: the zones that they see, or, where there are none, the land and sea around the devices. */
-export async function loadCells(
+/** Builds the grid of the area to protect: the caller's zones or, if no zones exist, the area around the devices. */
+export async function loadCoverageGrid(
   { database }: DatabaseStore,
   zones: readonly string[] | null,
   aroundM: number,
 ): Promise<CellGrid> {
-  const ofZones = await database.query<Extent>(
+  const zoneExtent = await database.query<Extent>(
     `SELECT ST_XMin(e) AS west, ST_YMin(e) AS south, ST_XMax(e) AS east, ST_YMax(e) AS north
      FROM (SELECT ST_Extent(area) AS e FROM zones WHERE $1::text[] IS NULL OR id = ANY($1)) extent`,
     [zones],
   );
-  const [zoned] = ofZones.rows;
+  const [zoned] = zoneExtent.rows;
   if (zoned !== undefined && zoned.west !== null) {
     const grid = divide({ ...zoned, west: zoned.west });
     const { rows } = await database.query<{ index: number }>(
@@ -44,26 +44,29 @@ export async function loadCells(
     return { ...grid, inZones: true, cells: rows.flatMap(({ index }) => grid.cells[index] ?? []) };
   }
   if (zones !== null) return { size: [0, 0], cells: [] };
-  const ofDevices = await database.query<Extent>(
+  const deviceExtent = await database.query<Extent>(
     `SELECT ST_XMin(e) AS west, ST_YMin(e) AS south, ST_XMax(e) AS east, ST_YMax(e) AS north
      FROM (SELECT ST_Extent(position::geometry) AS e FROM devices WHERE retired_at IS NULL) extent`,
   );
-  const [all] = ofDevices.rows;
+  const [all] = deviceExtent.rows;
   if (all === undefined || all.west === null) return { size: [0, 0], cells: [] };
-  const room = aroundM / 2000 / KM_PER_DEGREE;
+  const padding = aroundM / 2000 / KM_PER_DEGREE;
   return divide({
-    west: Math.max(-180, all.west - room),
-    south: Math.max(-85, all.south - room),
-    east: Math.min(180, all.east + room),
-    north: Math.min(85, all.north + room),
+    west: Math.max(-180, all.west - padding),
+    south: Math.max(-85, all.south - padding),
+    east: Math.min(180, all.east + padding),
+    north: Math.min(85, all.north + padding),
   });
 }
 
-/** Everything within the radius of any station, with a margin of uncovered cells so that the edge lies inside. */
-export function cellsInReach(stations: readonly Position[], withinM: number): CellGrid {
+/**
+ * Builds a grid of the area within the radius of any station, plus a margin so that the coverage edge lies inside the
+ * grid.
+ */
+export function gridAroundStations(stations: readonly Position[], withinM: number): CellGrid {
   if (stations.length === 0) return { size: [0, 0], cells: [] };
-  const span = (values: readonly number[], room: number) =>
-    [values.reduce((a, b) => Math.min(a, b)) - room, values.reduce((a, b) => Math.max(a, b)) + room] as const;
+  const span = (values: readonly number[], padding: number) =>
+    [values.reduce((a, b) => Math.min(a, b)) - padding, values.reduce((a, b) => Math.max(a, b)) + padding] as const;
   const reach = withinM / 1000 / KM_PER_DEGREE;
   const [south, north] = span(
     stations.map(({ lat }) => lat),
@@ -74,17 +77,17 @@ export function cellsInReach(stations: readonly Position[], withinM: number): Ce
     stations.map(({ lon }) => lon),
     reach / widest,
   );
-  const margin = Math.max(east - west, north - south) / REACH_ACROSS;
+  const margin = Math.max(east - west, north - south) / REACH_GRID_COLUMNS;
   const extent = {
     west: Math.max(-180, west - margin),
     south: Math.max(-85, south - margin),
     east: Math.min(180, east + margin),
     north: Math.min(85, north + margin),
   };
-  return divide(extent, REACH_ACROSS);
+  return divide(extent, REACH_GRID_COLUMNS);
 }
 
-function divide({ west, south, east, north }: Extent & { readonly west: number }, across = ACROSS): CellGrid {
+function divide({ west, south, east, north }: Extent & { readonly west: number }, across = GRID_COLUMNS): CellGrid {
   const step = Math.max(east - west, north - south, 0.01) / across;
   const [columns, rows] = [Math.ceil((east - west) / step) || 1, Math.ceil((north - south) / step) || 1];
   const cells = Array.from({ length: columns * rows }, (_, index): Cell => {

@@ -8,11 +8,11 @@ export interface ApiKeyRegistration {
   readonly id: string;
   /** SHA-256 of the key's text, 32 bytes. */
   readonly hash: Uint8Array;
-  /** The key's text as Mosquitto keeps passwords; without it the device cannot log in there. */
+  /** The key in Mosquitto's password hash format. Without it the device cannot log in to the broker. */
   readonly brokerHash?: string | undefined;
 }
 
-/** What is kept of an API key that somebody has made. */
+/** Validates an externally generated API key and returns the id and hashes to store. */
 export function parseApiKeyText(text: string): Outcome<ApiKeyRegistration> {
   const apiKey = parseApiKey(text);
   if (apiKey === undefined) {
@@ -21,8 +21,8 @@ export function parseApiKeyText(text: string): Outcome<ApiKeyRegistration> {
   return accept(registrationOf(apiKey));
 }
 
-/** A new one: its text is told once, and kept nowhere. */
-export function makeApiKey(): { readonly text: string; readonly registration: ApiKeyRegistration } {
+/** Generates an API key. The plaintext is returned once and never stored. */
+export function generateApiKey(): { readonly text: string; readonly registration: ApiKeyRegistration } {
   const apiKey = createApiKey(randomBytes);
   return { text: apiKey.text, registration: registrationOf(apiKey) };
 }

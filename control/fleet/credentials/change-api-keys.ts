@@ -3,33 +3,33 @@ import { accept } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type Written } from '../../change-registry.ts';
-import { findDevice } from '../devices/change-device.ts';
-import { refuseRetired } from '../devices/stored-device.ts';
+import { findDeviceForUpdate } from '../devices/change-device.ts';
+import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { makeApiKey } from './api-key-registration.ts';
+import { generateApiKey } from './api-key-registration.ts';
 import { writeApiKeys } from './write-api-keys.ts';
 
-export interface MadeApiKey {
+export interface IssuedApiKey {
   readonly device: string;
   readonly api_key_id: string;
-  /** Its text, which is kept nowhere. */
+  /** Plaintext API key; never stored. */
   readonly api_key: string;
   readonly others_end_in_s: number;
 }
 
-/** A new one. The device's others expire after the overlap, or earlier if that was said before. */
+/** Issues a new API key. The device's other API keys expire after the overlap, unless they already expire sooner. */
 export async function rotateApiKey(
   stores: DatabaseStore,
   actor: Actor,
   device: string,
   { overlap_s: overlapS }: ApiKeyRotation,
-): Promise<Outcome<Written<MadeApiKey>>> {
-  const { text, registration } = makeApiKey();
+): Promise<Outcome<Written<IssuedApiKey>>> {
+  const { text, registration } = generateApiKey();
   return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
-    const known = await findDevice(client, actor, device);
+    const known = await findDeviceForUpdate(client, actor, device);
     if (!known.ok) return known;
-    if (known.value.is_retired) return refuseRetired(device);
+    if (known.value.is_retired) return rejectRetiredDevice(device);
     await client.query(
       `UPDATE api_keys SET not_after = least(not_after, now() + $2 * interval '1 second'), registry_version = $3
        WHERE device_id = $1`,
@@ -44,7 +44,7 @@ export async function rotateApiKey(
   });
 }
 
-/** For good: at once, and again changes nothing. */
+/** Revokes an API key immediately and permanently. Idempotent. */
 export async function revokeApiKey(
   stores: DatabaseStore,
   actor: Actor,

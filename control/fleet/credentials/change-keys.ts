@@ -5,27 +5,27 @@ import type { Actor } from '../../actor.ts';
 import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type Written } from '../../change-registry.ts';
 import type { Change } from '../../change-with-audit.ts';
-import { findDevice } from '../devices/change-device.ts';
-import { refuseRetired } from '../devices/stored-device.ts';
+import { findDeviceForUpdate } from '../devices/change-device.ts';
+import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { touchDevices } from '../devices/write-devices.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { refuseTooManyKeys } from './active-keys.ts';
+import { checkActiveKeyLimit } from './active-keys.ts';
 import { parseKeyText, type DeviceKeyRegistration } from './key-registration.ts';
-import { findStandings, insertKeys } from './write-keys.ts';
+import { findKeyStatuses, insertKeys } from './write-keys.ts';
 
-export interface KeyName {
+export interface DeviceKeyRef {
   readonly device: string;
   readonly key_id: string;
 }
 
-/** Beside those that the device has: two may be active at once. */
+/** Adds a signing key to a device. At most two keys may be active at once. */
 export async function addKey(
   stores: DatabaseStore,
   actor: Actor,
   device: string,
   { key_id: keyId, public_key: publicKey }: NewKey,
-): Promise<Outcome<Written<KeyName>>> {
+): Promise<Outcome<Written<DeviceKeyRef>>> {
   const key = parseKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) =>
@@ -33,13 +33,13 @@ export async function addKey(
   );
 }
 
-/** The device's other keys expire after the overlap, or earlier if that was said before. */
+/** Adds a signing key. The device's other keys expire after the overlap, unless they already expire sooner. */
 export async function rotateKey(
   stores: DatabaseStore,
   actor: Actor,
   device: string,
   { key_id: keyId, public_key: publicKey, overlap_s: overlapS }: KeyRotation,
-): Promise<Outcome<Written<KeyName>>> {
+): Promise<Outcome<Written<DeviceKeyRef>>> {
   const key = parseKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
   return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
@@ -51,15 +51,15 @@ export async function rotateKey(
   });
 }
 
-/** For good: at once, and again changes nothing. */
+/** Revokes a signing key immediately and permanently. Idempotent. */
 export async function revokeKey(
   stores: DatabaseStore,
   actor: Actor,
   device: string,
   keyId: string,
-): Promise<Outcome<Written<KeyName>>> {
+): Promise<Outcome<Written<DeviceKeyRef>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
-    const known = await findDevice(client, actor, device);
+    const known = await findDeviceForUpdate(client, actor, device);
     if (!known.ok) return known;
     const { rows } = await client.query<{ was_revoked: boolean }>(
       `WITH before AS (SELECT revoked_at <= now() AS was_revoked FROM device_keys WHERE device_id = $1 AND key_id = $2)
@@ -87,21 +87,21 @@ async function writeKey(
   key: DeviceKeyRegistration,
   registryVersion: string,
   action: AuditFact['action'],
-  more: object = {},
-): Promise<Outcome<Change<KeyName>>> {
-  const known = await findDevice(client, actor, device);
+  auditDetails: object = {},
+): Promise<Outcome<Change<DeviceKeyRef>>> {
+  const known = await findDeviceForUpdate(client, actor, device);
   if (!known.ok) return known;
-  if (known.value.is_retired) return refuseRetired(device);
-  const [standing] = await findStandings(client, [{ device, key }]);
-  if (standing !== 'new') {
-    const detail = `${device}/${key.id} is a key already, or the same key is registered under another name`;
-    return refuse('key-exists', `${detail}: take another key id or key`);
+  if (known.value.is_retired) return rejectRetiredDevice(device);
+  const [status] = await findKeyStatuses(client, [{ device, key }]);
+  if (status !== 'new') {
+    const detail = `${device}/${key.id} already exists, or the same key is registered under another name`;
+    return refuse('key-exists', `${detail}: use another key id or key`);
   }
   await insertKeys(client, [{ device, key }]);
-  const tooMany = await refuseTooManyKeys(client, device);
+  const tooMany = await checkActiveKeyLimit(client, device);
   if (tooMany !== undefined) return { ok: false, error: tooMany };
   await touchDevices(client, [device], registryVersion);
-  const after = { key: key.id, thumbprint: key.thumbprint, ...more };
+  const after = { key: key.id, thumbprint: key.thumbprint, ...auditDetails };
   const facts = [{ action, subject: subjectOfDevice(device), before: null, after }];
   return accept({ result: { device, key_id: key.id }, facts });
 }

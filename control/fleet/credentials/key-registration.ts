@@ -11,7 +11,7 @@ export interface DeviceKeyRegistration {
   readonly thumbprint: string;
 }
 
-/** A key as tools write it, in place of the point in base64url. */
+/** Matches the content of a key file (PEM, OpenSSH or JWK), as opposed to a base64url-encoded point. */
 const KEY_FILE = /-----BEGIN |^ecdsa-|^ssh-|^\s*\{/;
 
 /** @param text the point or SubjectPublicKeyInfo (DER) in base64url, or the content of a key file */

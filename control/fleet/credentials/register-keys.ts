@@ -5,7 +5,7 @@ import { writeApiKeys } from './write-api-keys.ts';
 import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
 import { refuse, type Outcome, type Refusal } from '../../outcome.ts';
 import type { DeviceKeyRegistration } from './key-registration.ts';
-import { findStandings, insertKeys, type KeyOfDevice, type KeyStanding } from './write-keys.ts';
+import { findKeyStatuses, insertKeys, type KeyWithDevice, type KeyRegistrationStatus } from './write-keys.ts';
 
 interface DeviceWithKeys {
   readonly id: string;
@@ -13,17 +13,17 @@ interface DeviceWithKeys {
   readonly apiKeys: readonly ApiKeyRegistration[];
 }
 
-/** Adds those that are not there yet, and answers what the audit has to know. */
+/** Inserts the keys that are not registered yet and returns the audit events. */
 export async function registerKeys(
   client: PoolClient,
   devices: readonly DeviceWithKeys[],
   registryVersion: string,
 ): Promise<Outcome<readonly AuditFact[]>> {
-  const keys = devices.flatMap((device) => device.keys.map((key): KeyOfDevice => ({ device: device.id, key })));
-  const standings = await findStandings(client, keys);
-  const refusal = keys.map((key, index) => refuseKey(key, standings[index])).find(Boolean);
+  const keys = devices.flatMap((device) => device.keys.map((key): KeyWithDevice => ({ device: device.id, key })));
+  const statuses = await findKeyStatuses(client, keys);
+  const refusal = keys.map((key, index) => checkKeyConflict(key, statuses[index])).find(Boolean);
   if (refusal !== undefined) return { ok: false, error: refusal };
-  const added = keys.filter((_, index) => standings[index] === 'new');
+  const added = keys.filter((_, index) => statuses[index] === 'new');
   await insertKeys(client, added);
   const apiKeys = await writeApiKeys(
     client,
@@ -42,11 +42,14 @@ export async function registerKeys(
   ]);
 }
 
-function refuseKey({ device, key }: KeyOfDevice, standing: KeyStanding | undefined): Refusal | undefined {
+function checkKeyConflict(
+  { device, key }: KeyWithDevice,
+  status: KeyRegistrationStatus | undefined,
+): Refusal | undefined {
   const name = `${device}/${key.id}`;
-  if (standing === 'name-taken') {
+  if (status === 'name-taken') {
     return refuse('key-exists', `the key ${name} already exists; choose another key id`).error;
   }
-  if (standing !== 'elsewhere') return undefined;
+  if (status !== 'elsewhere') return undefined;
   return refuse('key-exists', `the key ${name} is registered for another device or under another key id`).error;
 }

@@ -1,24 +1,24 @@
 import type { PoolClient } from 'pg';
 import type { ApiKeyRegistration } from './api-key-registration.ts';
 
-export interface ApiKeyOfDevice {
+export interface ApiKeyWithDevice {
   readonly device: string;
   readonly apiKey: ApiKeyRegistration;
 }
 
-/** Writes those that are not there yet, and answers them; or the id of one that is another key already. */
+/** Inserts and returns the new API keys, or returns the first id that already belongs to a different key. */
 export async function writeApiKeys(
   client: PoolClient,
-  keys: readonly ApiKeyOfDevice[],
+  keys: readonly ApiKeyWithDevice[],
   registryVersion: string,
-): Promise<{ readonly added: readonly ApiKeyOfDevice[] } | { readonly taken: string }> {
+): Promise<{ readonly added: readonly ApiKeyWithDevice[] } | { readonly taken: string }> {
   if (keys.length === 0) return { added: [] };
   const { rows } = await client.query<{ id: string; device_id: string; hash: string }>(
     `SELECT id, device_id, encode(secret_hash, 'hex') AS hash FROM api_keys WHERE id = ANY($1)`,
     [keys.map(({ apiKey }) => apiKey.id)],
   );
   const known = new Map(rows.map((row) => [row.id, `${row.device_id} ${row.hash}`]));
-  const added: ApiKeyOfDevice[] = [];
+  const added: ApiKeyWithDevice[] = [];
   for (const each of keys) {
     const { id, hash } = each.apiKey;
     const content = `${each.device} ${Buffer.from(hash).toString('hex')}`;
@@ -26,7 +26,7 @@ export async function writeApiKeys(
     else if (known.get(id) !== content) return { taken: id };
     known.set(id, content);
   }
-  // What was registered before the broker had logins of its own gets one.
+  // The upsert backfills `broker_hash` for keys registered before per-device broker logins existed.
   await client.query(
     `INSERT INTO api_keys (id, device_id, secret_hash, broker_hash, registry_version)
      SELECT DISTINCT ON (id) id, device, hash, broker_hash, $5 FROM unnest($1::text[], $2::text[], $3::bytea[], $4::text[])

@@ -1,8 +1,8 @@
 import type { PoolClient } from 'pg';
 import type { DeviceKeyRegistration } from './key-registration.ts';
 
-/** A key of one device, and when it may be used: Unix milliseconds, null for no limit. */
-export interface KeyOfDevice {
+/** A device's signing key and its validity period in Unix milliseconds (null for no limit). */
+export interface KeyWithDevice {
   readonly device: string;
   readonly key: DeviceKeyRegistration;
   readonly notBeforeMs?: number | null;
@@ -10,20 +10,23 @@ export interface KeyOfDevice {
 }
 
 /**
- * What the registry knows of a key already: nothing, just this, another key by its name, or the same key elsewhere: of another
- * device, or by another name.
+ * How a key relates to the registry: unknown, already registered, its id used by a different key, or the same key
+ * registered under another device or id.
  */
-export type KeyStanding = 'new' | 'same' | 'name-taken' | 'elsewhere';
+export type KeyRegistrationStatus = 'new' | 'same' | 'name-taken' | 'elsewhere';
 
-interface KnownKey {
+interface KeyRow {
   readonly device_id: string;
   readonly key_id: string;
   readonly thumbprint: string;
 }
 
-/** In the order of the keys. What comes twice among them is known the second time. */
-export async function findStandings(client: PoolClient, keys: readonly KeyOfDevice[]): Promise<readonly KeyStanding[]> {
-  const { rows } = await client.query<KnownKey>(
+/** Returns the registration status of each key, in input order. A repeated key counts as registered the second time. */
+export async function findKeyStatuses(
+  client: PoolClient,
+  keys: readonly KeyWithDevice[],
+): Promise<readonly KeyRegistrationStatus[]> {
+  const { rows } = await client.query<KeyRow>(
     `SELECT device_id, key_id, thumbprint FROM device_keys
      WHERE thumbprint = ANY($1) OR (device_id, key_id) IN (SELECT * FROM unnest($2::text[], $3::text[]))`,
     [keys.map(({ key }) => key.thumbprint), keys.map(({ device }) => device), keys.map(({ key }) => key.id)],
@@ -41,8 +44,8 @@ export async function findStandings(client: PoolClient, keys: readonly KeyOfDevi
   });
 }
 
-/** The only place where device keys come from. All of them are new. */
-export async function insertKeys(client: PoolClient, keys: readonly KeyOfDevice[]): Promise<void> {
+/** The only code that inserts device keys. The caller has checked that all of them are new. */
+export async function insertKeys(client: PoolClient, keys: readonly KeyWithDevice[]): Promise<void> {
   if (keys.length === 0) return;
   await client.query(
     `INSERT INTO device_keys (device_id, key_id, public_key, thumbprint, not_before, not_after)

@@ -7,62 +7,65 @@ import { textOfCell } from '../../../core/text/format-csv.ts';
 import { parseTable, type TableRow } from '../../../core/text/parse-table.ts';
 import { parseInput } from '../../outcome.ts';
 
-export interface DeviceRow {
+export interface DeviceImportRow {
   readonly line: number;
   readonly device: NewDevice;
 }
 
 export interface DeviceTable {
-  readonly rows: readonly DeviceRow[];
+  readonly rows: readonly DeviceImportRow[];
   readonly mistakes: readonly ImportMistake[];
   readonly ignored: readonly string[];
 }
 
-/** Other names that tools and people give the columns. */
-const ALSO: Readonly<Record<string, DeviceColumn>> = {
+/** Alternative column names. */
+const COLUMN_ALIASES: Readonly<Record<string, DeviceColumn>> = {
   ...{ device: 'id', device_id: 'id', tag: 'tags' },
   ...{ latitude: 'lat', longitude: 'lon', long: 'lon', lng: 'lon' },
   ...{ altitude: 'altitude_m', alt: 'altitude_m', alt_m: 'altitude_m', elevation: 'altitude_m' },
 };
-const NAMES: readonly string[] = [...DEVICE_COLUMNS, ...Object.keys(ALSO)];
-/** A file may begin with a title. */
-const MOST_TITLE_ROWS = 20;
-/** Short words are like many others: a column "city" is no "site". */
-const SHORT = 4;
-const NUMBERS: readonly DeviceColumn[] = ['lat', 'lon', 'altitude_m'];
-/** What members of a device are called in its schema. */
-const MEMBERS: Readonly<Partial<Record<DeviceColumn, string>>> = { id: 'device', altitude_m: 'alt_m' };
+const NAMES: readonly string[] = [...DEVICE_COLUMNS, ...Object.keys(COLUMN_ALIASES)];
+/** The header may be preceded by title rows. */
+const MAX_TITLE_ROWS = 20;
+/** Names up to this length get no typo suggestion, since short words resemble each other ("city" is not "site"). */
+const SHORT_NAME_LENGTH = 4;
+const NUMERIC_COLUMNS: readonly DeviceColumn[] = ['lat', 'lon', 'altitude_m'];
+/** Schema field for each column whose name differs from it. */
+const SCHEMA_FIELDS: Readonly<Partial<Record<DeviceColumn, string>>> = { id: 'device', altitude_m: 'alt_m' };
 
-/** As programs write that there is no value. */
-const NOTHING = /^(|-|null|nan|na|n\/a|none)$/i;
-/** What spreadsheets put below a table. */
+/** Common spellings of a missing value. */
+const MISSING_VALUE = /^(|-|null|nan|na|n\/a|none)$/i;
+/** Matches the label of a spreadsheet's totals row. */
 const TOTAL = /^(grand )?(total|sum|summe|suma|összesen)s?:?$/i;
 
 interface Column {
   readonly index: number;
-  /** As the file calls it. */
+  /** Column name as written in the file. */
   readonly head: string;
 }
 type Columns = ReadonlyMap<DeviceColumn, Column>;
 
-/** Each device with its line, and each mistake with its line and column. @param text CSV with a line of names */
+/**
+ * Parses a device CSV into rows and validation errors, each with its line number.
+ * @param text CSV with a header row
+ */
 export function parseDeviceTable(text: string): DeviceTable {
   const table = parseTable(text);
-  const at = table.slice(0, MOST_TITLE_ROWS).findIndex(({ cells }) => cells.some((cell) => columnOf(cell) === 'id'));
+  const at = table.slice(0, MAX_TITLE_ROWS).findIndex(({ cells }) => cells.some((cell) => columnOf(cell) === 'id'));
   const head = table[at];
   if (head === undefined) {
-    const detail = `there is no line with the names of the columns, such as ${DEVICE_COLUMNS.join(',')}: only id is needed`;
+    const detail = `there is no header row with column names, such as ${DEVICE_COLUMNS.join(',')}: only id is required`;
     return { rows: [], mistakes: [{ line: table[0]?.line ?? 1, column: null, detail }], ignored: [] };
   }
-  const { columns, ignored, mistakes } = readHead(head);
+  const { columns, ignored, mistakes: errors } = readHeader(head);
   const rows = table.slice(at + 1);
   const comma = new DecimalComma(
-    rows.flatMap(({ cells }) => NUMBERS.map((name) => cells[columns.get(name)?.index ?? -1] ?? '')),
+    rows.flatMap(({ cells }) => NUMERIC_COLUMNS.map((name) => cells[columns.get(name)?.index ?? -1] ?? '')),
   );
   const read = rows.map((row) => readRow(row, columns, comma));
   return {
     rows: read.flatMap(({ row }) => row ?? []),
-    mistakes: [...mistakes, ...read.flatMap((each) => each.mistakes), ...findTwice(rows, columns.get('id'))],
+    mistakes: [...errors, ...read.flatMap((each) => each.mistakes), ...findDuplicateIds(rows, columns.get('id'))],
     ignored,
   };
 }
@@ -72,58 +75,58 @@ function columnOf(head: string): DeviceColumn | undefined {
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '_')
     .replaceAll(/^_|_$/g, '');
-  return DEVICE_COLUMNS.find((column) => column === name) ?? ALSO[name];
+  return DEVICE_COLUMNS.find((column) => column === name) ?? COLUMN_ALIASES[name];
 }
 
-function readHead({ line, cells }: TableRow) {
+function readHeader({ line, cells }: TableRow) {
   const columns = new Map<DeviceColumn, Column>();
-  const mistakes: ImportMistake[] = [];
+  const errors: ImportMistake[] = [];
   const ignored: string[] = [];
   for (const [index, head] of cells.entries()) {
     const column = columnOf(head);
-    const meant = column === undefined && head.length > SHORT ? closestWord(head, NAMES) : undefined;
+    const suggestion = column === undefined && head.length > SHORT_NAME_LENGTH ? closestWord(head, NAMES) : undefined;
     const first = column === undefined ? undefined : columns.get(column);
-    const mistake = (detail: string): void => void mistakes.push({ line, column: head, detail });
-    if (first !== undefined) mistake(`says the same as the column ${first.head}: keep one`);
+    const addError = (detail: string): void => void errors.push({ line, column: head, detail });
+    if (first !== undefined) addError(`duplicates the column ${first.head}: keep one`);
     else if (column !== undefined) columns.set(column, { index, head });
-    else if (meant !== undefined) mistake(`is no column of devices: is ${meant} meant?`);
+    else if (suggestion !== undefined) addError(`is not a device column: did you mean ${suggestion}?`);
     else if (head !== '') ignored.push(head);
   }
-  return { columns, ignored, mistakes };
+  return { columns, ignored, mistakes: errors };
 }
 
 function readRow({ line, cells }: TableRow, columns: Columns, comma: DecimalComma) {
-  const mistakes: ImportMistake[] = [];
-  const mistake = (name: DeviceColumn | undefined, detail: string): void => {
-    mistakes.push({ line, column: name === undefined ? null : (columns.get(name)?.head ?? name), detail });
+  const errors: ImportMistake[] = [];
+  const addError = (name: DeviceColumn | undefined, detail: string): void => {
+    errors.push({ line, column: name === undefined ? null : (columns.get(name)?.head ?? name), detail });
   };
   const given = Object.fromEntries(
     [...columns].flatMap(([name, { index }]) => {
       const cell = textOfCell(cells[index] ?? '');
-      const value = NUMBERS.includes(name) ? readNumber(name, cell, comma, mistake) : readText(name, cell);
-      return value === undefined ? [] : [[MEMBERS[name] ?? name, value]];
+      const value = NUMERIC_COLUMNS.includes(name) ? readNumber(name, cell, comma, addError) : readText(name, cell);
+      return value === undefined ? [] : [[SCHEMA_FIELDS[name] ?? name, value]];
     }),
   );
   const id = cells[columns.get('id')?.index ?? -1] ?? '';
   if (id === '' || TOTAL.test(id)) {
-    mistake('id', id === '' ? 'is empty: every device has an id' : `${id} is no device: leave this line out`);
-    return { mistakes, row: undefined };
+    addError('id', id === '' ? 'is empty: every device needs an id' : `${id} is not a device: remove this line`);
+    return { mistakes: errors, row: undefined };
   }
-  // What is no number is said already, and makes no half of a position.
+  // An invalid coordinate was already reported. Drop the position to avoid a second error about the missing half.
   const { lat: _lat, lon: _lon, ...unplaced } = given;
-  const parsed = parseInput(newDeviceSchema, mistakes.length > 0 ? unplaced : given);
-  if (parsed.ok) return { mistakes, row: mistakes.length === 0 ? { line, device: parsed.value } : undefined };
+  const parsed = parseInput(newDeviceSchema, errors.length > 0 ? unplaced : given);
+  if (parsed.ok) return { mistakes: errors, row: errors.length === 0 ? { line, device: parsed.value } : undefined };
   for (const { pointer, detail } of parsed.error.errors ?? []) {
-    const [, member] = pointer.split('/');
-    mistake(
-      DEVICE_COLUMNS.find((name) => (MEMBERS[name] ?? name) === member),
+    const [, field] = pointer.split('/');
+    addError(
+      DEVICE_COLUMNS.find((name) => (SCHEMA_FIELDS[name] ?? name) === field),
       detail,
     );
   }
-  return { mistakes, row: undefined };
+  return { mistakes: errors, row: undefined };
 }
 
-/** Undefined for what stays as it is. An empty cell takes away what may be absent. */
+/** Returns undefined to leave a field unchanged. An empty cell clears an optional field. */
 function readText(name: DeviceColumn, cell: string): string | readonly string[] | null | undefined {
   if (name === 'id') return cell;
   if (name === 'tags') return cell.split(/[\s,;|]+/).filter((tag) => tag !== '');
@@ -140,18 +143,18 @@ function readNumber(
   name: DeviceColumn,
   cell: string,
   comma: DecimalComma,
-  mistake: (name: DeviceColumn, detail: string) => void,
+  addError: (name: DeviceColumn, detail: string) => void,
 ): number | undefined {
-  if (NOTHING.test(cell)) return undefined;
+  if (MISSING_VALUE.test(cell)) return undefined;
   const plain = cell.replace('\u2212', '-');
   const number = comma.parse(name === 'altitude_m' ? plain.replace(/\s*m$/i, '') : plain);
   if (number?.ok === true) return number.value;
   const advice = name === 'altitude_m' ? 'write metres like 2240' : explainCoordinate(cell);
-  mistake(name, number === undefined ? `${cell} is no number: ${advice}` : `${cell} ${number.error}`);
+  addError(name, number === undefined ? `${cell} is not a number: ${advice}` : `${cell} ${number.error}`);
   return undefined;
 }
 
-function findTwice(rows: readonly TableRow[], id: Column | undefined): readonly ImportMistake[] {
+function findDuplicateIds(rows: readonly TableRow[], id: Column | undefined): readonly ImportMistake[] {
   const lines = new Map<string, number>();
   return rows.flatMap(({ line, cells }) => {
     const device = cells[id?.index ?? -1] ?? '';
@@ -159,6 +162,6 @@ function findTwice(rows: readonly TableRow[], id: Column | undefined): readonly 
     if (first === undefined) lines.set(device, line);
     return first === undefined || device === ''
       ? []
-      : [{ line, column: id?.head ?? null, detail: `${device} is in line ${first} already: keep one` }];
+      : [{ line, column: id?.head ?? null, detail: `${device} is already on line ${first}: keep one` }];
   });
 }

@@ -19,10 +19,10 @@ interface ExportedDevice {
   readonly altitude_m: number | null;
 }
 
-const AT_ONCE = 1000;
+const BATCH_SIZE = 1000;
 
-/** Who takes all devices along is written down. */
-export async function noteExport(
+/** Records a device export in the audit log. */
+export async function auditDeviceExport(
   { database }: DatabaseStore,
   actor: Actor,
   format: ExportFormat,
@@ -33,7 +33,7 @@ export async function noteExport(
   });
 }
 
-/** All that are not retired, in the order of their ids, as an import reads them. Piece by piece: nobody waits for all of them. */
+/** Streams all non-retired devices in batches, ordered by id, in the format that the import accepts. */
 export async function* exportDevices(
   { database }: DatabaseStore,
   { zones }: Actor,
@@ -46,10 +46,10 @@ export async function* exportDevices(
       `SELECT d.id, d.name, d.class, d.status, d.site, d.owner, d.tags, ST_Y(d.position::geometry) AS lat,
               ST_X(d.position::geometry) AS lon, d.altitude_m
        FROM devices d WHERE d.retired_at IS NULL AND d.id > $2 AND ${isSeenBy('$1')} ORDER BY d.id LIMIT $3`,
-      [zones, after, AT_ONCE],
+      [zones, after, BATCH_SIZE],
     );
     yield rows.map((row) => (format === 'csv' ? `${formatRow(row)}\r\n` : `${JSON.stringify(row)}\n`)).join('');
-    if (rows.length < AT_ONCE) return;
+    if (rows.length < BATCH_SIZE) return;
     after = rows.at(-1)?.id ?? '';
   }
 }

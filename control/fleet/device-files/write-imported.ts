@@ -4,36 +4,36 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type Written } from '../../change-registry.ts';
-import { writeRegistrations, type DeviceRegistration } from '../devices/register-devices.ts';
+import { writeDeviceRegistrations, type DeviceRegistration } from '../devices/register-devices.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 interface Tokens {
-  /** By device, for those that were not known. */
+  /** Enrolment tokens of the new devices, by device id. */
   readonly tokens: Readonly<Record<string, string>>;
   readonly expiresAt: string;
 }
 
-/** Some devices of a file, and the tokens with which new ones bring their keys. What is written already stays as it is. */
-export async function writeImported(
+/** Writes one batch of imported devices and the enrolment tokens of the new ones. Idempotent. */
+export async function writeImportBatch(
   stores: DatabaseStore,
   actor: Actor,
   devices: readonly NewDevice[],
   { tokens, expiresAt }: Tokens,
 ): Promise<Outcome<Written<{ readonly changed: number }>>> {
-  const awaited = devices.flatMap(({ device }) => {
+  const pending = devices.flatMap(({ device }) => {
     const token = tokens[device];
     return token === undefined ? [] : [{ device, hash: createHash('sha256').update(token).digest('hex') }];
   });
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
-    const registered = await writeRegistrations(client, actor, devices.map(registrationOf), registryVersion);
+    const registered = await writeDeviceRegistrations(client, actor, devices.map(registrationOf), registryVersion);
     if (!registered.ok) return registered;
     const { rows } = await client.query<{ device: string }>(
       `INSERT INTO enrolment_tokens (hash, device_id, class, site, owner, position, expires_at, registry_version)
        SELECT decode(given.hash, 'hex'), d.id, d.class, d.site, d.owner, d.position, $2, $3
        FROM json_to_recordset($1) AS given (device text, hash text) JOIN devices d ON d.id = given.device
        ON CONFLICT (hash) DO NOTHING RETURNING device_id AS device`,
-      [JSON.stringify(awaited), expiresAt, registryVersion],
+      [JSON.stringify(pending), expiresAt, registryVersion],
     );
     const facts = rows.map(({ device }): AuditFact => {
       const after = { device, expires_at: expiresAt };

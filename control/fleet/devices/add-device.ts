@@ -1,22 +1,22 @@
 import type { NewDevice } from '../../../contracts/operations/device.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { makeApiKey } from '../credentials/api-key-registration.ts';
+import { generateApiKey } from '../credentials/api-key-registration.ts';
 import { changeRegistry, type Written } from '../../change-registry.ts';
 import { parseKeyText, type DeviceKeyRegistration } from '../credentials/key-registration.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { writeRegistrations, type DeviceRegistration, type Expected } from './register-devices.ts';
+import { writeDeviceRegistrations, type DeviceRegistration, type ExpectedExistence } from './register-devices.ts';
 
 export interface AddedDevice {
   readonly device: string;
-  /** Its text, which is kept nowhere. */
+  /** Plaintext API key; never stored. */
   readonly api_key: string;
-  /** Of a known device, what is different now: `site`, `tags`; null for a new one. */
+  /** Names of the changed fields of an existing device, such as `site`; null for a new device. */
   readonly changed: readonly string[] | null;
 }
 
-/** A device that nobody knows yet, with an API key that is made for it. */
+/** Registers a new device and generates its API key. */
 export async function addDevice(
   stores: DatabaseStore,
   actor: Actor,
@@ -25,8 +25,8 @@ export async function addDevice(
   return await register(stores, actor, device, 'new');
 }
 
-/** What is said of a known device holds from then on, and what is left out stays. It gets the keys, and one more API key. */
-export async function addDeviceAgain(
+/** Updates the given fields of an existing device, adds the given keys and generates an additional API key. */
+export async function reregisterDevice(
   stores: DatabaseStore,
   actor: Actor,
   device: NewDevice,
@@ -38,14 +38,14 @@ async function register(
   stores: DatabaseStore,
   actor: Actor,
   device: NewDevice,
-  expected: Expected,
+  expected: ExpectedExistence,
 ): Promise<Outcome<Written<AddedDevice>>> {
   const keys = parseKeys(device);
   if (!keys.ok) return keys;
-  const apiKey = makeApiKey();
+  const apiKey = generateApiKey();
   const registration = { ...describe(device), keys: keys.value, apiKeys: [apiKey.registration] };
   const written = await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, (client, version) =>
-    writeRegistrations(client, actor, [registration], version, expected),
+    writeDeviceRegistrations(client, actor, [registration], version, expected),
   );
   if (!written.ok) return written;
   const { result, registryVersion } = written.value;

@@ -9,7 +9,7 @@ import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type Written } from '../../change-registry.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { findDevice } from './change-device.ts';
+import { findDeviceForUpdate } from './change-device.ts';
 import { touchDevices } from './write-devices.ts';
 
 export interface CorrectedUnit {
@@ -17,19 +17,19 @@ export interface CorrectedUnit {
   readonly metric: string;
   readonly unit: string | null;
   readonly unit_before: string | null;
-  /** Under which name the readings that were stored before stay, in their unit. */
+  /** Metric name under which the earlier readings remain, with their original unit. */
   readonly stored_before_is_now: string;
-  /** Readings of a name that was set aside and has this unit are back under their own. */
+  /** True if an archived metric with this unit was restored to the original name. */
   readonly is_back: boolean;
 }
 
 /**
- * From now on the metric is in another unit. What is stored keeps its number and its unit under another name, because nobody but
- * the device knows what it meant; so does what is on its way. The trust version keeps ingest from judging by the unit before.
- *
+ * Changes a metric's unit for future readings. Stored and in-flight readings keep their value and unit under an archive
+ * name, because only the device knows what they meant. Bumping the trust version stops ingest from validating against
+ * the old unit.
  * @param unit primary SenML unit
  */
-export async function correctUnit(
+export async function correctMetricUnit(
   stores: DatabaseStore,
   actor: Actor,
   device: string,
@@ -37,7 +37,7 @@ export async function correctUnit(
   unit: string | null,
 ): Promise<Outcome<Written<CorrectedUnit>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
-    const known = await findDevice(client, actor, device);
+    const known = await findDeviceForUpdate(client, actor, device);
     if (!known.ok) return known;
     const { rows } = await client.query<{ metric_id: number; name: string; unit: string | null }>(
       'SELECT metric_id, name, unit FROM metrics WHERE device_id = $1 ORDER BY metric_id',
@@ -50,12 +50,12 @@ export async function correctUnit(
     const earlier = rows.find((row) => row.unit === unit && nameSetAside.originalOf(row.name) === metric);
     const lastId = rows.at(-1)?.metric_id ?? 0;
     if (earlier === undefined && lastId >= MAX_METRICS_PER_DEVICE) {
-      const detail = `${device} has as many metrics as it may have, and its readings from before need a name of their own`;
+      const detail = `${device} has reached its metric limit, and its earlier readings need a separate metric name`;
       return refuse('too-many-metrics', detail);
     }
-    const setAside = nameSetAside.next(metric, names);
+    const archiveName = nameSetAside.next(metric, names);
     const rename = 'UPDATE metrics SET name = $3 WHERE device_id = $1 AND metric_id = $2';
-    await client.query(rename, [device, current.metric_id, setAside]);
+    await client.query(rename, [device, current.metric_id, archiveName]);
     if (earlier !== undefined) await client.query(rename, [device, earlier.metric_id, metric]);
     else {
       await client.query('INSERT INTO metrics (device_id, metric_id, name, unit) VALUES ($1, $2, $3, $4)', [
@@ -66,14 +66,14 @@ export async function correctUnit(
       ]);
     }
     await touchDevices(client, [device], version);
-    const [before, after] = [{ unit: current.unit }, { unit, metric, stored_before_is_now: setAside }];
+    const [before, after] = [{ unit: current.unit }, { unit, metric, stored_before_is_now: archiveName }];
     return accept({
       result: {
         device,
         metric,
         unit,
         unit_before: current.unit,
-        stored_before_is_now: setAside,
+        stored_before_is_now: archiveName,
         is_back: earlier !== undefined,
       },
       facts: [{ action: 'metric.correct-unit', subject: subjectOfDevice(device), before, after }],
@@ -81,8 +81,8 @@ export async function correctUnit(
   });
 }
 
-/** Once the change is projected: ingest settles there which unit a metric has that the registry does not know yet. */
-export async function forgetFirstUnit(redis: Redis, device: string, metric: string): Promise<void> {
+/** Deletes the unit that ingest recorded in Redis when it first saw the metric. Call after the change is projected. */
+export async function clearFirstSeenUnit(redis: Redis, device: string, metric: string): Promise<void> {
   const shards = Number(await redis.get(redisKeys.shardCount));
   if (shards > 0) await redis.hdel(redisKeys.metrics(shardOf(device, shards), device), metric);
 }

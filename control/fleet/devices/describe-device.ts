@@ -4,32 +4,32 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { RulesInForce, WatchingRules } from '../../alerting/rules/rules-in-force.ts';
-import type { DeviceStores } from './contacts.ts';
-import { describeHealth } from './describe-health.ts';
-import { findKnownDevice } from './device-directory.ts';
-import { describeListed, LISTED, type ListedRow } from './device-summary.ts';
+import type { DeviceStores } from './presence.ts';
+import { describeSensorHealth } from './describe-health.ts';
+import { findDeviceRecord } from './device-directory.ts';
+import { toDeviceListItems, DEVICE_LIST_COLUMNS, type DeviceListRow } from './device-summary.ts';
 import { readSensorState } from './sensor-health.ts';
 
-export interface DetailStores extends DeviceStores {
+export interface DeviceDetailStores extends DeviceStores {
   readonly rules: RulesInForce;
 }
 
-export interface DescribedDevice {
+export interface VersionedDevice {
   readonly device: Device;
-  /** To be named by whoever changes it. */
+  /** Version to send with the next update (optimistic locking). */
   readonly version: number;
 }
 
-interface FiguresRow extends ListedRow {
+interface DetailRow extends DeviceListRow {
   readonly created_at: Date;
-  /** Of the last thirty days. */
+  /** Uptime over the last 30 days, from 0 to 1. */
   readonly availability: number | null;
   readonly all_zones: readonly string[];
-  /** By metric. */
+  /** Readings per second, by metric. */
   readonly per_s: Readonly<Record<string, number>> | null;
 }
 
-/** Of the minutes that are over, as many as there are since it sends. */
+/** Readings per second over the last ten complete minutes, or fewer if the device started sending later. */
 const RATES = `(SELECT jsonb_object_agg(name, readings / minutes / 60) FROM (
     SELECT m.name, sum(r.readings)::float8 AS readings,
            greatest(1, extract(epoch FROM date_trunc('minute', now()) - min(r.time)) / 60)::float8 AS minutes
@@ -37,17 +37,17 @@ const RATES = `(SELECT jsonb_object_agg(name, readings / minutes / 60) FROM (
       AND r.time >= date_trunc('minute', now()) - interval '10 minutes' AND r.time < date_trunc('minute', now())
     WHERE m.device_id = d.id GROUP BY m.name) rates)`;
 
-/** One device with all that is known of it. */
+/** Loads the full details of one device. */
 export async function describeDevice(
-  stores: DetailStores,
+  stores: DeviceDetailStores,
   actor: Actor,
   id: string,
-): Promise<Outcome<DescribedDevice>> {
+): Promise<Outcome<VersionedDevice>> {
   const { database, redis, contacts, rules } = stores;
-  const known = await findKnownDevice(stores, actor, id);
+  const known = await findDeviceRecord(stores, actor, id);
   if (!known.ok) return known;
-  const { rows } = await database.query<FiguresRow>(
-    `SELECT ${LISTED}, d.created_at, ${RATES} AS per_s,
+  const { rows } = await database.query<DetailRow>(
+    `SELECT ${DEVICE_LIST_COLUMNS}, d.created_at, ${RATES} AS per_s,
        ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS all_zones,
        (SELECT sum(heard)::float8 / nullif(sum(samples), 0) FROM device_hours
         WHERE device_id = d.id AND time > now() - interval '30 days') AS availability
@@ -55,10 +55,10 @@ export async function describeDevice(
     [actor.zones, id],
   );
   const [fleet, sensor] = await Promise.all([contacts.read(), readSensorState(redis, id)]);
-  const [listed] = await describeListed(redis, fleet, rows);
+  const [listed] = await toDeviceListItems(redis, fleet, rows);
   const learnedUs = fleet.find(id)?.periodUs;
-  const [figures] = rows;
-  if (listed === undefined || figures === undefined) throw new Error('a device is never deleted');
+  const [details] = rows;
+  if (listed === undefined || details === undefined) throw new Error('a device is never deleted');
   const {
     site,
     owner,
@@ -69,7 +69,7 @@ export async function describeDevice(
     retired_at: retiredAt,
     version,
   } = known.value;
-  const watching = await rules.watching({ device: id, zones: figures.all_zones, tags: figures.tags }, [
+  const applicable = await rules.watching({ device: id, zones: details.all_zones, tags: details.tags }, [
     ...metrics.map(({ metric }) => metric),
     POSITION,
   ]);
@@ -80,18 +80,18 @@ export async function describeDevice(
       altitude_m: altitude,
       site,
       owner,
-      created_at: figures.created_at.toISOString(),
+      created_at: details.created_at.toISOString(),
       retired_at: retiredAt,
       keys: keys.map((key) => ({ ...key })),
       api_keys: apiKeys.map((key) => ({ ...key })),
       metrics: metrics.map(({ metric: name, unit, time: at, value }) => {
-        return { name, unit, at, value, per_s: figures.per_s?.[name] ?? null };
+        return { name, unit, at, value, per_s: details.per_s?.[name] ?? null };
       }),
-      rules: named(watching),
-      availability: figures.availability,
+      rules: named(applicable),
+      availability: details.availability,
       report_interval_s: known.value.report_interval_s,
       learned_interval_s: learnedUs === undefined ? null : learnedUs / 1e6,
-      ...(sensor && { health: describeHealth(sensor) }),
+      ...(sensor && { health: describeSensorHealth(sensor) }),
     },
   });
 }

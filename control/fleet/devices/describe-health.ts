@@ -4,16 +4,16 @@ import { gapsOf, noiseOf } from '../../../core/sensor-health/motion-health.ts';
 import { clockBehindMs, type SensorState } from '../../../core/sensor-health/sensor-monitor.ts';
 import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
 
-const toMoment = (us: number): string => new Date(us / 1000).toISOString();
+const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
 
-export function describeProblems(problems: readonly SensorProblem[]): SensorProblemView[] {
+export function describeSensorProblems(problems: readonly SensorProblem[]): SensorProblemView[] {
   return problems.map((problem) => ({ ...problem, ...explainProblem(problem) }));
 }
 
-export function describeHealth(state: SensorState): SensorHealth {
+export function describeSensorHealth(state: SensorState): SensorHealth {
   const { atUs, motion, skipped } = state;
   return {
-    measured_at: toMoment(atUs),
+    measured_at: toIsoTime(atUs),
     accelerometer:
       motion === undefined
         ? null
@@ -26,7 +26,7 @@ export function describeHealth(state: SensorState): SensorHealth {
           },
     clock_behind_ms: clockBehindMs(state) ?? null,
     skipped: skipped.map(({ rule, reason, metric, count, lastUs }) => ({
-      ...{ rule, reason, metric, count, last_at: toMoment(lastUs) },
+      ...{ rule, reason, metric, count, last_at: toIsoTime(lastUs) },
       ...explainSkip({ rule, reason, metric }),
     })),
   };

@@ -2,8 +2,8 @@ import type { Clock } from '../../../contracts/api/devices.ts';
 import { accept } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
-import type { DetailStores } from './describe-device.ts';
-import { noSuchDevice } from './stored-device.ts';
+import type { DeviceDetailStores } from './describe-device.ts';
+import { deviceNotFound } from './stored-device.ts';
 
 interface ClockRow {
   readonly offset_ms: number | null;
@@ -14,9 +14,9 @@ interface ClockRow {
   readonly metrics: readonly string[];
 }
 
-/** How right its clock is, and how right it has to be. */
-export async function describeClock(
-  { database, rules }: DetailStores,
+/** Returns a device's clock offset and the tightest tolerance of the rules that apply to it. */
+export async function describeDeviceClock(
+  { database, rules }: DeviceDetailStores,
   actor: Actor,
   id: string,
 ): Promise<Outcome<Clock>> {
@@ -28,7 +28,7 @@ export async function describeClock(
     [id, actor.zones],
   );
   const [clock] = rows;
-  if (clock === undefined) return noSuchDevice(id);
+  if (clock === undefined) return deviceNotFound(id);
   const { zones, tags, metrics, samples_ms: samples, updated_at: updatedAt } = clock;
   const { quorums } = await rules.watching({ device: id, zones, tags }, metrics);
   const tolerances = quorums.map(({ clock_uncertainty_s: seconds }) => seconds * 1000);

@@ -2,18 +2,18 @@ import { accept } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { noSuchDevice } from './stored-device.ts';
+import { deviceNotFound } from './stored-device.ts';
 
-/** What operators ask of devices; times are ISO 8601. In the words of the wire: it is printed as it is. */
-export interface ListedDevice {
+/** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
+export interface DeviceListEntry {
   readonly device: string;
-  /** To be named by whoever changes it. */
+  /** Version to send with the next update (optimistic locking). */
   readonly version: number;
-  /** What people call it. */
+  /** Display name. */
   readonly name: string | null;
   readonly class: string;
   readonly disabled: boolean;
-  /** When it was taken out of service for good. */
+  /** When the device was retired. */
   readonly retired_at: string | null;
   readonly status: string;
   readonly site: string | null;
@@ -23,13 +23,13 @@ export interface ListedDevice {
   readonly alt_m: number | null;
   readonly zones: readonly string[];
   readonly tags: readonly string[];
-  /** When its last envelope was received, as far as it is stored. */
+  /** Receive time of the device's last stored message. */
   readonly heard_at: string | null;
-  /** How far its clock is behind ours; negative when it is ahead, null when nobody knows. */
+  /** How far the device clock is behind the server; negative if ahead, null if unknown. */
   readonly clock_offset_ms: number | null;
 }
 
-interface KnownKey {
+interface KeyValidity {
   readonly id: string;
   readonly not_before: string | null;
   readonly not_after: string | null;
@@ -37,38 +37,38 @@ interface KnownKey {
   readonly created_at: string;
 }
 
-export interface KnownDevice extends ListedDevice {
-  /** Null: learned from its messages. */
+export interface DeviceRecord extends DeviceListEntry {
+  /** Expected reporting interval; null if it is learned from the device's messages. */
   readonly report_interval_s: number | null;
-  readonly keys: readonly (KnownKey & { readonly thumbprint: string })[];
-  readonly api_keys: readonly KnownKey[];
+  readonly keys: readonly (KeyValidity & { readonly thumbprint: string })[];
+  readonly api_keys: readonly KeyValidity[];
   readonly metrics: readonly {
     readonly metric: string;
     readonly unit: string | null;
-    /** Its newest reading. */
+    /** Time of the metric's latest reading. */
     readonly time: string | null;
     readonly value: number | string | boolean | null;
   }[];
 }
 
-export interface DeviceChoice {
+export interface DeviceFilter {
   readonly zone?: string | undefined;
   readonly tag?: string | undefined;
   readonly disabled?: boolean | undefined;
-  /** Those that are out of service for good, and no others. */
+  /** List retired devices instead of active ones. */
   readonly retired?: boolean | undefined;
-  /** Those whose id or name has this text in it, in capitals or not. */
+  /** Case-insensitive substring of the device id or name. */
   readonly text?: string | undefined;
-  /** Those that nobody has heard since, Unix milliseconds. */
+  /** Only devices not seen since this time (Unix milliseconds). */
   readonly silentSinceMs?: number | undefined;
-  /** Those whose ids come behind this one. */
+  /** Pagination cursor: only devices whose id sorts after this one. */
   readonly after?: string | undefined;
   readonly limit: number;
 }
 
 const iso = (column: string): string => `to_char(${column} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
 
-/** $1 are the zones of the actor, who hears of no others. */
+/** Device columns. $1 is the actor's zones; other zones are omitted. */
 const DEVICE = `
   d.id AS device, d.version, d.name, d.class, d.disabled, ${iso('d.retired_at')} AS retired_at, d.status, d.site, d.owner, d.altitude_m AS alt_m, d.tags,
   ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
@@ -76,14 +76,14 @@ const DEVICE = `
         ORDER BY z.id) AS zones,
   ${iso('c.updated_at')} AS heard_at, c.offset_ms AS clock_offset_ms`;
 
-/** In the order of their ids, and how many there are in all, whatever the choice. */
+/** Lists matching devices by id. `total` counts all visible non-retired devices, regardless of the filter. */
 export async function listDevices(
   { database }: DatabaseStore,
   actor: Actor,
-  choice: DeviceChoice,
-): Promise<{ readonly total: number; readonly devices: readonly ListedDevice[] }> {
-  const { zone, tag, text, disabled, retired = false, silentSinceMs, after, limit } = choice;
-  const { rows: devices } = await database.query<ListedDevice>(
+  filter: DeviceFilter,
+): Promise<{ readonly total: number; readonly devices: readonly DeviceListEntry[] }> {
+  const { zone, tag, text, disabled, retired = false, silentSinceMs, after, limit } = filter;
+  const { rows: devices } = await database.query<DeviceListEntry>(
     `SELECT ${DEVICE} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
      WHERE ${isSeenBy('$1')}
        AND ($2::text IS NULL OR EXISTS (SELECT 1 FROM zones z WHERE z.id = $2 AND ST_Covers(z.area, d.position::geometry)))
@@ -104,28 +104,28 @@ export async function listDevices(
   return { total: rows[0]?.total ?? 0, devices };
 }
 
-/** All that the registry and the readings tell of one device. */
-export async function findKnownDevice(
+/** Loads one device with its keys, API keys and the latest reading of each metric. */
+export async function findDeviceRecord(
   { database }: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<KnownDevice>> {
-  const devices = await database.query<Omit<KnownDevice, 'keys' | 'api_keys' | 'metrics'>>(
+): Promise<Outcome<DeviceRecord>> {
+  const devices = await database.query<Omit<DeviceRecord, 'keys' | 'api_keys' | 'metrics'>>(
     `SELECT ${DEVICE}, d.report_interval_s
      FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2 AND ${isSeenBy('$1')}`,
     [actor.zones, id],
   );
   const [device] = devices.rows;
-  if (device === undefined) return noSuchDevice(id);
-  const keys = await database.query<KnownDevice['keys'][number]>(
+  if (device === undefined) return deviceNotFound(id);
+  const keys = await database.query<DeviceRecord['keys'][number]>(
     `SELECT key_id AS id, thumbprint, ${VALIDITY} FROM device_keys WHERE device_id = $1 ORDER BY created_at, key_id`,
     [id],
   );
-  const apiKeys = await database.query<KnownKey>(
+  const apiKeys = await database.query<KeyValidity>(
     `SELECT id, ${VALIDITY} FROM api_keys WHERE device_id = $1 ORDER BY created_at, id`,
     [id],
   );
-  const metrics = await database.query<KnownDevice['metrics'][number]>(
+  const metrics = await database.query<DeviceRecord['metrics'][number]>(
     `SELECT m.name AS metric, m.unit, ${iso('r.time')} AS time,
             coalesce(to_jsonb(r.value), to_jsonb(r.value_string), to_jsonb(r.value_bool), to_jsonb(r.value_sum)) AS value
      FROM metrics m LEFT JOIN LATERAL (

@@ -22,7 +22,7 @@ const ACTIVE_ALERTS = `
   ORDER BY a.subject, a.status <> 'Actual', array_position($3::text[], a.severity), a.raised_at DESC`;
 
 /** Adds the latest reading and the most severe active alert to devices that the actor is allowed to see. */
-export async function loadOverviews(
+export async function loadDeviceOverviews(
   database: Pool,
   { zones }: Actor,
   devices: readonly ListedDevice[],

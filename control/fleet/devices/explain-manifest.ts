@@ -10,30 +10,30 @@ const EXPECTED = new Map([
 ]);
 const SHOWN = new Set(EXPECTED.keys());
 
-/** One line for each thing that is wrong: the device, the member, its value and what it should be. Keys are not shown. */
-export function explainManifest(issues: readonly z.core.$ZodIssue[], input: unknown): readonly string[] {
+/** Formats one line per validation error, with the device, field, value and expected form. Keys are never printed. */
+export function formatManifestErrors(issues: readonly z.core.$ZodIssue[], input: unknown): readonly string[] {
   return issues.map((issue) => {
-    const [list, index, member] = issue.path;
+    const [list, index, field] = issue.path;
     if (list !== 'devices' || typeof index !== 'number') {
       return '  it should look like {"devices": [{"id": "dev-1", "lat": 19.43, "lon": -99.13, "api_key": "tt_...", "keys": [...]}]}';
     }
     const device = valueAt(input, [list, index]);
     const id = valueAt(device, ['id']);
-    return `  device ${index + 1}${typeof id === 'string' ? ` (${JSON.stringify(id)})` : ''}: ${describe(issue, member, device)}`;
+    return `  device ${index + 1}${typeof id === 'string' ? ` (${JSON.stringify(id)})` : ''}: ${describe(issue, field, device)}`;
   });
 }
 
-function describe(issue: z.core.$ZodIssue, member: PropertyKey | undefined, device: unknown): string {
+function describe(issue: z.core.$ZodIssue, field: PropertyKey | undefined, device: unknown): string {
   if (issue.code === 'unrecognized_keys') {
     const names = issue.keys.map((key) => JSON.stringify(key)).join(', ');
-    return member === undefined
-      ? `${names} is no member of a device: they are id, class, name, site, owner, status, tags, lat, lon, api_key and keys`
-      : `${names} is no member of a key: they are id and public_key`;
+    return field === undefined
+      ? `${names} is not a device field: the fields are id, class, name, site, owner, status, tags, lat, lon, api_key and keys`
+      : `${names} is not a key field: the fields are id and public_key`;
   }
-  if (member === undefined) return 'it is no object';
-  const name = String(member);
+  if (field === undefined) return 'it is not an object';
+  const name = String(field);
   const value = valueAt(device, [name]);
-  const expected = EXPECTED.get(name) ?? 'is a text';
+  const expected = EXPECTED.get(name) ?? 'is a string';
   if (value === undefined) return `"${name}" is missing: it ${expected}`;
   return `"${name}" ${expected}${SHOWN.has(name) && name !== 'keys' ? `, and not ${JSON.stringify(value)}` : ''}`;
 }

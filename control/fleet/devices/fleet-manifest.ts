@@ -6,14 +6,14 @@ import { accept } from '../../../core/result.ts';
 import { parseApiKeyText } from '../credentials/api-key-registration.ts';
 import { parseKeyText, type DeviceKeyRegistration } from '../credentials/key-registration.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
-import { explainManifest } from './explain-manifest.ts';
+import { formatManifestErrors } from './explain-manifest.ts';
 import type { DeviceRegistration } from './register-devices.ts';
 
 const manifestSchema = z.strictObject({
   devices: z.array(
     z.strictObject({
       id: z.string(),
-      /** What is absent of a known device stays as it is; at first a device is fixed, with neither site nor owner. */
+      /** Omitted fields of an existing device stay unchanged. A new device defaults to fixed, with no site or owner. */
       class: z.enum(['fixed', 'mobile']).optional(),
       name: deviceNameSchema.nullable().optional(),
       site: z.string().nullable().optional(),
@@ -30,13 +30,13 @@ const manifestSchema = z.strictObject({
 
 export type ManifestDevice = z.infer<typeof manifestSchema>['devices'][number];
 
-/** Not registered yet: the hash that the broker wants of an API key takes its time. */
+/** Validates a manifest. Separate from `createRegistration`, because hashing API keys for the broker is slow. */
 export function parseManifestDevices(input: unknown): Outcome<readonly ManifestDevice[]> {
   const parsed = manifestSchema.safeParse(input);
   if (!parsed.success) {
     return refuse(
       'schema-invalid',
-      `this is not a valid manifest:\n${explainManifest(parsed.error.issues, input).join('\n')}`,
+      `this is not a valid manifest:\n${formatManifestErrors(parsed.error.issues, input).join('\n')}`,
     );
   }
   const { devices } = parsed.data;
@@ -48,7 +48,7 @@ export function parseManifestDevices(input: unknown): Outcome<readonly ManifestD
   return accept(devices);
 }
 
-/** What `registerDevices` takes. */
+/** Converts a manifest entry to the input of `registerDevices`. */
 export function createRegistration(device: ManifestDevice): Outcome<DeviceRegistration> {
   const id = parseDeviceId(device.id);
   if (id === undefined) return refuse('schema-invalid', `${device.id} is not a device id`);

@@ -1,8 +1,8 @@
 import { isSeenBy, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-/** How far a clock is behind ours, in milliseconds; negative when it is ahead. */
-export interface ListedClock {
+/** How far a device clock is behind the server, in milliseconds; negative if ahead. */
+export interface DeviceClockOffset {
   readonly offset_ms: number;
   readonly lowest_ms: number;
   readonly highest_ms: number;
@@ -11,14 +11,14 @@ export interface ListedClock {
   readonly device: string;
 }
 
-/** Those that are furthest off first. */
-export async function listClocks(
+/** Lists device clock offsets, largest first. */
+export async function listClockOffsets(
   { database }: DatabaseStore,
   actor: Actor,
   limit: number,
-): Promise<readonly ListedClock[]> {
-  // Of a device that is not registered any more only who sees everything is told.
-  const { rows } = await database.query<ListedClock>(
+): Promise<readonly DeviceClockOffset[]> {
+  // Clocks of devices that are no longer registered are visible only to users without zone limits.
+  const { rows } = await database.query<DeviceClockOffset>(
     `SELECT offset_ms, lowest_ms, highest_ms, envelopes::float8 AS envelopes,
             to_char(updated_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS updated_at, device_id AS device
      FROM device_clocks LEFT JOIN devices d ON d.id = device_id

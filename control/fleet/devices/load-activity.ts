@@ -1,12 +1,15 @@
 import type { Pool } from 'pg';
 import type { Activity } from '../../../contracts/api/devices.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
-import type { DeviceStores } from './contacts.ts';
+import type { DeviceStores } from './presence.ts';
 
-/** Readings of all devices together that a query looks at: more would keep an embedded database for too long. */
-const MOST_SCANNED = 30_000;
-/** Others come in between. With more to look at minutes have to do. */
-const MOST_QUERIES = 6;
+/** Maximum readings scanned per query, across all devices. More would block the embedded database for too long. */
+const MAX_SCANNED_READINGS = 30_000;
+/**
+ * The scan is split so that other queries can run in between. If it needs more parts than this, minute rollups are
+ * used.
+ */
+const MAX_QUERIES = 6;
 const STEPS = 60;
 const AXES = /^(.*)_[xyz]$/;
 
@@ -14,18 +17,18 @@ interface ActivityRow {
   readonly device: string;
   readonly metric: string;
   readonly unit: string | null;
-  /** Of each step: its number, and the smallest, largest and mean value. */
+  /** One entry per time bucket: index, minimum, maximum and mean. */
   readonly steps: readonly (readonly [number, number, number, number])[];
 }
 
 interface Source {
   readonly stepS: number;
   readonly sql: string;
-  /** Each for its part of the steps. */
+  /** Number of queries to run, each covering a share of the time buckets. */
   readonly queries: number;
 }
 
-/** The metrics of $1 that may have numbers: the three axes of an acceleration, or else the first one. */
+/** Selects the numeric metrics to plot for the devices in $1: the three acceleration axes, or else the first metric. */
 const METRICS = `
   SELECT m.device_id, m.metric_id, m.name, m.unit FROM metrics m JOIN devices d ON d.id = m.device_id
   WHERE d.id = ANY($1) AND ${isSeenBy('$2')} AND m.is_number IS NOT false
@@ -38,22 +41,25 @@ const sqlOf = (rows: string): string => `
   ORDER BY m.device_id, m.metric_id`;
 
 /**
- * The last minute, by seconds. $3 is its beginning in Unix seconds, $4 how many readings of a metric there may be, and $5 and $6 are the
- * steps from and before which to look.
+ * The last minute in one-second buckets. $3 is the start in Unix seconds, $4 the row limit per metric, and $5 and $6
+ * the half-open range of buckets.
  */
 const BY_SECONDS = sqlOf(`
   SELECT floor(extract(epoch FROM time) - $3::float8)::integer AS step, min(value), max(value), avg(value) AS mean FROM (
     SELECT time, value FROM readings WHERE device_id = m.device_id AND metric_id = m.metric_id AND value IS NOT NULL
       AND time >= to_timestamp($3::float8 + $5) AND time < to_timestamp($3::float8 + $6) ORDER BY time DESC LIMIT $4) scanned
   GROUP BY 1`);
-/** The last hour, by minutes. */
+/** The last hour in one-minute buckets. */
 const BY_MINUTES = sqlOf(`
   SELECT ((extract(epoch FROM time) - $3::float8) / 60)::integer AS step, min, max, sum / numbers AS mean FROM readings_minute
   WHERE device_id = m.device_id AND metric_id = m.metric_id AND numbers > 0
     AND time >= to_timestamp($3::float8 + 60 * $5) AND time < to_timestamp($3::float8 + 60 * $6) LIMIT $4`);
 
-/** How strong each device was lately. What an actor does not see, and what has no numbers, is left out. */
-export async function loadActivity(
+/**
+ * Returns the recent peak values of each device. Omits devices that are hidden from the actor or have no numeric
+ * metric.
+ */
+export async function loadDeviceActivity(
   { database, contacts }: DeviceStores,
   actor: Actor,
   devices: readonly string[],
@@ -63,18 +69,18 @@ export async function loadActivity(
     const { readings = 0, packs = 1, periodUs = 60e6 } = fleet.find(device) ?? {};
     return sum + (readings / packs) * (60e6 / Math.max(1000, periodUs));
   }, 0);
-  const queries = Math.max(1, Math.ceil(perMinute / MOST_SCANNED));
+  const queries = Math.max(1, Math.ceil(perMinute / MAX_SCANNED_READINGS));
   const source: Source =
-    queries <= MOST_QUERIES ? { stepS: 1, sql: BY_SECONDS, queries } : { stepS: 60, sql: BY_MINUTES, queries: 1 };
+    queries <= MAX_QUERIES ? { stepS: 1, sql: BY_SECONDS, queries } : { stepS: 60, sql: BY_MINUTES, queries: 1 };
   const { stepS } = source;
-  // The step that is not over would look like silence.
+  // Exclude the current bucket: it is incomplete and would look like a gap.
   const fromS = Math.floor(Date.now() / 1000 / stepS - STEPS) * stepS;
-  const rows = await loadRows(database, source, [devices, actor.zones, fromS, MOST_SCANNED]);
+  const rows = await loadRows(database, source, [devices, actor.zones, fromS, MAX_SCANNED_READINGS]);
   const byDevice = group(rows, ({ device }) => device);
   return [...byDevice].flatMap(([device, metrics]) => {
     const [first] = metrics;
     if (first === undefined) return [];
-    const axes = axesAmong(metrics);
+    const axes = findAxes(metrics);
     const measured = axes === undefined ? [first] : axes.metrics;
     return {
       device,
@@ -87,7 +93,7 @@ export async function loadActivity(
   });
 }
 
-/** Each metric once, with the steps of all queries. */
+/** Runs the partial queries and merges their buckets into one row per metric. */
 async function loadRows(
   database: Pool,
   { sql, queries }: Source,
@@ -105,7 +111,7 @@ async function loadRows(
   return [...metrics.values()];
 }
 
-function axesAmong(
+function findAxes(
   metrics: readonly ActivityRow[],
 ): { readonly measure: string; readonly metrics: readonly ActivityRow[] } | undefined {
   for (const [name, axes] of group(metrics, ({ metric }) => AXES.exec(metric)?.[1] ?? '')) {
@@ -114,7 +120,7 @@ function axesAmong(
   return undefined;
 }
 
-/** Gravity is the mean of each axis; the peaks of the axes are taken together, as if they came at once. */
+/** Subtracts each axis's mean (gravity) and combines the per-axis peaks as if they were simultaneous. */
 function peaksOf(metrics: readonly ActivityRow[], isVector: boolean): (number | null)[] {
   const peaks = Array.from({ length: STEPS }, (): number | null => null);
   for (const { steps } of metrics) {

@@ -8,24 +8,24 @@ import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
   chooseResolution,
-  LONGEST_RAW_MS,
-  MOST_POINTS,
-  MOST_SCANNED,
+  MAX_RAW_RANGE_MS,
+  MAX_SERIES_POINTS,
+  MAX_SCANNED_READINGS,
   parseResolution,
   stepMsOf,
-  type Resolution,
+  type SeriesResolution,
 } from './choose-resolution.ts';
-import { noSuchDevice } from './stored-device.ts';
+import { deviceNotFound } from './stored-device.ts';
 
-export interface SeriesChoice {
+export interface SeriesQuery {
   readonly from: string;
   readonly to: string;
-  /** All numbers unless told. */
+  /** Metric names; defaults to all numeric metrics. */
   readonly metric?: readonly string[] | undefined;
   readonly after?: string | undefined;
 }
 
-interface ChosenMetric {
+interface SelectedMetric {
   readonly id: number;
   readonly name: string;
   readonly unit: string | null;
@@ -44,37 +44,40 @@ interface Point {
   readonly mean: number | null;
 }
 
-const LONGEST_MS = 10 * 366 * 86_400_000;
-const placeSchema = z.tuple([z.string().transform(parseResolution), z.number()]);
+const MAX_RANGE_MS = 10 * 366 * 86_400_000;
+const cursorSchema = z.tuple([z.string().transform(parseResolution), z.number()]);
 
-/** What a device has measured, for plots: as fine as fits. Each metric is a query of its own, so that none takes long. */
+/**
+ * Loads a device's time series at the finest resolution that fits a page. One query per metric keeps each query short.
+ */
 export async function loadSeries(
   { database }: DatabaseStore,
   actor: Actor,
   device: string,
-  { from, to, metric: names, after }: SeriesChoice,
+  { from, to, metric: names, after }: SeriesQuery,
 ): Promise<Outcome<Readings>> {
   const span = { device, fromMs: Date.parse(from), toMs: Date.parse(to) };
-  if (!(span.fromMs < span.toMs)) return refuseMember('to', 'must be later than from');
-  if (span.toMs - span.fromMs > LONGEST_MS) return refuseMember('from', 'is more than ten years before to');
-  const place = parsePlace(placeSchema, after);
-  if (!place.ok) return place;
+  if (!(span.fromMs < span.toMs)) return rejectField('to', 'must be later than from');
+  if (span.toMs - span.fromMs > MAX_RANGE_MS) return rejectField('from', 'is more than ten years before to');
+  const cursor = parsePlace(cursorSchema, after);
+  if (!cursor.ok) return cursor;
   const metrics = await findMetrics(database, actor, device, names);
-  if (metrics === undefined) return noSuchDevice(device);
+  if (metrics === undefined) return deviceNotFound(device);
 
-  const begun = place.value;
-  const resolution = begun?.[0] ?? (await choose(database, span, metrics));
-  const most = Math.max(1, Math.floor(MOST_POINTS / Math.max(1, metrics.length)));
-  const rest = { ...span, fromMs: begun?.[1] ?? span.fromMs };
+  const resumeAt = cursor.value;
+  const resolution = resumeAt?.[0] ?? (await selectResolution(database, span, metrics));
+  const pointsPerMetric = Math.max(1, Math.floor(MAX_SERIES_POINTS / Math.max(1, metrics.length)));
+  const rest = { ...span, fromMs: resumeAt?.[1] ?? span.fromMs };
   const found: Point[][] = [];
-  for (const { id } of metrics) found.push([...(await loadPoints(database, rest, id, resolution, most + 1))]);
-  // The next page begins for all of them where the first one has no more room.
-  const nextMs = Math.min(...found.map((points) => points[most]?.at_ms ?? Infinity));
+  for (const { id } of metrics)
+    found.push([...(await loadPoints(database, rest, id, resolution, pointsPerMetric + 1))]);
+  // All metrics share one cursor: the earliest time at which any of them overflows the page.
+  const nextMs = Math.min(...found.map((points) => points[pointsPerMetric]?.at_ms ?? Infinity));
   return accept({
     from,
     to,
     resolution: resolution === 'raw' || resolution === 'minute' || resolution === 'hour' ? resolution : 'step',
-    step_s: lengthS(resolution),
+    step_s: stepSeconds(resolution),
     series: metrics.map(({ name, unit }, index) => {
       const points = (found[index] ?? []).filter((point) => point.at_ms < nextMs);
       return {
@@ -90,17 +93,17 @@ export async function loadSeries(
   });
 }
 
-const refuseMember = (member: string, detail: string) =>
-  refuse('schema-invalid', `${member} ${detail}`, [{ pointer: `/${member}`, detail }]);
+const rejectField = (field: string, detail: string) =>
+  refuse('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
 
-/** Undefined when the actor sees no such device. Those that never had a number are left out unless they are named. */
+/** Returns undefined if the device is missing or hidden. Non-numeric metrics are included only if requested by name. */
 async function findMetrics(
   database: Pool,
   actor: Actor,
   device: string,
   names: readonly string[] | undefined,
-): Promise<readonly ChosenMetric[] | undefined> {
-  const { rows } = await database.query<{ metrics: readonly ChosenMetric[] }>(
+): Promise<readonly SelectedMetric[] | undefined> {
+  const { rows } = await database.query<{ metrics: readonly SelectedMetric[] }>(
     `SELECT (SELECT coalesce(jsonb_agg(jsonb_build_object('id', m.metric_id, 'name', m.name, 'unit', m.unit) ORDER BY m.metric_id), '[]')
              FROM metrics m WHERE m.device_id = d.id AND (m.name = ANY($3) OR ($3::text[] IS NULL AND m.is_number IS NOT false))) AS metrics
      FROM devices d WHERE d.id = $1 AND ${isSeenBy('$2')}`,
@@ -109,11 +112,15 @@ async function findMetrics(
   return rows[0]?.metrics;
 }
 
-async function choose(database: Pool, span: Span, metrics: readonly ChosenMetric[]): Promise<Resolution> {
+async function selectResolution(
+  database: Pool,
+  span: Span,
+  metrics: readonly SelectedMetric[],
+): Promise<SeriesResolution> {
   const { device, fromMs, toMs } = span;
   const lengthMs = toMs - fromMs;
-  const asked = { lengthMs, metrics: metrics.length, counts: [] };
-  if (lengthMs > LONGEST_RAW_MS) return chooseResolution(asked);
+  const size = { lengthMs, metrics: metrics.length, counts: [] };
+  if (lengthMs > MAX_RAW_RANGE_MS) return chooseResolution(size);
   const { rows } = await database.query<{ count: number }>(
     `SELECT coalesce(sum(r.readings), 0)::float8 AS count
      FROM unnest($2::smallint[]) AS m (id) LEFT JOIN readings_minute r ON r.device_id = $1 AND r.metric_id = m.id
@@ -121,7 +128,7 @@ async function choose(database: Pool, span: Span, metrics: readonly ChosenMetric
      GROUP BY m.id`,
     [device, metrics.map(({ id }) => id), fromMs / 1000, toMs / 1000],
   );
-  return chooseResolution({ ...asked, counts: rows.map(({ count }) => count) });
+  return chooseResolution({ ...size, counts: rows.map(({ count }) => count) });
 }
 
 const RANGE = `device_id = $1 AND metric_id = $2 AND time >= to_timestamp($3::float8) AND time < to_timestamp($4::float8)`;
@@ -135,10 +142,10 @@ const ROLLED_UP = (
   WHERE ${RANGE} AND numbers > 0 ORDER BY time LIMIT $5`;
 const STEPS = `SELECT ${AT('step')}, min(value), max(value), avg(value) AS mean FROM (
     SELECT date_bin($6::float8 * interval '1 millisecond', time, timestamptz 'epoch') AS step, value FROM readings
-    WHERE ${RANGE} AND value IS NOT NULL ORDER BY time LIMIT ${MOST_SCANNED}) scanned
+    WHERE ${RANGE} AND value IS NOT NULL ORDER BY time LIMIT ${MAX_SCANNED_READINGS}) scanned
   GROUP BY step ORDER BY step LIMIT $5`;
 
-const SQL: ReadonlyMap<Resolution, string> = new Map([
+const SQL: ReadonlyMap<SeriesResolution, string> = new Map([
   ['raw', RAW],
   ['minute', ROLLED_UP('readings_minute')],
   ['hour', ROLLED_UP('readings_hour')],
@@ -148,7 +155,7 @@ async function loadPoints(
   database: Pool,
   { device, fromMs, toMs }: Span,
   metric: number,
-  resolution: Resolution,
+  resolution: SeriesResolution,
   limit: number,
 ): Promise<readonly Point[]> {
   const stepMs = stepMsOf(resolution);
@@ -156,8 +163,8 @@ async function loadPoints(
   return (await database.query<Point>(SQL.get(resolution) ?? STEPS, values)).rows;
 }
 
-/** Of a point; null for a single reading. */
-function lengthS(resolution: Resolution): number | null {
+/** Seconds covered by one point; null for raw readings. */
+function stepSeconds(resolution: SeriesResolution): number | null {
   if (resolution === 'raw') return null;
   if (resolution === 'hour') return 3600;
   return (stepMsOf(resolution) ?? 60_000) / 1000;

@@ -12,26 +12,32 @@ import { registerKeys } from '../credentials/register-keys.ts';
 import { refuse, type Outcome, type Refusal } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
-  factsOf,
+  pickDeviceAttributes,
   loadStoredDevices,
-  noSuchDevice,
-  refuseRetired,
-  type DeviceFacts,
+  deviceNotFound,
+  rejectRetiredDevice,
+  type DeviceAttributes,
   type StoredDevice,
 } from './stored-device.ts';
-import { insertDevices, refuseOutside, touchDevices, updateDevices, type DescribedDevice } from './write-devices.ts';
+import {
+  insertDevices,
+  checkDevicesInZones,
+  touchDevices,
+  updateDevices,
+  type DeviceWithAttributes,
+} from './write-devices.ts';
 
-/** A device with its keys. What is undefined of a known one stays as it is. */
+/** A device and its keys. For an existing device, undefined fields stay unchanged. */
 export interface DeviceRegistration {
   readonly id: string;
-  /** At first fixed. */
+  /** Defaults to `fixed` for a new device. */
   readonly class?: 'fixed' | 'mobile' | undefined;
   readonly name?: string | null | undefined;
   readonly site?: string | null | undefined;
   readonly owner?: string | null | undefined;
-  /** Null: as it is. */
+  /** Null leaves the position unchanged. */
   readonly position: Position | null;
-  /** What alerts about it are at most; at first Actual. */
+  /** Highest CAP status of alerts about this device. Defaults to `Actual`. */
   readonly status?: CapStatus | undefined;
   readonly tags?: readonly string[] | undefined;
   readonly keys: readonly DeviceKeyRegistration[];
@@ -39,56 +45,53 @@ export interface DeviceRegistration {
 }
 
 export interface RegisteredDevices {
-  /** How many were not known. */
+  /** Number of new devices. */
   readonly added: number;
-  /** Known ones that are described otherwise now. */
+  /** Existing devices whose fields changed. */
   readonly changed: readonly ChangedDevice[];
-  /** Mobile ones that stay where they say they are, and not where they were registered. */
+  /** Mobile devices that keep their self-reported position instead of the given one. */
   readonly placed: readonly string[];
 }
 
 interface ChangedDevice {
   readonly device: string;
-  /** What is different: `site`, `tags`. */
+  /** Names of the changed fields, such as `site` and `tags`. */
   readonly members: readonly string[];
 }
 
-/** Whether the devices have to be new, or known; else they may be either. */
-export type Expected = 'new' | 'known' | undefined;
+/** Whether the devices must be new or must already exist; undefined allows both. */
+export type ExpectedExistence = 'new' | 'known' | undefined;
 
-/**
- * Adds devices and keys that are not there yet, and describes known devices as it is said now: all of them, or none. Keys that are
- * not named stay good.
- */
+/** Atomically adds new devices and keys and updates existing devices. Existing keys that are not listed stay valid. */
 export async function registerDevices(
   stores: DatabaseStore,
   actor: Actor,
   devices: readonly DeviceRegistration[],
 ): Promise<Outcome<Written<RegisteredDevices>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, (client, version) =>
-    writeRegistrations(client, actor, devices, version),
+    writeDeviceRegistrations(client, actor, devices, version),
   );
 }
 
-/** As a part of a change. */
-export async function writeRegistrations(
+/** Like `registerDevices`, but within the caller's registry transaction. */
+export async function writeDeviceRegistrations(
   client: PoolClient,
   actor: Actor,
   devices: readonly DeviceRegistration[],
   registryVersion: string,
-  expected?: Expected,
+  expected?: ExpectedExistence,
 ): Promise<Outcome<Change<RegisteredDevices>>> {
   const ids = devices.map(({ id }) => id);
   if (new Set(ids).size < ids.length) return refuse('schema-invalid', 'a device appears twice: keep one');
   const known = await loadStoredDevices(client, actor, ids);
-  const refusal = devices.map((device) => refuseRegistration(device, known.get(device.id), expected)).find(Boolean);
+  const refusal = devices.map((device) => checkRegistration(device, known.get(device.id), expected)).find(Boolean);
   if (refusal !== undefined) return { ok: false, error: refusal };
 
-  const described = devices.map((device) => ({ device: device.id, ...describe(device, known.get(device.id)) }));
+  const described = devices.map((device) => ({ device: device.id, ...mergeAttributes(device, known.get(device.id)) }));
   const added = described.filter(({ device }) => !known.has(device));
   const changes = described.flatMap((after) => {
     const before = known.get(after.device);
-    const compared = before && compareMembers(factsOf(before), factsOf(after));
+    const compared = before && compareMembers(pickDeviceAttributes(before), pickDeviceAttributes(after));
     return compared === undefined ? [] : [{ after, compared }];
   });
   await insertDevices(client, added, registryVersion);
@@ -98,7 +101,7 @@ export async function writeRegistrations(
     registryVersion,
   );
   await touchDevices(client, ids, registryVersion);
-  const outside = await refuseOutside(client, actor, ids);
+  const outside = await checkDevicesInZones(client, actor, ids);
   if (outside !== undefined) return { ok: false, error: outside };
 
   const keys = await registerKeys(client, devices, registryVersion);
@@ -108,48 +111,50 @@ export async function writeRegistrations(
     members: Object.keys(compared.after),
   }));
   const facts: readonly AuditFact[] = [
-    ...added.map((device) => addedFact(device)),
-    ...changes.map(({ after, compared }) => changeFact(after.device, compared)),
+    ...added.map((device) => addedEvent(device)),
+    ...changes.map(({ after, compared }) => changedEvent(after.device, compared)),
     ...keys.value,
   ];
-  const placed = devices.filter((device) => device.position !== null && staysWhereItSays(device, known.get(device.id)));
+  const placed = devices.filter(
+    (device) => device.position !== null && keepsReportedPosition(device, known.get(device.id)),
+  );
   return accept({ result: { added: added.length, changed, placed: placed.map(({ id }) => id) }, facts });
 }
 
-function addedFact({ device, ...facts }: DescribedDevice): AuditFact {
+function addedEvent({ device, ...facts }: DeviceWithAttributes): AuditFact {
   return { action: 'device.add', subject: subjectOfDevice(device), before: null, after: facts };
 }
 
-function changeFact(device: string, compared: Pick<AuditFact, 'before' | 'after'>): AuditFact {
+function changedEvent(device: string, compared: Pick<AuditFact, 'before' | 'after'>): AuditFact {
   return { action: 'device.change', subject: subjectOfDevice(device), ...compared };
 }
 
-function refuseRegistration(
+function checkRegistration(
   { id, position }: DeviceRegistration,
   known: StoredDevice | undefined,
-  expected: Expected,
+  expected: ExpectedExistence,
 ): Refusal | undefined {
-  // PostGIS folds degrees beyond the range into it, and the device would stand somewhere else.
+  // PostGIS would wrap out-of-range coordinates and silently put the device somewhere else.
   if (position !== null && !(Math.abs(position.lat) <= 90 && Math.abs(position.lon) <= 180)) {
-    return refuse('schema-invalid', `${id} cannot stand at lat ${position.lat}, lon ${position.lon}`).error;
+    return refuse('schema-invalid', `${id} cannot be located at lat ${position.lat}, lon ${position.lon}`).error;
   }
-  if (expected === 'known' && known?.is_seen !== true) return noSuchDevice(id).error;
+  if (expected === 'known' && known?.is_seen !== true) return deviceNotFound(id).error;
   if (known !== undefined && (expected === 'new' || !known.is_seen)) {
     return refuse('device-exists', `the device ${id} already exists`).error;
   }
-  // Whoever registers a known id means a new device: the history of one that is retired is not continued by accident.
-  return known?.is_retired === true ? refuseRetired(id).error : undefined;
+  // Reject the id of a retired device, so that a new device does not inherit its history by accident.
+  return known?.is_retired === true ? rejectRetiredDevice(id).error : undefined;
 }
 
-function describe(said: DeviceRegistration, before: StoredDevice | undefined): DeviceFacts {
-  const position = staysWhereItSays(said, before) ? null : said.position;
+function mergeAttributes(registration: DeviceRegistration, before: StoredDevice | undefined): DeviceAttributes {
+  const position = keepsReportedPosition(registration, before) ? null : registration.position;
   return {
-    class: said.class ?? before?.class ?? 'fixed',
-    name: said.name === undefined ? (before?.name ?? null) : said.name,
-    site: said.site === undefined ? (before?.site ?? null) : said.site,
-    owner: said.owner === undefined ? (before?.owner ?? null) : said.owner,
-    status: said.status ?? before?.status ?? 'Actual',
-    tags: said.tags ?? before?.tags ?? [],
+    class: registration.class ?? before?.class ?? 'fixed',
+    name: registration.name === undefined ? (before?.name ?? null) : registration.name,
+    site: registration.site === undefined ? (before?.site ?? null) : registration.site,
+    owner: registration.owner === undefined ? (before?.owner ?? null) : registration.owner,
+    status: registration.status ?? before?.status ?? 'Actual',
+    tags: registration.tags ?? before?.tags ?? [],
     lat: position?.lat ?? before?.lat ?? null,
     lon: position?.lon ?? before?.lon ?? null,
     alt_m: position?.altM ?? before?.alt_m ?? null,
@@ -157,6 +162,9 @@ function describe(said: DeviceRegistration, before: StoredDevice | undefined): D
 }
 
 /** A mobile device that has reported a position is there, and not where it is registered. */
-function staysWhereItSays(said: Pick<DeviceRegistration, 'class'>, before: StoredDevice | undefined): boolean {
-  return before?.reports_position === true && (said.class ?? before.class) === 'mobile';
+function keepsReportedPosition(
+  registration: Pick<DeviceRegistration, 'class'>,
+  before: StoredDevice | undefined,
+): boolean {
+  return before?.reports_position === true && (registration.class ?? before.class) === 'mobile';
 }

@@ -5,9 +5,16 @@ import { accept } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import { pageOfRows, parsePlace } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
-import { RANKED_STATES, rankOf, type DeviceStores } from './contacts.ts';
-import { loadOverviews } from './device-overview.ts';
-import { describeListed, LISTED, SUMMARY, summarise, type ListedRow, type SummaryRow } from './device-summary.ts';
+import { RANKED_STATES, stateRankSql, type DeviceStores } from './presence.ts';
+import { loadDeviceOverviews } from './device-overview.ts';
+import {
+  toDeviceListItems,
+  DEVICE_LIST_COLUMNS,
+  DEVICE_SUMMARY_COLUMNS,
+  toMapDevice,
+  type DeviceListRow,
+  type DeviceSummaryRow,
+} from './device-summary.ts';
 
 export interface DeviceSearch {
   readonly limit: number;
@@ -20,28 +27,28 @@ export interface DeviceSearch {
   readonly retired?: boolean | undefined;
 }
 
-interface FoundRow extends ListedRow {
+interface FoundRow extends DeviceListRow {
   readonly rank: number;
   readonly sorted: string;
 }
 
 type CountedRow = (FoundRow | { readonly id: null }) & { readonly counts: Readonly<Record<string, number>> | null };
 
-const placeSchema = z.tuple([z.number(), z.string(), z.string()]);
+const cursorSchema = z.tuple([z.number(), z.string(), z.string()]);
 
-/** Those that need somebody come first. */
+/** Searches devices. Offline and late devices are sorted first. */
 export async function searchDevices(
   { database, redis, contacts }: DeviceStores,
   actor: Actor,
   { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false }: DeviceSearch,
 ): Promise<Outcome<Devices>> {
-  const place = parsePlace(placeSchema, after);
-  if (!place.ok) return place;
+  const cursor = parsePlace(cursorSchema, after);
+  if (!cursor.ok) return cursor;
   const fleet = await contacts.read();
-  const [rank, sorted, id] = place.value ?? [null, null, null];
+  const [rank, sorted, id] = cursor.value ?? [null, null, null];
   const { rows } = await database.query<CountedRow>(
     `WITH chosen AS MATERIALIZED (
-       SELECT d.id, ${rankOf('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key
+       SELECT d.id, ${stateRankSql('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key
        FROM devices d
        WHERE ${isSeenBy('$1')} AND (d.retired_at IS NOT NULL) = $4
          AND ($5::text IS NULL OR EXISTS (
@@ -57,12 +64,12 @@ export async function searchDevices(
      SELECT counts, found.*
      FROM (SELECT jsonb_object_agg(rank, devices) AS counts FROM (SELECT rank, count(*) AS devices FROM chosen GROUP BY rank) c) counted
      LEFT JOIN (
-       SELECT ${LISTED}, page.rank, page.sorted, page.key
+       SELECT ${DEVICE_LIST_COLUMNS}, page.rank, page.sorted, page.key
        FROM page JOIN devices d ON d.id = page.id LEFT JOIN device_clocks c ON c.device_id = d.id) found ON true
      ORDER BY found.rank, found.sorted, found.key`,
     [
       ...[actor.zones, fleet.online, fleet.late, retired, zone ?? null, tag ?? null, text?.toLowerCase() ?? null],
-      silentSince === undefined ? null : fleet.heardSince(Date.parse(silentSince)),
+      silentSince === undefined ? null : fleet.seenSince(Date.parse(silentSince)),
       state === undefined ? null : RANKED_STATES.indexOf(state),
       ...[rank, sorted, id, limit + 1],
     ],
@@ -72,25 +79,25 @@ export async function searchDevices(
   const counts = rows[0]?.counts ?? {};
   const count = (counted: DeviceState): number => counts[RANKED_STATES.indexOf(counted)] ?? 0;
   return accept({
-    items: await loadOverviews(database, actor, await describeListed(redis, fleet, page.items)),
+    items: await loadDeviceOverviews(database, actor, await toDeviceListItems(redis, fleet, page.items)),
     next: page.next,
     counts: { online: count('online'), late: count('late'), silent: count('silent'), disabled: count('disabled') },
   });
 }
 
-/** All that are in service, in the order of their ids, with as much as a map needs. */
+/** Lists non-retired devices by id, with only the fields that the map needs. */
 export async function listMapDevices(
   { database, contacts }: DeviceStores,
   actor: Actor,
   { limit, after }: { readonly limit: number; readonly after?: string | undefined },
 ): Promise<Outcome<PageOf<MapDevice>>> {
-  const place = parsePlace(z.tuple([z.string()]), after);
-  if (!place.ok) return place;
-  const { rows } = await database.query<SummaryRow>(
-    `SELECT ${SUMMARY} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
+  const cursor = parsePlace(z.tuple([z.string()]), after);
+  if (!cursor.ok) return cursor;
+  const { rows } = await database.query<DeviceSummaryRow>(
+    `SELECT ${DEVICE_SUMMARY_COLUMNS} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
      WHERE ${isSeenBy('$1')} AND d.retired_at IS NULL AND ($2::text IS NULL OR d.id > $2) ORDER BY d.id LIMIT $3`,
-    [actor.zones, place.value?.[0] ?? null, limit + 1],
+    [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );
   const fleet = await contacts.read();
-  return accept(pageOfRows(rows, limit, { map: (row) => summarise(row, fleet), place: ({ id }) => [id] }));
+  return accept(pageOfRows(rows, limit, { map: (row) => toMapDevice(row, fleet), place: ({ id }) => [id] }));
 }

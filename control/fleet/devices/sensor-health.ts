@@ -17,16 +17,16 @@ export async function readSensorProblems(redis: Redis): Promise<ReadonlyMap<stri
   return new Map(hashes.flatMap((hash) => [...parseSensorProblems(hash)]));
 }
 
-/** The same for some devices only. */
-export async function readProblemsOf(
+/** Reads the sensor problems of the given devices. */
+export async function readSensorProblemsOf(
   redis: Redis,
   devices: readonly string[],
 ): Promise<ReadonlyMap<string, readonly SensorProblem[]>> {
   return parseSensorProblems(await readFields(redis, redisKeys.sensorProblems, devices));
 }
 
-/** By device, the metrics whose last value was a boolean. Devices without any are left out. */
-export async function readSwitches(
+/** Returns the metrics whose last value was a boolean, by device id. Omits devices that have none. */
+export async function readBooleanMetrics(
   redis: Redis,
   devices: readonly string[],
 ): Promise<ReadonlyMap<string, readonly string[]>> {

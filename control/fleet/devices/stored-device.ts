@@ -3,8 +3,8 @@ import { reject } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import { refuse, type Refusal } from '../../outcome.ts';
 
-/** What operators say of a device, in the words of the wire. */
-export interface DeviceFacts {
+/** The device fields that operators can edit, with their API names. */
+export interface DeviceAttributes {
   readonly class: 'fixed' | 'mobile';
   readonly name: string | null;
   readonly site: string | null;
@@ -16,19 +16,19 @@ export interface DeviceFacts {
   readonly alt_m: number | null;
 }
 
-export interface StoredDevice extends DeviceFacts {
+export interface StoredDevice extends DeviceAttributes {
   readonly device: string;
   readonly version: number;
   readonly disabled: boolean;
   readonly is_retired: boolean;
   readonly report_interval_s: number | null;
-  /** It is where it says: whoever describes it does not move it while it is mobile. */
+  /** True if the device reports its own position, which operators cannot override while it is mobile. */
   readonly reports_position: boolean;
-  /** Whether the actor may see it. */
+  /** Whether the device is visible to the actor. */
   readonly is_seen: boolean;
 }
 
-/** Those that there are, by their ids. */
+/** Loads the devices that exist among `ids`, keyed by id. */
 export async function loadStoredDevices(
   client: PoolClient,
   actor: Actor,
@@ -44,15 +44,15 @@ export async function loadStoredDevices(
   return new Map(rows.map((row) => [row.device, row]));
 }
 
-export function factsOf(device: DeviceFacts): DeviceFacts {
+export function pickDeviceAttributes(device: DeviceAttributes): DeviceAttributes {
   const { class: kind, name, site, owner, status, tags, lat, lon, alt_m } = device;
   return { class: kind, name, site, owner, status, tags, lat, lon, alt_m };
 }
 
-export const noSuchDevice = (id: string): { readonly ok: false; readonly error: Refusal } =>
+export const deviceNotFound = (id: string): { readonly ok: false; readonly error: Refusal } =>
   refuse('not-found', `there is no device ${id}`);
 
-export function refuseRetired(id: string): { readonly ok: false; readonly error: Refusal } {
-  const detail = `${id} is retired: give the new device another id, or take the old one back`;
+export function rejectRetiredDevice(id: string): { readonly ok: false; readonly error: Refusal } {
+  const detail = `${id} is retired: give the new device another id, or re-enable the retired one`;
   return reject({ code: 'device-retired', detail, about: id });
 }

@@ -1,9 +1,9 @@
 import type { PoolClient } from 'pg';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import { refuse, type Refusal } from '../../outcome.ts';
-import type { DeviceFacts } from './stored-device.ts';
+import type { DeviceAttributes } from './stored-device.ts';
 
-export interface DescribedDevice extends DeviceFacts {
+export interface DeviceWithAttributes extends DeviceAttributes {
   readonly device: string;
 }
 
@@ -11,10 +11,10 @@ const GIVEN = `json_to_recordset($1) AS given (device text, class text, name tex
   lat float8, lon float8, alt_m float8)`;
 const POSITION = 'ST_SetSRID(ST_MakePoint(given.lon, given.lat), 4326)::geography';
 
-/** The only place where devices come from. All of them are new. */
+/** The only code that inserts devices. The caller has checked that all of them are new. */
 export async function insertDevices(
   client: PoolClient,
-  devices: readonly DescribedDevice[],
+  devices: readonly DeviceWithAttributes[],
   registryVersion: string,
 ): Promise<void> {
   if (devices.length === 0) return;
@@ -27,7 +27,7 @@ export async function insertDevices(
 
 export async function updateDevices(
   client: PoolClient,
-  devices: readonly DescribedDevice[],
+  devices: readonly DeviceWithAttributes[],
   registryVersion: string,
 ): Promise<void> {
   if (devices.length === 0) return;
@@ -39,14 +39,14 @@ export async function updateDevices(
   );
 }
 
-/** Has the projection read them again. */
+/** Bumps the devices' registry version so that the projection reloads them. */
 export async function touchDevices(client: PoolClient, ids: readonly string[], registryVersion: string): Promise<void> {
   if (ids.length === 0) return;
   await client.query('UPDATE devices SET registry_version = $2 WHERE id = ANY($1)', [ids, registryVersion]);
 }
 
-/** Nobody puts a device where those with the same rights would not see it. */
-export async function refuseOutside(
+/** Rejects a change that leaves a device outside the actor's zones. */
+export async function checkDevicesInZones(
   client: PoolClient,
   actor: Actor,
   ids: readonly string[],
@@ -58,5 +58,5 @@ export async function refuseOutside(
   );
   const [outside] = rows;
   if (outside === undefined) return undefined;
-  return refuse('forbidden', `${outside.id} would stand outside the zones of ${actor.name}`).error;
+  return refuse('forbidden', `${outside.id} would be outside the zones of ${actor.name}`).error;
 }

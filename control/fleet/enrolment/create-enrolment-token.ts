@@ -8,19 +8,19 @@ import { changeRegistry, type Written } from '../../change-registry.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-export interface MadeEnrolmentToken {
-  /** Its text, which is kept nowhere. */
+export interface IssuedEnrolmentToken {
+  /** Plaintext enrolment token; never stored. */
   readonly token: string;
   readonly device: string | null;
   readonly expires_at: string;
 }
 
-/** Lets one device enrol, once. */
-export async function makeEnrolmentToken(
+/** Issues a single-use token with which one device can enrol. */
+export async function issueEnrolmentToken(
   stores: DatabaseStore,
   actor: Actor,
   { device: only, lat, lon, ttl_s: ttlS, ...described }: NewEnrolmentToken,
-): Promise<Outcome<Written<MadeEnrolmentToken>>> {
+): Promise<Outcome<Written<IssuedEnrolmentToken>>> {
   const device = only ?? null;
   const token = createEnrolmentToken(randomBytes);
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
@@ -41,11 +41,11 @@ export async function makeEnrolmentToken(
         ...[ttlS, registryVersion, actor.zones],
       ],
     );
-    const [made] = rows;
-    if (made?.is_seen !== true) {
-      return refuse('forbidden', `the device would stand outside the zones of ${actor.name}`);
+    const [inserted] = rows;
+    if (inserted?.is_seen !== true) {
+      return refuse('forbidden', `the device would be outside the zones of ${actor.name}`);
     }
-    const expiresAt = made.expires_at.toISOString();
+    const expiresAt = inserted.expires_at.toISOString();
     const after = { device, ...described, lat: lat ?? null, lon: lon ?? null, expires_at: expiresAt };
     const subject = device === null ? 'device:*' : subjectOfDevice(device);
     return accept({

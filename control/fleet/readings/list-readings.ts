@@ -1,6 +1,6 @@
 import { accept } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
-import { noSuchDevice } from '../devices/stored-device.ts';
+import { deviceNotFound } from '../devices/stored-device.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
@@ -41,7 +41,7 @@ export async function listReadings(
     [device, actor.zones],
   );
   const names = known.rows[0]?.names;
-  if (names === undefined) return noSuchDevice(device);
+  if (names === undefined) return deviceNotFound(device);
   const unknown = metrics?.find((metric) => !names.includes(metric));
   if (unknown !== undefined) {
     return refuse('metric-unknown', `${device} has no metric ${unknown}: it has ${names.join(', ') || 'none yet'}`);

@@ -3,14 +3,17 @@ import type { Actor } from '../../actor.ts';
 import { changeRegistry, type Written } from '../../change-registry.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { noSuchZone } from './seen-zones.ts';
+import { zoneNotFound } from './visible-zones.ts';
 
-/** Takes a zone away that no rule needs. @param seen the version that the actor has seen; undefined: whatever it is */
+/**
+ * Deletes a zone unless a rule refers to it.
+ * @param expectedVersion undefined skips the version check
+ */
 export async function deleteZone(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-  seen?: number,
+  expectedVersion?: number,
 ): Promise<Outcome<Written<{ readonly zone: string }>>> {
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client) => {
     const { rows } = await client.query<{ version: number; name: string }>(
@@ -18,9 +21,9 @@ export async function deleteZone(
       [id, actor.zones],
     );
     const [zone] = rows;
-    if (zone === undefined) return noSuchZone(id);
-    if (seen !== undefined && seen !== zone.version) {
-      const detail = `the zone ${id} was changed by somebody else: version ${seen} was seen, and it is ${zone.version}`;
+    if (zone === undefined) return zoneNotFound(id);
+    if (expectedVersion !== undefined && expectedVersion !== zone.version) {
+      const detail = `the zone ${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${zone.version}`;
       return refuse('version-mismatch', detail);
     }
     const { rows: rules } = await client.query<{ id: string }>(
@@ -29,10 +32,7 @@ export async function deleteZone(
       [id],
     );
     if (rules.length > 0) {
-      return refuse(
-        'zone-in-use',
-        `rules need the zone ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`,
-      );
+      return refuse('zone-in-use', `rules use the zone ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`);
     }
     return accept({
       result: { zone: id },

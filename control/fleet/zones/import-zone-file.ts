@@ -11,29 +11,29 @@ import { importZones, type ImportedZones } from './import-zones.ts';
 export interface ZoneFile {
   readonly name: string;
   readonly content: Uint8Array;
-  /** The property that ids are made of, in place of the id or the name of each feature. */
+  /** GeoJSON property to derive zone ids from, instead of each feature's id or name. */
   readonly idProperty: string | undefined;
 }
 
-/** The zones of a GeoJSON file as tools and people save it: all of them, or none. */
+/** Imports all zones of a GeoJSON file atomically. */
 export async function importZoneFile(
   stores: DatabaseStore,
   actor: Actor,
   { name, content, idProperty }: ZoneFile,
 ): Promise<Outcome<Written<ImportedZones>>> {
   const text = decodeText(content);
-  if (!text.ok) return refuseFile([`the file is ${text.error}`]);
+  if (!text.ok) return rejectFile([`the file is ${text.error}`]);
   const json = parseJsonText(text.value);
-  if (!json.ok) return refuseFile([`the file is no JSON: ${json.error}`]);
+  if (!json.ok) return rejectFile([`the file is not valid JSON: ${json.error}`]);
   const repeated = findRepeatedMember(text.value);
   if (repeated !== undefined)
-    return refuseFile([`the file has ${JSON.stringify(repeated)} twice in one object: keep one`]);
+    return rejectFile([`the file has ${JSON.stringify(repeated)} twice in one object: keep one`]);
   const zones = parseZoneCollection(json.value, { idProperty, fileName: name.replace(/\.[^.]*$/, '') });
-  if (!zones.ok) return refuseFile(zones.error);
+  if (!zones.ok) return rejectFile(zones.error);
   return await importZones(stores, actor, zones.value);
 }
 
-const refuseFile = (problems: readonly string[]) =>
+const rejectFile = (problems: readonly string[]) =>
   refuse(
     'schema-invalid',
     problems.join('; '),

@@ -9,33 +9,33 @@ import type { DatabaseStore } from '../../stores.ts';
 
 export interface ImportedZones {
   readonly imported: readonly string[];
-  /** What has become of zones on their way in: one line for each, for whoever imports them. */
+  /** One message for the user per zone that the import repaired, split or moved. */
   readonly changes: readonly string[];
 }
 
-interface DrawnBorder {
+interface BoundaryCheck {
   readonly id: string;
   readonly reason: string | null;
   readonly lon: number | null;
   readonly lat: number | null;
-  /** Square degrees: as it is drawn, and once its border is mended. */
+  /** Area in square degrees, before (`drawn`) and after (`mended`) the boundary is repaired. */
   readonly drawn: number;
   readonly mended: number;
   readonly crosses: boolean;
 }
 
-/** One that was somewhere else under its id. */
+/** A zone whose id previously referred to a different name and location. */
 interface MovedZone {
   readonly id: string;
   readonly before: string;
   readonly now: string;
 }
 
-/** A border may touch itself, as in spikes of no width, as long as that changes no more than this part of the area. */
-const MOST_CHANGED = 0.001;
+/** A self-touching boundary (such as a zero-width spike) is repaired if its area changes by at most this fraction. */
+const MAX_REPAIR_AREA_CHANGE = 0.001;
 
-/** The area of a zone as it is kept: its border mended, and what lies beyond 180° cut off and moved to where it is. */
-const DRAWN = `
+/** Computes each zone's stored geometry: the boundary is repaired and any part beyond 180° is wrapped around. */
+const IMPORTED_GEOMETRIES = `
   SELECT zone.id, zone.name, drawn, mended,
          CASE WHEN ST_XMax(mended) > 180 THEN ST_WrapX(mended, 180, -360) ELSE mended END AS kept
     FROM unnest($1::text[], $2::text[], $3::text[]) AS zone (id, name, area)
@@ -45,21 +45,23 @@ const DRAWN = `
                   ELSE ST_CollectionExtract(ST_MakeValid(drawn, 'method=structure'), 3) END AS mended) valid`;
 
 /** Area of the actor's zones ($4); null for a global actor. */
-const HELD_AREA = '(SELECT ST_Union(area) AS area FROM zones WHERE id = ANY($4::text[])) held';
+const ACTOR_AREA = '(SELECT ST_Union(area) AS area FROM zones WHERE id = ANY($4::text[])) held';
 
-/** Degrees, about 1 m. An outline that was exported with rounded coordinates is clipped to the held area instead of refused. */
+/**
+ * Tolerance in degrees (about 1 m). An outline exported with rounded coordinates is clipped to the actor's area instead
+ * of rejected.
+ */
 const ROUNDING_TOLERANCE = 0.000_01;
 
 /**
- * Adds them, or puts them in the place of those with their ids: all of them, or none.
- *
- * @param seen the version of each zone that the actor has seen, 0 for one that was not there: refused when somebody has changed it since
+ * Atomically adds zones or replaces those with the same ids.
+ * @param expectedVersions by zone id, 0 for a new zone; the import is rejected if a stored version differs
  */
 export async function importZones(
   stores: DatabaseStore,
   actor: Actor,
   zones: readonly DrawnZone[],
-  seen?: ReadonlyMap<string, number>,
+  expectedVersions?: ReadonlyMap<string, number>,
 ): Promise<Outcome<Written<ImportedZones>>> {
   const foreign = actor.zones === null ? undefined : zones.find(({ id }) => actor.zones?.includes(id) !== true);
   if (foreign !== undefined) return refuse('forbidden', `the zone ${foreign.id} is not one of those of ${actor.name}`);
@@ -69,10 +71,10 @@ export async function importZones(
     zones.map(({ area }) => JSON.stringify(area)),
   ];
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
-    const { rows } = await client.query<DrawnBorder>(
+    const { rows } = await client.query<BoundaryCheck>(
       `SELECT id, reason, ST_X(location) AS lon, ST_Y(location) AS lat, ST_Area(drawn) AS drawn, ST_Area(mended) AS mended,
               ST_XMax(mended) > 180 AS crosses
-       FROM (SELECT *, (ST_IsValidDetail(drawn)).* FROM (${DRAWN}) given) checked
+       FROM (SELECT *, (ST_IsValidDetail(drawn)).* FROM (${IMPORTED_GEOMETRIES}) given) checked
        WHERE NOT valid OR ST_XMax(mended) > 180 ORDER BY id`,
       drawn,
     );
@@ -87,13 +89,13 @@ export async function importZones(
     }
     const moved = await client.query<MovedZone>(
       `SELECT id, known.name AS before, given.name AS now
-       FROM (${DRAWN}) given JOIN zones known USING (id)
+       FROM (${IMPORTED_GEOMETRIES}) given JOIN zones known USING (id)
        WHERE known.name <> given.name AND NOT ST_Intersects(known.area, given.kept) ORDER BY id`,
       drawn,
     );
-    const before = await loadFacts(client, drawn[0] ?? []);
+    const before = await loadAuditSummaries(client, drawn[0] ?? []);
     for (const { id } of zones) {
-      const [version, expected] = [before.get(id)?.version ?? 0, seen?.get(id)];
+      const [version, expected] = [before.get(id)?.version ?? 0, expectedVersions?.get(id)];
       if (expected === undefined || expected === version) continue;
       const detail = `the zone ${id} was changed by somebody else: version ${expected} was seen, and it is ${version}`;
       return refuse('version-mismatch', detail);
@@ -102,19 +104,19 @@ export async function importZones(
       `INSERT INTO zones (id, name, area, registry_version)
        SELECT id, name, ST_Multi(ST_CollectionExtract(
          CASE WHEN NOT ST_Covers(held.area, kept) THEN ST_Intersection(held.area, kept) ELSE kept END, 3)), $5
-       FROM (${DRAWN}) given, ${HELD_AREA}
+       FROM (${IMPORTED_GEOMETRIES}) given, ${ACTOR_AREA}
        ON CONFLICT (id) DO UPDATE SET name = excluded.name, area = excluded.area, version = zones.version + 1,
          registry_version = excluded.registry_version`,
       [...drawn, actor.zones, registryVersion],
     );
-    const after = await loadFacts(client, drawn[0] ?? []);
+    const after = await loadAuditSummaries(client, drawn[0] ?? []);
     const changes = [...rows.flatMap(describeChanges), ...moved.rows.map(describeMove)];
-    const facts = [...after].flatMap(([id, zone]) => factOf(id, before.get(id), zone));
+    const facts = [...after].flatMap(([id, zone]) => auditEventsOf(id, before.get(id), zone));
     return accept({ result: { imported: zones.map(({ id }) => id), changes }, facts });
   });
 }
 
-/** Id of a drawn zone that would give the actor access to a larger area. */
+/** Returns the id of an imported zone that would give the actor access to a larger area. */
 async function findEnlarged(
   client: PoolClient,
   { zones }: Actor,
@@ -122,7 +124,7 @@ async function findEnlarged(
 ): Promise<string | undefined> {
   if (zones === null) return undefined;
   const { rows } = await client.query<{ id: string }>(
-    `SELECT id FROM (${DRAWN}) given, ${HELD_AREA}
+    `SELECT id FROM (${IMPORTED_GEOMETRIES}) given, ${ACTOR_AREA}
      WHERE ST_Covers(ST_Buffer(held.area, ${ROUNDING_TOLERANCE}), kept) IS NOT TRUE OR NOT ST_Relate(held.area, kept, 'T********')
      ORDER BY id LIMIT 1`,
     [...drawn, zones],
@@ -130,18 +132,21 @@ async function findEnlarged(
   return rows[0]?.id;
 }
 
-/** What the audit keeps of a zone: an outline may have thousands of corners. */
-interface ZoneFacts {
+/** Summary of a zone for the audit log; the full outline may have thousands of vertices. */
+interface ZoneAuditSummary {
   readonly version: number;
   readonly name: string;
   readonly area_km2: number;
   readonly bbox: readonly number[];
-  /** Differs whenever the outline does. */
+  /** Hash that detects any change to the outline. */
   readonly outline_md5: string;
 }
 
-async function loadFacts(client: PoolClient, ids: readonly string[]): Promise<ReadonlyMap<string, ZoneFacts>> {
-  const { rows } = await client.query<ZoneFacts & { readonly id: string }>(
+async function loadAuditSummaries(
+  client: PoolClient,
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, ZoneAuditSummary>> {
+  const { rows } = await client.query<ZoneAuditSummary & { readonly id: string }>(
     `SELECT id, version, name, round((ST_Area(area::geography) / 1e6)::numeric, 3)::float8 AS area_km2,
             ARRAY[ST_XMin(area), ST_YMin(area), ST_XMax(area), ST_YMax(area)] AS bbox, md5(ST_AsBinary(area)) AS outline_md5
      FROM zones WHERE id = ANY($1) ORDER BY id`,
@@ -150,38 +155,42 @@ async function loadFacts(client: PoolClient, ids: readonly string[]): Promise<Re
   return new Map(rows.map(({ id, ...zone }) => [id, zone]));
 }
 
-function factOf(id: string, before: ZoneFacts | undefined, after: ZoneFacts): readonly AuditFact[] {
+function auditEventsOf(
+  id: string,
+  before: ZoneAuditSummary | undefined,
+  after: ZoneAuditSummary,
+): readonly AuditFact[] {
   const subject = `zone:${id}`;
   if (before === undefined) return [{ action: 'zone.add', subject, before: null, after: { ...after } }];
-  // Its version is another one each time that it is written, also as it was.
+  // Ignore the version when comparing: every write increments it, even if nothing changed.
   const compared = compareMembers({ ...before, version: after.version }, after);
   return compared === undefined ? [] : [{ action: 'zone.change', subject, ...compared }];
 }
 
-function isHarmless({ drawn, mended }: DrawnBorder): boolean {
-  return mended > 0 && Math.abs(mended - drawn) <= MOST_CHANGED * mended;
+function isHarmless({ drawn, mended }: BoundaryCheck): boolean {
+  return mended > 0 && Math.abs(mended - drawn) <= MAX_REPAIR_AREA_CHANGE * mended;
 }
 
-function describeChanges(border: DrawnBorder): readonly string[] {
+function describeChanges(border: BoundaryCheck): readonly string[] {
   const { id, reason, crosses } = border;
   return [
     ...(reason === null
       ? []
-      : [`the border of "${id}" touches itself${placeOf(border)}: it is mended, and the area stays the same`]),
-    ...(crosses ? [`"${id}" lies across 180° and is cut in two there`] : []),
+      : [`the border of "${id}" touches itself${formatLocation(border)}: it was repaired without changing the area`]),
+    ...(crosses ? [`"${id}" crosses 180° longitude and was split there`] : []),
   ];
 }
 
-/** Tools number the areas of each file from 1. */
+/** Usually an id collision, because GIS tools number the features of each file from 1. */
 function describeMove({ id, before, now }: MovedZone): string {
-  return `"${id}" was "${before}" and is "${now}" now, elsewhere: if both are meant, give them ids of their own, or name the property that has one with --id-property`;
+  return `"${id}" was "${before}" and is "${now}" now, elsewhere: to keep both, give them distinct ids, or select a unique property with --id-property`;
 }
 
-function explain(border: DrawnBorder): MemberError {
-  const detail = `"${border.id}": ${border.reason ?? ''}${placeOf(border)}; redraw the border there so that it does not cross itself`;
+function explain(border: BoundaryCheck): MemberError {
+  const detail = `"${border.id}": ${border.reason ?? ''}${formatLocation(border)}; redraw the border there so that it does not cross itself`;
   return { pointer: `/${border.id}`, detail };
 }
 
-function placeOf({ lon, lat }: DrawnBorder): string {
+function formatLocation({ lon, lat }: BoundaryCheck): string {
   return lon === null || lat === null ? '' : ` at [${lon}, ${lat}]`;
 }

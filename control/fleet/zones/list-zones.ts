@@ -1,24 +1,24 @@
 import type { Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-/** In the words of the wire. */
-export interface ListedZone {
+/** A zone as the CLI prints it, so the field names are public. */
+export interface ZoneListEntry {
   readonly zone: string;
-  /** To be named by whoever changes it. */
+  /** Version to send with the next update (optimistic locking). */
   readonly version: number;
   readonly name: string;
   readonly area_km2: number;
-  /** Corners of all rings. */
+  /** Number of vertices in all rings. */
   readonly positions: number;
-  /** That stand in it. */
+  /** Number of devices located in the zone. */
   readonly devices: number;
-  /** West, south, east, north, degrees. */
+  /** West, south, east and north, in degrees. */
   readonly bbox: readonly [number, number, number, number];
 }
 
-/** Those of the actor, in the order of their ids. */
-export async function listZones({ database }: DatabaseStore, { zones }: Actor): Promise<readonly ListedZone[]> {
-  const { rows } = await database.query<ListedZone>(
+/** Lists the actor's zones, ordered by id. */
+export async function listZones({ database }: DatabaseStore, { zones }: Actor): Promise<readonly ZoneListEntry[]> {
+  const { rows } = await database.query<ZoneListEntry>(
     `SELECT z.id AS zone, z.version, z.name, round((ST_Area(z.area::geography) / 1e6)::numeric, 3)::float8 AS area_km2,
             ST_NPoints(z.area) AS positions,
             (SELECT count(*)::int FROM devices d WHERE ST_Covers(z.area, d.position::geometry)) AS devices,

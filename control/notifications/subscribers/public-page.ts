@@ -1,7 +1,7 @@
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
 import { readNamedPlaces } from '../../../platform/redis/read-projection.ts';
 import { toPoint } from '../../alerting/alerts/wire.ts';
-import type { DeviceStores } from '../../fleet/devices/contacts.ts';
+import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import { healthOf } from '../../system/health/monitor.ts';
 import { findTownsAround } from '../../alerting/places/gazetteer.ts';
 import { describeNamedPlace } from '../../alerting/places/named-places.ts';

@@ -4,7 +4,7 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { AuditFact } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type Written } from '../../change-registry.ts';
-import { writeRegistrations, type DeviceRegistration } from '../../fleet/devices/register-devices.ts';
+import { writeDeviceRegistrations, type DeviceRegistration } from '../../fleet/devices/register-devices.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import { WHOLE_RULES, withExtensions } from '../../alerting/rules/whole-rules.ts';
 import { writeRules } from '../../alerting/rules/write-rules.ts';
@@ -38,10 +38,10 @@ export async function installDemo(
     const keysOnly = manifest.devices
       .filter(({ id }) => active.some((device) => device.id === id))
       .map(({ id, keys, apiKeys }) => ({ id, keys, apiKeys, position: null }));
-    const rekeyed = await writeRegistrations(client, actor, keysOnly, version, 'known');
+    const rekeyed = await writeDeviceRegistrations(client, actor, keysOnly, version, 'known');
     if (!rekeyed.ok) return rekeyed;
     const missing = manifest.devices.filter(({ id }) => !known.has(id));
-    const added = await writeRegistrations(client, actor, missing, version, 'new');
+    const added = await writeDeviceRegistrations(client, actor, missing, version, 'new');
     if (!added.ok) return added;
     await client.query('INSERT INTO demo_devices SELECT unnest($1::text[])', [missing.map(({ id }) => id)]);
     await setDemoState(client, 'installed');

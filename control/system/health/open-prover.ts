@@ -8,7 +8,7 @@ import type { AccountStores } from '../../identity/accounts/stored-account.ts';
 import { PLATFORM } from '../../actor.ts';
 import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
 import { changeRegistry } from '../../change-registry.ts';
-import { makeApiKey } from '../../fleet/credentials/api-key-registration.ts';
+import { generateApiKey } from '../../fleet/credentials/api-key-registration.ts';
 import { parseKeyBytes } from '../../fleet/credentials/key-registration.ts';
 
 /** What the platform signs with when it proves its own way. */
@@ -59,7 +59,7 @@ async function makeProver(stores: AccountStores, unreadable: StoredProver | unde
   const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const key = parseKeyBytes(PROVER, PROVER_KEY, pair.publicKey.export({ type: 'spki', format: 'der' }));
   if (!key.ok) throw new Error(key.error.detail);
-  const { text, registration } = makeApiKey();
+  const { text, registration } = generateApiKey();
   const secrets = { api_key: text, private_key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) };
   const { publicKey, thumbprint } = key.value;
   await changeRegistry(stores, PLATFORM, { needs: 'admin' }, async (client, version) => {

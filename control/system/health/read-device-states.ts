@@ -8,8 +8,8 @@ import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.
 import type { SkipReason } from '../../../core/sensor-health/skipped-readings.ts';
 import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { Contacts } from '../../fleet/devices/contacts.ts';
-import { readSensorProblems, readSwitches } from '../../fleet/devices/sensor-health.ts';
+import { PresenceReader } from '../../fleet/devices/presence.ts';
+import { readSensorProblems, readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
 
 /** With these a sensor does not trigger on an earthquake, or only on a strong one. */
 const DISABLING: ReadonlySet<SensorProblem['kind']> = new Set(['stuck', 'scale', 'low_rate', 'noisy']);
@@ -22,10 +22,10 @@ export async function readDeviceStates(
   possibleSwitches: readonly string[],
 ): Promise<DeviceStates> {
   const [fleet, problems, associate, switches] = await Promise.all([
-    new Contacts(redis).read(),
+    new PresenceReader(redis).read(),
     readSensorProblems(redis),
     redis.hgetall(redisKeys.associate),
-    readSwitches(redis, possibleSwitches),
+    readBooleanMetrics(redis, possibleSwitches),
   ]);
   const { states: quorums } = parseQuorumCheckpoint(associate);
   const [online, late] = [new Set(fleet.online), new Set(fleet.late)];

@@ -7,7 +7,7 @@ import { RuleModel } from '../../../core/health/rule-model.ts';
 import type { RoutingRoute } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
-import { readSwitches } from '../../fleet/devices/sensor-health.ts';
+import { readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
 import { untilProjected } from '../../projection.ts';
 import { loadRulesInForce } from '../../alerting/rules/rules-in-force.ts';
 import { isRuleSeenBy } from '../../alerting/rules/stored-rule.ts';
@@ -42,7 +42,7 @@ export async function warnAboutRules(
     (rule) => !ids.has(rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
   );
   const model = new RuleModel({ ...snapshot.model.registry, rules: [...others, ...saved] });
-  const switches = await readSwitches(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
+  const switches = await readBooleanMetrics(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
   const states = snapshot.states && { ...snapshot.states, switches };
   const warnings = new Map<string, readonly string[]>();
   for (const { rule, findings } of assessRules({ ...snapshot, model, states }, zones)) {

@@ -1,6 +1,6 @@
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { isSeenBy } from '../../actor.ts';
-import type { DeviceStores } from '../../fleet/devices/contacts.ts';
+import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import type { StatisticsScope } from './statistics-scope.ts';
 
 const SECOND_US = 1e6;

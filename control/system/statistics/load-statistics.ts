@@ -5,11 +5,11 @@ import type { Severity } from '../../../core/alerts/alert.ts';
 import { accept } from '../../../core/result.ts';
 import { openTimeZone, stepLengthOf, type LocalTime } from '../../../core/time/local-steps.ts';
 import type { Actor } from '../../actor.ts';
-import type { BlindSpotDesk } from '../../fleet/coverage/blind-spot-desk.ts';
-import type { DeviceStores } from '../../fleet/devices/contacts.ts';
+import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';
+import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import { Recent } from '../../recent.ts';
-import type { ZoneMembers } from '../../fleet/zones/zone-members.ts';
+import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
 import { countAlerts, type AlertStep } from './alert-figures.ts';
 import { loadCurrentFigures } from './current-figures.ts';
 import { loadIntake, type IntakeStep } from './intake-figures.ts';
@@ -20,8 +20,8 @@ import { loadTold, NOBODY_TOLD } from './told-figures.ts';
 import { availabilityOf, loadZoneFigures } from './zone-figures.ts';
 
 export interface StatisticsStores extends DeviceStores {
-  readonly blindSpots: BlindSpotDesk;
-  readonly members: ZoneMembers;
+  readonly blindSpots: CoverageService;
+  readonly members: ZoneMembershipCache;
 }
 
 export interface StatisticsChoice {

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import { accept } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
-import { noSuchDevice } from '../../fleet/devices/stored-device.ts';
+import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
 import type { Outcome } from '../../outcome.ts';
-import { noSuchZone } from '../../fleet/zones/seen-zones.ts';
+import { zoneNotFound } from '../../fleet/zones/visible-zones.ts';
 
 /** What figures are about: one device, or all devices in zones. */
 export interface StatisticsScope {
@@ -23,7 +23,7 @@ export async function findScope(
 ): Promise<Outcome<Pick<StatisticsScope, 'device' | 'zones'>>> {
   if (zone !== undefined) {
     const sql = 'SELECT FROM zones WHERE id = $1 AND ($2::text[] IS NULL OR id = ANY($2))';
-    if ((await database.query(sql, [zone, actor.zones])).rowCount === 0) return noSuchZone(zone);
+    if ((await database.query(sql, [zone, actor.zones])).rowCount === 0) return zoneNotFound(zone);
   }
   const zones = zone === undefined ? actor.zones : [zone];
   if (device !== undefined) {
@@ -31,7 +31,7 @@ export async function findScope(
       device,
       zones,
     ]);
-    if (rowCount === 0) return noSuchDevice(device);
+    if (rowCount === 0) return deviceNotFound(device);
   }
   return accept({ device, zones });
 }

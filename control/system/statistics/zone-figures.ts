@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { Named } from '../../../contracts/api/parts.ts';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
-import type { ZoneMembers } from '../../fleet/zones/zone-members.ts';
+import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
 import { countAlertsByZone } from './alert-figures.ts';
 import type { IntakeStep } from './intake-figures.ts';
 import { countRefusedByDevice } from './refusal-figures.ts';
@@ -14,7 +14,7 @@ const MOST_ZONES = 500;
 /** Each zone of the scope, and the devices that are in none where everything is meant. */
 export async function loadZoneFigures(
   database: Pool,
-  members: ZoneMembers,
+  members: ZoneMembershipCache,
   scope: StatisticsScope,
   intake: readonly IntakeStep[],
 ): Promise<readonly ZoneFigures[]> {

@@ -1,8 +1,8 @@
 import { blindSpotsSchema } from '../../../contracts/api/blind-spots.ts';
-import type { BlindSpotDesk } from '../../../control/fleet/coverage/blind-spot-desk.ts';
+import type { CoverageService } from '../../../control/fleet/coverage/coverage-service.ts';
 import type { Operations } from '../http/operation.ts';
 
-export function addBlindSpotRoutes(operations: Operations, desk: BlindSpotDesk): void {
+export function addBlindSpotRoutes(operations: Operations, desk: CoverageService): void {
   operations.add({
     method: 'GET',
     path: '/v1/blind-spots',

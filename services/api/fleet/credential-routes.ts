@@ -13,10 +13,10 @@ import { deviceSchema } from '../../../contracts/api/devices.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
 import type { Written } from '../../../control/change-registry.ts';
-import { correctUnit, forgetFirstUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { correctMetricUnit, clearFirstSeenUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { describeDevice } from '../../../control/fleet/devices/describe-device.ts';
-import { retireDevice } from '../../../control/fleet/devices/switch-device.ts';
-import { makeEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { retireDevice } from '../../../control/fleet/devices/set-device-status.ts';
+import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { untilProjected } from '../../../control/projection.ts';
@@ -110,7 +110,7 @@ export function addCredentialRoutes(operations: Operations, stores: ChangeStores
       const place = position && { lon: position.coordinates[0], lat: position.coordinates[1] };
       const input = parseInput(newEnrolmentTokenSchema, { ...described, ...place });
       if (!input.ok) return input;
-      const make = async () => known(await makeEnrolmentToken(stores, actor, input.value));
+      const make = async () => known(await issueEnrolmentToken(stores, actor, input.value));
       return await replays.once(request, reply, actor, make);
     },
   });
@@ -137,8 +137,8 @@ export function addCredentialRoutes(operations: Operations, stores: ChangeStores
     body: correctUnitSchema,
     reply: correctedUnitSchema,
     handle: async ({ actor }, { params: { id, metric }, body: { unit } }) => {
-      const corrected = await known(await correctUnit(stores, actor, id, metric, unit));
-      if (corrected.ok) await forgetFirstUnit(stores.redis, id, metric);
+      const corrected = await known(await correctMetricUnit(stores, actor, id, metric, unit));
+      if (corrected.ok) await clearFirstSeenUnit(stores.redis, id, metric);
       return corrected;
     },
   });

@@ -7,11 +7,11 @@ import {
 import { newDeviceSchema, deviceChangeSchema } from '../../../contracts/operations/device.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { Written } from '../../../control/change-registry.ts';
-import { addAwaitedDevice } from '../../../control/fleet/devices/add-awaited-device.ts';
+import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
 import { addDevice } from '../../../control/fleet/devices/add-device.ts';
-import { changeDevice } from '../../../control/fleet/devices/change-device.ts';
-import { describeDevice, type DetailStores } from '../../../control/fleet/devices/describe-device.ts';
-import { disableDevice, enableDevice } from '../../../control/fleet/devices/switch-device.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { describeDevice, type DeviceDetailStores } from '../../../control/fleet/devices/describe-device.ts';
+import { disableDevice, enableDevice } from '../../../control/fleet/devices/set-device-status.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { untilProjected } from '../../../control/projection.ts';
 import type { Operations } from '../http/operation.ts';
@@ -23,7 +23,7 @@ const TAG = 'Devices';
 /** Whoever adds a device starts it next: ingest should know it by then. */
 export const PROJECTED_WITHIN_MS = 3000;
 
-export interface ChangeStores extends DetailStores {
+export interface ChangeStores extends DeviceDetailStores {
   readonly replays: Replays;
 }
 
@@ -55,7 +55,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStor
         });
         if (!input.ok) return input;
         const added = await (publicKey === undefined
-          ? secretsOf(addAwaitedDevice(stores, actor, input.value), ({ token, expires_at }) => {
+          ? secretsOf(addPendingDevice(stores, actor, input.value), ({ token, expires_at }) => {
               return { api_key: null, enrolment_token: token, enrolment_expires_at: expires_at };
             })
           : secretsOf(addDevice(stores, actor, input.value), ({ api_key }) => {
@@ -84,7 +84,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStor
       const change = parseInput(deviceChangeSchema, description);
       if (!change.ok) return change;
       // Also with nothing to describe: it looks whether somebody has changed the device since it was seen.
-      const changed = await changeDevice(stores, actor, id, change.value, readVersion(request));
+      const changed = await updateDevice(stores, actor, id, change.value, readVersion(request));
       if (!changed.ok) return changed;
       if (disabled !== undefined) {
         const switched = await switchTo(stores, actor, id, { disabled, evenRetired: retired === false });
@@ -96,7 +96,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStor
 }
 
 async function switchTo(
-  stores: DetailStores,
+  stores: DeviceDetailStores,
   actor: Actor,
   id: string,
   { disabled, evenRetired }: { readonly disabled: boolean; readonly evenRetired: boolean },

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { z } from 'zod';
 import { exportQuerySchema, LARGEST_IMPORT_BYTES, startImportSchema } from '../../../contracts/api/device-files.ts';
 import { jobSchema } from '../../../contracts/api/jobs.ts';
-import { exportDevices, noteExport } from '../../../control/fleet/device-files/export-devices.ts';
+import { exportDevices, auditDeviceExport } from '../../../control/fleet/device-files/export-devices.ts';
 import type { JobDesk } from '../../../control/system/jobs/job-desk.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Operations } from '../http/operation.ts';
@@ -37,7 +37,7 @@ export function addDeviceFileRoutes(operations: Operations, stores: DatabaseStor
     type: TYPES.csv,
     reply: z.string(),
     handle: async ({ actor }, { query: { format }, reply }) => {
-      const noted = await noteExport(stores, actor, format);
+      const noted = await auditDeviceExport(stores, actor, format);
       if (!noted.ok) return noted;
       void reply.type(`${TYPES[format]}; charset=utf-8`);
       void reply.header('content-disposition', `attachment; filename="devices.${format}"`);

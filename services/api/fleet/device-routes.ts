@@ -17,14 +17,14 @@ import {
   type Device,
   type MapDevice,
 } from '../../../contracts/api/devices.ts';
-import { countRefusals } from '../../../control/fleet/devices/count-refusals.ts';
+import { countDeviceRejections } from '../../../control/fleet/devices/count-rejections.ts';
 import {
   describeDevice,
-  type DescribedDevice,
-  type DetailStores,
+  type VersionedDevice,
+  type DeviceDetailStores,
 } from '../../../control/fleet/devices/describe-device.ts';
-import { describeClock } from '../../../control/fleet/devices/device-clock.ts';
-import { loadActivity } from '../../../control/fleet/devices/load-activity.ts';
+import { describeDeviceClock } from '../../../control/fleet/devices/device-clock.ts';
+import { loadDeviceActivity } from '../../../control/fleet/devices/load-activity.ts';
 import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
 import type { Outcome } from '../../../control/outcome.ts';
@@ -34,7 +34,7 @@ import { tellVersion } from '../http/versions.ts';
 const TAG = 'Devices';
 export const deviceParams = z.object({ id: deviceIdSchema });
 
-export function addDeviceRoutes(operations: Operations, stores: DetailStores): void {
+export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStores): void {
   const reading = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
 
   operations.add({
@@ -67,7 +67,7 @@ export function addDeviceRoutes(operations: Operations, stores: DetailStores): v
     query: activityQuerySchema,
     reply: activitySchema,
     handle: async ({ actor }, { query }) => {
-      return { ok: true, value: { items: [...(await loadActivity(stores, actor, query.device))] } };
+      return { ok: true, value: { items: [...(await loadDeviceActivity(stores, actor, query.device))] } };
     },
   });
 
@@ -96,7 +96,7 @@ export function addDeviceRoutes(operations: Operations, stores: DetailStores): v
     summary: 'Get the clock offset of a device',
     params: deviceParams,
     reply: clockSchema,
-    handle: async ({ actor }, { params: { id } }) => await describeClock(stores, actor, id),
+    handle: async ({ actor }, { params: { id } }) => await describeDeviceClock(stores, actor, id),
   });
 
   operations.add({
@@ -105,11 +105,11 @@ export function addDeviceRoutes(operations: Operations, stores: DetailStores): v
     summary: 'Find out why a device was refused',
     params: deviceParams,
     reply: refusalsSchema,
-    handle: async ({ actor }, { params: { id } }) => await countRefusals(stores, actor, id),
+    handle: async ({ actor }, { params: { id } }) => await countDeviceRejections(stores, actor, id),
   });
 }
 
-export function withVersion(reply: FastifyReply, described: Outcome<DescribedDevice>): Outcome<Device> {
+export function withVersion(reply: FastifyReply, described: Outcome<VersionedDevice>): Outcome<Device> {
   if (!described.ok) return described;
   tellVersion(reply, described.value.version);
   return { ok: true, value: described.value.device };

@@ -10,7 +10,7 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import { importZoneFile } from '../../../control/fleet/zones/import-zone-file.ts';
 import { importZones } from '../../../control/fleet/zones/import-zones.ts';
-import { findSeenZone } from '../../../control/fleet/zones/seen-zones.ts';
+import { findVisibleZone } from '../../../control/fleet/zones/visible-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
@@ -47,7 +47,7 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
         seen === undefined ? undefined : new Map([[id, seen]]),
       );
       if (!written.ok) return written;
-      const zone = await findSeenZone(stores, actor, id);
+      const zone = await findVisibleZone(stores, actor, id);
       if (!zone.ok) return zone;
       tellVersion(reply, zone.value.version);
       return accept({ ...zone.value, changes: [...written.value.result.changes] });

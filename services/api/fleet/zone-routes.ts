@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { pageQuerySchema } from '../../../contracts/api/parts.ts';
 import { zonesSchema, zoneWithAreaSchema } from '../../../contracts/api/zones-and-rules.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { findSeenZone, listSeenZones } from '../../../control/fleet/zones/seen-zones.ts';
+import { findVisibleZone, listVisibleZones } from '../../../control/fleet/zones/visible-zones.ts';
 import type { Operations } from '../http/operation.ts';
 import { tellVersion } from '../http/versions.ts';
 
@@ -22,7 +22,7 @@ export function addZoneRoutes(operations: Operations, stores: DatabaseStore): vo
     query: pageQuerySchema,
     reply: zonesSchema,
     handle: async ({ actor }, { query }) => {
-      const page = await listSeenZones(stores, actor, query);
+      const page = await listVisibleZones(stores, actor, query);
       return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
     },
   });
@@ -37,7 +37,7 @@ export function addZoneRoutes(operations: Operations, stores: DatabaseStore): vo
     params: namedParams,
     reply: zoneWithAreaSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
-      const zone = await findSeenZone(stores, actor, id);
+      const zone = await findVisibleZone(stores, actor, id);
       if (zone.ok) tellVersion(reply, zone.value.version);
       return zone;
     },

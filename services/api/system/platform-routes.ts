@@ -1,5 +1,5 @@
 import { platformSchema } from '../../../contracts/api/platform.ts';
-import type { DetailStores } from '../../../control/fleet/devices/describe-device.ts';
+import type { DeviceDetailStores } from '../../../control/fleet/devices/describe-device.ts';
 import { countDevices } from '../../../control/system/describe-platform.ts';
 import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
 import { findDemo, nextDemoQuakeMs } from '../../../control/system/demo/demo.ts';
@@ -10,7 +10,7 @@ const TAG = 'Platform';
 
 export function addPlatformRoutes(
   operations: Operations,
-  stores: DetailStores,
+  stores: DeviceDetailStores,
   access: Pick<AlertAccess, 'needsToken'>,
 ): void {
   operations.add({

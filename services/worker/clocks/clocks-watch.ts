@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { loadClocksOff } from '../../../control/fleet/devices/clocks-off.ts';
+import { loadClockSkewSummary } from '../../../control/fleet/devices/clock-skew.ts';
 
 /** Looks how many devices have clocks that operators should set. */
 export class ClocksWatch {
@@ -16,6 +16,6 @@ export class ClocksWatch {
   }
 
   async look(): Promise<void> {
-    this.#off = (await loadClocksOff(this.#database, 1)).count;
+    this.#off = (await loadClockSkewSummary(this.#database, 1)).count;
   }
 }

@@ -8,7 +8,7 @@ import {
   type RegistryRequest,
   type RequestOutcome,
 } from '../../../contracts/redis/registry-request.ts';
-import { carryOutRequest } from '../../../control/fleet/enrolment/carry-out-request.ts';
+import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { GroupReader } from '../../../platform/redis/group-reader.ts';
@@ -64,7 +64,7 @@ export class CarryOutLoop {
     if (request === undefined) {
       this.#log.error({ entry: id }, 'a request to the registry cannot be read; it is not carried out');
     } else {
-      const outcome = await carryOutRequest(this.#stores, request);
+      const outcome = await executeRegistryRequest(this.#stores, request);
       this.#report(request, outcome);
       const state = encodeRequestState(stateOf(request, outcome));
       await this.#redis.set(redisKeys.requestState(request.id), state, 'EX', REQUEST_STATE_KEPT_S);

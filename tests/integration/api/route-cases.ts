@@ -417,7 +417,7 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     right: {
       path: '/v1/zones/north',
       status: 409,
-      check: ({ detail }: { detail: string }) => assert.match(detail, /rules need the zone north: change of-north/),
+      check: ({ detail }: { detail: string }) => assert.match(detail, /rules use the zone north: change of-north/),
     },
     elsewhere: { theirs: { path: '/v1/zones/south' }, missing: { path: '/v1/zones/no-such' } },
     bad: { path: '/v1/zones/North', pointer: '/id' },

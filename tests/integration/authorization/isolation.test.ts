@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { mayDo } from '../../../control/actor.ts';
-import { loadVoters } from '../../../control/fleet/coverage/load-voters.ts';
-import { Contacts } from '../../../control/fleet/devices/contacts.ts';
+import { loadCoverageStations } from '../../../control/fleet/coverage/load-stations.ts';
+import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
 import { eventually } from '../../support/eventually.ts';
 import { partOf, type ReceivedMail } from '../../support/mail-server.ts';
@@ -204,7 +204,7 @@ test('an earthquake looks the same wherever a foreign witness is, and whatever i
 test('coverage is computed from rounded positions of foreign devices', async () => {
   const { database, redis } = platform.api.stores;
   const positionFor = async (zones: string[] | null) => {
-    const voters = await loadVoters({ database, redis, contacts: new Contacts(redis) }, ['x'], zones);
+    const voters = await loadCoverageStations({ database, redis, contacts: new PresenceReader(redis) }, ['x'], zones);
     return voters.find(({ device }) => device === 'canary-device')?.position;
   };
   assert.deepEqual(await positionFor(['north']), { lat: 16.8, lon: -99.9 });

@@ -62,7 +62,10 @@ test('a zone across 180° has inside what was drawn, for the database and for ru
   ] as const) {
     const imported = await telltale('zones', 'import', await write('island.geojson', square('island', west, east)));
     assert.equal(imported.code, 0, imported.stderr);
-    assert.match(imported.stderr, /^1 zone is imported: island\n"island" lies across 180° and is cut in two there\n$/);
+    assert.match(
+      imported.stderr,
+      /^1 zone is imported: island\n"island" crosses 180° longitude and was split there\n$/,
+    );
     const { rows } = await stores.database.query<{ inside: boolean[]; parts: number }>(
       `SELECT ST_NumGeometries(area) AS parts,
               ARRAY(SELECT ST_Covers(area, ST_SetSRID(ST_MakePoint(lon, -16.5), 4326))
@@ -97,7 +100,7 @@ test('a border that touches itself is mended, and one that crosses itself is not
   assert.equal(imported.code, 0, imported.stderr);
   assert.match(
     imported.stderr,
-    /\nthe border of "ward" touches itself at \[1, 2\]: it is mended, and the area stays the same\n$/,
+    /\nthe border of "ward" touches itself at \[1, 2\]: it was repaired without changing the area\n$/,
   );
   const { rows } = await stores.database.query<{ area: number; top: number }>(
     `SELECT ST_Area(area) AS area, ST_YMax(area) AS top FROM zones WHERE id = 'ward' AND ST_IsValid(area)`,
@@ -137,7 +140,7 @@ test('a corrected manifest changes what it corrects, and says what has changed',
   assert.deepEqual(await describe(), [{ class: 'mobile', site: 'c', owner: 'ben' }]);
 
   for (const [devices, why] of [
-    [[{ ...one, mobile: true }], /device 1 \("f-1"\): "mobile" is no member of a device: they are id, class/],
+    [[{ ...one, mobile: true }], /device 1 \("f-1"\): "mobile" is not a device field: the fields are id, class/],
     [[one, { ...two, id: 'f-1' }], /the device "f-1" twice: keep one/],
     [[{ ...one, lat: '47.5' }], /device 1 \("f-1"\): "lat" is a number of degrees from -90 to 90, and not "47\.5"/],
     [[{ ...one, lat: undefined }], /"lat" is missing: it is a number of degrees/],

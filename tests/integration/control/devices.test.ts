@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Pool } from 'pg';
 import { deviceChangeSchema, newDeviceSchema, type NewDevice } from '../../../contracts/operations/device.ts';
-import { addDevice, addDeviceAgain } from '../../../control/fleet/devices/add-device.ts';
-import { changeDevice } from '../../../control/fleet/devices/change-device.ts';
-import { findKnownDevice, listDevices } from '../../../control/fleet/devices/device-directory.ts';
-import { disableDevice, enableDevice, retireDevice } from '../../../control/fleet/devices/switch-device.ts';
+import { addDevice, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { findDeviceRecord, listDevices } from '../../../control/fleet/devices/device-directory.ts';
+import { disableDevice, enableDevice, retireDevice } from '../../../control/fleet/devices/set-device-status.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
@@ -41,24 +41,24 @@ test('a device is added once; added again, it is changed, and says what is diffe
   assert.equal(added.changed, null);
   assert.equal(refusalOf(await addDevice({ database }, ADMIN, device({ device: 'dev-1' }))).code, 'device-exists');
   const again = device({ device: 'dev-1', site: 'cellar', tags: ['b', 'a', 'b'] });
-  assert.deepEqual(resultOf(await addDeviceAgain({ database }, ADMIN, again)).changed, ['site', 'tags']);
-  assert.deepEqual(resultOf(await addDeviceAgain({ database }, ADMIN, again)).changed, []);
-  const known = valueOf(await findKnownDevice({ database }, ADMIN, 'dev-1'));
+  assert.deepEqual(resultOf(await reregisterDevice({ database }, ADMIN, again)).changed, ['site', 'tags']);
+  assert.deepEqual(resultOf(await reregisterDevice({ database }, ADMIN, again)).changed, []);
+  const known = valueOf(await findDeviceRecord({ database }, ADMIN, 'dev-1'));
   assert.deepEqual([known.site, known.tags, known.lat, known.api_keys.length], ['cellar', ['a', 'b'], 47.5, 3]);
-  const unknown = await addDeviceAgain({ database }, ADMIN, device({ device: 'dev-0' }));
+  const unknown = await reregisterDevice({ database }, ADMIN, device({ device: 'dev-0' }));
   assert.equal(refusalOf(unknown).code, 'not-found');
 });
 
 test('whoever changes what somebody else has changed since is refused, and the change before stays', async () => {
   resultOf(await addDevice({ database }, ADMIN, device({ device: 'dev-v' })));
-  const seen = valueOf(await findKnownDevice({ database }, ADMIN, 'dev-v')).version;
+  const seen = valueOf(await findDeviceRecord({ database }, ADMIN, 'dev-v')).version;
   const outcomes = await Promise.all(
-    ['one', 'two'].map((site) => changeDevice({ database }, ADMIN, 'dev-v', change({ site }), seen)),
+    ['one', 'two'].map((site) => updateDevice({ database }, ADMIN, 'dev-v', change({ site }), seen)),
   );
   const refused = outcomes.flatMap((outcome) => (outcome.ok ? [] : [outcome.error.code]));
   assert.deepEqual(refused, ['version-mismatch']);
   const winner = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value.result] : []))[0];
-  const now = valueOf(await findKnownDevice({ database }, ADMIN, 'dev-v'));
+  const now = valueOf(await findDeviceRecord({ database }, ADMIN, 'dev-v'));
   assert.deepEqual([now.site, now.version], [winner?.site, winner?.version]);
 });
 
@@ -66,20 +66,20 @@ test('what one may not see is not there, and nothing is put where one sees nothi
   resultOf(await addDevice({ database }, ADMIN, device({ device: 'dev-far', ...ELSEWHERE })));
   const near = device({ device: 'dev-near', ...HARBOUR });
   resultOf(await addDevice({ database }, HARBOUR_MASTER, near));
-  const nobody = refusalOf(await findKnownDevice({ database }, HARBOUR_MASTER, 'dev-none'));
-  const hidden = refusalOf(await findKnownDevice({ database }, HARBOUR_MASTER, 'dev-far'));
+  const nobody = refusalOf(await findDeviceRecord({ database }, HARBOUR_MASTER, 'dev-none'));
+  const hidden = refusalOf(await findDeviceRecord({ database }, HARBOUR_MASTER, 'dev-far'));
   assert.deepEqual(hidden, { ...nobody, detail: nobody.detail.replace('dev-none', 'dev-far') });
   for (const outcome of [
-    await changeDevice({ database }, HARBOUR_MASTER, 'dev-far', change({ site: 'x' })),
+    await updateDevice({ database }, HARBOUR_MASTER, 'dev-far', change({ site: 'x' })),
     await disableDevice({ database }, HARBOUR_MASTER, 'dev-far'),
-    await addDeviceAgain({ database }, HARBOUR_MASTER, device({ device: 'dev-far' })),
+    await reregisterDevice({ database }, HARBOUR_MASTER, device({ device: 'dev-far' })),
   ]) {
     assert.equal(refusalOf(outcome).code, 'not-found');
   }
   for (const outcome of [
     await addDevice({ database }, HARBOUR_MASTER, device({ device: 'dev-new', ...ELSEWHERE })),
-    await changeDevice({ database }, HARBOUR_MASTER, 'dev-near', change(ELSEWHERE)),
-    await changeDevice({ database }, actorWith({ role: 'viewer', zones: null }), 'dev-near', change({ site: 'x' })),
+    await updateDevice({ database }, HARBOUR_MASTER, 'dev-near', change(ELSEWHERE)),
+    await updateDevice({ database }, actorWith({ role: 'viewer', zones: null }), 'dev-near', change({ site: 'x' })),
   ]) {
     assert.equal(refusalOf(outcome).code, 'forbidden');
   }
@@ -99,7 +99,7 @@ test('a device that is retired stays so until somebody means it', async () => {
   assert.deepEqual(resultOf(await retireDevice({ database }, ADMIN, 'dev-r')).retired, true);
   const { code, about } = refusalOf(await enableDevice({ database }, ADMIN, 'dev-r'));
   assert.deepEqual([code, about], ['device-retired', 'dev-r']);
-  const again = await addDeviceAgain({ database }, ADMIN, device({ device: 'dev-r' }));
+  const again = await reregisterDevice({ database }, ADMIN, device({ device: 'dev-r' }));
   assert.equal(refusalOf(again).code, 'device-retired');
   assert.equal(resultOf(await disableDevice({ database }, ADMIN, 'dev-r')).retired, true);
   assert.equal(resultOf(await enableDevice({ database }, ADMIN, 'dev-r', true)).disabled, false);

@@ -38,7 +38,7 @@ import { linkOwnIdentity, unlinkOwnIdentity } from '../../../control/identity/ss
 import { signInByIdentity } from '../../../control/identity/sso/sign-in-by-identity.ts';
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
-import { addAwaitedDevice } from '../../../control/fleet/devices/add-awaited-device.ts';
+import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
 import { explainAlert } from '../../../control/alerting/alerts/explain-alert.ts';
 import { acknowledgeAlert, cancelAlert, releaseAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import {
@@ -66,15 +66,15 @@ import {
   parseNewBlock,
   unblockNetwork,
 } from '../../../control/security/blocks/block-network.ts';
-import { noteExport } from '../../../control/fleet/device-files/export-devices.ts';
-import { writeImported } from '../../../control/fleet/device-files/write-imported.ts';
-import { addDevice, addDeviceAgain } from '../../../control/fleet/devices/add-device.ts';
-import { changeDevice } from '../../../control/fleet/devices/change-device.ts';
-import { correctUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { auditDeviceExport } from '../../../control/fleet/device-files/export-devices.ts';
+import { writeImportBatch } from '../../../control/fleet/device-files/write-imported.ts';
+import { addDevice, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
-import { disableDevice, enableDevice, retireDevice } from '../../../control/fleet/devices/switch-device.ts';
-import { carryOutRequest } from '../../../control/fleet/enrolment/carry-out-request.ts';
-import { makeEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { disableDevice, enableDevice, retireDevice } from '../../../control/fleet/devices/set-device-status.ts';
+import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
+import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { blockVisitor, pardonVisitor, unblockVisitor } from '../../../control/security/traffic/block-visitor.ts';
@@ -173,12 +173,12 @@ const MARIA = { ...ADMIN, name: 'operator:maria', via: 'api' } as const;
 /** Each change once, in an order in which each has something to change. */
 const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   addDevice: async () => resultOf(await addDevice(stores, ADMIN, device({ site: 'roof' }))),
-  addDeviceAgain: async () => resultOf(await addDeviceAgain(stores, ADMIN, device({ site: 'cellar' }))),
+  addDeviceAgain: async () => resultOf(await reregisterDevice(stores, ADMIN, device({ site: 'cellar' }))),
   addAwaitedDevice: async () =>
-    resultOf(await addAwaitedDevice(stores, ADMIN, valueOf(parseInput(newDeviceSchema, { device: 'dev-3' })))),
+    resultOf(await addPendingDevice(stores, ADMIN, valueOf(parseInput(newDeviceSchema, { device: 'dev-3' })))),
   registerDevices: async () => resultOf(await registerDevices(stores, ADMIN, [deviceRegistration('dev-2')])),
   changeDevice: async () =>
-    resultOf(await changeDevice(stores, ADMIN, 'dev-1', valueOf(parseInput(deviceChangeSchema, { status: 'Test' })))),
+    resultOf(await updateDevice(stores, ADMIN, 'dev-1', valueOf(parseInput(deviceChangeSchema, { status: 'Test' })))),
   disableDevice: async () => resultOf(await disableDevice(stores, ADMIN, 'dev-1')),
   enableDevice: async () => resultOf(await enableDevice(stores, ADMIN, 'dev-1')),
   addKey: async () => resultOf(await addKey(stores, ADMIN, 'dev-1', newKey('a'))),
@@ -190,10 +190,10 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   revokeApiKey: async () => resultOf(await revokeApiKey(stores, ADMIN, apiKeyId)),
   correctUnit: async () => {
     await stores.database.query(`INSERT INTO metrics VALUES ('dev-1', 1, 'temperature', 'C')`);
-    resultOf(await correctUnit(stores, ADMIN, 'dev-1', 'temperature', 'Cel'));
+    resultOf(await correctMetricUnit(stores, ADMIN, 'dev-1', 'temperature', 'Cel'));
   },
   makeEnrolmentToken: async () =>
-    resultOf(await makeEnrolmentToken(stores, ADMIN, valueOf(parseInput(newEnrolmentTokenSchema, {})))),
+    resultOf(await issueEnrolmentToken(stores, ADMIN, valueOf(parseInput(newEnrolmentTokenSchema, {})))),
   carryOutRequest: async () => {
     const key = newDeviceKey('c');
     const request = parseRegistryRequest(
@@ -204,7 +204,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
       }),
     );
     assert.ok(request);
-    assert.equal((await carryOutRequest(stores, request)).state, 'done');
+    assert.equal((await executeRegistryRequest(stores, request)).state, 'done');
   },
   importZones: async () => {
     const zones = parseZoneCollection(ZONE, { fileName: 'zones' });
@@ -213,9 +213,9 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   writeImported: async () => {
     const choice = { tokens: { 'dev-9': 'te_one' }, expiresAt: new Date(Date.now() + 60_000).toISOString() };
-    resultOf(await writeImported(stores, ADMIN, [device({ device: 'dev-9' })], choice));
+    resultOf(await writeImportBatch(stores, ADMIN, [device({ device: 'dev-9' })], choice));
   },
-  noteExport: async () => valueOf(await noteExport(stores, ADMIN, 'csv')),
+  noteExport: async () => valueOf(await auditDeviceExport(stores, ADMIN, 'csv')),
   readAudit: async () => valueOf(await readAudit(stores, ADMIN, { limit: 1 })),
   addPlace: async () => resultOf(await addPlace(stores, ADMIN, { name: 'Norcia', lat: 42.79, lon: 13.09 })),
   changePlace: async () => resultOf(await changePlace(stores, ADMIN, 'norcia', { name: 'Nursia', lat: 42.8, lon: 13 })),

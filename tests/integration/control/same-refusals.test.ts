@@ -12,11 +12,11 @@ import { alertNoteSchema } from '../../../contracts/operations/alerts.ts';
 import { acknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { revokeApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
 import { parseBlockedNetwork, parseNewBlock, unblockNetwork } from '../../../control/security/blocks/block-network.ts';
-import { changeDevice } from '../../../control/fleet/devices/change-device.ts';
-import { correctUnit } from '../../../control/fleet/devices/correct-unit.ts';
-import { findKnownDevice } from '../../../control/fleet/devices/device-directory.ts';
-import { enableDevice } from '../../../control/fleet/devices/switch-device.ts';
-import { makeEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { findDeviceRecord } from '../../../control/fleet/devices/device-directory.ts';
+import { enableDevice } from '../../../control/fleet/devices/set-device-status.ts';
+import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { parseNewRules } from '../../../control/alerting/rules/parse-rules.ts';
@@ -81,14 +81,14 @@ const MISTAKES: readonly (readonly [
   [
     'not-found',
     () => ['devices', 'describe', 'dev-0', '--status', 'Test'],
-    () => changeDevice(stores, ADMIN, 'dev-0', { status: 'Test' }),
+    () => updateDevice(stores, ADMIN, 'dev-0', { status: 'Test' }),
   ],
-  ['not-found', () => ['devices', 'show', 'dev-0'], () => findKnownDevice(stores, ADMIN, 'dev-0')],
+  ['not-found', () => ['devices', 'show', 'dev-0'], () => findDeviceRecord(stores, ADMIN, 'dev-0')],
   ['device-retired', () => ['devices', 'enable', 'old'], () => enableDevice(stores, ADMIN, 'old')],
   [
     'metric-unknown',
     () => ['devices', 'correct-unit', 'dev-1', 'none', 'Cel'],
-    () => correctUnit(stores, ADMIN, 'dev-1', 'none', 'Cel'),
+    () => correctMetricUnit(stores, ADMIN, 'dev-1', 'none', 'Cel'),
   ],
   ['not-found', () => ['keys', 'revoke', 'dev-1', '9'], () => revokeKey(stores, ADMIN, 'dev-1', '9')],
   [
@@ -105,7 +105,7 @@ const MISTAKES: readonly (readonly [
   [
     'device-exists',
     () => ['enrol-token', '--device', 'dev-1'],
-    () => makeEnrolmentToken(stores, ADMIN, valueOf(parseInput(newEnrolmentTokenSchema, { device: 'dev-1' }))),
+    () => issueEnrolmentToken(stores, ADMIN, valueOf(parseInput(newEnrolmentTokenSchema, { device: 'dev-1' }))),
   ],
   [
     'schema-invalid',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
-import { addAwaitedDevice } from '../../../control/fleet/devices/add-awaited-device.ts';
+import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
 import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
@@ -25,7 +25,7 @@ after(async () => {
 
 async function expectDevice(device: SignedDevice): Promise<string> {
   const input = newDeviceSchema.parse({ device: device.id, name: 'Town hall', lat: 19.4, lon: -99.1, tags: ['roof'] });
-  const added = await addAwaitedDevice(platform.stores, createLocalOperator('test', 'here'), input);
+  const added = await addPendingDevice(platform.stores, createLocalOperator('test', 'here'), input);
   assert.ok(added.ok);
   await projectNow(platform.stores, createProjector(platform.stores));
   return added.value.result.token;

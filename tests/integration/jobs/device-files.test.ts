@@ -116,7 +116,7 @@ test('whoever has some zones imports into them alone, and exports those alone', 
   assert.deepEqual(
     refused.mistakes.map(({ line, detail }) => [line, detail]),
     [
-      [3, 'north-2 would stand outside the zones of operator:ben'],
+      [3, 'north-2 would be outside the zones of operator:ben'],
       [4, 'the device dev-1 already exists'],
     ],
   );

@@ -33,9 +33,9 @@ test('a table of devices comes into the embedded database, and storing does not 
   const { signal } = new AbortController();
   const imported = valueOf(
     (await importDevices({ database }, ADMIN, Buffer.from(['id,name,lat,lon', ...lines].join('\n')), {
-      ...{ signal, ending: signal, pace: ONE_FOR_ALL, decided: undefined },
+      ...{ signal, ending: signal, pace: ONE_FOR_ALL, savedPlan: undefined },
       tell: () => Promise.resolve(),
-      decide: () => Promise.resolve(),
+      savePlan: () => Promise.resolve(),
     })) ?? assert.fail('it was stopped'),
   );
   done.abort();

@@ -9,14 +9,14 @@ import {
   type RegistryRequest,
   type RequestState,
 } from '../../../contracts/redis/registry-request.ts';
-import { carryOutRequest } from '../../../control/fleet/enrolment/carry-out-request.ts';
+import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
 import { giveToken } from '../../support/enrolling.ts';
 import { newApiKey, newDeviceKey } from '../../support/registrations.ts';
 import { createCarryOut } from '../../support/registry-worker.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { TOKEN } from '../../support/held.ts';
-import { addAwaitedDevice } from '../../../control/fleet/devices/add-awaited-device.ts';
-import { makeEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
+import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { actorWith, ADMIN, resultOf } from '../../support/control.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { deviceIdSchema } from '../../../contracts/protocol/enrolment.ts';
@@ -85,7 +85,7 @@ test('a worker that dies between commit and acknowledgement leaves one device, a
   // What the dead worker did: read, commit, and nothing more.
   const { redis } = stores;
   await redis.xreadgroup('GROUP', consumerGroups.carryOut, 'worker', 'STREAMS', redisKeys.requests, '>');
-  const first = await carryOutRequest(stores, request);
+  const first = await executeRegistryRequest(stores, request);
   assert.equal(first.state, 'done');
   const before = await readTrust(stores);
   assert.equal(await countUnacknowledged(stores), 1);
@@ -164,8 +164,8 @@ test('a token of one zone cannot claim a device that another zone adds later', a
   ] as const) {
     const device = deviceIdSchema.parse(`${zone}-2`);
     const wanted = { device, class: 'fixed', site: null, owner: null, ttl_s: 3600, ...PLACES.north } as const;
-    const { token } = resultOf(await makeEnrolmentToken(stores, northerner, wanted));
-    resultOf(await addAwaitedDevice(stores, ADMIN, { device, keys: [], ...PLACES[zone] }));
-    assert.equal((await carryOutRequest(stores, enrolmentOf(device, token))).state, state);
+    const { token } = resultOf(await issueEnrolmentToken(stores, northerner, wanted));
+    resultOf(await addPendingDevice(stores, ADMIN, { device, keys: [], ...PLACES[zone] }));
+    assert.equal((await executeRegistryRequest(stores, enrolmentOf(device, token))).state, state);
   }
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { correctUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { ADMIN, refusalOf, resultOf } from '../../support/control.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
@@ -14,7 +14,7 @@ test('a corrected unit loses no reading that is on its way, whichever worker sto
   await using stores = await openWorkerStores();
   const [before, later] = [createReadingsStore(stores.database), createReadingsStore(stores.database)];
   await new Registry(stores.database).registerDevices([deviceRegistration('dev-1')]);
-  const correct = (metric: string, unit: string) => correctUnit(stores, ADMIN, 'dev-1', metric, unit);
+  const correct = (metric: string, unit: string) => correctMetricUnit(stores, ADMIN, 'dev-1', metric, unit);
   let sent = 0;
   const pack = (value: number, unit: string) => {
     sent += 1;

@@ -36,14 +36,14 @@ test('a number may be absent in other words, and metres may have their unit', ()
 
 test('each mistake is named by its line and column, with what to write', () => {
   assert.deepEqual(mistakes('id,lattitude\na,1'), ['1 lattitude: is no column of devices: is latitude meant?']);
-  assert.deepEqual(mistakes('id,lat,Latitude\na,1,1')[0], '1 Latitude: says the same as the column lat: keep one');
+  assert.deepEqual(mistakes('id,lat,Latitude\na,1,1')[0], '1 Latitude: duplicates the column lat: keep one');
   assert.deepEqual(mistakes('id,Class\na,flying'), ['2 Class: is fixed or mobile']);
   assert.deepEqual(mistakes('id,lat,lon\na,19.43N,1'), ['2 lat: 19.43N is no number: write 19.43']);
   assert.deepEqual(mistakes('id,lat\n,1\nTotal,1'), [
-    '2 id: is empty: every device has an id',
-    '3 id: Total is no device: leave this line out',
+    '2 id: is empty: every device needs an id',
+    '3 id: Total is not a device: remove this line',
   ]);
   assert.deepEqual(mistakes('id\na\nb\na'), ['4 id: a is in line 2 already: keep one']);
-  assert.match(mistakes('name,lat\nRoof,1')[0] ?? '', /^1 -: there is no line with the names of the columns/);
+  assert.match(mistakes('name,lat\nRoof,1')[0] ?? '', /^1 -: there is no header row with column names/);
   assert.deepEqual(parseDeviceTable('id,notes\na,x').ignored, ['notes']);
 });

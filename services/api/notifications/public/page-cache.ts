@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { publicPageSchema, type PublicPage } from '../../../../contracts/api/public.ts';
-import type { DeviceStores } from '../../../../control/fleet/devices/contacts.ts';
+import type { DeviceStores } from '../../../../control/fleet/devices/presence.ts';
 import { Recent } from '../../../../control/recent.ts';
 import { PublicHistory } from '../../../../control/notifications/subscribers/public-history.ts';
 import { PublicPages } from '../../../../control/notifications/subscribers/public-page.ts';

@@ -2,7 +2,7 @@ import type { DeviceState } from '../../../contracts/api/devices.ts';
 import type { PossibleVoter } from '../../../core/detection/quorum/notice-time.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import { isSeenBy } from '../../actor.ts';
-import type { DeviceStores } from '../devices/contacts.ts';
+import type { DeviceStores } from '../devices/presence.ts';
 
 export interface KnownVoter extends PossibleVoter {
   readonly name: string | null;
@@ -10,7 +10,7 @@ export interface KnownVoter extends PossibleVoter {
   readonly isSeen: boolean;
 }
 
-interface VoterRow {
+interface StationRow {
   readonly id: string;
   readonly name: string | null;
   readonly site: string | null;
@@ -22,18 +22,17 @@ interface VoterRow {
 }
 
 /**
- * Devices of all zones contribute to coverage. Hidden ones get a rounded position, because the detection times of a few cells would
- * locate them.
- *
- * @param zones the caller's
+ * Loads the stations of all zones, since all contribute to coverage. Stations hidden from the caller get a rounded
+ * position, because the detection times of a few cells would locate them.
+ * @param zones the caller's zones
  */
-export async function loadVoters(
+export async function loadCoverageStations(
   { database, contacts }: DeviceStores,
   metrics: readonly string[],
   zones: readonly string[] | null,
 ): Promise<readonly KnownVoter[]> {
   const fleet = await contacts.read();
-  const { rows } = await database.query<VoterRow>(
+  const { rows } = await database.query<StationRow>(
     `SELECT d.id, d.name, d.site, d.owner, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
             ${isSeenBy('$2')} AS is_seen
      FROM devices d WHERE d.retired_at IS NULL AND d.position IS NOT NULL

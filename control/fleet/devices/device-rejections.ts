@@ -4,10 +4,10 @@ import { accept } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { noSuchDevice } from './stored-device.ts';
+import { deviceNotFound } from './stored-device.ts';
 
-/** In the words of the wire; times are ISO 8601. */
-export interface DeviceRefusal {
+/** Ingest rejections of one device with the same error code. The field names are public; times are ISO 8601. */
+export interface DeviceRejectionSummary {
   readonly code: string;
   readonly detail: string;
   readonly count: number;
@@ -15,17 +15,17 @@ export interface DeviceRefusal {
   readonly last: string;
 }
 
-/** Why ingest has refused a device lately. */
-export async function listDeviceRefusals(
+/** Lists a device's recent ingest rejections. */
+export async function listDeviceRejections(
   { database, redis }: Stores,
   actor: Actor,
   id: string,
-): Promise<Outcome<readonly DeviceRefusal[]>> {
+): Promise<Outcome<readonly DeviceRejectionSummary[]>> {
   const { rowCount } = await database.query(`SELECT FROM devices d WHERE d.id = $1 AND ${isSeenBy('$2')}`, [
     id,
     actor.zones,
   ]);
-  if (rowCount === 0) return noSuchDevice(id);
+  if (rowCount === 0) return deviceNotFound(id);
   return accept(
     parseRefusals(await redis.hget(redisKeys.refusals, id)).map(
       ({ code, detail, count, at_ms: at, since_ms: since }) => {

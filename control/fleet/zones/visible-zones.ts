@@ -9,25 +9,25 @@ import type { DatabaseStore } from '../../stores.ts';
 const ZONE = `z.id, z.name, (SELECT count(*)::int FROM devices d
   WHERE d.retired_at IS NULL AND ST_Covers(z.area, d.position::geometry)) AS devices`;
 
-export const noSuchZone = (id: string): Outcome<never> => refuse('not-found', `there is no zone ${id}`);
+export const zoneNotFound = (id: string): Outcome<never> => refuse('not-found', `there is no zone ${id}`);
 
-/** In the order of their ids; others than one's own do not exist. */
-export async function listSeenZones(
+/** Lists one page of the zones visible to the actor, ordered by id. */
+export async function listVisibleZones(
   { database }: DatabaseStore,
   actor: Actor,
   { limit, after }: PageChoice,
 ): Promise<Outcome<PageOf<Zone>>> {
-  const place = parsePlace(idPlaceSchema, after);
-  if (!place.ok) return place;
+  const cursor = parsePlace(idPlaceSchema, after);
+  if (!cursor.ok) return cursor;
   const { rows } = await database.query<Zone>(
     `SELECT ${ZONE} FROM zones z WHERE ($1::text[] IS NULL OR z.id = ANY($1)) AND ($2::text IS NULL OR z.id > $2)
      ORDER BY z.id LIMIT $3`,
-    [actor.zones, place.value?.[0] ?? null, limit + 1],
+    [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );
   return accept(pageOfRows(rows, limit, { map: (zone) => zone, place: ({ id }) => [id] }));
 }
 
-export async function findSeenZone(
+export async function findVisibleZone(
   { database }: DatabaseStore,
   actor: Actor,
   id: string,
@@ -38,5 +38,5 @@ export async function findSeenZone(
     [actor.zones, id],
   );
   const [zone] = rows;
-  return zone === undefined ? noSuchZone(id) : accept(zone);
+  return zone === undefined ? zoneNotFound(id) : accept(zone);
 }

@@ -4,71 +4,74 @@ import { subjectOfDevice, type AuditAction } from '../../security/audit/audit-en
 import { changeRegistry, type Written } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { findDevice } from './change-device.ts';
-import { refuseRetired } from './stored-device.ts';
+import { findDeviceForUpdate } from './change-device.ts';
+import { rejectRetiredDevice } from './stored-device.ts';
 
-export interface DeviceStanding {
+export interface DeviceServiceStatus {
   readonly device: string;
   readonly version: number;
   readonly disabled: boolean;
   readonly retired: boolean;
 }
 
-type Standing = Pick<DeviceStanding, 'disabled' | 'retired'>;
+type StatusFlags = Pick<DeviceServiceStatus, 'disabled' | 'retired'>;
 
-/** Refuses all that it sends. @param seen as of `changeDevice` */
+/**
+ * Disables a device: ingest rejects all its messages.
+ * @param expectedVersion see `updateDevice`
+ */
 export async function disableDevice(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-  seen?: number,
-): Promise<Outcome<Written<DeviceStanding>>> {
-  return await switchDevice(stores, actor, { id, seen }, 'device.disable', ({ retired }) => ({
+  expectedVersion?: number,
+): Promise<Outcome<Written<DeviceServiceStatus>>> {
+  return await setDeviceStatus(stores, actor, { id, expectedVersion }, 'device.disable', ({ retired }) => ({
     disabled: true,
     retired,
   }));
 }
 
-/** Out of service for good: its history stays, and its id and its keys are not given out again. */
+/** Retires a device. Its history is retained, and its id and keys cannot be reused. */
 export async function retireDevice(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<Written<DeviceStanding>>> {
-  return await switchDevice(stores, actor, { id }, 'device.retire', () => ({ disabled: true, retired: true }));
+): Promise<Outcome<Written<DeviceServiceStatus>>> {
+  return await setDeviceStatus(stores, actor, { id }, 'device.retire', () => ({ disabled: true, retired: true }));
 }
 
 /**
- * @param evenRetired whether one that is retired is meant
- * @param seen as of `changeDevice`
+ * @param includeRetired whether a retired device may be re-enabled
+ * @param expectedVersion see `updateDevice`
  */
 export async function enableDevice(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-  evenRetired = false,
-  seen?: number,
-): Promise<Outcome<Written<DeviceStanding>>> {
-  return await switchDevice(stores, actor, { id, seen }, 'device.enable', ({ retired }) =>
-    retired && !evenRetired ? undefined : { disabled: false, retired: false },
+  includeRetired = false,
+  expectedVersion?: number,
+): Promise<Outcome<Written<DeviceServiceStatus>>> {
+  return await setDeviceStatus(stores, actor, { id, expectedVersion }, 'device.enable', ({ retired }) =>
+    retired && !includeRetired ? undefined : { disabled: false, retired: false },
   );
 }
 
-/** @param decide undefined for a device that stays retired */
-async function switchDevice(
+/** @param transition returns the new status, or undefined if the device must stay retired */
+async function setDeviceStatus(
   stores: DatabaseStore,
   actor: Actor,
-  { id, seen }: { readonly id: string; readonly seen?: number | undefined },
+  { id, expectedVersion }: { readonly id: string; readonly expectedVersion?: number | undefined },
   action: AuditAction,
-  decide: (before: Standing) => Standing | undefined,
-): Promise<Outcome<Written<DeviceStanding>>> {
+  transition: (before: StatusFlags) => StatusFlags | undefined,
+): Promise<Outcome<Written<DeviceServiceStatus>>> {
   const rights = { needs: 'operator', takesAway: action !== 'device.enable' } as const;
   return await changeRegistry(stores, actor, rights, async (client, registryVersion) => {
-    const device = await findDevice(client, actor, id, seen);
+    const device = await findDeviceForUpdate(client, actor, id, expectedVersion);
     if (!device.ok) return device;
     const before = { disabled: device.value.disabled, retired: device.value.is_retired };
-    const after = decide(before);
-    if (after === undefined) return refuseRetired(id);
+    const after = transition(before);
+    if (after === undefined) return rejectRetiredDevice(id);
     const isSame = after.disabled === before.disabled && after.retired === before.retired;
     const result = { device: id, version: device.value.version + (isSame ? 0 : 1), ...after };
     if (isSame) return accept({ result, facts: [] });

@@ -7,59 +7,59 @@ import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { warningBands } from '../../../core/places/warning-times.ts';
 import type { Actor } from '../../actor.ts';
-import type { DeviceStores } from '../devices/contacts.ts';
+import type { DeviceStores } from '../devices/presence.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
 import { Recent } from '../../recent.ts';
 import type { RulesInForce } from '../../alerting/rules/rules-in-force.ts';
-import { cellsInReach, loadCells, type CellGrid } from './load-cells.ts';
-import { loadVoters, type KnownVoter } from './load-voters.ts';
+import { gridAroundStations, loadCoverageGrid, type CellGrid } from './load-cells.ts';
+import { loadCoverageStations, type KnownVoter } from './load-stations.ts';
 
-export interface BlindSpotStores extends DeviceStores {
+export interface CoverageStores extends DeviceStores {
   readonly rules: RulesInForce;
 }
 
-const GOOD_FOR_MS = 30_000;
-const MOST_REPAIRS = 10;
-/** Places that are tried for a new device. */
-const MOST_PLACES = 60;
+const CACHE_TTL_MS = 30_000;
+const MAX_REPAIRS = 10;
+/** Maximum number of candidate locations evaluated for a new device. */
+const MAX_CANDIDATE_LOCATIONS = 60;
 
-/** Where the devices that are heard now would notice something too late, or never, by the rule in force. */
-export class BlindSpotDesk {
-  readonly #stores: BlindSpotStores;
-  readonly #recent = new Recent<BlindSpots>(GOOD_FOR_MS);
+/** Computes where the online devices would detect an event late or never under the active quorum rule. */
+export class CoverageService {
+  readonly #stores: CoverageStores;
+  readonly #cache = new Recent<BlindSpots>(CACHE_TTL_MS);
 
-  constructor(stores: BlindSpotStores) {
+  constructor(stores: CoverageStores) {
     this.#stores = stores;
   }
 
   async find(actor: Pick<Actor, 'zones'>): Promise<BlindSpots> {
     const places = await listNamedPlaces(this.#stores.database, actor);
-    // With the places in the key, one that was just added shows up at once.
+    // The places are part of the cache key so that a newly added place appears immediately.
     const key = JSON.stringify([actor.zones, places]);
-    return await this.#recent.find(key, async () => await findBlindSpots(this.#stores, actor, places));
+    return await this.#cache.find(key, async () => await computeCoverage(this.#stores, actor, places));
   }
 }
 
-async function findBlindSpots(
-  stores: BlindSpotStores,
+async function computeCoverage(
+  stores: CoverageStores,
   { zones }: Pick<Actor, 'zones'>,
   places: readonly Place[],
 ): Promise<BlindSpots> {
   const quorums = await stores.rules.quorums();
-  // Exercises protect nobody, unless there is nothing else.
+  // Prefer a live rule: an exercise rule warns nobody and is only a fallback.
   const found = quorums.find(({ quorum }) => quorum.status === 'Actual') ?? quorums[0];
-  if (found === undefined) return NOTHING;
+  if (found === undefined) return EMPTY_COVERAGE;
   const { quorum: rule, metrics } = found;
-  const voters = await loadVoters(stores, metrics, zones);
+  const voters = await loadCoverageStations(stores, metrics, zones);
   const healthy = voters.filter(({ state }) => state === 'online');
-  const grid = await loadCells(stores, zones, rule.within_m);
+  const grid = await loadCoverageGrid(stores, zones, rule.within_m);
   await letOthers();
   const map = new NoticeMap(rule, grid.cells, healthy, SOON_S);
   await letOthers();
   // Coverage outside a zone-limited caller's zones would show where other zones have stations.
   const reach =
     zones === null
-      ? cellsInReach(
+      ? gridAroundStations(
           healthy.map(({ position }) => position),
           rule.within_m,
         )
@@ -82,7 +82,7 @@ async function findBlindSpots(
     coverage: { area_km2: { soon, late }, ...describeCells(reach, reachMap) },
     places: describeWarnings(rule, places, [...reachMap.sources, ...placesMap.sources]),
     repairs: await findRepairs(map, voters),
-    new_device: await findNewPlace(map, grid.cells, rule),
+    new_device: await suggestDeviceLocation(map, grid.cells, rule),
   };
 }
 
@@ -105,13 +105,14 @@ function describeWarnings(
   });
 }
 
-const NOTHING: BlindSpots = {
+const EMPTY_COVERAGE: BlindSpots = {
   ...{ rule: null, online: 0, soon_s: SOON_S, area_km2: { soon: 0, late: 0, never: 0 }, cell: [0, 0], cells: [] },
   ...{ repairs: [], new_device: null, in_zones: false, places: null },
   coverage: { area_km2: { soon: 0, late: 0 }, cell: [0, 0], cells: [] },
 };
 
-const worthOf = ({ soon, noticed }: { readonly soon: number; readonly noticed: number }): number => soon + 2 * noticed;
+const gainScore = ({ soon, noticed }: { readonly soon: number; readonly noticed: number }): number =>
+  soon + 2 * noticed;
 const pointOf = ({ lat, lon }: { readonly lat: number; readonly lon: number }) => {
   return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
 };
@@ -119,31 +120,31 @@ const pointOf = ({ lat, lon }: { readonly lat: number; readonly lon: number }) =
 async function findRepairs(map: NoticeMap, voters: readonly KnownVoter[]): Promise<BlindSpots['repairs']> {
   const repairs: BlindSpots['repairs'] = [];
   for (const voter of voters) {
-    // Nothing is told of devices outside one's zones.
+    // Do not reveal devices outside the caller's zones.
     if (voter.state === 'online' || !voter.isSeen) continue;
     await letOthers();
     const gain = map.gainOf(voter);
-    if (worthOf(gain) === 0) continue;
+    if (gainScore(gain) === 0) continue;
     const { device: id, name, state, position } = voter;
     repairs.push({ id, name: name ?? id, state, position: pointOf(position), gain_km2: gain });
   }
-  return repairs.sort((a, b) => worthOf(b.gain_km2) - worthOf(a.gain_km2)).slice(0, MOST_REPAIRS);
+  return repairs.sort((a, b) => gainScore(b.gain_km2) - gainScore(a.gain_km2)).slice(0, MAX_REPAIRS);
 }
 
-async function findNewPlace(
+async function suggestDeviceLocation(
   map: NoticeMap,
   cells: readonly Cell[],
   rule: QuorumRule,
 ): Promise<BlindSpots['new_device']> {
   let best: BlindSpots['new_device'] = null;
-  const every = Math.max(1, Math.ceil(cells.length / MOST_PLACES));
-  for (let index = Math.floor(every / 2); index < cells.length; index += every) {
+  const stride = Math.max(1, Math.ceil(cells.length / MAX_CANDIDATE_LOCATIONS));
+  for (let index = Math.floor(stride / 2); index < cells.length; index += stride) {
     const position = cells[index]?.position;
     if (position === undefined) continue;
     await letOthers();
     const voter: PossibleVoter = { device: `new-${rule.id}`, site: null, owner: null, position };
     const gain = map.gainOf(voter);
-    if (worthOf(gain) > (best === null ? 0 : worthOf(best.gain_km2)))
+    if (gainScore(gain) > (best === null ? 0 : gainScore(best.gain_km2)))
       best = { position: pointOf(position), gain_km2: gain };
   }
   return best;

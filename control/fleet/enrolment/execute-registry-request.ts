@@ -14,30 +14,32 @@ import { writeApiKeys } from '../credentials/write-api-keys.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
 import { insertDevices, touchDevices } from '../devices/write-devices.ts';
-import { refuseTooManyKeys } from '../credentials/active-keys.ts';
+import { checkActiveKeyLimit } from '../credentials/active-keys.ts';
 import type { DeviceKeyRegistration } from '../credentials/key-registration.ts';
-import { findStandings, insertKeys } from '../credentials/write-keys.ts';
+import { findKeyStatuses, insertKeys } from '../credentials/write-keys.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-/** A device that has proved itself to ingest acts for itself alone. */
+/** Audit identity of a device that ingest has authenticated. It acts only on itself. */
 const actorOf = (device: string): Actor => {
   return { name: `device:${device}`, via: 'worker', from: null, role: 'viewer', zones: null };
 };
 
 /**
- * Carries out what a device asks the registry to change: wholly or not at all, and once. The lock on the registry makes every check
- * hold until the commit. Adding takes nothing away from anybody, so the trust version stays.
- *
- * Answers what became of the request, also when that was decided before.
+ * Executes a device's registry request (enrolment or new key) atomically and exactly once. The registry lock keeps
+ * every check valid until the commit. Requests only add credentials, so the trust version is unchanged. A repeated
+ * request returns the stored outcome.
  */
-export async function carryOutRequest({ database }: DatabaseStore, request: RegistryRequest): Promise<RequestOutcome> {
+export async function executeRegistryRequest(
+  { database }: DatabaseStore,
+  request: RegistryRequest,
+): Promise<RequestOutcome> {
   return await inTransaction(database, async (client) => {
     await lockRegistry(client);
     const before = await client.query<{ outcome: unknown }>('SELECT outcome FROM registry_requests WHERE id = $1', [
       request.id,
     ]);
     if (before.rows[0] !== undefined) return parseRequestOutcome(before.rows[0].outcome);
-    // A refusal is kept as well, so that only what was written for it is undone.
+    // The savepoint lets a rejection undo its writes while its outcome is still recorded.
     await client.query('SAVEPOINT request');
     const changed = await (request.kind === 'enrolment' ? enrol(client, request) : addKey(client, request));
     if (typeof changed === 'string') await client.query('ROLLBACK TO SAVEPOINT request');
@@ -58,7 +60,7 @@ interface Change {
   readonly fact: AuditFact;
 }
 
-/** What the token says of whom it lets in. */
+/** Device attributes that an enrolment token assigns. */
 interface TokenRow {
   readonly class: 'fixed' | 'mobile';
   readonly site: string | null;
@@ -69,7 +71,8 @@ interface TokenRow {
 
 async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Change | RequestRefusal> {
   const token = Buffer.from(request.token, 'base64url');
-  // By the time of the request: a worker that was away must not let a token expire that ingest has accepted.
+  // Check expiry against the request's receive time, so that worker downtime cannot expire a token that ingest
+  // accepted.
   const { rows } = await client.query<TokenRow>(
     `SELECT class, site, owner, ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon FROM enrolment_tokens
      WHERE hash = $1 AND used_at IS NULL AND (device_id IS NULL OR device_id = $2)
@@ -79,8 +82,8 @@ async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Chang
   const [described] = rows;
   if (described === undefined) return 'enrolment-token-invalid';
   const { rows: known } = await client.query<{ is_awaited: boolean }>(
-    // One that an operator has added without a key waits for the token that names it. A token that is older than the device
-    // must be from the device's zones, or an operator could claim the ids that another zone is about to use.
+    // A pending device (added without a key) can enrol only with a token issued for its id. A token older than the
+    // device must come from the device's zones, or an operator could claim ids that another zone is about to use.
     `SELECT NOT disabled AND NOT EXISTS (SELECT FROM device_keys WHERE device_id = d.id)
        AND EXISTS (SELECT FROM enrolment_tokens t WHERE hash = $2 AND device_id = d.id AND (t.created_at >= d.created_at OR NOT EXISTS (
          SELECT FROM zones z WHERE ST_Covers(z.area, t.position::geometry) AND ST_Covers(z.area, d.position::geometry) IS NOT TRUE))
@@ -89,23 +92,23 @@ async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Chang
   );
   if (known[0]?.is_awaited === false) return 'device-exists';
   const key = keyOf(request);
-  if ((await findStandings(client, [key]))[0] !== 'new') return 'key-exists';
+  if ((await findKeyStatuses(client, [key]))[0] !== 'new') return 'key-exists';
 
   const version = await bumpRegistryVersion(client);
-  const facts = { ...described, name: null, status: 'Actual', tags: [], alt_m: null };
-  if (known.length === 0) await insertDevices(client, [{ device: request.device, ...facts }], version);
+  const attributes = { ...described, name: null, status: 'Actual', tags: [], alt_m: null };
+  if (known.length === 0) await insertDevices(client, [{ device: request.device, ...attributes }], version);
   else await touchDevices(client, [request.device], version);
   await insertKeys(client, [key]);
   const { id, hash, broker_hash: brokerHash } = request.api_key;
   const apiKey = { id, hash: Buffer.from(hash, 'base64url'), brokerHash };
   const written = await writeApiKeys(client, [{ device: request.device, apiKey }], version);
-  if ('taken' in written) throw new Error(`the API key ${written.taken} was made twice`);
+  if ('taken' in written) throw new Error(`the API key ${written.taken} was generated twice`);
   await client.query(
     'UPDATE enrolment_tokens SET used_at = now(), used_by = $2, registry_version = $3 WHERE hash = $1',
     [token, request.device, version],
   );
   const after = {
-    ...(known.length === 0 && facts),
+    ...(known.length === 0 && attributes),
     key: request.key.id,
     thumbprint: request.key.thumbprint,
     api_key_id: id,
@@ -116,7 +119,7 @@ async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Chang
 async function addKey(client: PoolClient, request: KeyEntry): Promise<Change | RequestRefusal> {
   const { device, signed_by: signedBy } = request;
   const { rows } = await client.query<{ disabled: boolean; is_trusted: boolean }>(
-    // Who has stolen a key must not outlive its revocation by a request that waits here.
+    // Check the signing key again: a queued request must not let a stolen key outlive its revocation.
     `SELECT disabled, EXISTS (SELECT FROM device_keys WHERE device_id = id AND key_id = $2
        AND (revoked_at IS NULL OR revoked_at > now())) AS is_trusted FROM devices WHERE id = $1`,
     [device, signedBy],
@@ -124,11 +127,11 @@ async function addKey(client: PoolClient, request: KeyEntry): Promise<Change | R
   if (rows[0]?.disabled !== false) return 'device-disabled';
   if (!rows[0].is_trusted) return 'key-revoked';
   const key = keyOf(request);
-  if ((await findStandings(client, [key]))[0] !== 'new') return 'key-exists';
+  if ((await findKeyStatuses(client, [key]))[0] !== 'new') return 'key-exists';
 
   const version = await bumpRegistryVersion(client);
   await insertKeys(client, [{ ...key, notBeforeMs: request.not_before_ms, notAfterMs: request.not_after_ms }]);
-  if ((await refuseTooManyKeys(client, device)) !== undefined) return 'too-many-keys';
+  if ((await checkActiveKeyLimit(client, device)) !== undefined) return 'too-many-keys';
   await touchDevices(client, [device], version);
   const after = { key: request.key.id, thumbprint: request.key.thumbprint, signed_by: signedBy };
   return { version, fact: { action: 'key.add', subject: subjectOfDevice(device), before: null, after } };

@@ -7,36 +7,36 @@ import { readExpectations } from '../../../platform/redis/read-expectations.ts';
 import { Recent } from '../../recent.ts';
 import type { Stores } from '../../stores.ts';
 
-const GOOD_FOR_MS = 1000;
+const CACHE_TTL_MS = 1000;
 
-/** What functions need that tell how devices are. */
+/** Stores needed by operations that report device state. */
 export interface DeviceStores extends Stores {
-  readonly contacts: Contacts;
+  readonly contacts: PresenceReader;
 }
 
-/** When each device was heard, as detection has written it a second ago. */
-export class Contacts {
+/** Reads each device's last-seen time as written to Redis by the workers. Cached for one second. */
+export class PresenceReader {
   readonly #redis: Redis;
-  readonly #recent = new Recent<HeardFleet>(GOOD_FOR_MS);
+  readonly #cache = new Recent<FleetPresence>(CACHE_TTL_MS);
 
   constructor(redis: Redis) {
     this.#redis = redis;
   }
 
-  async read(): Promise<HeardFleet> {
-    return await this.#recent.find('', async () => {
+  async read(): Promise<FleetPresence> {
+    return await this.#cache.find('', async () => {
       const shards = Number((await this.#redis.get(redisKeys.shardCount)) ?? 0);
       const hashes = await Promise.all(
         Array.from({ length: shards }, (_, shard) => this.#redis.hgetall(redisKeys.contacts(shard))),
       );
       const expected = await readExpectations(this.#redis);
-      return new HeardFleet(new Map(hashes.flatMap((hash) => [...parseContacts(hash)])), Date.now(), expected);
+      return new FleetPresence(new Map(hashes.flatMap((hash) => [...parseContacts(hash)])), Date.now(), expected);
     });
   }
 }
 
-/** All devices that were ever heard, at one time. */
-export class HeardFleet {
+/** Point-in-time presence of every device that has ever sent a message. */
+export class FleetPresence {
   readonly #contacts: ReadonlyMap<string, Contact>;
   readonly #nowUs: number;
   readonly #expected: (device: string) => Expectation;
@@ -51,11 +51,11 @@ export class HeardFleet {
     this.#expected = expected;
     this.#contacts = contacts;
     this.#nowUs = nowMs * 1000;
-    const judged = [...contacts].map(
+    const states = [...contacts].map(
       ([device, contact]) => [device, judgeContact(contact, this.#nowUs, expected(device))] as const,
     );
-    this.online = judged.flatMap(([device, hearing]) => (hearing === 'online' ? [device] : []));
-    this.late = judged.flatMap(([device, hearing]) => (hearing === 'late' ? [device] : []));
+    this.online = states.flatMap(([device, state]) => (state === 'online' ? [device] : []));
+    this.late = states.flatMap(([device, state]) => (state === 'late' ? [device] : []));
   }
 
   find(device: string): Contact | undefined {
@@ -66,17 +66,16 @@ export class HeardFleet {
     return disabled ? 'disabled' : judgeContact(this.#contacts.get(id), this.#nowUs, this.#expected(id));
   }
 
-  heardSince(ms: number): readonly string[] {
+  seenSince(ms: number): readonly string[] {
     return [...this.#contacts].flatMap(([device, { atUs }]) => (atUs >= ms * 1000 ? [device] : []));
   }
 }
 
 /**
- * SQL of the place of a device in lists, and its state: silent ones first, then late, online and disabled ones.
- *
- * @param online parameter with the ids of those that are, such as `$2`
+ * SQL expression for a device's sort rank, which is also its index in `RANKED_STATES`: offline, late, online, disabled.
+ * @param online placeholder of the array of online device ids, such as `$2`
  */
-export function rankOf(online: string, late: string): string {
+export function stateRankSql(online: string, late: string): string {
   return `CASE WHEN d.disabled THEN 3 WHEN d.id = ANY(${online}::text[]) THEN 2 WHEN d.id = ANY(${late}::text[]) THEN 1 ELSE 0 END`;
 }
 export const RANKED_STATES = ['silent', 'late', 'online', 'disabled'] as const satisfies readonly DeviceState[];

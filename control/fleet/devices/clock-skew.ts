@@ -1,14 +1,14 @@
 import type { Pool } from 'pg';
 import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
 
-export interface ClocksOff {
-  /** Devices that were heard within a day and whose clocks are off by more than operators should leave them. */
+export interface ClockSkewSummary {
+  /** Number of devices seen in the last day whose clock offset exceeds the warning threshold. */
   readonly count: number;
-  /** Those that are furthest off. */
+  /** The devices with the largest clock offsets. */
   readonly furthest: readonly { readonly device: string; readonly offsetMs: number }[];
 }
 
-export async function loadClocksOff(database: Pool, furthest: number): Promise<ClocksOff> {
+export async function loadClockSkewSummary(database: Pool, furthest: number): Promise<ClockSkewSummary> {
   const { rows } = await database.query<{ device: string; offsetMs: number; count: number }>(
     `SELECT c.device_id AS device, c.offset_ms AS "offsetMs", (count(*) OVER ())::int AS count
      FROM device_clocks c JOIN devices d ON d.id = c.device_id AND NOT d.disabled
