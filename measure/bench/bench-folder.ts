@@ -5,7 +5,7 @@ export interface BenchFolder extends AsyncDisposable {
   readonly path: string;
 }
 
-/** Not in the system's folder for temporary files: that may be memory, where a sync costs nothing. */
+/** Creates a scratch folder under `parent`. The system temp folder may be tmpfs, where fsync is free. */
 export async function openBenchFolder(parent: string): Promise<BenchFolder> {
   await mkdir(parent, { recursive: true, mode: 0o700 });
   const path = await mkdtemp(join(parent, 'bench-'));

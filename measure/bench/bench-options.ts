@@ -30,9 +30,9 @@ const flagsSchema = z.object({
 
 export function parseBenchOptions(argv: readonly string[], benches: readonly Bench[]): BenchOptions {
   const command = new Command('npm run bench --')
-    .description('Measures one part of the platform on private servers and fails below its bars.')
-    .argument('[bench]', 'what to measure')
-    .addOption(new Option('--json', 'the result as one line of JSON').default(false))
+    .description('Benchmarks one part of the platform on private servers and fails if a target is missed.')
+    .argument('[bench]', 'benchmark to run')
+    .addOption(new Option('--json', 'print the result as one line of JSON').default(false))
     .addOption(new Option('--durable', 'PostgreSQL and Redis sync every write, as in an installation').default(false))
     .addOption(new Option('--data <folder>', 'recordings, for detection-real, detection-degraded and detection-live'))
     .addOption(new Option('--rules <file>', 'rules for the detection benches (default: deploy/rules/earthquake.json)'))
@@ -47,9 +47,7 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
       new Option('--only <text>', 'run only the cases of detection-degraded or false-alerts whose name contains this'),
     )
     .addOption(
-      new Option('--rows <count>', 'stored readings at most, for the bench growth (10 million unless told)').choices(
-        ROWS,
-      ),
+      new Option('--rows <count>', 'maximum stored readings for the growth bench (default: 10 million)').choices(ROWS),
     )
     .addHelpText(
       'after',

@@ -3,14 +3,14 @@ import type { NamedPlace } from './detection/places.ts';
 
 export interface BenchContext {
   readonly guard: Guard;
-  /** Private to this run and removed after it, on the disk that the development stack uses. */
+  /** Scratch folder for this run, on the development stack's disk; removed afterwards. */
   readonly folder: string;
   readonly stop: AbortSignal;
-  /** Progress, for a person. */
+  /** Prints a progress line. */
   readonly say: (line: string) => void;
-  /** All servers wait for the disk, as those of an installation do. */
+  /** Makes all servers fsync every write, as in production. */
   readonly durable?: boolean | undefined;
-  /** A folder of recordings, for a bench that needs one. */
+  /** Folder of recordings, for the benches that replay them. */
   readonly data?: string | undefined;
   /** A rules file to use instead of the shipped one, for the detection benches. */
   readonly rules?: string | undefined;
@@ -20,16 +20,16 @@ export interface BenchContext {
   readonly places?: readonly NamedPlace[] | undefined;
   /** Runs only the cases whose name contains this text, for the benches detection-degraded and false-alerts. */
   readonly only?: string | undefined;
-  /** Stored readings, for the bench that goes up to them. */
+  /** Maximum number of stored readings, for the growth bench. */
   readonly rows?: number | undefined;
 }
 
 export interface BenchReport {
-  /** The JSON line. */
+  /** Result fields, printed by `--json`. */
   readonly fields: Readonly<Record<string, unknown>>;
-  /** The same for a person. */
+  /** Human-readable result. */
   readonly lines: readonly string[];
-  /** What did not hold; the bench has passed when there is none. */
+  /** Missed targets and errors; the bench passes if this is empty. */
   readonly problems: readonly string[];
 }
 

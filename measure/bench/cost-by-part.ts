@@ -1,19 +1,18 @@
-/** Processor time of a unit of work, microseconds, by who needs it. */
-export type CostByPart = Readonly<Record<string, number>>;
+/** CPU time per unit of work in microseconds, by component. */
+export type CpuCostByComponent = Readonly<Record<string, number>>;
 
 /**
- * Counts from now on; the answer says what each of so many units has cost since.
- *
- * @param readMs processor time of the parts so far, milliseconds
+ * Starts measuring CPU time. The returned function gives the cost per unit since the start.
+ * @param readMs cumulative CPU time by component, in milliseconds
  */
-export function beginCost(readMs: () => Readonly<Record<string, number>>): (units: number) => CostByPart {
+export function startCpuMeter(readMs: () => Readonly<Record<string, number>>): (units: number) => CpuCostByComponent {
   const before = readMs();
   const usEach = (ms: number, units: number): number => Number(((ms * 1000) / units).toPrecision(3));
   return (units) =>
     Object.fromEntries(Object.entries(readMs()).map(([part, ms]) => [part, usEach(ms - (before[part] ?? 0), units)]));
 }
 
-export function describeCost(cost: CostByPart): string {
+export function formatCpuCost(cost: CpuCostByComponent): string {
   return Object.entries(cost)
     .map(([part, us]) => `${part.replaceAll('_', ' ')} ${us}`)
     .join(', ');

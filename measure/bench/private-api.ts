@@ -14,13 +14,13 @@ import { startPrivateService } from './private-service.ts';
 export interface PrivateApi extends AsyncDisposable {
   readonly port: number;
   readonly pid: number;
-  /** Of a program that may read everything. */
+  /** API token with read access to everything. */
   readonly token: string;
-  /** Parsed; rejects what is refused. */
-  readonly ask: (path: string) => Promise<unknown>;
+  /** GETs a path and returns the parsed JSON; rejects on an error status. */
+  readonly get: (path: string) => Promise<unknown>;
 }
 
-/** The API alone, ready, with somebody who may ask it. */
+/** Starts only the API service, waits until it is ready and creates a read token. */
 export async function startPrivateApi(
   { databaseUrl, redisUrl }: Stores,
   database: Pool,
@@ -35,13 +35,13 @@ export async function startPrivateApi(
   try {
     await api.untilReady();
     const token = await createToken(database, KeyRing.parse(ring));
-    const ask = async (path: string): Promise<unknown> => {
+    const get = async (path: string): Promise<unknown> => {
       const headers = { authorization: `Bearer ${token}` };
       const response = await fetch(`http://127.0.0.1:${port}${path}`, { headers });
       if (!response.ok) throw new Error(`${path} was answered ${response.status}: ${await response.text()}`);
       return await response.json();
     };
-    return { port, pid: api.pid, token, ask, [Symbol.asyncDispose]: () => api[Symbol.asyncDispose]() };
+    return { port, pid: api.pid, token, get, [Symbol.asyncDispose]: () => api[Symbol.asyncDispose]() };
   } catch (error) {
     await api[Symbol.asyncDispose]();
     throw error;
@@ -52,12 +52,12 @@ async function createToken(database: Pool, keyRing: KeyRing): Promise<string> {
   const actor = createLocalOperator('bench', 'localhost');
   const handle = `bench-${randomBytes(4).toString('hex')}`;
   const account = { handle, email: null, role: 'viewer', zones: null } as const;
-  taken(await addAccount({ database, keyRing }, actor, account));
+  unwrap(await addAccount({ database, keyRing }, actor, account));
   const token = { name: 'bench', scopes: ['read' as const], zones: null, expires_at: null, account: handle };
-  return taken(await addToken({ database }, actor, token)).secret;
+  return unwrap(await addToken({ database }, actor, token)).secret;
 }
 
-function taken<T>(outcome: Outcome<T>): T {
+function unwrap<T>(outcome: Outcome<T>): T {
   if (outcome.ok) return outcome.value;
   throw new Error(outcome.error.detail);
 }

@@ -6,7 +6,10 @@ import type { BenchContext } from './bench.ts';
 
 const DURABLE = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
 
-/** Unless it is to be durable, it does not wait for the disk: a shared disk would hide what the code costs. */
+/**
+ * Starts a private PostgreSQL. Unless `durable`, fsync is off, because a shared disk's latency would hide the code's
+ * cost.
+ */
 export function openBenchCluster(
   { guard, durable = false }: Pick<BenchContext, 'guard' | 'durable'>,
   settings: Readonly<Record<string, string>> = {},
@@ -14,7 +17,7 @@ export function openBenchCluster(
   return openPrivateCluster(choosePostgres(), guard, { ...(durable && DURABLE), ...settings });
 }
 
-/** An empty database with the schema; answers its URL. */
+/** Creates a migrated, empty database and returns its URL. */
 export async function createBenchDatabase(cluster: PrivateCluster, name: string): Promise<string> {
   await administer(cluster, `CREATE DATABASE ${name}`);
   await migrate(cluster.url(name), () => undefined);

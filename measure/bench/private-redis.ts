@@ -9,7 +9,7 @@ export type Fsync = 'always' | 'everysec';
 export interface PrivateRedis extends AsyncDisposable {
   readonly url: string;
   readonly client: Redis;
-  /** The longest time that a sync of the append-only file has held everybody up, when it was above 10 ms; else 0. */
+  /** Longest AOF fsync stall in milliseconds; 0 if none exceeded 10 ms. */
   readonly longestFsyncMs: () => Promise<number>;
 }
 
@@ -17,7 +17,7 @@ const LATENCY_THRESHOLD_MS = 10;
 
 const STOP_DEADLINE_MS = 10_000;
 
-/** An empty redis-server with the settings of the development stack, but for when it syncs its append-only file. */
+/** Starts an empty redis-server with the development stack's settings and the given `appendfsync` policy. */
 export async function openPrivateRedis(folder: string, fsync: Fsync, guard: Guard): Promise<PrivateRedis> {
   const password = randomBytes(18).toString('base64url');
   const server = await startRedis({ port: await findFreePort(), password, folder }, guard);
@@ -36,7 +36,7 @@ export async function openPrivateRedis(folder: string, fsync: Fsync, guard: Guar
   return { url: server.url, client, longestFsyncMs: () => readLongestFsync(client), [Symbol.asyncDispose]: close };
 }
 
-/** LATENCY LATEST answers for each event its name, when it last was, how long that took, and the longest. */
+/** LATENCY LATEST returns [name, timestamp, latest duration, maximum duration] per event. */
 async function readLongestFsync(client: Redis): Promise<number> {
   const events: unknown = await client.call('LATENCY', 'LATEST');
   if (!Array.isArray(events)) return 0;

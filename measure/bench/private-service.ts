@@ -16,16 +16,18 @@ export interface PrivateService extends AsyncDisposable {
 export interface PrivateServiceOptions {
   readonly name: ServiceName;
   readonly stores: Stores;
-  /** For its log. */
+  /** Folder for the service's log file. */
   readonly folder: string;
   readonly guard: Guard;
-  /** Where devices or subscribers connect. */
+  /** Public port for devices or subscribers. */
   readonly port?: number | undefined;
-  /** Beside those of the environment. */
+  /** Extra environment variables. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
-/** A compiled service as a process of its own. Its settings in the environment apply, but for its addresses. */
+/**
+ * Starts a compiled service as a child process. It inherits its settings from the environment, except for addresses.
+ */
 export async function startPrivateService(options: PrivateServiceOptions): Promise<PrivateService> {
   const { name, stores, folder, guard, port, settings = {} } = options;
   const { settingsPrefix } = SERVICES[name];
@@ -48,7 +50,7 @@ export async function startPrivateService(options: PrivateServiceOptions): Promi
     untilReady,
     [Symbol.asyncDispose]: async () => {
       const { code } = await running.stop(STOP_DEADLINE_MS);
-      if (code !== 0) console.error(running.explain('did not end in order').message);
+      if (code !== 0) console.error(running.explain('did not exit cleanly').message);
     },
   };
 }

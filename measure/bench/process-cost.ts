@@ -1,14 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Of the kernel's accounting, on every Linux. */
+/** Clock tick of /proc CPU accounting (USER_HZ is 100 on Linux). */
 const MS_PER_TICK = 10;
 
 interface Accounting {
   readonly parent: number;
   readonly ownMs: number;
-  /** What the kernel did for it, of that. */
+  /** The system-time part of `ownMs`. */
   readonly kernelMs: number;
-  /** Of its children that have ended. */
+  /** CPU time of terminated children. */
   readonly childrenMs: number;
 }
 
@@ -20,23 +20,23 @@ function readAccounting(path: string): Accounting {
   return { parent: Number(fields[1]), ownMs: sumMs(11, 12), kernelMs: sumMs(12), childrenMs: sumMs(13, 14) };
 }
 
-/** Processor time of a process so far, user and system, milliseconds. */
+/** Cumulative user and system CPU time of a process, in milliseconds. */
 export function readCpuMs(pid: number): number {
   return readAccounting(`/proc/${pid}/stat`).ownMs;
 }
 
-/** The part of it that the kernel had, milliseconds. */
+/** Cumulative system CPU time of a process, in milliseconds. */
 export function readKernelMs(pid: number): number {
   return readAccounting(`/proc/${pid}/stat`).kernelMs;
 }
 
-/** Of the first thread of a process, which runs its event loop, milliseconds. */
+/** Cumulative CPU time of a process's main (event loop) thread, in milliseconds. */
 export function readEventLoopMs(pid: number): number {
   return readAccounting(`/proc/${pid}/task/${pid}/stat`).ownMs;
 }
 
-/** Of a process and of its children, those that have ended too, milliseconds. */
-export function readFamilyMs(pid: number): number {
+/** Cumulative CPU time of a process and its children, running or terminated, in milliseconds. */
+export function readProcessTreeCpuMs(pid: number): number {
   const { ownMs, childrenMs } = readAccounting(`/proc/${pid}/stat`);
   let sum = ownMs + childrenMs;
   for (const name of readdirSync('/proc')) {
@@ -45,26 +45,25 @@ export function readFamilyMs(pid: number): number {
       const child = readAccounting(`/proc/${name}/stat`);
       if (child.parent === pid) sum += child.ownMs;
     } catch {
-      // It has just ended.
+      // The process exited during the scan.
     }
   }
   return sum;
 }
 
-/** The parent of a process. */
-export function readParent(pid: number): number {
+export function readParentPid(pid: number): number {
   return readAccounting(`/proc/${pid}/stat`).parent;
 }
 
-/** Memory of a process that is its own, bytes. */
+/** Resident set size of a process, in bytes. */
 export function readResidentBytes(pid: number): number {
   const kilobytes = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
   return Number(kilobytes) * 1024;
 }
 
-/** Of all processors, whatever they were used for, milliseconds. */
-export function readMachineMs(): number {
-  // All but idle (field 4) and waiting for disks (field 5).
+/** Cumulative busy time of all CPUs, in milliseconds. */
+export function readMachineCpuMs(): number {
+  // Sum all fields except idle (field 4) and iowait (field 5).
   const fields = readFileSync('/proc/stat', 'utf8').split('\n', 1)[0]?.split(/ +/).slice(1, 9).map(Number) ?? [];
   return fields.reduce((sum, ticks, index) => (index === 3 || index === 4 ? sum : sum + ticks), 0) * MS_PER_TICK;
 }

@@ -1,13 +1,13 @@
 import { parseBenchOptions } from './bench-options.ts';
 import { openBenchFolder } from './bench-folder.ts';
 import { BENCHES, findBench } from './benches.ts';
-import { settleDisk } from './settle-disk.ts';
+import { flushDiskCache } from './settle-disk.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 import { openGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 
-/** Measures one part of the platform and holds it to its bars. Only the result goes to standard output. */
+/** Runs one benchmark and checks its targets. Only the result goes to stdout. */
 await runMain(async () => {
   const options = parseBenchOptions(process.argv, BENCHES);
   const bench = findBench(options.bench);
@@ -15,7 +15,7 @@ await runMain(async () => {
   const stop = createStopRequest();
   await using guard = openGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
-  await settleDisk();
+  await flushDiskCache();
   try {
     const { data, rules, baseline, place: places, only, rows, durable } = options;
     const context = {

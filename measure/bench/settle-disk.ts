@@ -1,13 +1,13 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
-/** A mount that does not answer keeps nobody from measuring. */
+/** A hung mount must not block the bench. */
 const TIMEOUT_MS = 30_000;
 
 /**
- * Has the disk write what is waiting to be written: a build or an earlier bench, flushed a while later, makes a sync of the log
- * take hundreds of milliseconds. Where there is no such program the bench goes on as it is.
+ * Flushes dirty pages, because delayed write-back from a build or an earlier bench can stall an AOF fsync for hundreds
+ * of milliseconds. Does nothing if `sync` is unavailable.
  */
-export async function settleDisk(): Promise<void> {
+export async function flushDiskCache(): Promise<void> {
   await promisify(execFile)('sync', { timeout: TIMEOUT_MS }).catch(() => undefined);
 }

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { parseFleet } from '../../firmware-sim/fleet/fleet-device.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { beginLogs, countEntries, projectFleet } from '../../measure/bench/load/prepare-log.ts';
+import { initShardStreams, countEntries, projectFleet } from '../../measure/bench/load/prepare-log.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { startProgram, startService, type ServiceSettings } from './process.ts';
 import { startRedis } from './redis.ts';
@@ -37,7 +37,7 @@ export async function runSimulator(
   try {
     const fleetArgs = ['--fleet', folder, ...args.filter((_, index) => isFleetOption(args, index))];
     await runProgram('firmware-sim/main.js', ['manifest', ...fleetArgs, '--out', join(folder, 'manifest.json')], {});
-    await beginLogs(redis, SHARD_COUNT);
+    await initShardStreams(redis, SHARD_COUNT);
     await projectFleet(redis, parseFleet(await readFile(join(folder, 'sim.json'), 'utf8')));
     const port = await findFreePort();
     await using _ingest = await startService('ingest', {

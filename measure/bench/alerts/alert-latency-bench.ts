@@ -19,16 +19,16 @@ import { untilProjected } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
-import { AlertLoad, LIMIT, READINGS_PER_PACK, type Cause } from './alert-load.ts';
+import { AlertLoad, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertCause } from './alert-load.ts';
 
-/** A pack of ten readings a second each. */
+/** Each device sends one pack of ten readings per second. */
 const DEVICES = 200;
 const SECONDS = 20;
 const WARM_UP_S = 5;
-const BAR_MS = 50;
+const TARGET_MS = 50;
 const LAST_ALERT_MS = 3000;
 
-interface Stretch {
+interface LatencyRun {
   readonly readingsPerS: number;
   readonly latencyUs: Histogram;
   readonly acknowledgedUs: Histogram;
@@ -64,18 +64,18 @@ async function runAlertLatency({ guard, folder, stop, say, durable }: BenchConte
     say(`warming up for ${WARM_UP_S} s`);
     await measure(ingest.port, fleet, WARM_UP_S, subscriber, stop);
     say(`${DEVICES * READINGS_PER_PACK} readings a second for ${SECONDS} s, with PostgreSQL`);
-    const beside = await measure(ingest.port, fleet, SECONDS, subscriber, stop);
+    const withPostgres = await measure(ingest.port, fleet, SECONDS, subscriber, stop);
     await endCluster();
     say(`the same for ${SECONDS} s, without PostgreSQL`);
-    const alone = await measure(ingest.port, fleet, SECONDS, subscriber, stop);
-    return report(beside, alone, await redis.longestFsyncMs());
+    const withoutPostgres = await measure(ingest.port, fleet, SECONDS, subscriber, stop);
+    return report(withPostgres, withoutPostgres, await redis.longestFsyncMs());
   } finally {
     subscriber.disconnect();
     await endCluster();
   }
 }
 
-/** Answers the version of the registry. */
+/** Registers the fleet and the rule; returns the registry version. */
 async function register(databaseUrl: string, fleet: readonly FleetDevice[]): Promise<string> {
   const log = createLogger('bench', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
@@ -90,8 +90,8 @@ async function register(databaseUrl: string, fleet: readonly FleetDevice[]): Pro
       severity: 'Severe',
       headline: 'Loud',
       when: 'above',
-      limit: LIMIT,
-      clear_limit: LIMIT,
+      limit: ALERT_THRESHOLD,
+      clear_limit: ALERT_THRESHOLD,
     });
     return await store.applyRules([rule]);
   } finally {
@@ -105,17 +105,17 @@ async function measure(
   seconds: number,
   subscriber: Redis,
   stop: AbortSignal,
-): Promise<Stretch> {
+): Promise<LatencyRun> {
   const load = new AlertLoad({ port, devices, seconds, stop });
   const latencyUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
-  const told = new Map<string, number>();
+  const receivedCounts = new Map<string, number>();
   const onMessage = (_channel: string, message: string): void => {
     const nowMs = performance.now();
     const { subject, kind } = publishedTransitionSchema.parse(JSON.parse(message));
-    const place = told.get(subject) ?? 0;
-    const cause: Cause | undefined = load.causes.get(subject)?.[place];
+    const position = receivedCounts.get(subject) ?? 0;
+    const cause: AlertCause | undefined = load.causes.get(subject)?.[position];
     if (cause?.kind !== kind) return;
-    told.set(subject, place + 1);
+    receivedCounts.set(subject, position + 1);
     latencyUs.recordValue(Math.max(1, Math.round((nowMs - cause.sentAtMs) * 1000)));
   };
   subscriber.on('message', onMessage);
@@ -139,38 +139,38 @@ async function measure(
 }
 
 const msAt = (timesUs: Histogram, part: number): number => timesUs.getValueAtPercentile(part) / 1000;
-const percentile = ({ latencyUs }: Stretch, part: number): number => msAt(latencyUs, part);
+const percentile = ({ latencyUs }: LatencyRun, part: number): number => msAt(latencyUs, part);
 
-function report(beside: Stretch, alone: Stretch, longestFsyncMs: number): BenchReport {
-  const line = (name: string, stretch: Stretch): string =>
-    `${name}  p50 ${percentile(stretch, 50).toFixed(1)} ms, p99 ${percentile(stretch, 99).toFixed(1)} ms (bar ${BAR_MS}) of ` +
+function report(withPostgres: LatencyRun, withoutPostgres: LatencyRun, longestFsyncMs: number): BenchReport {
+  const line = (name: string, stretch: LatencyRun): string =>
+    `${name}  p50 ${percentile(stretch, 50).toFixed(1)} ms, p99 ${percentile(stretch, 99).toFixed(1)} ms (bar ${TARGET_MS}) of ` +
     `${stretch.latencyUs.totalCount} transitions at ${Math.round(stretch.readingsPerS)} readings/s`;
-  const problemsOf = (name: string, stretch: Stretch): string[] => [
-    ...(percentile(stretch, 99) <= BAR_MS
+  const problemsOf = (name: string, stretch: LatencyRun): string[] => [
+    ...(percentile(stretch, 99) <= TARGET_MS
       ? []
-      : [`${name}: p99 of ${percentile(stretch, 99).toFixed(1)} ms is above ${BAR_MS}`]),
+      : [`${name}: p99 of ${percentile(stretch, 99).toFixed(1)} ms is above ${TARGET_MS}`]),
     ...(stretch.missing === 0 ? [] : [`${name}: ${stretch.missing} alerts did not come`]),
     ...(stretch.latencyUs.totalCount > 0 ? [] : [`${name}: nothing was measured`]),
     ...[...stretch.refused].map(([status, times]) => `${name}: ${times} packs were answered ${status}`),
   ];
   return {
     fields: {
-      readings_per_s: Math.round(Math.min(beside.readingsPerS, alone.readingsPerS)),
-      p50_ms: Number(percentile(beside, 50).toFixed(3)),
-      p99_ms: Number(percentile(beside, 99).toFixed(3)),
-      p99_ms_without_postgres: Number(percentile(alone, 99).toFixed(3)),
-      acknowledged_p50_ms: Number(msAt(beside.acknowledgedUs, 50).toFixed(3)),
-      acknowledged_p99_ms: Number(msAt(beside.acknowledgedUs, 99).toFixed(3)),
+      readings_per_s: Math.round(Math.min(withPostgres.readingsPerS, withoutPostgres.readingsPerS)),
+      p50_ms: Number(percentile(withPostgres, 50).toFixed(3)),
+      p99_ms: Number(percentile(withPostgres, 99).toFixed(3)),
+      p99_ms_without_postgres: Number(percentile(withoutPostgres, 99).toFixed(3)),
+      acknowledged_p50_ms: Number(msAt(withPostgres.acknowledgedUs, 50).toFixed(3)),
+      acknowledged_p99_ms: Number(msAt(withPostgres.acknowledgedUs, 99).toFixed(3)),
       fsync_longest_ms: longestFsyncMs,
     },
     lines: [
       'from the sending of the pack, before it is verified, to the alert on its channel:',
-      line('with PostgreSQL   ', beside),
-      line('without PostgreSQL', alone),
-      `acknowledgement     p50 ${msAt(beside.acknowledgedUs, 50).toFixed(1)} ms, p99 ${msAt(beside.acknowledgedUs, 99).toFixed(1)} ms, with PostgreSQL`,
+      line('with PostgreSQL   ', withPostgres),
+      line('without PostgreSQL', withoutPostgres),
+      `acknowledgement     p50 ${msAt(withPostgres.acknowledgedUs, 50).toFixed(1)} ms, p99 ${msAt(withPostgres.acknowledgedUs, 99).toFixed(1)} ms, with PostgreSQL`,
       `disk                the longest sync of the log: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
     ],
-    problems: [...problemsOf('with PostgreSQL', beside), ...problemsOf('without PostgreSQL', alone)],
+    problems: [...problemsOf('with PostgreSQL', withPostgres), ...problemsOf('without PostgreSQL', withoutPostgres)],
   };
 }
 

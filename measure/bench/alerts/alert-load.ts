@@ -9,10 +9,10 @@ import { LoadConnection } from '../load/load-connection.ts';
 import { encodeRequest } from '../load/sign-requests.ts';
 
 export const READINGS_PER_PACK = 10;
-/** Every so many packs of a device are about something. */
+/** Every nth pack of a device raises or clears its alert. */
 const ALERT_EVERY = 5;
-/** Beyond the limit of the rule, and back. */
-export const LIMIT = 10;
+/** Rule threshold; the reported values alternate between below and above it. */
+export const ALERT_THRESHOLD = 10;
 const QUIET = 1;
 const LOUD = 99;
 const TICK_MS = 1;
@@ -24,8 +24,8 @@ export interface AlertLoadOptions {
   readonly stop: AbortSignal;
 }
 
-/** A pack that changes an alert, and when it was sent. */
-export interface Cause {
+/** The send time of a pack that raises or clears an alert. */
+export interface AlertCause {
   readonly kind: 'raised' | 'cleared';
   readonly sentAtMs: number;
 }
@@ -35,17 +35,17 @@ interface Sender {
   readonly signer: HttpSignatureSigner;
   readonly connection: LoadConnection;
   readonly firstNonce: number;
-  /** When its first pack is due, `performance.now()`. */
+  /** Due time of the first pack, on the `performance.now()` clock. */
   readonly startMs: number;
   packs: number;
   isLoud: boolean;
 }
 
-/** Devices that send a pack a second; each fifth of a device raises its alert or clears it. */
+/** Load of one pack per second per device; every fifth pack raises or clears the device's alert. */
 export class AlertLoad {
-  /** By device, in the order of sending. */
-  readonly causes = new Map<string, Cause[]>();
-  /** From sending a pack to its acknowledgement: the part of the way on which the reading reaches the disk. */
+  /** Alert-changing packs by device id, in send order. */
+  readonly causes = new Map<string, AlertCause[]>();
+  /** Latency from send to acknowledgement, which includes the write to disk. */
   readonly acknowledgedUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
   readonly #options: AlertLoadOptions;
   readonly #senders: readonly Sender[];
@@ -62,7 +62,7 @@ export class AlertLoad {
     return this.#accepted;
   }
 
-  /** Statuses other than 202; 0 for a connection that broke. */
+  /** Counts of statuses other than 202; status 0 is a broken connection. */
   get refused(): ReadonlyMap<number, number> {
     return this.#refused;
   }
@@ -124,7 +124,7 @@ export class AlertLoad {
     const pack = { deviceId: device.id, unit: BENCH_UNIT, metrics: [BENCH_METRIC], readings };
     const signed = signer.sign(pack, Math.floor(Date.now() / 1000), firstNonce + packs);
     if (isCause) {
-      const cause: Cause = { kind: sender.isLoud ? 'raised' : 'cleared', sentAtMs: performance.now() };
+      const cause: AlertCause = { kind: sender.isLoud ? 'raised' : 'cleared', sentAtMs: performance.now() };
       const causes = this.causes.get(device.id);
       if (causes === undefined) this.causes.set(device.id, [cause]);
       else causes.push(cause);

@@ -9,7 +9,7 @@ import { registerFleet } from '../load/register-fleet.ts';
 import { startPrivateApi } from '../private-api.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { askAtOnce, type Answers } from './closed-requests.ts';
+import { runConcurrentRequests, type RequestStatistics } from './concurrent-requests.ts';
 import { measureEmbeddedDemo, type EmbeddedMeasurement } from './embedded-demo.ts';
 import { writeHistory } from './long-history.ts';
 
@@ -18,9 +18,9 @@ const READINGS = 10_000_000;
 const DAYS = 30;
 const CONCURRENT = 500;
 const REQUESTS_EACH = 10;
-/** One after the other, as somebody who looks. */
-const LOOKS = 300;
-const BARS = {
+/** Number of sequential requests, as from a single user. */
+const SEQUENTIAL_REQUESTS = 300;
+const TARGETS = {
   statisticsMs: 50,
   dayMs: 100,
   quickShare: 0.99,
@@ -52,19 +52,19 @@ async function runApiBench(context: BenchContext): Promise<BenchReport> {
     const range = (fromMs: number, toMs: number): string =>
       `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
     const { fromMs, toMs } = history;
-    say(`${LOOKS} looks at its statistics, and at days of it by the minute`);
-    // Each another range, so that no answer is one that was kept.
-    const statistics = await askAtOnce(api, {
-      ...{ askers: 1, requestsEach: LOOKS },
-      paths: Array.from({ length: LOOKS }, (_, look) => {
-        const later = look * 900_000;
+    say(`${SEQUENTIAL_REQUESTS} statistics queries and as many one-day history queries`);
+    // Vary the range to avoid cache hits.
+    const statistics = await runConcurrentRequests(api, {
+      ...{ clients: 1, requestsEach: SEQUENTIAL_REQUESTS },
+      paths: Array.from({ length: SEQUENTIAL_REQUESTS }, (_, index) => {
+        const later = index * 900_000;
         return `/v1/statistics?device=${device}&time_zone=Asia/Kolkata&${range(fromMs + later, toMs)}`;
       }),
     });
-    const day = await askAtOnce(api, {
-      ...{ askers: 1, requestsEach: LOOKS },
-      paths: Array.from({ length: LOOKS }, (_, look) => {
-        const from = fromMs + look * 7_200_000;
+    const day = await runConcurrentRequests(api, {
+      ...{ clients: 1, requestsEach: SEQUENTIAL_REQUESTS },
+      paths: Array.from({ length: SEQUENTIAL_REQUESTS }, (_, index) => {
+        const from = fromMs + index * 7_200_000;
         return `/v1/devices/${device}/readings?${range(from, from + 86_400_000)}`;
       }),
     });
@@ -77,7 +77,7 @@ async function runApiBench(context: BenchContext): Promise<BenchReport> {
       '/v1/troubles',
       '/v1/rules',
     ];
-    const crowd = await askAtOnce(api, { askers: CONCURRENT, requestsEach: REQUESTS_EACH, paths });
+    const crowd = await runConcurrentRequests(api, { clients: CONCURRENT, requestsEach: REQUESTS_EACH, paths });
     return report({ statistics, day, crowd, readings: history.readings, embedded });
   } finally {
     await database.end();
@@ -85,9 +85,9 @@ async function runApiBench(context: BenchContext): Promise<BenchReport> {
 }
 
 interface Measured {
-  readonly statistics: Answers;
-  readonly day: Answers;
-  readonly crowd: Answers;
+  readonly statistics: RequestStatistics;
+  readonly day: RequestStatistics;
+  readonly crowd: RequestStatistics;
   readonly readings: number;
   readonly embedded: EmbeddedMeasurement;
 }
@@ -114,25 +114,23 @@ function report({ statistics, day, crowd, readings, embedded }: Measured): Bench
     },
     lines: [
       `${CONCURRENT} at once     p50 ${msAt(crowd.latencyUs, 50).toFixed(0)} ms, p99 ${p99Ms?.toFixed(0)} ms, ${Math.round(crowd.perS)} a second, ${failures.length} errors`,
-      `statistics      p99 ${statisticsMs?.toFixed(1)} ms of a device with ${readings} readings (bar ${BARS.statisticsMs})`,
-      `a day by minutes p99 ${dayMs?.toFixed(1)} ms (bar ${BARS.dayMs})`,
-      `embedded        ${(100 * embedded.quickShare).toFixed(2)} % of ${embedded.questions} questions within 100 ms (bar 99 %); storing at most ${embedded.busy.storing_s} s behind (bar ${BARS.storingS} s), rules ${embedded.busy.detecting_s} s, and ${embedded.calm.detecting_s} s without the console; an alert takes ${embedded.busy.alert_s} s, and ${embedded.calm.alert_s} s without`,
+      `statistics      p99 ${statisticsMs?.toFixed(1)} ms of a device with ${readings} readings (bar ${TARGETS.statisticsMs})`,
+      `a day by minutes p99 ${dayMs?.toFixed(1)} ms (bar ${TARGETS.dayMs})`,
+      `embedded        ${(100 * embedded.quickShare).toFixed(2)} % of ${embedded.questions} queries within 100 ms (bar 99 %); storing at most ${embedded.busy.storing_s} s behind (bar ${TARGETS.storingS} s), rules ${embedded.busy.detecting_s} s, and ${embedded.calm.detecting_s} s without the console; an alert takes ${embedded.busy.alert_s} s, and ${embedded.calm.alert_s} s without`,
     ],
     problems: [
-      ...(embedded.quickShare >= BARS.quickShare
-        ? []
-        : ['too many questions keep the embedded database busy for long']),
-      ...(embedded.busy.storing_s <= BARS.storingS ? [] : [`storing was ${embedded.busy.storing_s} s behind`]),
-      ...(embedded.busy.detecting_s <= embedded.calm.detecting_s + BARS.detectingMoreS
+      ...(embedded.quickShare >= TARGETS.quickShare ? [] : ['too many slow queries on the embedded database']),
+      ...(embedded.busy.storing_s <= TARGETS.storingS ? [] : [`storing was ${embedded.busy.storing_s} s behind`]),
+      ...(embedded.busy.detecting_s <= embedded.calm.detecting_s + TARGETS.detectingMoreS
         ? []
         : [`rules were ${embedded.busy.detecting_s} s behind, and ${embedded.calm.detecting_s} s without the console`]),
-      // Without alerts there is no time, which is no proof either.
-      ...(embedded.busy.alert_s <= embedded.calm.alert_s + BARS.alertMoreS
+      // NaN (no alert was raised) fails this comparison on purpose.
+      ...(embedded.busy.alert_s <= embedded.calm.alert_s + TARGETS.alertMoreS
         ? []
         : [`alerts took ${embedded.busy.alert_s} s, and ${embedded.calm.alert_s} s without the console`]),
       ...(failures.length === 0 ? [] : [`${failures.length} requests failed, such as ${failures[0] ?? ''}`]),
-      ...((statisticsMs ?? Infinity) <= BARS.statisticsMs ? [] : [`statistics take ${statisticsMs} ms`]),
-      ...((dayMs ?? Infinity) <= BARS.dayMs ? [] : [`a day by minutes takes ${dayMs} ms`]),
+      ...((statisticsMs ?? Infinity) <= TARGETS.statisticsMs ? [] : [`statistics take ${statisticsMs} ms`]),
+      ...((dayMs ?? Infinity) <= TARGETS.dayMs ? [] : [`a day by minutes takes ${dayMs} ms`]),
       ...(readings === READINGS ? [] : [`${readings} of ${READINGS} readings were written`]),
     ],
   };
@@ -140,6 +138,6 @@ function report({ statistics, day, crowd, readings, embedded }: Measured): Bench
 
 export const apiBench: Bench = {
   name: 'api',
-  description: '500 requests at once, and looks at a device with 10 million readings',
+  description: '500 concurrent requests, and queries of a device with 10 million readings',
   run: runApiBench,
 };

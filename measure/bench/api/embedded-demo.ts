@@ -11,36 +11,39 @@ import { readMetrics } from '../../../runtime/terminal/read-metrics.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import type { BenchContext } from '../bench.ts';
-import { askAtOnce, type AskedTarget } from './closed-requests.ts';
+import { runConcurrentRequests, type ApiTarget } from './concurrent-requests.ts';
 
 const READY_WITHIN_MS = 120_000;
 const SETTLE_MS = 15_000;
-const STRETCH_MS = 40_000;
-const LOOK_EVERY_MS = 500;
+const PHASE_MS = 40_000;
+const POLL_INTERVAL_MS = 500;
 const ALERT_LASTS_MS = 400_000;
 const STOP_DEADLINE_MS = 60_000;
-/** Pages that load everything that they have, in tabs beside each other. */
+/** Concurrent browser tabs, each loading the heaviest queries. */
 const TABS = 4;
 const DEV_PORTS = ['TELLTALE_DEV_REDIS_PORT', 'TELLTALE_DEV_POSTGRES_PORT', 'TELLTALE_DEV_MQTT_PORT'];
 
-/** How far the platform was behind, at worst. */
+/** Worst processing lags observed, in seconds. */
 interface Lags {
   readonly storing_s: number;
   readonly detecting_s: number;
-  /** From the arrival of a reading to the alert that it caused, on average. */
+  /** Mean time from a reading's arrival to the alert it caused. */
   readonly alert_s: number;
 }
 
 export interface EmbeddedMeasurement {
   readonly calm: Lags;
   readonly busy: Lags;
-  /** Of the API's questions to the database, the part that took at most 100 ms. */
+  /** Share of the API's database queries that took at most 100 ms. */
   readonly quickShare: number;
   readonly questions: number;
   readonly failures: readonly string[];
 }
 
-/** `npm start` with its demo on the embedded database: alone, and under the heaviest use of the console that is allowed. */
+/**
+ * Measures the `npm start` demo on the embedded database, first idle and then under the heaviest permitted console
+ * load.
+ */
 export async function measureEmbeddedDemo({ folder, guard, stop, say }: BenchContext): Promise<EmbeddedMeasurement> {
   const own = join(folder, 'demo');
   await mkdir(own);
@@ -63,29 +66,33 @@ export async function measureEmbeddedDemo({ folder, guard, stop, say }: BenchCon
     const worker = port('TELLTALE_WORKER_ADMIN_PORT');
     await delay(SETTLE_MS, undefined, { signal: stop });
     say('the demo alone');
-    const stretch = async (): Promise<Lags> => {
+    const measurePhase = async (): Promise<Lags> => {
       await untilNoAlert(target, stop);
       const before = await alertTimes(worker);
-      await ask(target, 'POST', '/v1/demo/quakes');
-      const lags = await watchLags(worker, STRETCH_MS);
+      await requestJson(target, 'POST', '/v1/demo/quakes');
+      const lags = await watchLags(worker, PHASE_MS);
       const after = await alertTimes(worker);
       return { ...lags, alert_s: Number(((after.sum - before.sum) / (after.count - before.count)).toFixed(3)) };
     };
-    const calm = await stretch();
-    const before = await countQuestions(port('TELLTALE_API_ADMIN_PORT'));
+    const calm = await measurePhase();
+    const before = await countQueries(port('TELLTALE_API_ADMIN_PORT'));
     say(`the demo beside ${TABS} tabs that load all they can`);
     const failures: string[] = [];
     const over = new AbortController();
     const [busy] = await Promise.all([
-      stretch().finally(() => over.abort()),
+      measurePhase().finally(() => over.abort()),
       (async () => {
         while (!over.signal.aborted) {
-          const answers = await askAtOnce(target, { askers: TABS, requestsEach: 10, paths: heaviestPaths() });
+          const answers = await runConcurrentRequests(target, {
+            clients: TABS,
+            requestsEach: 10,
+            paths: heaviestPaths(),
+          });
           failures.push(...answers.failures);
         }
       })(),
     ]);
-    const after = await countQuestions(port('TELLTALE_API_ADMIN_PORT'));
+    const after = await countQueries(port('TELLTALE_API_ADMIN_PORT'));
     const questions = after.all - before.all;
     return { calm, busy, questions, quickShare: (after.quick - before.quick) / questions, failures };
   } finally {
@@ -117,7 +124,7 @@ async function signIn(welcome: URL): Promise<string> {
   return sessionSchema.parse(await response.json()).access_token;
 }
 
-/** Each time another range, so that no answer is one that was kept. */
+/** Uses a random range on each call to avoid cache hits. */
 function heaviestPaths(): readonly string[] {
   const nowMs = Date.now();
   const range = (days: number): string =>
@@ -134,7 +141,7 @@ function heaviestPaths(): readonly string[] {
   ];
 }
 
-/** Samples of one metric, by their labels. */
+/** Parses one metric's samples from Prometheus text format. */
 function samplesOf(text: string, name: string): readonly (readonly [labels: string, value: number])[] {
   const found = text.matchAll(new RegExp(`^${name}(\\{.*\\})? (\\S+)$`, 'gm'));
   return [...found].map(([, labels = '', value]) => [labels, Number(value)]);
@@ -148,24 +155,24 @@ async function watchLags(adminPort: number, forMs: number): Promise<Omit<Lags, '
     const storing = samplesOf(text, 'stream_lag_seconds').filter(([labels]) => labels.includes('stream="readings"'));
     worst.storing_s = Math.max(worst.storing_s, ...storing.map(([, value]) => value));
     worst.detecting_s = Math.max(worst.detecting_s, ...samplesOf(text, 'detect_lag_seconds').map(([, value]) => value));
-    await delay(LOOK_EVERY_MS);
+    await delay(POLL_INTERVAL_MS);
   }
   return worst;
 }
 
-async function ask({ port, token }: AskedTarget, method: string, path: string): Promise<unknown> {
+async function requestJson({ port, token }: ApiTarget, method: string, path: string): Promise<unknown> {
   const headers = { authorization: `Bearer ${token}` };
   const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, headers });
   if (!response.ok) throw new Error(`${path} was answered ${response.status}`);
   return await response.json();
 }
 
-/** Then an earthquake raises one whose time can be taken. */
-async function untilNoAlert(target: AskedTarget, stop: AbortSignal): Promise<void> {
+/** Waits until no alert is active, so that the next earthquake raises a new one that can be timed. */
+async function untilNoAlert(target: ApiTarget, stop: AbortSignal): Promise<void> {
   const deadlineMs = performance.now() + ALERT_LASTS_MS;
-  while (alertsSchema.parse(await ask(target, 'GET', '/v1/alerts?state=active&limit=1')).items.length > 0) {
+  while (alertsSchema.parse(await requestJson(target, 'GET', '/v1/alerts?state=active&limit=1')).items.length > 0) {
     if (performance.now() > deadlineMs) throw new Error('an alert of the demo does not end');
-    await delay(LOOK_EVERY_MS, undefined, { signal: stop });
+    await delay(POLL_INTERVAL_MS, undefined, { signal: stop });
   }
 }
 
@@ -177,7 +184,7 @@ async function alertTimes(adminPort: number): Promise<{ readonly sum: number; re
 
 const countSchema = z.number().nonnegative();
 
-async function countQuestions(adminPort: number): Promise<{ readonly all: number; readonly quick: number }> {
+async function countQueries(adminPort: number): Promise<{ readonly all: number; readonly quick: number }> {
   const text = await readMetrics(adminPort);
   const quick = samplesOf(text, 'api_database_seconds_bucket').find(([labels]) => labels.includes('le="0.1"'));
   const all = samplesOf(text, 'api_database_seconds_count')[0];

@@ -4,16 +4,19 @@ import { Partitions } from '../../../platform/postgres/partitions.ts';
 const DAY_MS = 86_400_000;
 
 export interface LongHistory {
-  /** All that there are now. */
+  /** Total readings in the database after the write. */
   readonly readings: number;
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** Each statement stays below the time that one may take. */
-const ROWS_A_STATEMENT = 500_000;
+/** Batch size that keeps each statement within the statement timeout. */
+const ROWS_PER_STATEMENT = 500_000;
 
-/** Readings of one metric of each device, evenly over the days before now, with the sums that the worker would have made of them. */
+/**
+ * Writes `readings` readings per device, spread evenly over the past `days`, and the rollups that the worker would have
+ * built.
+ */
 export async function writeHistory(
   database: Pool,
   devices: readonly string[],
@@ -32,7 +35,7 @@ export async function writeHistory(
   );
   const stepUs = Math.round((days * DAY_MS * 1000) / readings);
   const perDay = Math.ceil(readings / days);
-  const together = Math.max(1, Math.floor(ROWS_A_STATEMENT / perDay));
+  const together = Math.max(1, Math.floor(ROWS_PER_STATEMENT / perDay));
   for (let first = 0; first < devices.length; first += together) {
     const some = devices.slice(first, first + together);
     for (const [day, fromUs] of daysUs.entries()) {
@@ -45,14 +48,14 @@ export async function writeHistory(
         [some, fromUs, stepUs, Math.min(perDay, readings - day * perDay)],
       );
     }
-    await sumUp(database, some);
+    await writeRollups(database, some);
   }
   await database.query('VACUUM ANALYZE');
   const { rows } = await database.query<{ count: string }>('SELECT sum(readings)::text AS count FROM readings_hour');
   return { readings: Number(rows[0]?.count), fromMs, toMs };
 }
 
-async function sumUp(database: Pool, devices: readonly string[]): Promise<void> {
+async function writeRollups(database: Pool, devices: readonly string[]): Promise<void> {
   const sums = 'count(*), count(value), sum(value), min(value), max(value)';
   for (const [table, unit] of [
     ['readings_minute', 'minute'],

@@ -14,15 +14,15 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
-import { AlertStorm, registerWatchedFleet } from './watched-fleet.ts';
+import { AlertStorm, registerConsoleFleet } from './watched-fleet.ts';
 
 const DEVICES = 10_000;
 const ALERTS_PER_S = 60;
 const STORM_S = 15;
-/** What a person takes for at once, from the address to what the page is for. */
-const PAINT_BAR_MS = 2000;
-/** A longer one is seen as a stop. */
-const FRAME_BAR_MS = 200;
+/** Target time from navigation to first meaningful paint. */
+const PAINT_TARGET_MS = 2000;
+/** Longer frames are perceived as a freeze. */
+const FRAME_TARGET_MS = 200;
 const TIMES = 3;
 
 async function runConsole({ guard, folder, say, stop, durable }: BenchContext): Promise<BenchReport> {
@@ -43,7 +43,7 @@ async function runConsole({ guard, folder, say, stop, durable }: BenchContext): 
   await Promise.all([worker.untilReady(), broadcaster.untilReady(), api.untilReady()]);
   const log = createLogger('bench', 'silent');
   const database = openPostgres({ url: stores.databaseUrl, name: 'bench', maxConnections: 1 }, log);
-  await registerWatchedFleet(database, redis.client, DEVICES);
+  await registerConsoleFleet(database, redis.client, DEVICES);
   await endPostgres(database);
 
   const origin = `http://127.0.0.1:${port}`;
@@ -89,18 +89,21 @@ async function runConsole({ guard, folder, say, stop, durable }: BenchContext): 
       faults: browser.faults,
     },
     lines: [
-      `${DEVICES} devices: first useful paint after ${paintMs} ms (bar ${PAINT_BAR_MS})`,
-      `${ALERTS_PER_S} alerts a second: longest frame ${longestMs} ms (bar ${FRAME_BAR_MS}), median ${medianMs} ms`,
+      `${DEVICES} devices: first useful paint after ${paintMs} ms (bar ${PAINT_TARGET_MS})`,
+      `${ALERTS_PER_S} alerts a second: longest frame ${longestMs} ms (bar ${FRAME_TARGET_MS}), median ${medianMs} ms`,
     ],
     problems: [
-      ...(paintMs <= PAINT_BAR_MS ? [] : [`the first useful paint came after ${paintMs} ms`]),
-      ...(longestMs <= FRAME_BAR_MS ? [] : [`a frame took ${longestMs} ms`]),
+      ...(paintMs <= PAINT_TARGET_MS ? [] : [`the first useful paint came after ${paintMs} ms`]),
+      ...(longestMs <= FRAME_TARGET_MS ? [] : [`a frame took ${longestMs} ms`]),
       ...browser.faults,
     ],
   };
 }
 
-/** What needs somebody is told, and the map has the devices. Answers how long that took, by the clock of the page. */
+/**
+ * Waits until the overview shows the alert list and the device map. Returns the page's `performance.now()` at that
+ * point.
+ */
 async function untilUseful(page: Page): Promise<number> {
   const isUseful = `document.querySelector('.needs .foot summary') !== null
     && document.querySelector('.map')?.getAttribute('aria-busy') === 'false' && performance.now()`;

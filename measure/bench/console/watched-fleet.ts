@@ -6,14 +6,14 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis as ServiceRedis } from '../../../platform/redis/open-redis.ts';
 
 const FENCE = { lease: 'operator', token: 0 } as const;
-/** Longer than the bench: nobody has to send for them to be heard. */
+/** Reporting period longer than the bench, so that devices stay online without sending. */
 const PERIOD_US = 600_000_000;
-/** One in so many is silent. */
-const SILENT = 50;
+/** Every nth device is offline. */
+const OFFLINE_EVERY = 50;
 const SEVERITIES = ['Severe', 'Moderate', 'Minor'] as const;
 
 const idOf = (device: number): string => `map-${String(device).padStart(5, '0')}`;
-/** Spread as towns are: many near each other. */
+/** Clusters the devices into towns. */
 const positionOf = (device: number): { readonly lat: number; readonly lon: number } => {
   const [town, turn, far] = [device % 97, device * 2.4, Math.sqrt((device * 0.618) % 1)];
   return {
@@ -22,8 +22,8 @@ const positionOf = (device: number): { readonly lat: number; readonly lon: numbe
   };
 };
 
-/** So many devices that are heard, as the projection of a real fleet is. */
-export async function registerWatchedFleet(database: Pool, redis: Redis, count: number): Promise<void> {
+/** Inserts `count` devices and their presence records. */
+export async function registerConsoleFleet(database: Pool, redis: Redis, count: number): Promise<void> {
   const devices = Array.from({ length: count }, (_, device) => ({ id: idOf(device), ...positionOf(device) }));
   await database.query(
     `INSERT INTO devices (id, position, registry_version)
@@ -34,11 +34,11 @@ export async function registerWatchedFleet(database: Pool, redis: Redis, count: 
   await database.query('ANALYZE devices');
   const atUs = Date.now() * 1000;
   const contact = formatContact({ atUs, newestUs: atUs, periodUs: PERIOD_US, packs: 10, readings: 300 });
-  const heard = devices.filter((_, device) => device % SILENT !== 0).flatMap(({ id }) => [id, contact]);
-  await redis.hset(redisKeys.contacts(0), heard);
+  const online = devices.filter((_, device) => device % OFFLINE_EVERY !== 0).flatMap(({ id }) => [id, contact]);
+  await redis.hset(redisKeys.contacts(0), online);
 }
 
-/** Raises alerts of these devices, one after the other, as detection does. */
+/** Appends alerts for the fleet's devices to the alert log, as the worker would. */
 export class AlertStorm {
   readonly #log: AlertLog;
   #count = 0;

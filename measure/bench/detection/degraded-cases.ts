@@ -68,7 +68,7 @@ export function hardConditions(main: LoadedQuake, others: readonly LoadedQuake[]
   ];
 }
 
-/** Faults of the devices nearest to the epicentre, which weigh most, before and during the shaking. */
+/** Faults injected into the devices nearest the epicentre, which have most weight, before and during the shaking. */
 export function sensorFaults({ quake, recording }: LoadedQuake, devices: readonly RunDevice[]): DegradedCase[] {
   const sending = new Set(devicesOf(recording));
   const byDistance = devices
@@ -80,14 +80,14 @@ export function sensorFaults({ quake, recording }: LoadedQuake, devices: readonl
   if (nearest === undefined) return [];
   const pair = byDistance.slice(0, 2).map(({ device }) => device);
   const originS = quake.originUs / 1e6;
-  const moments = quake.expectsSilence
+  const faultTimes = quake.expectsSilence
     ? { 'in the quiet': recording[recording.length >> 1]?.cloud_t ?? originS }
     : {
         'before the origin': originS - FAULT_BEFORE_ORIGIN_S,
         'in the S wave': originS + Math.hypot(nearest.awayM, quake.depthM) / S_WAVE_M_S,
       };
   return [
-    ...Object.entries(moments).flatMap(([when, atS]) => [
+    ...Object.entries(faultTimes).flatMap(([when, atS]) => [
       { name: `${pair.join(' and ')} knocked ${when}`, quake, build: () => withKnock(recording, pair, atS) },
       {
         name: `${nearest.device} tipped over ${when}`,

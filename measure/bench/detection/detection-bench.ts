@@ -4,18 +4,18 @@ import { readRules } from '../../../cli/rules-file.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { fieldSites } from './field-network.ts';
 import { SHIPPED_RULES } from './replay-recording.ts';
-import { reachOf, runFieldScenario, SAMPLE_US } from './run-field-scenario.ts';
+import { fourthStationArrival, runFieldScenario, SAMPLE_US } from './run-field-scenario.ts';
 import { quantileOf, scoreAlerts } from './score-alerts.ts';
 
-/** Some day. */
+/** Arbitrary start time. */
 const START_US = 1_700_000_000e6;
 const DURATION_S = 48;
-/** Weaker quakes may be told and need not be. */
-const LEAST_PEAK_MS2 = 0.02;
-const ABOUT_IT = { withinS: 30, withinM: 30_000 };
-const BARS = { medianS: 1, p95S: 3, errorKm: 10 };
+/** Detection is optional for quakes whose PGA at the fourth station is below this. */
+const MIN_PEAK_MS2 = 0.02;
+const MATCH_WINDOW = { withinS: 30, withinM: 30_000 };
+const TARGETS = { medianS: 1, p95S: 3, errorKm: 10 };
 
-/** How many of each, each with a seed and a network of its own. */
+/** Number of runs per scenario kind, each with its own seed and network. */
 const PLAN: readonly (readonly [FieldKind, number])[] = [
   ['quake', 8],
   ['two-quakes', 3],
@@ -42,7 +42,7 @@ interface Outcome {
   readonly expected: number;
   readonly detected: number;
   readonly falseAlerts: number;
-  /** Of each quake that was detected. */
+  /** Per detected quake: seconds from the P arrival at the fourth station to the alert. */
   readonly afterFourthS: readonly number[];
   readonly errorKm: readonly number[];
 }
@@ -52,7 +52,7 @@ async function runDetection({ say, stop, rules: path = SHIPPED_RULES }: BenchCon
   const outcomes: Outcome[] = [];
   for (const [kind, count] of PLAN) {
     for (let number = 0; number < count; number += 1) {
-      // A stop is heard between two scenarios.
+      // Yield between scenarios so that a stop signal is handled.
       await new Promise((resolve) => setImmediate(resolve));
       stop.throwIfAborted();
       const outcome = measure(kind, outcomes.length + 1, rules);
@@ -69,29 +69,29 @@ function measure(kind: FieldKind, seed: number, rules: readonly Rule[]): Outcome
   const scenario = createFieldScenario(kind, options);
   const transitions = runFieldScenario(scenario, sites, rules, START_US, DURATION_S);
   const truth = scenario.quakes.map((quake) => ({ ...quake, originUs: quake.originMs * 1000 }));
-  const score = scoreAlerts(truth, transitions, ABOUT_IT);
+  const score = scoreAlerts(truth, transitions, MATCH_WINDOW);
   const judged = score.quakes.flatMap(({ alert }, index) => {
     const quake = scenario.quakes[index];
-    const reached = quake === undefined ? undefined : reachOf(quake, scenario.quakes, sites);
-    return reached === undefined || reached.fourthPeakMs2 < LEAST_PEAK_MS2 ? [] : [{ alert, reached }];
+    const reached = quake === undefined ? undefined : fourthStationArrival(quake, scenario.quakes, sites);
+    return reached === undefined || reached.fourthPeakMs2 < MIN_PEAK_MS2 ? [] : [{ alert, reached }];
   });
-  const told = judged.flatMap(({ alert, reached }) => (alert === undefined ? [] : [{ alert, reached }]));
+  const detections = judged.flatMap(({ alert, reached }) => (alert === undefined ? [] : [{ alert, reached }]));
   return {
     name: `${kind} (seed ${seed})`,
     expected: judged.length,
-    detected: told.length,
+    detected: detections.length,
     falseAlerts: score.falseAlerts,
-    afterFourthS: told.map(({ alert, reached }) => (alert.raisedUs - reached.fourthUs) / 1e6),
-    errorKm: told.map(({ alert }) => alert.firstErrorM / 1000),
+    afterFourthS: detections.map(({ alert, reached }) => (alert.raisedUs - reached.fourthUs) / 1e6),
+    errorKm: detections.map(({ alert }) => alert.firstErrorM / 1000),
   };
 }
 
 function describe({ name, expected, detected, falseAlerts, afterFourthS, errorKm }: Outcome): string {
   const when = afterFourthS.map((seconds) => `${seconds.toFixed(2)} s`).join(', ');
   const where = errorKm.map((km) => `${km.toFixed(1)} km`).join(', ');
-  const told =
+  const detections =
     expected === 0 ? 'no quake' : `${detected} of ${expected} quakes; after the fourth P arrival ${when}; off ${where}`;
-  return `${name.padEnd(38)} ${told}${falseAlerts === 0 ? '' : `; ${falseAlerts} FALSE ALERTS`}`;
+  return `${name.padEnd(38)} ${detections}${falseAlerts === 0 ? '' : `; ${falseAlerts} FALSE ALERTS`}`;
 }
 
 function report(outcomes: readonly Outcome[]): BenchReport {
@@ -119,21 +119,23 @@ function report(outcomes: readonly Outcome[]): BenchReport {
     },
     lines: [
       `${outcomes.length} scenarios: ${detected} of ${expected} quakes detected, ${falseAlerts} false alerts`,
-      `alert ${medianS.toFixed(2)} s after the fourth P arrival (median, bar ${BARS.medianS}), p95 ${p95S.toFixed(2)} s (bar ${BARS.p95S})`,
-      `epicentre ${errorKm.toFixed(1)} km off (median, bar ${BARS.errorKm})`,
+      `alert ${medianS.toFixed(2)} s after the fourth P arrival (median, bar ${TARGETS.medianS}), p95 ${p95S.toFixed(2)} s (bar ${TARGETS.p95S})`,
+      `epicentre ${errorKm.toFixed(1)} km off (median, bar ${TARGETS.errorKm})`,
     ],
     problems: [
       ...(expected === detected ? [] : [`${expected - detected} quakes were missed`]),
       ...(falseAlerts === 0 ? [] : [`${falseAlerts} false alerts`]),
-      ...(medianS <= BARS.medianS ? [] : [`the median of ${medianS.toFixed(2)} s is above ${BARS.medianS} s`]),
-      ...(p95S <= BARS.p95S ? [] : [`the p95 of ${p95S.toFixed(2)} s is above ${BARS.p95S} s`]),
-      ...(errorKm <= BARS.errorKm ? [] : [`the epicentre is ${errorKm.toFixed(1)} km off, more than ${BARS.errorKm}`]),
+      ...(medianS <= TARGETS.medianS ? [] : [`the median of ${medianS.toFixed(2)} s is above ${TARGETS.medianS} s`]),
+      ...(p95S <= TARGETS.p95S ? [] : [`the p95 of ${p95S.toFixed(2)} s is above ${TARGETS.p95S} s`]),
+      ...(errorKm <= TARGETS.errorKm
+        ? []
+        : [`the epicentre is ${errorKm.toFixed(1)} km off, more than ${TARGETS.errorKm}`]),
     ],
   };
 }
 
 export const detectionBench: Bench = {
   name: 'detection',
-  description: 'forty simulated minutes of a network, with quakes and with what is none, in virtual time',
+  description: 'forty simulated minutes of a network, with quakes and disturbances, in virtual time',
   run: runDetection,
 };

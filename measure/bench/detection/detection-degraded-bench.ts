@@ -3,16 +3,16 @@ import { readRules } from '../../../cli/rules-file.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { hardConditions, sensorFaults, type DegradedCase, type LoadedQuake } from './degraded-cases.ts';
-import { figure, measured, shown, sum, type Figure } from './figures.ts';
+import { roundOrNull, withoutNulls, formatValue, sum, type ReportValue } from './report-values.ts';
 import { readNetworkFolder } from './network-folder.ts';
 import { placesFor } from './places.ts';
 import { loadRecording, replayRecording, SHIPPED_RULES } from './replay-recording.ts';
-import { scoreRecording, summarize, type RecordingScore } from './score-recording.ts';
+import { scoreRecording, formatRecordingScore, type RecordingScore } from './score-recording.ts';
 
-const BARS = { alertS: 40, magnitudeBelowCatalogue: 0.9, magnitudeChange: 0.5 };
+const TARGETS = { alertS: 40, magnitudeBelowCatalogue: 0.9, magnitudeChange: 0.5 };
 
 type CaseResult = ReturnType<typeof resultOf>;
-type FaultResult = CaseResult & { readonly magnitude_change: Figure; readonly lost: boolean };
+type FaultResult = CaseResult & { readonly magnitude_change: ReportValue; readonly lost: boolean };
 
 async function runDetectionDegraded(context: BenchContext): Promise<BenchReport> {
   const { data, only = '', places, say, stop } = context;
@@ -24,11 +24,11 @@ async function runDetectionDegraded(context: BenchContext): Promise<BenchReport>
 
   const isSelected = ({ name, quake }: DegradedCase): boolean => `${quake.recording} ${name}`.includes(only);
   const run = async ({ name, quake, build }: DegradedCase): Promise<CaseResult> => {
-    // Lets the stop signal in between two replays.
+    // Yield between replays so that a stop signal is handled.
     await setImmediate();
     stop.throwIfAborted();
     const score = scoreRecording(quake, replayRecording(build(), devices, rules), devices, placesFor(quake, places));
-    say(`${quake.recording} ${name}: ${summarize(score)}`);
+    say(`${quake.recording} ${name}: ${formatRecordingScore(score)}`);
     return resultOf(name, score);
   };
 
@@ -69,7 +69,7 @@ function resultOf(name: string, score: RecordingScore) {
 function comparedWith(unchanged: CaseResult, result: CaseResult): FaultResult {
   return {
     ...result,
-    magnitude_change: figure((result.magnitude_final ?? NaN) - (unchanged.magnitude_final ?? NaN), 2),
+    magnitude_change: roundOrNull((result.magnitude_final ?? NaN) - (unchanged.magnitude_final ?? NaN), 2),
     lost: unchanged.detected && !result.detected,
   };
 }
@@ -78,10 +78,16 @@ function report(conditions: readonly CaseResult[], faults: readonly FaultResult[
   const fields = {
     conditions: conditions.length,
     detected: conditions.filter(({ detected }) => detected).length,
-    latest_alert_s_after_origin: figure(Math.max(...measured(conditions.map((one) => one.alert_s_after_origin))), 2),
-    lowest_final_magnitude: figure(Math.min(...measured(conditions.map((one) => one.magnitude_final))), 2),
+    latest_alert_s_after_origin: roundOrNull(
+      Math.max(...withoutNulls(conditions.map((one) => one.alert_s_after_origin))),
+      2,
+    ),
+    lowest_final_magnitude: roundOrNull(Math.min(...withoutNulls(conditions.map((one) => one.magnitude_final))), 2),
     faults: faults.length,
-    largest_magnitude_change: figure(Math.max(...measured(faults.map((one) => one.magnitude_change)).map(Math.abs)), 2),
+    largest_magnitude_change: roundOrNull(
+      Math.max(...withoutNulls(faults.map((one) => one.magnitude_change)).map(Math.abs)),
+      2,
+    ),
     false_alerts: sum([...conditions, ...faults].map((one) => one.false_alerts)),
     per_condition: conditions,
     per_fault: faults,
@@ -93,8 +99,8 @@ function report(conditions: readonly CaseResult[], faults: readonly FaultResult[
   return {
     fields,
     lines: [
-      `largest earthquake: detected under ${fields.detected} of ${fields.conditions} conditions, after ${shown(fields.latest_alert_s_after_origin)} s at the latest, final magnitude at least ${shown(fields.lowest_final_magnitude)}`,
-      `${fields.faults} sensor faults: magnitude changed by at most ${shown(fields.largest_magnitude_change)}`,
+      `largest earthquake: detected under ${fields.detected} of ${fields.conditions} conditions, after ${formatValue(fields.latest_alert_s_after_origin)} s at the latest, final magnitude at least ${formatValue(fields.lowest_final_magnitude)}`,
+      `${fields.faults} sensor faults: magnitude changed by at most ${formatValue(fields.largest_magnitude_change)}`,
       `${fields.false_alerts} false alerts`,
     ],
     problems: [
@@ -108,17 +114,17 @@ function conditionProblems(result: CaseResult): string[] {
   if (!result.detected) return ['not detected'];
   const { alert_s_after_origin: alertS, magnitude_final: magnitude, magnitude_error_final: error } = result;
   return [
-    ...((alertS ?? 0) > BARS.alertS ? [`alert after ${alertS} s, more than ${BARS.alertS}`] : []),
+    ...((alertS ?? 0) > TARGETS.alertS ? [`alert after ${alertS} s, more than ${TARGETS.alertS}`] : []),
     ...(error === null ? ['no magnitude'] : []),
-    ...((error ?? 0) < -BARS.magnitudeBelowCatalogue
-      ? [`final magnitude ${magnitude}, more than ${BARS.magnitudeBelowCatalogue} below the catalogue`]
+    ...((error ?? 0) < -TARGETS.magnitudeBelowCatalogue
+      ? [`final magnitude ${magnitude}, more than ${TARGETS.magnitudeBelowCatalogue} below the catalogue`]
       : []),
   ];
 }
 
 function faultProblems({ lost, magnitude_change: change }: FaultResult): string[] {
   if (lost) return ['not detected'];
-  return Math.abs(change ?? 0) > BARS.magnitudeChange ? [`magnitude changed by ${change}`] : [];
+  return Math.abs(change ?? 0) > TARGETS.magnitudeChange ? [`magnitude changed by ${change}`] : [];
 }
 
 export const detectionDegradedBench: Bench = {

@@ -23,14 +23,14 @@ import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readNetworkFolder, type RecordedQuake } from './network-folder.ts';
-import { ABOUT_IT, loadRecording, replayRecording, SHIPPED_RULES, thirdTriggerUs } from './replay-recording.ts';
+import { MATCH_WINDOW, loadRecording, replayRecording, SHIPPED_RULES, thirdTriggerUs } from './replay-recording.ts';
 
-/** Longest delay of the alert after the third device has triggered. */
-const BAR_S = 2;
-/** After the origin: the wave has passed the network. */
+/** Maximum alert delay after the third device triggers. */
+const TARGET_S = 2;
+/** Replay this long past the origin time, until the waves have crossed the network. */
 const AFTER_ORIGIN_S = 40;
 
-interface Told {
+interface ReceivedAlert {
   readonly frame: AlertMessage;
   readonly atUs: number;
 }
@@ -49,7 +49,7 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   const rules = readRules(context.rules ?? SHIPPED_RULES);
   const { quake, leadS } = await soonest(network.quakes);
   const thirdUs = thirdTriggerUs(replayRecording(await loadRecording(quake), network.devices, rules), quake);
-  if (thirdUs === undefined) throw new CommandFailure(`${quake.recording}: fewer than three devices felt it`);
+  if (thirdUs === undefined) throw new CommandFailure(`${quake.recording}: fewer than three devices triggered`);
 
   const own = join(folder, 'detection-live');
   await mkdir(own);
@@ -89,14 +89,14 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   await using broadcaster = await startPrivateService({ name: 'broadcaster', stores, folder: own, guard, port });
   await Promise.all([worker.untilReady(), broadcaster.untilReady(), untilProjected(redis.client, version, stop)]);
   await using ingest = await startPrivateIngest(redis.url, own, guard);
-  const told: Told[] = [];
+  const received: ReceivedAlert[] = [];
   await using client = new AlertListener(`ws://127.0.0.1:${port}/ws/alerts`, (frame) => {
-    told.push({ frame, atUs: Date.now() * 1000 });
+    received.push({ frame, atUs: Date.now() * 1000 });
   });
   await client.open();
 
   const durationS = Math.ceil(leadS + AFTER_ORIGIN_S);
-  say(`replaying ${durationS} s of ${quake.recording}, M ${quake.magnitude}, as fast as it was`);
+  say(`replaying ${durationS} s of ${quake.recording}, M ${quake.magnitude}, in real time`);
   const running = await startProcess(
     {
       ...simulator,
@@ -111,10 +111,10 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   );
   await Promise.race([running.exited, ...(stop.aborted ? [] : [once(stop, 'abort')])]);
   stop.throwIfAborted();
-  return report(quake, thirdUs, told, summarySchema.parse(JSON.parse(running.result)));
+  return report(quake, thirdUs, received, summarySchema.parse(JSON.parse(running.result)));
 }
 
-/** The one that shakes soonest after its begin. */
+/** Picks the recording with the shortest lead time before its earthquake. */
 async function soonest(
   quakes: readonly RecordedQuake[],
 ): Promise<{ readonly quake: RecordedQuake; readonly leadS: number }> {
@@ -130,16 +130,21 @@ async function soonest(
   return found;
 }
 
-function report(quake: RecordedQuake, thirdUs: number, told: readonly Told[], summary: Summary): BenchReport {
+function report(
+  quake: RecordedQuake,
+  thirdUs: number,
+  received: readonly ReceivedAlert[],
+  summary: Summary,
+): BenchReport {
   const { origin_us: beginUs, start_us: startUs } = summary.replay;
   const recordedUs = (us: number): number => beginUs + (us - startUs);
-  const raised = told.filter(({ frame }) => frame.kind === 'raised' && frame.rule_kind === 'quorum');
-  const isAboutIt = ({ frame, atUs }: Told): boolean =>
+  const raised = received.filter(({ frame }) => frame.kind === 'raised' && frame.rule_kind === 'quorum');
+  const matchesQuake = ({ frame, atUs }: ReceivedAlert): boolean =>
     recordedUs(atUs) >= quake.originUs &&
-    recordedUs(atUs) <= quake.originUs + ABOUT_IT.withinS * 1e6 &&
+    recordedUs(atUs) <= quake.originUs + MATCH_WINDOW.withinS * 1e6 &&
     frame.position !== null &&
-    distanceM(frame.position, quake) <= ABOUT_IT.withinM;
-  const alert = raised.find(isAboutIt);
+    distanceM(frame.position, quake) <= MATCH_WINDOW.withinM;
+  const alert = raised.find(matchesQuake);
   const secondsAfter = (us: number): number => Number(((us - quake.originUs) / 1e6).toFixed(2));
   const alertS = alert === undefined ? null : secondsAfter(recordedUs(alert.atUs));
   const thirdS = secondsAfter(thirdUs);
@@ -158,13 +163,13 @@ function report(quake: RecordedQuake, thirdUs: number, told: readonly Told[], su
       packs_accepted: summary.packs_accepted,
     },
     lines: [
-      `third device ${thirdS} s after the origin, alert at the subscriber ${alertS ?? '-'} s, ${afterThirdS ?? '-'} s later (bar ${BAR_S})`,
+      `third device ${thirdS} s after the origin, alert at the subscriber ${alertS ?? '-'} s, ${afterThirdS ?? '-'} s later (bar ${TARGET_S})`,
       `${summary.packs_accepted} of ${summary.packs_sent} packs accepted, ${falseAlerts} false alerts`,
     ],
     problems: [
       ...(alert === undefined ? [`${quake.recording} was not detected`] : []),
       ...(falseAlerts === 0 ? [] : [`${falseAlerts} false alerts`]),
-      ...(afterThirdS !== null && afterThirdS > BAR_S
+      ...(afterThirdS !== null && afterThirdS > TARGET_S
         ? [`the alert came ${afterThirdS} s after the third device`]
         : []),
       ...(summary.packs_accepted === summary.packs_sent ? [] : ['a pack was not accepted']),
@@ -172,12 +177,12 @@ function report(quake: RecordedQuake, thirdUs: number, told: readonly Told[], su
   };
 }
 
-function errorKmOf({ frame: { position } }: Told, quake: RecordedQuake): number | null {
+function errorKmOf({ frame: { position } }: ReceivedAlert, quake: RecordedQuake): number | null {
   return position === null ? null : Number((distanceM(position, quake) / 1000).toFixed(1));
 }
 
 export const detectionLiveBench: Bench = {
   name: 'detection-live',
-  description: 'one recorded earthquake, as fast as it was, through the whole platform to a subscriber (--data)',
+  description: 'one recorded earthquake in real time, through the whole platform to a subscriber (--data)',
   run: runDetectionLive,
 };

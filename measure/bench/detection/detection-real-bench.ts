@@ -3,12 +3,12 @@ import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { figure } from './figures.ts';
+import { roundOrNull } from './report-values.ts';
 import { readJson, readNetworkFolder } from './network-folder.ts';
 import { placesFor } from './places.ts';
 import { reportRecordings, type ComparedScore } from './recordings-report.ts';
 import { loadRecording, replayRecording, SHIPPED_RULES } from './replay-recording.ts';
-import { scoreRecording, summarize } from './score-recording.ts';
+import { scoreRecording, formatRecordingScore } from './score-recording.ts';
 
 const SPARSE_RULES = 'deploy/rules/earthquake-sparse.json';
 
@@ -32,9 +32,9 @@ async function runDetectionReal(context: BenchContext): Promise<BenchReport> {
       baseline === undefined && score.detected
         ? scoreRecording(quake, replayRecording(recording, devices, referenceRules), devices)
         : baseline?.per_recording.find((one) => one.recording === quake.recording);
-    const delayS = figure((score.alert_s_after_origin ?? NaN) - (reference?.alert_s_after_origin ?? NaN), 2);
+    const delayS = roundOrNull((score.alert_s_after_origin ?? NaN) - (reference?.alert_s_after_origin ?? NaN), 2);
     scores.push({ ...score, delay_s_against_sparse_rules: delayS });
-    say(`${quake.recording}: ${summarize(score)}`);
+    say(`${quake.recording}: ${formatRecordingScore(score)}`);
   }
   return reportRecordings(scores);
 }

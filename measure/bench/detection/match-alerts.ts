@@ -3,7 +3,7 @@ import type { QuorumTransition } from '../../../core/detection/quorum/quorum-eve
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { groupBy } from './group-by.ts';
 import type { CataloguedQuake } from './network-folder.ts';
-import { ABOUT_IT } from './replay-recording.ts';
+import { MATCH_WINDOW } from './replay-recording.ts';
 
 export interface AlertVersion extends QuorumTransition {
   readonly publishedUs: number;
@@ -49,7 +49,7 @@ export function matchAlerts(
       const start = history.findIndex((version) => couldBeCausedBy(quake, version, positions));
       const versions = start < 0 ? [] : history.slice(start);
       const [first] = versions;
-      if (first === undefined || first.publishedUs - quake.originUs > ABOUT_IT.withinS * 1e6) return [];
+      if (first === undefined || first.publishedUs - quake.originUs > MATCH_WINDOW.withinS * 1e6) return [];
       const misfit = Math.min(...versions.map((version) => misfitOf(quake, version)));
       return Number.isFinite(misfit) ? [{ quake, history, versions, misfit }] : [];
     }),
@@ -88,8 +88,8 @@ function couldBeCausedBy(
 function misfitOf(quake: CataloguedQuake, { position, atUs, evidence: { origin } }: AlertVersion): number {
   const awayM = distanceM(quake, origin ?? position);
   const offS = Math.abs((origin?.time_us ?? atUs) - quake.originUs) / 1e6;
-  if (awayM > Math.max(ABOUT_IT.withinM, 2 * (origin?.error_m ?? 0))) return Infinity;
-  if (origin === undefined) return MISFIT_WITHOUT_ORIGIN + offS / ABOUT_IT.withinS + awayM / ABOUT_IT.withinM;
+  if (awayM > Math.max(MATCH_WINDOW.withinM, 2 * (origin?.error_m ?? 0))) return Infinity;
+  if (origin === undefined) return MISFIT_WITHOUT_ORIGIN + offS / MATCH_WINDOW.withinS + awayM / MATCH_WINDOW.withinM;
   if (offS > ORIGIN_TIME_WITHIN_S + awayM / SLOWEST_WAVE_M_S) return Infinity;
   return offS / MISFIT_UNIT.timeS + awayM / MISFIT_UNIT.distanceM;
 }

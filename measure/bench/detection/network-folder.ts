@@ -38,7 +38,7 @@ const observedSchema = z.object({
   recordings: z.array(z.object({ recording: z.string(), devices: z.array(observedSiteSchema) })),
 });
 
-/** Assumed where the catalogue gives none. */
+/** Depth assumed if the catalogue gives none. */
 const DEFAULT_DEPTH_KM = 20;
 
 export interface CataloguedQuake extends Position {
@@ -47,7 +47,7 @@ export interface CataloguedQuake extends Position {
   readonly magnitude: number;
 }
 
-/** One recording and the earthquake that is in it, by a national catalogue. */
+/** A recording and its earthquake, as listed in a national catalogue. */
 export interface RecordedQuake extends CataloguedQuake {
   readonly recording: string;
   readonly path: string;
@@ -65,8 +65,8 @@ export interface NetworkFolder {
 }
 
 /**
- * Recordings of one network: `devices.json`, `events.json` with the truth, and `<recording>.jsonl.gz` each. Optional:
- * `observed.json` with the intensity at each device, and `<recording>.aftershocks.json`.
+ * Reads one network's recordings: `devices.json`, `events.json` (ground truth) and a `<recording>.jsonl.gz` per event.
+ * Optional: `observed.json` with the intensity at each device, and `<recording>.aftershocks.json`.
  */
 export function readNetworkFolder(folder: string): NetworkFolder {
   const devices = readJson(join(folder, 'devices.json'), devicesSchema);

@@ -9,7 +9,7 @@ export const namedPlaceSchema = z.object({
 });
 export type NamedPlace = z.infer<typeof namedPlaceSchema>;
 
-/** The position of the OpenEEW station there. */
+/** Position of the OpenEEW station in Mexico City. */
 const MEXICO_CITY: NamedPlace = { name: 'Mexico City', lat: 19.33, lon: -99.18 };
 const DEFAULT_PLACE_WITHIN_M = 1_000_000;
 

@@ -1,12 +1,20 @@
 import type { BenchReport } from '../bench.ts';
-import { figure, meanAbsolute, measured, median, shown, sum, type Figure } from './figures.ts';
+import {
+  roundOrNull,
+  meanAbsolute,
+  withoutNulls,
+  median,
+  formatValue,
+  sum,
+  type ReportValue,
+} from './report-values.ts';
 import type { RecordingScore } from './score-recording.ts';
 
-const BARS = { epicentreKm: 25, delayS: 0.5, finalMagnitudeError: 0.5, withinStatedError: 5 / 6 };
+const TARGETS = { epicentreKm: 25, delayS: 0.5, finalMagnitudeError: 0.5, withinStatedError: 5 / 6 };
 
 export interface ComparedScore extends RecordingScore {
   /** Null unless both rule sets detect the earthquake. */
-  readonly delay_s_against_sparse_rules: Figure;
+  readonly delay_s_against_sparse_rules: ReportValue;
 }
 
 type Totals = ReturnType<typeof totalsOf>;
@@ -24,15 +32,18 @@ function totalsOf(scores: readonly ComparedScore[]) {
     detected: scores.filter(({ detected }) => detected).length,
     false_alerts: sum(column('false_alerts')),
     median_alert_s_after_origin: median(column('alert_s_after_origin'), 2),
-    largest_delay_s_against_sparse_rules: figure(Math.max(...measured(column('delay_s_against_sparse_rules'))), 2),
+    largest_delay_s_against_sparse_rules: roundOrNull(
+      Math.max(...withoutNulls(column('delay_s_against_sparse_rules'))),
+      2,
+    ),
     epicentre_error_km_median: median(column('epicentre_error_km_first'), 1),
     epicentre_error_km_final_median: median(column('epicentre_error_km_final'), 1),
     stated_error_km_final_median: median(column('stated_error_km_final'), 1),
-    located: measured(column('epicentre_error_km_final')).length,
+    located: withoutNulls(column('epicentre_error_km_final')).length,
     within_twice_stated_error: scores.filter(
       (score) => (score.epicentre_error_km_final ?? Infinity) <= 2 * (score.stated_error_km_final ?? 0),
     ).length,
-    with_magnitude: measured(column('magnitude_final')).length,
+    with_magnitude: withoutNulls(column('magnitude_final')).length,
     magnitude_error_mean_first: meanAbsolute(column('magnitude_error_first')),
     magnitude_error_mean_after_5_s: meanAbsolute(column('magnitude_error_after_5_s')),
     magnitude_error_mean_final: meanAbsolute(column('magnitude_error_final')),
@@ -52,7 +63,7 @@ function siteTotalsOf(scores: readonly ComparedScore[]) {
     late: count('late'),
     missed: count('missed'),
     needless: count('needless'),
-    needless_share: figure(count('needless') / count('warned'), 3),
+    needless_share: roundOrNull(count('needless') / count('warned'), 3),
   };
 }
 
@@ -61,9 +72,9 @@ function linesOf({ sites, ...totals }: Totals): string[] {
   if (totals.detected === 0) return [detection];
   return [
     detection,
-    `alert ${shown(totals.median_alert_s_after_origin)} s after the origin (median), at most ${shown(totals.largest_delay_s_against_sparse_rules)} s later than with the sparse rules`,
-    `epicentre ${shown(totals.epicentre_error_km_median)} km off at first and ${shown(totals.epicentre_error_km_final_median)} km at the end, stated ${shown(totals.stated_error_km_final_median)} km (medians); within twice the stated error in ${totals.within_twice_stated_error} of ${totals.located}`,
-    `mean magnitude error ${shown(totals.magnitude_error_mean_first)} at first, ${shown(totals.magnitude_error_mean_after_5_s)} after 5 s, ${shown(totals.magnitude_error_mean_final)} at the end (${totals.with_magnitude} earthquakes)`,
+    `alert ${formatValue(totals.median_alert_s_after_origin)} s after the origin (median), at most ${formatValue(totals.largest_delay_s_against_sparse_rules)} s later than with the sparse rules`,
+    `epicentre ${formatValue(totals.epicentre_error_km_median)} km off at first and ${formatValue(totals.epicentre_error_km_final_median)} km at the end, stated ${formatValue(totals.stated_error_km_final_median)} km (medians); within twice the stated error in ${totals.within_twice_stated_error} of ${totals.located}`,
+    `mean magnitude error ${formatValue(totals.magnitude_error_mean_first)} at first, ${formatValue(totals.magnitude_error_mean_after_5_s)} after 5 s, ${formatValue(totals.magnitude_error_mean_final)} at the end (${totals.with_magnitude} earthquakes)`,
     ...(totals.aftershocks === 0 ? [] : [`${totals.aftershocks_found} of ${totals.aftershocks} aftershocks found`]),
     ...(sites === null
       ? []
@@ -78,23 +89,23 @@ function problemsOf(totals: Totals, scores: readonly ComparedScore[]): string[] 
     ({ recording, expect, detected, cancelled, delay_s_against_sparse_rules: delayS }) => [
       ...(expect === 'alert' && !detected ? [`${recording} was not detected`] : []),
       ...(cancelled ? [`${recording}: the alert was cancelled`] : []),
-      ...((delayS ?? 0) > BARS.delayS
+      ...((delayS ?? 0) > TARGETS.delayS
         ? [`${recording}: the alert came ${delayS} s later than with the sparse rules`]
         : []),
     ],
   );
   if (totals.false_alerts > 0) problems.push(`${totals.false_alerts} false alerts`);
-  // A source outside the network cannot be located well; then the alert must say so.
-  const isErrorStated = totals.within_twice_stated_error >= BARS.withinStatedError * totals.located;
+  // A source outside the network cannot be located well; that is acceptable if the alert's stated error covers it.
+  const isErrorStated = totals.within_twice_stated_error >= TARGETS.withinStatedError * totals.located;
   const errorKm = totals.epicentre_error_km_median ?? 0;
-  if (errorKm > BARS.epicentreKm && !isErrorStated) {
+  if (errorKm > TARGETS.epicentreKm && !isErrorStated) {
     problems.push(
-      `the epicentre is ${errorKm} km off, more than ${BARS.epicentreKm} km and than twice the stated error`,
+      `the epicentre is ${errorKm} km off, more than ${TARGETS.epicentreKm} km and than twice the stated error`,
     );
   }
   const magnitudeError = totals.magnitude_error_mean_final ?? 0;
-  if (magnitudeError > BARS.finalMagnitudeError) {
-    problems.push(`the final magnitude is ${magnitudeError} off on average, more than ${BARS.finalMagnitudeError}`);
+  if (magnitudeError > TARGETS.finalMagnitudeError) {
+    problems.push(`the final magnitude is ${magnitudeError} off on average, more than ${TARGETS.finalMagnitudeError}`);
   }
   return problems;
 }

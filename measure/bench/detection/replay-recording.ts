@@ -5,8 +5,8 @@ import { readRecording, type RecordedSecond } from '../../../firmware-sim/replay
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
 import type { RecordedQuake } from './network-folder.ts';
 
-/** An alert later than this is not about the quake, nor one farther off. */
-export const ABOUT_IT = { withinS: 60, withinM: 200_000 };
+/** An alert matches a quake only within this time and distance of its origin. */
+export const MATCH_WINDOW = { withinS: 60, withinM: 200_000 };
 export const SHIPPED_RULES = 'deploy/rules/earthquake.json';
 const DEVICES_NEEDED = 3;
 
@@ -19,7 +19,7 @@ export async function loadRecording({ path }: Pick<RecordedQuake, 'path'>): Prom
   return recording;
 }
 
-/** Runs the rules over a recording in virtual time, which is the time of arrival. */
+/** Runs the rules over a recording in virtual time, driven by the recorded arrival times. */
 export function replayRecording(
   recording: Recording,
   devices: readonly RunDevice[],
@@ -47,7 +47,7 @@ export function replayRecording(
   return transitions;
 }
 
-/** When the third device triggered, by its clock; undefined when fewer did. */
+/** Trigger time of the third device, by its own clock; undefined if fewer than three triggered. */
 export function thirdTriggerUs(transitions: readonly RunTransition[], { originUs }: RecordedQuake): number | undefined {
   const firstOf = new Map<string, number>();
   for (const decided of transitions) {

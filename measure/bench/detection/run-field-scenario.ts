@@ -16,19 +16,19 @@ export const SAMPLE_US = 20_000;
 const PACK_US = 500_000;
 const FOURTH = 3;
 
-/** What a run needs of a scenario. */
-export type Field = Pick<FieldScenario, 'accelerationAt' | 'arrivalUs' | 'ownerAt' | 'sensorAt'>;
+/** The part of a field scenario that a detection run needs. */
+export type FieldModel = Pick<FieldScenario, 'accelerationAt' | 'arrivalUs' | 'ownerAt' | 'sensorAt'>;
 
-interface Sent {
+interface SentPack {
   readonly site: SensorSite;
-  /** True time of its last sample. */
+  /** True time of the pack's last sample. */
   readonly sentUs: number;
   readonly arrivedUs: number;
 }
 
-/** All that a scenario makes the rules say, in virtual time. */
+/** Runs the rules over a scenario in virtual time and returns all transitions. */
 export function runFieldScenario(
-  scenario: Field,
+  scenario: FieldModel,
   sites: readonly SensorSite[],
   rules: readonly Rule[],
   startUs: number,
@@ -46,7 +46,7 @@ export function runFieldScenario(
       status: 'Actual' as const,
     })),
   );
-  const sent = sites.flatMap((site) => sendingsOf(site, scenario, sites.length, startUs, durationS));
+  const sent = sites.flatMap((site) => packsOf(site, scenario, sites.length, startUs, durationS));
   return sent
     .sort((a, b) => a.arrivedUs - b.arrivedUs)
     .flatMap(({ site, sentUs, arrivedUs }) =>
@@ -56,8 +56,14 @@ export function runFieldScenario(
 
 const nameOf = (index: number): string => `dev-${index}`;
 
-/** Devices take turns within the time of a pack. */
-function sendingsOf(site: SensorSite, scenario: Field, sites: number, startUs: number, durationS: number): Sent[] {
+/** One device's packs; devices are staggered over the pack interval. */
+function packsOf(
+  site: SensorSite,
+  scenario: FieldModel,
+  sites: number,
+  startUs: number,
+  durationS: number,
+): SentPack[] {
   const firstUs = startUs + PACK_US + (Math.round((site.index * PACK_US) / sites) % PACK_US);
   return Array.from(
     { length: Math.floor((durationS * 1e6) / PACK_US) },
@@ -68,7 +74,7 @@ function sendingsOf(site: SensorSite, scenario: Field, sites: number, startUs: n
   });
 }
 
-function readingsOf(site: SensorSite, sentUs: number, scenario: Field): readonly NumericReading[] {
+function readingsOf(site: SensorSite, sentUs: number, scenario: FieldModel): readonly NumericReading[] {
   const { clockErrorUs } = scenario.sensorAt(site.index);
   const device = nameOf(site.index);
   const readings: NumericReading[] = [];
@@ -82,15 +88,19 @@ function readingsOf(site: SensorSite, sentUs: number, scenario: Field): readonly
   return readings;
 }
 
-export interface Reached {
-  /** When the P wave is at the fourth device that no other quake has shaken before, Unix microseconds. */
+export interface FourthStationArrival {
+  /** P arrival (Unix microseconds) at the fourth station that this quake reaches before any other quake. */
   readonly fourthUs: number;
-  /** Peak ground acceleration there. */
+  /** Peak ground acceleration at that station. */
   readonly fourthPeakMs2: number;
 }
 
-/** Undefined when it does not reach four devices first. */
-export function reachOf(quake: Quake, quakes: readonly Quake[], sites: readonly SensorSite[]): Reached | undefined {
+/** Undefined if fewer than four stations see this quake first. */
+export function fourthStationArrival(
+  quake: Quake,
+  quakes: readonly Quake[],
+  sites: readonly SensorSite[],
+): FourthStationArrival | undefined {
   const arrivalAt = (site: SensorSite, one: Quake): number =>
     arrivalMs(hypocentralDistanceKm(site.position, one), one, P_SPEED_KM_S) * 1000;
   const fourth = sites

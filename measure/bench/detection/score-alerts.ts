@@ -2,38 +2,38 @@ import type { RunTransition } from '../../../core/detection/engine/detection-run
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 
-/** What really happened. */
+/** A ground-truth earthquake. */
 export interface TrueQuake extends Position {
   readonly originUs: number;
 }
 
 export interface ScoredQuake {
   readonly quake: TrueQuake;
-  /** Undefined when nobody was told. */
+  /** Undefined if the quake was missed. */
   readonly alert:
     | {
-        /** By the platform's clock. */
+        /** Time the alert was raised, by the platform's clock. */
         readonly raisedUs: number;
         readonly firstErrorM: number;
-        /** Of the last version. */
+        /** Epicentre error of the alert's last version. */
         readonly finalErrorM: number;
       }
     | undefined;
 }
 
-export interface Score {
+export interface AlertScore {
   readonly quakes: readonly ScoredQuake[];
-  /** Alerts that are about no quake, or about one that had its alert. */
+  /** Alerts that match no quake, or duplicate another alert. */
   readonly falseAlerts: number;
 }
 
-interface AlertLife {
+interface AlertVersions {
   readonly raisedUs: number;
   readonly versions: readonly QuorumTransition[];
 }
 
-/** An alert is about a quake when it is raised while that is felt, and so near. */
-export interface Closeness {
+/** An alert matches a quake if it is raised within this time and distance of the origin. */
+export interface MatchWindow {
   readonly withinS: number;
   readonly withinM: number;
 }
@@ -41,45 +41,45 @@ export interface Closeness {
 export function scoreAlerts(
   quakes: readonly TrueQuake[],
   transitions: readonly RunTransition[],
-  { withinS, withinM }: Closeness,
-): Score {
-  const lives = livesOf(transitions);
-  const taken = new Set<AlertLife>();
+  { withinS, withinM }: MatchWindow,
+): AlertScore {
+  const alerts = groupByAlert(transitions);
+  const matched = new Set<AlertVersions>();
   const scored = quakes.map((quake): ScoredQuake => {
-    const life = lives
-      .filter((one) => !taken.has(one))
+    const match = alerts
+      .filter((one) => !matched.has(one))
       .filter(({ raisedUs }) => raisedUs >= quake.originUs && raisedUs - quake.originUs <= withinS * 1e6)
       .find(({ versions: [first] }) => first !== undefined && distanceM(first.position, quake) <= withinM);
-    const [first] = life?.versions ?? [];
-    const last = life?.versions.findLast(({ kind }) => kind !== 'cancelled');
-    if (life === undefined || first === undefined || last === undefined) return { quake, alert: undefined };
-    taken.add(life);
+    const [first] = match?.versions ?? [];
+    const last = match?.versions.findLast(({ kind }) => kind !== 'cancelled');
+    if (match === undefined || first === undefined || last === undefined) return { quake, alert: undefined };
+    matched.add(match);
     return {
       quake,
       alert: {
-        raisedUs: life.raisedUs,
+        raisedUs: match.raisedUs,
         firstErrorM: distanceM(first.position, quake),
         finalErrorM: distanceM(last.position, quake),
       },
     };
   });
-  return { quakes: scored, falseAlerts: lives.length - taken.size };
+  return { quakes: scored, falseAlerts: alerts.length - matched.size };
 }
 
-function livesOf(transitions: readonly RunTransition[]): readonly AlertLife[] {
-  const lives = new Map<string, { readonly raisedUs: number; readonly versions: QuorumTransition[] }>();
+function groupByAlert(transitions: readonly RunTransition[]): readonly AlertVersions[] {
+  const alerts = new Map<string, { readonly raisedUs: number; readonly versions: QuorumTransition[] }>();
   for (const decided of transitions) {
     if (decided.of !== 'quorum') continue;
     const { nowUs, rule, transition } = decided;
     const key = `${rule.id}|${transition.subject}`;
-    const known = lives.get(key);
-    if (known === undefined) lives.set(key, { raisedUs: nowUs, versions: [transition] });
+    const known = alerts.get(key);
+    if (known === undefined) alerts.set(key, { raisedUs: nowUs, versions: [transition] });
     else known.versions.push(transition);
   }
-  return [...lives.values()];
+  return [...alerts.values()];
 }
 
-/** NaN of nothing. */
+/** Linearly interpolated quantile; NaN for an empty list. */
 export function quantileOf(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   const at = share * (sorted.length - 1);

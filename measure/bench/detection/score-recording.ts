@@ -1,7 +1,7 @@
 import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { distanceM } from '../../../core/geo/position.ts';
-import { figure, meanAbsolute, secondsAfter, shown, type Figure } from './figures.ts';
+import { roundOrNull, meanAbsolute, secondsAfter, formatValue, type ReportValue } from './report-values.ts';
 import { matchAlerts, type AlertHistory, type AlertVersion, type MatchedAlert } from './match-alerts.ts';
 import type { CataloguedQuake, RecordedQuake } from './network-folder.ts';
 import type { NamedPlace } from './places.ts';
@@ -22,14 +22,14 @@ export function scoreRecording(
   const catalogue = [...(quake.expectsSilence ? [] : [quake]), ...quake.others, ...quake.aftershocks];
   const { matched, phantoms } = matchAlerts(catalogue, transitions, devices);
   const { history = [], versions = [] } = matched.get(quake) ?? {};
-  const standing = versions.filter(({ kind }) => kind !== 'cancelled');
+  const uncancelled = versions.filter(({ kind }) => kind !== 'cancelled');
   const described = describeVersions(quake, history, devices);
   const { observed } = quake;
   return {
     recording: quake.recording,
     expect: quake.expectsSilence ? 'silence' : 'alert',
     detected: versions.length > 0,
-    cancelled: standing.length < versions.length,
+    cancelled: uncancelled.length < versions.length,
     false_alerts: phantoms.length,
     phantoms: phantoms.map((phantom) => describePhantom(quake, phantom)),
     alert_s_after_origin: secondsAfter(quake.originUs, versions[0]?.publishedUs),
@@ -37,13 +37,13 @@ export function scoreRecording(
     third_trigger_s_after_origin: secondsAfter(quake.originUs, thirdTriggerUs(transitions, quake)),
     severity_first: versions[0]?.severity ?? null,
     severity_highest: severitySchema.options.find((one) => versions.some(({ severity }) => severity === one)) ?? null,
-    ...scoreEpicentre(quake, standing),
-    ...scoreMagnitude(quake, standing),
+    ...scoreEpicentre(quake, uncancelled),
+    ...scoreMagnitude(quake, uncancelled),
     aftershocks: quake.aftershocks.length,
     aftershocks_found: quake.aftershocks.filter((one) => hasOriginTimeOf(one, matched.get(one))).length,
     sites: observed === undefined ? null : scoreSites(observed, described),
     intensity_error_final: observed === undefined ? null : meanAbsolute(finalIntensityErrors(observed, described)),
-    places: places.map((place) => describePlace(quake, standing, place)),
+    places: places.map((place) => describePlace(quake, uncancelled, place)),
     versions: described,
   };
 }
@@ -52,22 +52,23 @@ function scoreEpicentre(quake: CataloguedQuake, versions: AlertHistory) {
   const origins = versions.flatMap(({ evidence }) => evidence.origin ?? []);
   const [first, last] = [origins[0], origins.at(-1)];
   return {
-    epicentre_error_km_first: figure(first && distanceM(first, quake) / 1000, 1),
-    epicentre_error_km_final: figure(last && distanceM(last, quake) / 1000, 1),
-    stated_error_km_first: figure(first && first.error_m / 1000, 1),
-    stated_error_km_final: figure(last && last.error_m / 1000, 1),
+    epicentre_error_km_first: roundOrNull(first && distanceM(first, quake) / 1000, 1),
+    epicentre_error_km_final: roundOrNull(last && distanceM(last, quake) / 1000, 1),
+    stated_error_km_first: roundOrNull(first && first.error_m / 1000, 1),
+    stated_error_km_final: roundOrNull(last && last.error_m / 1000, 1),
     origin_time_error_s_final: secondsAfter(quake.originUs, last?.time_us),
   };
 }
 
-/** The first estimate, the one in force 5 s after the first alert, and the last. */
+/** Scores the first magnitude estimate, the one current 5 s after the first alert, and the last. */
 function scoreMagnitude(quake: RecordedQuake, versions: AlertHistory) {
   const estimates = versions.filter((version) => magnitudeOf(version) !== null);
   const after5sUs = (versions[0]?.publishedUs ?? 0) + 5e6;
   const first = magnitudeOf(estimates[0]);
   const after5s = magnitudeOf(estimates.findLast(({ publishedUs }) => publishedUs <= after5sUs));
   const final = magnitudeOf(estimates.at(-1));
-  const errorOf = (estimate: Figure): Figure => (estimate === null ? null : figure(estimate - quake.magnitude, 2));
+  const errorOf = (estimate: ReportValue): ReportValue =>
+    estimate === null ? null : roundOrNull(estimate - quake.magnitude, 2);
   return {
     catalogue_magnitude: quake.expectsSilence ? null : quake.magnitude,
     magnitude_first: first,
@@ -79,7 +80,7 @@ function scoreMagnitude(quake: RecordedQuake, versions: AlertHistory) {
   };
 }
 
-function magnitudeOf(version: AlertVersion | undefined): Figure {
+function magnitudeOf(version: AlertVersion | undefined): ReportValue {
   return version?.evidence.shaking?.magnitude ?? null;
 }
 
@@ -93,26 +94,30 @@ function describePhantom(quake: CataloguedQuake, history: AlertHistory) {
   return {
     raised_s_after_origin: secondsAfter(quake.originUs, history[0]?.publishedUs),
     origin_s_after_origin: secondsAfter(quake.originUs, last?.evidence.origin?.time_us),
-    distance_km: figure(last && distanceM(last.position, quake) / 1000, 0),
+    distance_km: roundOrNull(last && distanceM(last.position, quake) / 1000, 0),
     magnitude: magnitudeOf(last),
   };
 }
 
-/** One line for a person. */
-export function summarize(score: RecordingScore): string {
+/** Formats a score as one human-readable line. */
+export function formatRecordingScore(score: RecordingScore): string {
   const falseAlerts = `${score.false_alerts} false alerts`;
   if (score.expect === 'silence') return `silence expected; ${falseAlerts}`;
   if (!score.detected) return `not detected; ${falseAlerts}`;
-  const magnitudes = [score.magnitude_first, score.magnitude_after_5_s, score.magnitude_final].map(shown).join(', ');
+  const magnitudes = [score.magnitude_first, score.magnitude_after_5_s, score.magnitude_final]
+    .map(formatValue)
+    .join(', ');
   return [
-    `alert at ${shown(score.alert_s_after_origin)} s, ${score.severity_highest}${score.cancelled ? ', cancelled' : ''}`,
-    `M ${magnitudes} (catalogue ${shown(score.catalogue_magnitude)})`,
+    `alert at ${formatValue(score.alert_s_after_origin)} s, ${score.severity_highest}${score.cancelled ? ', cancelled' : ''}`,
+    `M ${magnitudes} (catalogue ${formatValue(score.catalogue_magnitude)})`,
     score.epicentre_error_km_final === null
       ? 'no origin'
-      : `epicentre ${shown(score.epicentre_error_km_first)} km off, finally ${score.epicentre_error_km_final} (stated ${shown(score.stated_error_km_final)})`,
+      : `epicentre ${formatValue(score.epicentre_error_km_first)} km off, finally ${score.epicentre_error_km_final} (stated ${formatValue(score.stated_error_km_final)})`,
     ...(score.aftershocks === 0 ? [] : [`${score.aftershocks_found} of ${score.aftershocks} aftershocks`]),
     ...score.places.map(({ name, warned_s_after_origin: warnedS, warning_s_before_s_wave: leadS }) =>
-      warnedS === null ? `${name} not warned` : `${name} warned at ${warnedS} s, ${shown(leadS)} s before the S wave`,
+      warnedS === null
+        ? `${name} not warned`
+        : `${name} warned at ${warnedS} s, ${formatValue(leadS)} s before the S wave`,
     ),
     falseAlerts,
   ].join('; ');

@@ -4,7 +4,7 @@ import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { MIN_INTENSITY, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { expectedFootprints, intensityAt, shakingAt } from '../../../core/seismology/shaking.ts';
-import { figure, secondsAfter, type Figure } from './figures.ts';
+import { roundOrNull, secondsAfter, type ReportValue } from './report-values.ts';
 import type { AlertHistory, AlertVersion } from './match-alerts.ts';
 import type { CataloguedQuake, ObservedSite } from './network-folder.ts';
 import type { NamedPlace } from './places.ts';
@@ -12,13 +12,13 @@ import type { NamedPlace } from './places.ts';
 const S_WAVE_M_S = 3700;
 /** A site that reaches this intensity needed a warning. */
 const NEEDS_WARNING = 4;
-/** Hardly anybody notices less. */
+/** Intensities below this are rarely felt. */
 const FELT = 2.5;
 
 export interface VersionFields {
   readonly s_after_origin: number;
-  readonly magnitude: Figure;
-  /** By device id. */
+  readonly magnitude: ReportValue;
+  /** Predicted intensity by device id. */
   readonly intensity: Readonly<Record<string, number>>;
 }
 
@@ -67,11 +67,14 @@ export function scoreSites(observed: readonly ObservedSite[], versions: readonly
 }
 
 /** Expected minus observed intensity in the last version, only where shaking was felt: quiet sites flatter the result. */
-export function finalIntensityErrors(observed: readonly ObservedSite[], versions: readonly VersionFields[]): Figure[] {
+export function finalIntensityErrors(
+  observed: readonly ObservedSite[],
+  versions: readonly VersionFields[],
+): ReportValue[] {
   const expected = versions.at(-1)?.intensity;
   return observed
     .filter(({ mmi_both: intensity }) => intensity >= FELT)
-    .map(({ device, mmi_both: intensity }) => figure((expected?.[device] ?? NaN) - intensity, 2));
+    .map(({ device, mmi_both: intensity }) => roundOrNull((expected?.[device] ?? NaN) - intensity, 2));
 }
 
 export function describePlace(quake: CataloguedQuake, versions: AlertHistory, place: NamedPlace) {
@@ -85,6 +88,6 @@ export function describePlace(quake: CataloguedQuake, versions: AlertHistory, pl
     name: place.name,
     warned_s_after_origin: warnedS,
     severe_s_after_origin: secondsAfter(quake.originUs, severe?.publishedUs),
-    warning_s_before_s_wave: warnedS === null ? null : figure(sWaveS - warnedS, 1),
+    warning_s_before_s_wave: warnedS === null ? null : roundOrNull(sWaveS - warnedS, 1),
   };
 }

@@ -20,7 +20,7 @@ export function withoutDevice(recording: Recording, device: string): Recording {
   return recording.filter(({ device_id: id }) => id !== device);
 }
 
-/** No device has sent anything before, so no baseline is warm. */
+/** Drops all data before `timeS`, as after a restart, so that no baseline is warm. */
 export function restartedAt(recording: Recording, timeS: number): Recording {
   return recording.filter(({ cloud_t: arrivedS, x, sr }) => arrivedS - x.length / sr >= timeS);
 }
@@ -36,7 +36,7 @@ export function withWrongUnit(recording: Recording, device: string): Recording {
   return mapSamples(recording, [device], (gal) => gal * 100);
 }
 
-/** A damped oscillation at all these devices at once. */
+/** Adds a simultaneous knock (a damped oscillation) to these devices. */
 export function withKnock(recording: Recording, devices: readonly string[], atS: number): Recording {
   return mapSamples(recording, devices, (gal, timeS) => {
     const afterS = timeS - atS;

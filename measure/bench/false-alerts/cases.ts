@@ -5,11 +5,11 @@ import { SAMPLE_US } from '../detection/run-field-scenario.ts';
 import { createNetwork, NETWORK_KINDS, type NetworkKind } from './networks.ts';
 import { disturbanceOf, START_US, WARM_UP_S, type DisturbedRun } from './run-disturbed.ts';
 
-export interface Case extends DisturbedRun {
+export interface FalseAlertCase extends DisturbedRun {
   readonly name: string;
 }
 
-/** Next door, in the same town, and far apart. */
+/** Distances between the two disturbed sites: next door, in the same town, and far apart. */
 const APART_KM = [0.3, 5, 60];
 const SUSTAINED: readonly LocalMotionKind[] = ['train', 'pile-driver', 'carried-phone'];
 const SUSTAINED_S = 40;
@@ -17,20 +17,20 @@ const BRIEF_S = 15;
 const STRIKES = 4;
 
 /** Disturbances without an earthquake: none may raise an alert. */
-export function listCases(): readonly Case[] {
+export function listFalseAlertCases(): readonly FalseAlertCase[] {
   return NETWORK_KINDS.flatMap((network, number) => [
     ...APART_KM.flatMap((apartKm, step) => twoSiteCases(network, apartKm, 100 * number + 10 * step)),
     ...faultCases(network, 1000 + 10 * number),
   ]);
 }
 
-function twoSiteCases(network: NetworkKind, apartKm: number, seed: number): readonly Case[] {
+function twoSiteCases(network: NetworkKind, apartKm: number, seed: number): readonly FalseAlertCase[] {
   const sites = createNetwork(network, apartKm);
-  const create = (what: string, lengthS: number, disturbances: readonly Disturbance[]): Case => ({
+  const create = (what: string, lengthS: number, disturbances: readonly Disturbance[]): FalseAlertCase => ({
     name: `${what} at two sites ${apartKm} km apart, ${network} network`,
     ...{ sites, durationS: WARM_UP_S + lengthS + 5, disturbances },
   });
-  const atBoth = (kind: LocalMotionKind, lengthS: number): Case =>
+  const atBoth = (kind: LocalMotionKind, lengthS: number): FalseAlertCase =>
     create(
       kind,
       lengthS,
@@ -47,7 +47,7 @@ function twoSiteCases(network: NetworkKind, apartKm: number, seed: number): read
   ];
 }
 
-function faultCases(network: NetworkKind, seed: number): readonly Case[] {
+function faultCases(network: NetworkKind, seed: number): readonly FalseAlertCase[] {
   const base = { sites: createNetwork(network, 5), durationS: WARM_UP_S + 2 * BRIEF_S };
   const at = (kind: LocalMotionKind, index: number): Disturbance =>
     disturbanceOf({ kind, index, atS: WARM_UP_S, lengthS: 2 * BRIEF_S, seed: seed + index });

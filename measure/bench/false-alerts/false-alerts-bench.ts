@@ -2,14 +2,16 @@ import { readRules } from '../../../cli/rules-file.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { SHIPPED_RULES } from '../detection/replay-recording.ts';
-import { listCases } from './cases.ts';
+import { listFalseAlertCases } from './cases.ts';
 import { MAGNITUDE, measureMagnitudeShifts, type MagnitudeShift } from './magnitude-shifts.ts';
 import { grid, sitesAt } from './networks.ts';
 import { countAlerts, runDisturbed } from './run-disturbed.ts';
-import { RATES, simulateDay, type DayResult } from './simulated-day.ts';
+import { DISTURBANCE_RATES, simulateDay, type DayResult } from './simulated-day.ts';
 
 const MAX_MAGNITUDE_SHIFT = 0.5;
-/** A coast with sensors 30 km apart, and a region with sensors 10 km apart; `budget` is in simulated stretches. */
+/**
+ * A coast with sensors 30 km apart, and a region with sensors 10 km apart. `budget` caps the coincidences simulated.
+ */
 const DAYS = [
   { offsets: grid(15, 2, 30, 0.5), budget: 200 },
   { offsets: grid(40, 25, 10, 0.5), budget: 100 },
@@ -27,21 +29,21 @@ async function runFalseAlerts({
   only = '',
 }: BenchContext): Promise<BenchReport> {
   const rules = readRules(path);
-  // Lets a stop request through between two runs.
-  const breathe = async (): Promise<void> => {
+  // Yields between runs so that a stop signal is handled.
+  const checkStop = async (): Promise<void> => {
     await new Promise((resolve) => setImmediate(resolve));
     stop.throwIfAborted();
   };
   const cases: CaseResult[] = [];
-  for (const run of listCases().filter(({ name }) => name.includes(only))) {
-    await breathe();
+  for (const run of listFalseAlertCases().filter(({ name }) => name.includes(only))) {
+    await checkStop();
     const alerts = countAlerts(runDisturbed(run, rules));
     cases.push({ name: run.name, alerts });
     say(`${run.name.padEnd(70)} ${alerts === 0 ? 'no alert' : `${alerts} FALSE ALERTS`}`);
   }
   const shifts: MagnitudeShift[] = [];
   for (const network of ['dense', 'sparse'] as const) {
-    await breathe();
+    await checkStop();
     if (`magnitude, ${network} network`.includes(only)) shifts.push(...measureMagnitudeShifts(network, rules));
   }
   const days: DayResult[] = [];
@@ -49,7 +51,7 @@ async function runFalseAlerts({
     const name = `a day of ${offsets.length} sensors`;
     if (!name.includes(only)) continue;
     say(`Simulating ${name}...`);
-    days.push(await simulateDay(sitesAt(offsets), budget, rules, breathe));
+    days.push(await simulateDay(sitesAt(offsets), budget, rules, checkStop));
   }
   if (cases.length + shifts.length + days.length === 0) {
     throw new CommandFailure(`No case has "${only}" in its name. Try "train", "sparse", "magnitude" or "day".`);
@@ -70,7 +72,7 @@ function report(
       per_case: cases,
       magnitude_shifts: shifts,
       days: days.map(({ perDay, ...day }) => ({ ...day, false_alerts_per_day: Math.round(perDay) })),
-      assumed_rates: RATES.map(({ kind, share, perDay, lengthS }) => ({
+      assumed_rates: DISTURBANCE_RATES.map(({ kind, share, perDay, lengthS }) => ({
         ...{ kind, share_of_sensors: share, per_sensor_day: perDay, length_s: lengthS },
       })),
     },
@@ -81,7 +83,7 @@ function report(
         ({ sensors, disturbances, coincidences, simulated, alerts, perDay }) =>
           `${sensors} sensors: ${Math.round(perDay)} false alerts a day (${disturbances} disturbances; ${coincidences} coincide with another, of which ${simulated} were simulated and raised ${alerts})`,
       ),
-      ...RATES.map(
+      ...DISTURBANCE_RATES.map(
         ({ kind, share, perDay, lengthS }) =>
           `assumed: ${kind} at ${100 * share} % of sensors, ${perDay} a day each, for ${lengthS} s`,
       ),

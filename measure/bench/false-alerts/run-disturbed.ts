@@ -15,14 +15,17 @@ import {
   GRAVITY_MS2,
   type LocalMotionKind,
 } from '../../../firmware-sim/scenarios/field/local-motions.ts';
-import { runFieldScenario, SAMPLE_US, type Field } from '../detection/run-field-scenario.ts';
+import { runFieldScenario, SAMPLE_US, type FieldModel } from '../detection/run-field-scenario.ts';
 
 export const START_US = 1_700_000_000e6;
 /** Quiet time before a disturbance, for baselines to settle. */
 export const WARM_UP_S = 25;
 
 const GAL_PER_MS2 = 100;
-/** Every sensor reads this noise from its own offset; drawing it anew would take most of the run. */
+/**
+ * Size of a shared noise table that each sensor reads at its own offset; generating fresh noise would dominate the run
+ * time.
+ */
 const NOISE_SAMPLES = 16_384;
 const NOISE_MS2 = 0.002;
 
@@ -60,7 +63,7 @@ export function runDisturbed(
   const noise = (noiseTable ??= Array.from({ length: NOISE_SAMPLES }, (_, index) =>
     sumVectors([noiseAt(1, 0, index, NOISE_MS2), [0, 0, GRAVITY_MS2]]),
   ));
-  const field: Field = {
+  const field: FieldModel = {
     ownerAt: (index) => `owner-${index}`,
     sensorAt: (index) => ({
       clockErrorUs: Math.round(uniformBetweenAt(-1e5, 1e5, index)),

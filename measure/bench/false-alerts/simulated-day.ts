@@ -7,15 +7,15 @@ import { countAlerts, disturbanceOf, runDisturbed, WARM_UP_S, type LocalEvent } 
 
 interface Rate {
   readonly kind: LocalMotionKind;
-  /** Share of the sensors that are exposed to it, rounded up to a whole sensor. */
+  /** Share of the sensors exposed to this disturbance; the count is rounded up. */
   readonly share: number;
-  /** Mean at each exposed sensor; events are independent (Poisson). */
+  /** Mean events per day at each exposed sensor (Poisson process). */
   readonly perDay: number;
   readonly lengthS: number;
 }
 
 /** Assumptions for sensors in homes and shops, not measurements. */
-export const RATES: readonly Rate[] = [
+export const DISTURBANCE_RATES: readonly Rate[] = [
   { kind: 'knock', share: 1, perDay: 2, lengthS: 3 },
   { kind: 'tipped', share: 1, perDay: 0.01, lengthS: 3 },
   { kind: 'truck', share: 0.2, perDay: 50, lengthS: 15 },
@@ -51,14 +51,14 @@ export interface DayResult {
 }
 
 /**
- * Draws a day of disturbances and simulates the stretches in which two sites are disturbed at once: all of them, or, if
- * there are more than `budget`, half the budget on the closest pairs and half on an even sample of the others.
+ * Generates a day of disturbances and simulates the periods in which two sites are disturbed at once. If there are more
+ * than `budget`, half the budget goes to the closest pairs and half to an even sample of the rest.
  */
 export async function simulateDay(
   sites: readonly SensorSite[],
   budget: number,
   rules: readonly Rule[],
-  breathe: () => Promise<void>,
+  checkStop: () => Promise<void>,
 ): Promise<DayResult> {
   const events = drawDay(sites.length);
   const all = findCoincidences(sites, events).sort((a, b) => a.apartM - b.apartM);
@@ -68,7 +68,7 @@ export async function simulateDay(
     const weight = all.length <= budget ? 1 : stratum.length / half;
     for (const [index, coincidence] of stratum.entries()) {
       if (Math.floor(index / weight) === Math.floor((index - 1) / weight)) continue;
-      await breathe();
+      await checkStop();
       const alerts = simulate(coincidence, sites, events, rules);
       result.simulated += 1;
       result.alerts += alerts;
@@ -78,10 +78,10 @@ export async function simulateDay(
   return { sensors: sites.length, disturbances: events.length, coincidences: all.length, ...result };
 }
 
-/** In the order of their starts. */
+/** Generates a day of random disturbances, sorted by start time. */
 function drawDay(sensors: number): readonly LocalEvent[] {
   const events: LocalEvent[] = [];
-  for (const [number, { kind, share, perDay, lengthS }] of RATES.entries()) {
+  for (const [number, { kind, share, perDay, lengthS }] of DISTURBANCE_RATES.entries()) {
     const exposed = Array.from({ length: sensors }, (_, index) => index)
       .sort((a, b) => hash32(number, a) - hash32(number, b))
       .slice(0, Math.ceil(share * sensors));
@@ -95,7 +95,7 @@ function drawDay(sensors: number): readonly LocalEvent[] {
   return events.sort((a, b) => a.atS - b.atS);
 }
 
-/** Each start of a disturbance once, with the nearest other site that is disturbed then. */
+/** Pairs each disturbance with the nearest other site that is disturbed when it starts. */
 function findCoincidences(sites: readonly SensorSite[], events: readonly LocalEvent[]): Coincidence[] {
   let ongoing: LocalEvent[] = [];
   return events.flatMap((later) => {

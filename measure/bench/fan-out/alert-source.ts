@@ -4,23 +4,23 @@ import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-
 
 const FENCE = { lease: 'operator', token: 0 } as const;
 
-/** Exercises of a rule that nobody has: whoever follows them asks for them. */
+/** Matches the generated alerts, whose Exercise status hides them from subscribers that do not opt in. */
 export const SOURCE_FILTERS = alertFiltersSchema.parse([{ status: ['Exercise'] }]);
 
-/** Alerts as a worker decides them, one after the other, each new. */
+/** Appends unique alerts to the alert log, as the worker would. */
 export class AlertSource {
   readonly #log: AlertLog;
   readonly #rule: string;
   readonly #run = Date.now();
   #count = 0;
 
-  /** @param rule of which the alerts are */
+  /** @param rule rule id of the generated alerts */
   constructor(redis: Redis, rule: string) {
     this.#log = new AlertLog(redis);
     this.#rule = rule;
   }
 
-  /** Answers its subject, and when it was asked for, Unix milliseconds. */
+  /** Raises an alert; returns its subject and the time of the call in Unix milliseconds. */
   async raise(): Promise<{ readonly subject: string; readonly askedAtMs: number }> {
     const askedAtMs = performance.timeOrigin + performance.now();
     this.#count += 1;
@@ -29,7 +29,7 @@ export class AlertSource {
     return { subject, askedAtMs };
   }
 
-  /** Ends those that were raised, so that none stays active. */
+  /** Clears every raised alert, so that none stays active. */
   async clearAll(): Promise<void> {
     for (let alert = 1; alert <= this.#count; alert += 1) await this.#append('cleared', alert);
   }

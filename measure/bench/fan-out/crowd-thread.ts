@@ -1,17 +1,17 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { z } from 'zod';
-import { SubscriberCrowd } from './subscriber-crowd.ts';
+import { SubscriberPool } from './subscriber-pool.ts';
 
-/** The subscribers of a bench, with an event loop of their own. */
-if (parentPort === null) throw new Error('this is a thread of the bench of the fan-out');
+/** Worker thread that runs the fan-out bench's subscribers on their own event loop. */
+if (parentPort === null) throw new Error('this file must run as a worker thread of the fanout bench');
 const port = parentPort;
 const optionsSchema = z.object({ port: z.number(), sockets: z.number(), message: z.string().optional() });
 const { message, ...options } = optionsSchema.parse(workerData);
-const crowd = new SubscriberCrowd({ ...options, message });
-port.on('message', (question: unknown) => {
-  if (question === 'take') port.postMessage(crowd.take());
-  else if (question === 'lives') port.postMessage(crowd.lives);
-  else if (question === 'delivered') port.postMessage(crowd.delivered);
+const crowd = new SubscriberPool({ ...options, message });
+port.on('message', (command: unknown) => {
+  if (command === 'take') port.postMessage(crowd.take());
+  else if (command === 'lives') port.postMessage(crowd.lives);
+  else if (command === 'delivered') port.postMessage(crowd.delivered);
   else void crowd.close().then(() => port.close());
 });
 await crowd.open();

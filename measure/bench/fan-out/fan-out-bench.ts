@@ -11,47 +11,47 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import { runPhase, type Phase } from './alert-phase.ts';
+import { measureFanOut, type FanOutResult } from './alert-phase.ts';
 import { AlertSource, SOURCE_FILTERS } from './alert-source.ts';
-import { RunningCrowd } from './running-crowd.ts';
+import { SubscriberThread } from './subscriber-thread.ts';
 
 const SOCKETS = 10_000;
 const BURSTS = 40;
 const BURST = 5;
-const BURST_EVERY_MS = 500;
+const BURST_INTERVAL_MS = 500;
 const SINGLES = 40;
-const SINGLE_EVERY_MS = 250;
+const SINGLE_INTERVAL_MS = 250;
 const SETTLE_MS = 2000;
 const LIVE_WITHIN_MS = 60_000;
-const BARS = { burst: 0.35, single: 0.85, withinMs: 500 } as const;
+const TARGETS = { burst: 0.35, single: 0.85, withinMs: 500 } as const;
 
 interface Server {
   readonly port: number;
   readonly pid: number;
-  /** What a subscriber says; one of a server that asks for nothing says nothing. */
+  /** Subscribe message; undefined for a server that needs none. */
   readonly message: string | undefined;
 }
 
 interface Measurement {
   readonly bytesPerSocket: number;
-  readonly burst: Phase;
-  readonly single: Phase;
+  readonly burst: FanOutResult;
+  readonly single: FanOutResult;
 }
 
 async function measure(server: Server, source: AlertSource, stop: AbortSignal): Promise<Measurement> {
   const { port, pid, message } = server;
   await delay(SETTLE_MS, undefined, { signal: stop });
   const before = readResidentBytes(pid);
-  await using crowd = await RunningCrowd.open({ port, sockets: SOCKETS, message });
-  if (message !== undefined) await crowd.untilLive(SOCKETS, LIVE_WITHIN_MS);
+  await using subscribers = await SubscriberThread.open({ port, sockets: SOCKETS, message });
+  if (message !== undefined) await subscribers.untilLive(SOCKETS, LIVE_WITHIN_MS);
   await delay(SETTLE_MS, undefined, { signal: stop });
   const bytesPerSocket = (readResidentBytes(pid) - before) / SOCKETS;
-  // The first alerts find nothing warm.
-  const bursts = { sockets: SOCKETS, groups: BURSTS, size: BURST, everyMs: BURST_EVERY_MS };
-  await runPhase(crowd, pid, source, { ...bursts, groups: 4 }, stop);
-  const burst = await runPhase(crowd, pid, source, bursts, stop);
-  const singles = { sockets: SOCKETS, groups: SINGLES, size: 1, everyMs: SINGLE_EVERY_MS };
-  const single = await runPhase(crowd, pid, source, singles, stop);
+  // The first, short phase is a warm-up.
+  const bursts = { sockets: SOCKETS, groups: BURSTS, size: BURST, everyMs: BURST_INTERVAL_MS };
+  await measureFanOut(subscribers, pid, source, { ...bursts, groups: 4 }, stop);
+  const burst = await measureFanOut(subscribers, pid, source, bursts, stop);
+  const singles = { sockets: SOCKETS, groups: SINGLES, size: 1, everyMs: SINGLE_INTERVAL_MS };
+  const single = await measureFanOut(subscribers, pid, source, singles, stop);
   return { bytesPerSocket, burst, single };
 }
 
@@ -107,13 +107,13 @@ async function runFanOut({ guard, folder, stop, say, durable }: BenchContext): P
 function report(ours: Measurement, theirs: Measurement): BenchReport {
   const burstRatio = ours.burst.cpuUs / theirs.burst.cpuUs;
   const singleRatio = ours.single.cpuUs / theirs.single.cpuUs;
-  const p99Of = ({ withinMs }: Phase): number => withinMs[Math.ceil(withinMs.length * 0.99) - 1] ?? Infinity;
+  const p99Of = ({ withinMs }: FanOutResult): number => withinMs[Math.ceil(withinMs.length * 0.99) - 1] ?? Infinity;
   const p99Ms = p99Of(ours.single);
   const delivered = ours.burst.delivered + ours.single.delivered;
   const expected = ours.burst.expected + ours.single.expected;
   const theirMissing =
     theirs.burst.expected + theirs.single.expected - theirs.burst.delivered - theirs.single.delivered;
-  const cost = ({ cpuUs, kernelShare }: Phase): string =>
+  const cost = ({ cpuUs, kernelShare }: FanOutResult): string =>
     `${cpuUs.toFixed(2)} us (${(100 * kernelShare).toFixed(0)} % in the kernel)`;
   return {
     fields: {
@@ -131,19 +131,21 @@ function report(ours: Measurement, theirs: Measurement): BenchReport {
     },
     lines: [
       `delivered        ${delivered} of ${expected}`,
-      `bursts of ${BURST}      ${cost(ours.burst)} a delivery, ws ${cost(theirs.burst)}: ${burstRatio.toFixed(3)} (bar ${BARS.burst})`,
-      `single alerts    ${cost(ours.single)} a delivery, ws ${cost(theirs.single)}: ${singleRatio.toFixed(3)} (bar ${BARS.single})`,
-      `the last client  has a single alert within ${p99Ms.toFixed(0)} ms (p99, bar ${BARS.withinMs}), of ws ${p99Of(theirs.single).toFixed(0)} ms`,
+      `bursts of ${BURST}      ${cost(ours.burst)} a delivery, ws ${cost(theirs.burst)}: ${burstRatio.toFixed(3)} (bar ${TARGETS.burst})`,
+      `single alerts    ${cost(ours.single)} a delivery, ws ${cost(theirs.single)}: ${singleRatio.toFixed(3)} (bar ${TARGETS.single})`,
+      `the last client  has a single alert within ${p99Ms.toFixed(0)} ms (p99, bar ${TARGETS.withinMs}), of ws ${p99Of(theirs.single).toFixed(0)} ms`,
       `an idle socket   ${Math.round(ours.bytesPerSocket)} bytes of the server's memory, of ws ${Math.round(theirs.bytesPerSocket)}`,
     ],
     problems: [
       ...(delivered === expected ? [] : [`${delivered} alerts were delivered of ${expected}`]),
       ...(theirMissing === 0 ? [] : [`the reference delivered ${theirMissing} too few: the ratios mean nothing`]),
-      ...(burstRatio <= BARS.burst ? [] : [`the ratio of bursts ${burstRatio.toFixed(3)} is above ${BARS.burst}`]),
-      ...(singleRatio <= BARS.single
+      ...(burstRatio <= TARGETS.burst
         ? []
-        : [`the ratio of single alerts ${singleRatio.toFixed(3)} is above ${BARS.single}`]),
-      ...(p99Ms <= BARS.withinMs ? [] : [`the last client has a single alert after ${p99Ms.toFixed(0)} ms`]),
+        : [`the ratio of bursts ${burstRatio.toFixed(3)} is above ${TARGETS.burst}`]),
+      ...(singleRatio <= TARGETS.single
+        ? []
+        : [`the ratio of single alerts ${singleRatio.toFixed(3)} is above ${TARGETS.single}`]),
+      ...(p99Ms <= TARGETS.withinMs ? [] : [`the last client has a single alert after ${p99Ms.toFixed(0)} ms`]),
     ],
   };
 }

@@ -2,14 +2,14 @@ const LENGTH_16 = 126;
 const LENGTH_64 = 127;
 const TEXT = 1;
 
-/** The frames of one WebSocket connection of a server (RFC 6455 section 5), as far as a load generator needs them. */
+/** Minimal parser for a server's WebSocket frames (RFC 6455 section 5), for load generation. */
 export class FrameReader {
-  #kept: Buffer | undefined;
+  #partial: Buffer | undefined;
 
-  /** Calls with the content of each text frame that is complete; it is gone when the call returns. */
+  /** Calls `onText` for each complete text frame. The bytes are valid only during the call. */
   read(chunk: Buffer, onText: (bytes: Buffer, start: number, end: number) => void): void {
-    const bytes = this.#kept === undefined ? chunk : Buffer.concat([this.#kept, chunk]);
-    this.#kept = undefined;
+    const bytes = this.#partial === undefined ? chunk : Buffer.concat([this.#partial, chunk]);
+    this.#partial = undefined;
     let at = 0;
     while (at + 2 <= bytes.length) {
       const opcode = (bytes[at] ?? 0) & 0x0f;
@@ -26,6 +26,6 @@ export class FrameReader {
       if (opcode === TEXT) onText(bytes, start, start + length);
       at = start + length;
     }
-    if (at < bytes.length) this.#kept = Buffer.from(bytes.subarray(at));
+    if (at < bytes.length) this.#partial = Buffer.from(bytes.subarray(at));
   }
 }

@@ -3,7 +3,7 @@ import { WebSocket, WebSocketServer } from 'ws';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { requireSetting } from '../require-setting.ts';
 
-/** What the fan-out is compared with: a plain loop over the sockets of the package ws. */
+/** Baseline for the fan-out bench: a plain send loop using the ws package. */
 const subscriber = new Redis(requireSetting('REDIS_URL'));
 const server = new WebSocketServer({
   port: Number(requireSetting('PORT')),

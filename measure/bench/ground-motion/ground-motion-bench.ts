@@ -11,7 +11,7 @@ import { measurePeaks, type Peaks } from './peaks.ts';
 
 /** Farther stations of low-cost networks record little but noise. */
 const reachKm = (magnitude: number): number => (magnitude > 6 ? 320 : 110);
-/** A station with less has a wrong clock or no signal. */
+/** A station with a lower peak has a wrong clock or no signal. */
 const MIN_PEAK_MS2 = 0.005;
 
 async function runGroundMotion({ data, stop }: BenchContext): Promise<BenchReport> {

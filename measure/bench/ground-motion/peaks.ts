@@ -1,9 +1,9 @@
 import type { Sample } from '../../../firmware-sim/pack.ts';
 
 export interface Peaks {
-  /** On any axis, m/s2. */
+  /** Peak acceleration on any axis, in m/s2. */
   readonly acceleration: number;
-  /** Length of the three-axis vector, m. */
+  /** Peak magnitude of the displacement vector, in m. */
   readonly displacement: number;
 }
 

@@ -1,13 +1,13 @@
-/** What a unit of work costs, by how much there is of something. */
-export interface Curve {
-  /** In the JSON line. */
+/** Cost of a unit of work as a function of scale. */
+export interface ScalingCurve {
+  /** Field name in the JSON output. */
   readonly name: string;
-  /** What the unit is, and of what there is more. */
+  /** `costOf` names the unit of work; `by` names the quantity that grows. */
   readonly costOf: string;
   readonly by: string;
   readonly unit: 'µs' | 'ms';
   readonly points: readonly CurvePoint[];
-  /** What went wrong meanwhile: then the figures mean nothing. */
+  /** Errors during the measurement, which invalidate the results. */
   readonly problems: readonly string[];
 }
 
@@ -16,7 +16,7 @@ export interface CurvePoint {
   readonly cost: number;
 }
 
-/** How much more the unit costs where there is most than where it costs least. */
-export function growthOf({ points }: Curve): number {
+/** Ratio of the unit cost at the largest scale to the lowest unit cost. */
+export function growthOf({ points }: ScalingCurve): number {
   return (points.at(-1)?.cost ?? NaN) / Math.min(...points.map(({ cost }) => cost));
 }

@@ -1,14 +1,14 @@
-import type { Curve } from './curve.ts';
+import type { ScalingCurve } from './curve.ts';
 
 const WIDTH = 840;
 const COLUMNS = 2;
 const PLOT = { width: 300, height: 126, left: 72, top: 62 } as const;
 const CELL = { width: WIDTH / COLUMNS, height: 232 } as const;
-/** Of both axes of every plot, so that slopes can be compared. */
+/** Decades spanned by both axes of every plot, so that slopes are comparable. */
 const DECADES = 3;
 const DECADE = { x: PLOT.width / DECADES, y: PLOT.height / DECADES } as const;
 
-/** A card of its own colours: a page may be dark where the reader's system is light. */
+/** The chart has its own background, because the page theme can differ from the system colour scheme. */
 const STYLE = `
     svg { --card: #ffffff; --line: #dde1e5; --text: #12161a; --label: #5a6570; --curve: #0a5cad }
     @media (prefers-color-scheme: dark) {
@@ -23,9 +23,9 @@ const STYLE = `
     .point { fill: var(--curve) }
     .cost { font-weight: 600; fill: var(--text); paint-order: stroke; stroke: var(--card); stroke-width: 4px }`;
 
-/** Small multiples with logarithmic axes: a unit that costs the same however much there is makes a level line. */
-export function drawChart(curves: readonly Curve[]): string {
-  const cells = [...curves.map(drawPlot), drawKey()];
+/** Draws log-log small multiples, in which a constant unit cost is a horizontal line. */
+export function drawChart(curves: readonly ScalingCurve[]): string {
+  const cells = [...curves.map(drawPlot), drawLegend()];
   const height = Math.ceil(cells.length / COLUMNS) * CELL.height + 8;
   const plots = cells.map((lines, index) => {
     const at = `${(index % COLUMNS) * CELL.width},${Math.floor(index / COLUMNS) * CELL.height}`;
@@ -41,21 +41,21 @@ ${plots.join('\n')}
 `;
 }
 
-function drawPlot({ costOf, by, unit, points }: Curve): readonly string[] {
+function drawPlot({ costOf, by, unit, points }: ScalingCurve): readonly string[] {
   const { left, top, width, height } = PLOT;
-  const leastX = Math.log10(points[0]?.count ?? 1);
+  const minX = Math.log10(points[0]?.count ?? 1);
   const costs = points.map(({ cost }) => Math.log10(cost));
-  // The middle of the curve is in the middle of the plot, at a whole number of decades.
-  const leastY = Math.round((Math.min(...costs) + Math.max(...costs) - DECADES) / 2);
-  const x = (count: number): number => left + (Math.log10(count) - leastX) * DECADE.x;
-  const y = (cost: number): number => top + height - (Math.log10(cost) - leastY) * DECADE.y;
+  // Centre the curve vertically, aligned to a power of ten.
+  const minY = Math.round((Math.min(...costs) + Math.max(...costs) - DECADES) / 2);
+  const x = (count: number): number => left + (Math.log10(count) - minX) * DECADE.x;
+  const y = (cost: number): number => top + height - (Math.log10(cost) - minY) * DECADE.y;
   const steps = Array.from({ length: DECADES + 1 }, (_, step) => step);
   const grid = steps.flatMap((step) => {
     const [atX, atY] = [left + step * DECADE.x, top + height - step * DECADE.y];
     return [
       `<path class="grid" d="M${left} ${round(atY)}h${width}M${round(atX)} ${top}v${height}"/>`,
-      `<text x="${left - 8}" y="${round(atY + 4)}" text-anchor="end">${nameOf(10 ** (leastY + step))}</text>`,
-      `<text x="${round(atX)}" y="${top + height + 18}" text-anchor="middle">${nameOf(10 ** (leastX + step))}</text>`,
+      `<text x="${left - 8}" y="${round(atY + 4)}" text-anchor="end">${formatCount(10 ** (minY + step))}</text>`,
+      `<text x="${round(atX)}" y="${top + height + 18}" text-anchor="middle">${formatCount(10 ** (minX + step))}</text>`,
     ];
   });
   const places = points.map(({ count, cost }) => ({ x: round(x(count)), y: round(y(cost)), cost }));
@@ -72,8 +72,8 @@ function drawPlot({ costOf, by, unit, points }: Curve): readonly string[] {
   ];
 }
 
-/** What would be bad, in the place behind the last plot. */
-function drawKey(): readonly string[] {
+/** Draws the legend in the cell after the last plot. */
+function drawLegend(): readonly string[] {
   const { left, top, width, height } = PLOT;
   const level = top + height - DECADE.y;
   return [
@@ -96,8 +96,8 @@ const UNITS = [
   [1, ''],
 ] as const;
 
-/** Of a power of ten. */
-export function nameOf(count: number): string {
+/** Formats a power of ten, such as "10 million". */
+export function formatCount(count: number): string {
   const [size, name] = UNITS.find(([each]) => count >= each) ?? [1, ''];
   return `${Number((count / size).toPrecision(1)).toLocaleString('en')}${name}`;
 }

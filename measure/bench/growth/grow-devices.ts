@@ -7,7 +7,7 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { BenchContext } from '../bench.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
-import { findPostgresServer } from '../load/find-postgres-server.ts';
+import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
@@ -15,23 +15,26 @@ import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { FleetRounds } from '../unit-cost/fleet-rounds.ts';
-import { PARTS } from '../unit-cost/part-times.ts';
+import { COMPONENTS } from '../unit-cost/part-times.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
-import type { Curve, CurvePoint } from './curve.ts';
+import type { ScalingCurve, CurvePoint } from './curve.ts';
 
-/** Each device sends a message a second at most, and a fleet so many: what follows it costs less where more comes at once. */
+/**
+ * At most one message per second per device. The total rate is capped, because batching makes higher rates cheaper per
+ * message.
+ */
 const FLEETS = [
   { count: 100, perS: 100, messages: 2000 },
   { count: 1000, perS: 1000, messages: 10_000 },
   { count: 10_000, perS: 1000, messages: 10_000 },
   { count: 100_000, perS: 1000, messages: 10_000 },
 ] as const;
-const MOST = Math.max(...FLEETS.map(({ count }) => count));
-/** Of readings, each in another message. */
+const MAX_DEVICES = Math.max(...FLEETS.map(({ count }) => count));
+/** Each message covers a different minute of readings. */
 const MINUTE = { readings: 10, spacingMs: 6000 } as const;
-/** What devices send first costs more. It is older than all that is measured. */
+/** A device's first message costs more, so it is sent unmeasured, with timestamps older than all measured ones. */
 const FIRST = { readings: 1, spacingMs: 60_000, perS: 3000, ageS: 3 * 3600 } as const;
-/** Has the code compiled. */
+/** Messages sent to warm up the JIT compiler. */
 const WARM_UP_MESSAGES = 10_000;
 
 const RULE = ruleSchema.parse({
@@ -39,8 +42,8 @@ const RULE = ruleSchema.parse({
   ...{ severity: 'Severe', headline: 'Loud', when: 'above', limit: 1000, clear_limit: 1000 },
 });
 
-/** Processor time of a message from the front door to its rows and rules, in a fleet that grows. */
-export async function growDevices({ folder, guard, stop, say, durable }: BenchContext): Promise<Curve> {
+/** Measures CPU time per message, from ingest to storage and rule evaluation, for growing fleet sizes. */
+export async function measureDeviceScaling({ folder, guard, stop, say, durable }: BenchContext): Promise<ScalingCurve> {
   const own = join(folder, 'devices');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
@@ -51,7 +54,7 @@ export async function growDevices({ folder, guard, stop, say, durable }: BenchCo
     createLogger('bench', 'silent'),
   );
   try {
-    const all = createBenchFleet(MOST);
+    const all = createBenchFleet(MAX_DEVICES);
     await using worker = await startPrivateService({ name: 'worker', stores, folder: own, guard });
     await worker.untilReady();
     await using ingest = await startPrivateIngest(redis.url, own, guard);
@@ -59,7 +62,7 @@ export async function growDevices({ folder, guard, stop, say, durable }: BenchCo
       ingest: ingest.pid,
       redis: await readRedisInfo(redis.client, 'process_id'),
       worker: worker.pid,
-      postgres: await findPostgresServer(database),
+      postgres: await findPostmasterPid(database),
     };
     const { shardCount: shards } = loadBenchedConfig();
     const rounds = new FleetRounds({ ingest, worker, pids, shards, stop });
@@ -69,7 +72,7 @@ export async function growDevices({ folder, guard, stop, say, durable }: BenchCo
       say(`${count} devices`);
       const added = all.slice(known, count);
       await untilProjected(redis.client, await register(database, added, stop), stop);
-      await rounds.measureThrough({
+      await rounds.measureEndToEnd({
         ...FIRST,
         devices: added,
         packs: known === 0 ? WARM_UP_MESSAGES / added.length : 1,
@@ -79,9 +82,9 @@ export async function growDevices({ folder, guard, stop, say, durable }: BenchCo
       const every = Math.ceil(added.length / messages);
       const devices = added.filter((_, index) => index % every === 0);
       const packs = Math.floor(messages / devices.length);
-      const { usPerPack } = await rounds.measureThrough({ ...MINUTE, devices, packs, perS });
-      say(PARTS.map((part) => `${part} ${usPerPack[part].toFixed(0)}`).join(', '));
-      points.push({ count, cost: PARTS.reduce((sum, part) => sum + usPerPack[part], 0) });
+      const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices, packs, perS });
+      say(COMPONENTS.map((part) => `${part} ${usPerPack[part].toFixed(0)}`).join(', '));
+      points.push({ count, cost: COMPONENTS.reduce((sum, part) => sum + usPerPack[part], 0) });
     }
     const common = { name: 'devices', costOf: 'a message of ten readings', by: 'devices', unit: 'µs' } as const;
     return { ...common, points, problems: rounds.problems };
@@ -91,7 +94,8 @@ export async function growDevices({ folder, guard, stop, say, durable }: BenchCo
 }
 
 async function register(database: Pool, devices: readonly FleetDevice[], stop: AbortSignal): Promise<string> {
-  // Before the devices, which are projected with their metrics: each that is new later changes the registry.
+  // Insert metrics first, so that they are projected with the devices; a metric discovered later would change the
+  // registry.
   await database.query(
     `INSERT INTO metrics (device_id, metric_id, name, unit, is_number) SELECT id, 1, $2, $3, true FROM unnest($1::text[]) id`,
     [devices.map(({ id }) => id), BENCH_METRIC, BENCH_UNIT],

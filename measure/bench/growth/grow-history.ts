@@ -8,32 +8,32 @@ import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { Partitions } from '../../../platform/postgres/partitions.ts';
 import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
-import { askAtOnce } from '../api/closed-requests.ts';
+import { runConcurrentRequests } from '../api/concurrent-requests.ts';
 import { writeHistory, type LongHistory } from '../api/long-history.ts';
 import type { BenchContext } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
-import { findPostgresServer } from '../load/find-postgres-server.ts';
+import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { startPrivateApi, type PrivateApi } from '../private-api.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { readCpuMs, readFamilyMs } from '../process-cost.ts';
-import type { Curve, CurvePoint } from './curve.ts';
+import { readCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
+import type { ScalingCurve, CurvePoint } from './curve.ts';
 
 const DAY_MS = 86_400_000;
 const DAYS = 7;
-/** Ten a minute: a week of a device is a hundred thousand readings. */
+/** Ten readings per minute, about 100,000 per device per week. */
 const READINGS_OF_DEVICE = DAYS * 14_400;
-const LEAST = 100_000;
-/** One after the other, each another day of another device. */
-const LOOKS = 200;
+const MIN_ROWS = 100_000;
+/** Sequential queries, each for a different device and day. */
+const QUERIES = 200;
 const BATCHES = 40;
 const PACKS_OF_BATCH = 100;
 const READINGS_OF_PACK = 10;
 const SPACING_MS = 2000;
 
-/** What it takes to read a day of a device, and to store a reading, among ever more rows. */
-export async function growHistory(mostRows: number, context: BenchContext): Promise<readonly Curve[]> {
+/** Measures the cost of reading one device-day and of storing a reading as the table grows. */
+export async function measureHistoryScaling(maxRows: number, context: BenchContext): Promise<readonly ScalingCurve[]> {
   const { folder, guard, stop, say, durable } = context;
   const own = join(folder, 'history');
   await mkdir(own);
@@ -45,25 +45,25 @@ export async function growHistory(mostRows: number, context: BenchContext): Prom
     createLogger('bench', 'silent'),
   );
   try {
-    const fleet = createBenchFleet(mostRows / LEAST);
+    const fleet = createBenchFleet(maxRows / MIN_ROWS);
     await registerFleet(database, fleet, [], stop);
     const devices = fleet.map(({ id }) => id);
     await using api = await startPrivateApi(stores, database, own, guard);
     const reading: CurvePoint[] = [];
     const storing: CurvePoint[] = [];
     const failures: string[] = [];
-    for (let rows = LEAST, written = 0; rows <= mostRows; rows *= 10) {
+    for (let rows = MIN_ROWS, written = 0; rows <= maxRows; rows *= 10) {
       say(`${rows} stored readings`);
-      const known = devices.slice(0, rows / LEAST);
+      const known = devices.slice(0, rows / MIN_ROWS);
       const history = await writeHistory(database, known.slice(written), { readings: READINGS_OF_DEVICE, days: DAYS });
       written = known.length;
-      // What the server still has to write is none of what follows.
+      // Flush pending writes so that they do not count towards the measurement.
       await database.query('CHECKPOINT');
       await readDays(api, known, { ...history, laterMs: 30_000 });
-      const server = await findPostgresServer(database);
-      const beforeMs = readCpuMs(api.pid) + readFamilyMs(server);
+      const server = await findPostmasterPid(database);
+      const beforeMs = readCpuMs(api.pid) + readProcessTreeCpuMs(server);
       failures.push(...(await readDays(api, known, { ...history, laterMs: 0 })));
-      reading.push({ count: rows, cost: (readCpuMs(api.pid) + readFamilyMs(server) - beforeMs) / LOOKS });
+      reading.push({ count: rows, cost: (readCpuMs(api.pid) + readProcessTreeCpuMs(server) - beforeMs) / QUERIES });
       storing.push({ count: rows, cost: await storeAmong(database, known, { ...history, step: storing.length }) });
       stop.throwIfAborted();
     }
@@ -77,41 +77,44 @@ export async function growHistory(mostRows: number, context: BenchContext): Prom
   }
 }
 
-/** Answers what was refused. */
+/** Returns the failed requests. */
 async function readDays(
   api: PrivateApi,
   devices: readonly string[],
   { fromMs, laterMs }: LongHistory & { readonly laterMs: number },
 ): Promise<readonly string[]> {
-  const paths = Array.from({ length: LOOKS }, (_, look) => {
-    const device = devices[(look * 7) % devices.length] ?? '';
-    // Each from another minute on, so that no answer is one that was kept.
-    const from = fromMs + (look % (DAYS - 1)) * DAY_MS + look * 60_000 + laterMs;
+  const paths = Array.from({ length: QUERIES }, (_, query) => {
+    const device = devices[(query * 7) % devices.length] ?? '';
+    // Shift each range by a minute to avoid cache hits.
+    const from = fromMs + (query % (DAYS - 1)) * DAY_MS + query * 60_000 + laterMs;
     const range = `from=${new Date(from).toISOString()}&to=${new Date(from + DAY_MS).toISOString()}`;
     return `/v1/devices/${device}/readings?${range}`;
   });
-  return (await askAtOnce(api, { askers: 1, requestsEach: LOOKS, paths })).failures;
+  return (await runConcurrentRequests(api, { clients: 1, requestsEach: QUERIES, paths })).failures;
 }
 
-/** Processor time of PostgreSQL for each reading, microseconds. They belong to the last full day, between those that are there. */
+/**
+ * Returns PostgreSQL's CPU time per stored reading, in microseconds. The readings interleave with those of the last
+ * full day.
+ */
 async function storeAmong(
   database: Pool,
   devices: readonly string[],
   { toMs, step }: LongHistory & { readonly step: number },
 ): Promise<number> {
   const store = new ReadingsStore(database, new MetricDirectory(database), new Partitions(database));
-  const server = await findPostgresServer(database);
+  const server = await findPostmasterPid(database);
   const packs = Array.from({ length: BATCHES * PACKS_OF_BATCH }, (_, index) =>
-    // No two steps have readings of one time.
+    // The offset by `step` keeps timestamps unique across steps.
     packOf(devices[index % devices.length] ?? '', toMs - DAY_MS + index * READINGS_OF_PACK * SPACING_MS + step + 1),
   );
-  const beforeMs = readFamilyMs(server);
+  const beforeMs = readProcessTreeCpuMs(server);
   let stored = 0;
   for (let first = 0; first < packs.length; first += PACKS_OF_BATCH) {
     stored += (await store.store(packs.slice(first, first + PACKS_OF_BATCH))).stored;
   }
   if (stored !== packs.length * READINGS_OF_PACK) throw new Error(`${stored} readings were new`);
-  return ((readFamilyMs(server) - beforeMs) * 1000) / stored;
+  return ((readProcessTreeCpuMs(server) - beforeMs) * 1000) / stored;
 }
 
 function packOf(device: string, fromMs: number): AdmittedPack {

@@ -1,13 +1,13 @@
 import type { BenchContext } from '../bench.ts';
 import { median } from '../median.ts';
 import { measureRules } from '../rules/measure-rules.ts';
-import type { Curve } from './curve.ts';
+import type { ScalingCurve } from './curve.ts';
 
 const RULES = [10, 100, 1000] as const;
-/** They take turns, because a machine that others use changes its speed. */
+/** Rule counts are measured in interleaved rounds, because a shared machine's speed varies. */
 const ROUNDS = 3;
 
-export function growRules({ stop }: BenchContext): Curve {
+export function measureRuleScaling({ stop }: BenchContext): ScalingCurve {
   const costs = new Map(RULES.map((rules): [number, number[]] => [rules, []]));
   for (const rules of RULES) measureRules(rules);
   for (let round = 0; round < ROUNDS; round += 1) {

@@ -5,24 +5,30 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../bench.ts';
-import { runPhase, type PhasePlan } from '../fan-out/alert-phase.ts';
+import { measureFanOut, type FanOutPlan } from '../fan-out/alert-phase.ts';
 import { AlertSource, SOURCE_FILTERS } from '../fan-out/alert-source.ts';
-import { RunningCrowd } from '../fan-out/running-crowd.ts';
+import { SubscriberThread } from '../fan-out/subscriber-thread.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
-import type { Curve, CurvePoint } from './curve.ts';
+import type { ScalingCurve, CurvePoint } from './curve.ts';
 
-/** Single alerts, so many that their processor time can be read. */
-const PLANS: readonly PhasePlan[] = [
+/** Enough single alerts at each size for the CPU time to be measurable. */
+const PLANS: readonly FanOutPlan[] = [
   { sockets: 100, groups: 400, size: 1, everyMs: 25 },
   { sockets: 1000, groups: 100, size: 1, everyMs: 100 },
   { sockets: 10_000, groups: 30, size: 1, everyMs: 250 },
 ];
-const MOST = Math.max(...PLANS.map(({ sockets }) => sockets));
+const MAX_SOCKETS = Math.max(...PLANS.map(({ sockets }) => sockets));
 const LIVE_WITHIN_MS = 60_000;
 const SETTLE_MS = 1000;
 
-export async function growSubscribers({ folder, guard, stop, say, durable }: BenchContext): Promise<Curve> {
+export async function measureSubscriberScaling({
+  folder,
+  guard,
+  stop,
+  say,
+  durable,
+}: BenchContext): Promise<ScalingCurve> {
   const own = join(folder, 'subscribers');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
@@ -36,8 +42,8 @@ export async function growSubscribers({ folder, guard, stop, say, durable }: Ben
       guard,
       port,
       settings: {
-        TELLTALE_BROADCASTER_MAX_PER_ADDRESS: String(MOST),
-        TELLTALE_BROADCASTER_CONNECTS_PER_S: String(MOST),
+        TELLTALE_BROADCASTER_MAX_PER_ADDRESS: String(MAX_SOCKETS),
+        TELLTALE_BROADCASTER_CONNECTS_PER_S: String(MAX_SOCKETS),
       },
     });
     await broadcaster.untilReady();
@@ -48,12 +54,12 @@ export async function growSubscribers({ folder, guard, stop, say, durable }: Ben
     for (const plan of PLANS) {
       const { sockets } = plan;
       say(`${sockets} subscribers`);
-      await using crowd = await RunningCrowd.open({ port, sockets, message });
-      await crowd.untilLive(sockets, LIVE_WITHIN_MS);
+      await using subscribers = await SubscriberThread.open({ port, sockets, message });
+      await subscribers.untilLive(sockets, LIVE_WITHIN_MS);
       await delay(SETTLE_MS, undefined, { signal: stop });
-      // The first alerts find nothing warm.
-      await runPhase(crowd, broadcaster.pid, source, { ...plan, groups: Math.ceil(plan.groups / 10) }, stop);
-      const { cpuUs, delivered, expected } = await runPhase(crowd, broadcaster.pid, source, plan, stop);
+      // Warm-up.
+      await measureFanOut(subscribers, broadcaster.pid, source, { ...plan, groups: Math.ceil(plan.groups / 10) }, stop);
+      const { cpuUs, delivered, expected } = await measureFanOut(subscribers, broadcaster.pid, source, plan, stop);
       points.push({ count: sockets, cost: cpuUs });
       if (delivered !== expected) problems.push(`${delivered} alerts were delivered of ${expected}`);
     }

@@ -1,29 +1,29 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { growthOf, type Curve } from './curve.ts';
-import { formatCost, nameOf } from './draw-chart.ts';
-import { growDevices } from './grow-devices.ts';
-import { growHistory } from './grow-history.ts';
-import { growRules } from './grow-rules.ts';
-import { growSubscribers } from './grow-subscribers.ts';
-import { writeFigures } from './write-figures.ts';
+import { growthOf, type ScalingCurve } from './curve.ts';
+import { formatCost, formatCount } from './draw-chart.ts';
+import { measureDeviceScaling } from './grow-devices.ts';
+import { measureHistoryScaling } from './grow-history.ts';
+import { measureRuleScaling } from './grow-rules.ts';
+import { measureSubscriberScaling } from './grow-subscribers.ts';
+import { writeGrowthDocs } from './write-figures.ts';
 
-const MOST_ROWS = 10_000_000;
-/** Where there is most, a unit may cost so much more: caches are full, and machines differ from one minute to the next. */
-const BAR = 1.5;
+const MAX_ROWS = 10_000_000;
+/** Allowed cost ratio at the largest scale, with margin for cache misses and machine noise. */
+const MAX_COST_RATIO = 1.5;
 
 async function runGrowthBench(context: BenchContext): Promise<BenchReport> {
   const folder = join(context.folder, 'growth');
   await mkdir(folder);
   const own = { ...context, folder };
-  const curves: readonly Curve[] = [
-    growRules(own),
-    await growSubscribers(own),
-    ...(await growHistory(context.rows ?? MOST_ROWS, own)),
-    await growDevices(own),
+  const curves: readonly ScalingCurve[] = [
+    measureRuleScaling(own),
+    await measureSubscriberScaling(own),
+    ...(await measureHistoryScaling(context.rows ?? MAX_ROWS, own)),
+    await measureDeviceScaling(own),
   ];
-  writeFigures(curves);
+  writeGrowthDocs(curves);
   return {
     fields: Object.fromEntries(
       curves.map(({ name, unit, points }) => [
@@ -32,12 +32,12 @@ async function runGrowthBench(context: BenchContext): Promise<BenchReport> {
       ]),
     ),
     lines: curves.map(({ costOf, by, unit, points }) => {
-      const costs = points.map(({ count, cost }) => `${formatCost(cost)} ${unit} with ${nameOf(count)}`);
+      const costs = points.map(({ count, cost }) => `${formatCost(cost)} ${unit} with ${formatCount(count)}`);
       return `${costOf}: ${costs.join(', ')} ${by}`;
     }),
     problems: curves.flatMap((curve) => {
       const growth = growthOf(curve);
-      const isLevel = growth <= BAR;
+      const isLevel = growth <= MAX_COST_RATIO;
       return [...curve.problems, ...(isLevel ? [] : [`${curve.costOf} costs ${growth.toFixed(2)} times as much`])];
     }),
   };
@@ -49,6 +49,6 @@ function round(cost: number): number {
 
 export const growthBench: Bench = {
   name: 'growth',
-  description: 'what a unit of work costs with ever more devices, rules, subscribers and stored readings; writes docs',
+  description: 'unit costs as devices, rules, subscribers and stored readings grow; updates the docs',
   run: runGrowthBench,
 };

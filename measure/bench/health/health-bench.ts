@@ -22,7 +22,7 @@ interface Stores {
   readonly redis: Redis;
 }
 
-/** Processor time so far of this process, Redis and the database's one backend. */
+/** Cumulative CPU time of this process, Redis and the single PostgreSQL backend. */
 async function readCostMs({ database, redis }: Stores): Promise<number> {
   const { rows } = await database.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
   const redisS = [...(await redis.info('cpu')).matchAll(/^used_cpu_(?:sys|user):([\d.]+)/gm)].map(([, seconds]) =>

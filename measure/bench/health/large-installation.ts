@@ -34,7 +34,7 @@ function deviceOf(index: number): DeviceRecordJson {
   };
 }
 
-/** The earthquake template, and thresholds for everybody, a zone, a tag or one device. */
+/** The earthquake template, plus threshold rules scoped to all devices, a zone, a tag or one device. */
 function createRules(): readonly Readonly<Record<string, unknown>>[] {
   const earthquake = RULE_TEMPLATES.find(({ id }) => id === 'earthquake-dense')?.rules ?? [];
   const thresholds = range(RULES - earthquake.length).map((index) => ({
@@ -53,7 +53,7 @@ function createRules(): readonly Readonly<Record<string, unknown>>[] {
   return [...earthquake, ...thresholds].map((rule) => ({ ...rule, version: 1 }));
 }
 
-/** Writes what health reads: the projection of the registry, clock offsets, and an account and a route for each zone. */
+/** Writes the health check's inputs: the registry projection, clock offsets, and an account and a route per zone. */
 export async function createInstallation({ database, redis }: Stores): Promise<void> {
   const write = (key: string, records: readonly Readonly<Record<string, unknown>>[]) =>
     redis.hset(key, new Map(records.map((record) => [String(record['id']), JSON.stringify(record)])));
@@ -86,7 +86,7 @@ export async function createInstallation({ database, redis }: Stores): Promise<v
   }
 }
 
-/** What running services write all the time. One device in a hundred is offline, some in every zone. */
+/** Refreshes the state that running services maintain. About 1 % of devices are offline, spread over all zones. */
 export async function refreshLiveState(redis: Redis): Promise<void> {
   const nowMs = Date.now();
   const shards = range(DEFAULT_SHARD_COUNT).map(() => new Map<string, string>());

@@ -5,11 +5,11 @@ import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import type { BenchContext } from '../bench.ts';
 import { openPrivateRedis, type Fsync, type PrivateRedis } from '../private-redis.ts';
 import { ClosedLoop } from '../load/closed-loop.ts';
-import { beginLogs, countEntries, projectFleet } from '../load/prepare-log.ts';
+import { initShardStreams, countEntries, projectFleet } from '../load/prepare-log.ts';
 import { startPrivateIngest, type PrivateIngest } from '../load/private-ingest.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
-import { costSince, medianCost, readCost, type CostedPids, type MessageCost } from './message-cost.ts';
+import { costSince, medianCost, readIngestCpuMs, type CostedPids, type MessageCost } from './message-cost.ts';
 
 export interface LoadPlan {
   readonly devices: readonly FleetDevice[];
@@ -17,31 +17,31 @@ export interface LoadPlan {
   readonly connections: number;
 }
 
-/** One stretch of load. */
+/** One measurement window. */
 export interface LoadWindow {
   readonly warmUpMs: number;
   readonly windowMs: number;
-  /** As many requests a second are signed as can be sent; one that is not sent is not wasted, one too few ends the run. */
+  /** Upper bound on the request rate, used to pre-sign enough requests; running out fails the run. */
   readonly mostPerS: number;
 }
 
-/** All windows of an ingest together. */
+/** Results aggregated over all windows. */
 export interface IngestMeasurement {
-  /** In and outside the windows. */
+  /** Accepted requests, including warm-up. */
   readonly accepted: number;
-  /** In the streams of all shards. */
+  /** Stream entries across all shards. */
   readonly entries: number;
   readonly acceptedPerS: number;
-  /** The same of each window, in order. */
+  /** Accepted requests per second in each window. */
   readonly windowsPerS: readonly number[];
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly cost: MessageCost;
-  /** Requests without a 202, by problem code or by what happened to their connection. */
+  /** Requests without a 202, by error code or connection error. */
   readonly failures: ReadonlyMap<string, number>;
 }
 
-/** An ingest and a Redis of its own, loaded in windows. */
+/** A private ingest service and Redis, measured in windows of load. */
 export class BenchedIngest implements AsyncDisposable {
   readonly #plan: LoadPlan;
   readonly #stop: AbortSignal;
@@ -68,7 +68,7 @@ export class BenchedIngest implements AsyncDisposable {
     await mkdir(own);
     const redis = await openPrivateRedis(join(own, 'redis'), fsync, guard);
     try {
-      await beginLogs(redis.client, plan.shardCount);
+      await initShardStreams(redis.client, plan.shardCount);
       await projectFleet(redis.client, plan.devices);
       const redisPid = await readRedisInfo(redis.client, 'process_id');
       return new BenchedIngest(plan, stop, redis, redisPid, await startPrivateIngest(redis.url, own, guard));
@@ -78,7 +78,7 @@ export class BenchedIngest implements AsyncDisposable {
     }
   }
 
-  /** Requests for one window: they are signed for now, so that they have to be sent soon. */
+  /** Pre-signs one window's requests. They carry the current time, so they must be sent soon. */
   sign({ warmUpMs, windowMs, mostPerS }: LoadWindow): Promise<Buffer[][]> {
     const { devices, connections } = this.#plan;
     return signRequests(devices, {
@@ -91,9 +91,9 @@ export class BenchedIngest implements AsyncDisposable {
 
   async load(requests: readonly (readonly Buffer[])[], { warmUpMs, windowMs }: LoadWindow): Promise<void> {
     const stop = this.#stop;
-    const before = readCost(this.#pids);
+    const before = readIngestCpuMs(this.#pids);
     const result = await new ClosedLoop({ port: this.#ingest.port, requests, warmUpMs, windowMs, stop }).run();
-    this.#costs.push(costSince(before, readCost(this.#pids), result.accepted));
+    this.#costs.push(costSince(before, readIngestCpuMs(this.#pids), result.accepted));
     this.#latencyUs.add(result.latencyUs);
     this.#accepted += result.accepted;
     this.#measuredMs += windowMs;

@@ -10,16 +10,19 @@ import { VerifyRate } from './verify-rate.ts';
 const CONNECTIONS = 64;
 const DEVICES = 1000;
 /**
- * A machine that is shared changes its speed by a third from one minute to the next. What is compared is therefore measured
- * in turns: a fast stretch and a slow one are then part of all figures.
+ * A shared machine's speed varies by a third from minute to minute, so the configurations are measured in interleaved
+ * rounds.
  */
 const ROUNDS = 6;
 const WINDOW_MS = 2000;
-/** Until the connections are open and out of step. */
+/** Time for the connections to open and desynchronise. */
 const LATER_WARM_UP_MS = 500;
 const VERIFY_SAMPLE_MS = 500;
-/** One event loop without verification reaches 42,000 requests a second; so many are signed at most, 600 bytes each. */
-const MOST_PER_EVENT_LOOP = 45_000;
+/**
+ * Cap on pre-signed requests per second (600 bytes each). One event loop reaches 42,000 per second without
+ * verification.
+ */
+const MAX_PER_EVENT_LOOP = 45_000;
 
 async function runIngestBench(context: BenchContext): Promise<BenchReport> {
   const { stop, say } = context;
@@ -40,7 +43,7 @@ async function runIngestBench(context: BenchContext): Promise<BenchReport> {
       const window = {
         warmUpMs: round === 1 ? WARM_UP_MS : LATER_WARM_UP_MS,
         windowMs: WINDOW_MS,
-        mostPerS: Math.min(MOST_PER_EVENT_LOOP, verifyRate.highestPerS * config.verify.threads),
+        mostPerS: Math.min(MAX_PER_EVENT_LOOP, verifyRate.highestPerS * config.verify.threads),
       };
       const requests = await benched.sign(window);
       stop.throwIfAborted();

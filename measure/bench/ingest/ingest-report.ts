@@ -1,23 +1,26 @@
 import type { BenchReport } from '../bench.ts';
 import type { IngestMeasurement } from './benched-ingest.ts';
-import { totalOf } from './message-cost.ts';
+import { totalMessageCost } from './message-cost.ts';
 
-export interface IngestFigures {
+export interface IngestResults {
   readonly always: IngestMeasurement;
   readonly everysec: IngestMeasurement;
   readonly verifyPerS: number;
-  /** Processor time of one verification, microseconds. */
+  /** CPU time per signature verification, in microseconds. */
   readonly signatureUs: number;
   readonly cores: number;
 }
 
-/** Of one core's verify rate. Ingest, verify threads, Redis and the load share the machine. */
-const BARS = { always: 0.5, everysec: 0.6 } as const;
+/**
+ * Targets as fractions of one core's verification rate. Ingest, its verify threads, Redis and the load generator share
+ * the machine.
+ */
+const TARGETS = { always: 0.5, everysec: 0.6 } as const;
 
-export function reportIngest({ always, everysec, verifyPerS, signatureUs, cores }: IngestFigures): BenchReport {
+export function reportIngest({ always, everysec, verifyPerS, signatureUs, cores }: IngestResults): BenchReport {
   const { cost } = always;
-  // What it would be if none of the processors ever waited, or worked for somebody else.
-  const possible = (cores * signatureUs) / totalOf(cost);
+  // Theoretical ratio if all cores were fully used by this bench.
+  const possible = (cores * signatureUs) / totalMessageCost(cost);
   const ratios = { always: always.acceptedPerS / verifyPerS, everysec: everysec.acceptedPerS / verifyPerS };
   return {
     fields: {
@@ -34,8 +37,8 @@ export function reportIngest({ always, everysec, verifyPerS, signatureUs, cores 
     },
     lines: [
       '                       accepted/s   p50 ms   p99 ms   ratio    bar',
-      describe('appendfsync always', always, ratios.always, BARS.always),
-      describe('appendfsync everysec', everysec, ratios.everysec, BARS.everysec),
+      describe('appendfsync always', always, ratios.always, TARGETS.always),
+      describe('appendfsync everysec', everysec, ratios.everysec, TARGETS.everysec),
       `always, window by window: ${always.windowsPerS.map(Math.round).join(', ')} a second`,
       `everysec, the same: ${everysec.windowsPerS.map(Math.round).join(', ')} a second`,
       `processor time of a message, us: event loop ${us(cost.event_loop)}, verification ${us(cost.verification)} (the signature alone ${us(signatureUs)}), Redis ${us(cost.redis)}, load ${us(cost.load)}`,
@@ -43,31 +46,31 @@ export function reportIngest({ always, everysec, verifyPerS, signatureUs, cores 
       `node:crypto verifies ${Math.round(verifyPerS)} signatures/s on one core; the ratio is to that.`,
     ],
     problems: [
-      ...problemsOf('appendfsync always', always, ratios.always, BARS.always),
-      ...problemsOf('appendfsync everysec', everysec, ratios.everysec, BARS.everysec),
+      ...problemsOf('appendfsync always', always, ratios.always, TARGETS.always),
+      ...problemsOf('appendfsync everysec', everysec, ratios.everysec, TARGETS.everysec),
     ],
   };
 }
 
-function describe(name: string, run: IngestMeasurement, ratio: number, bar: number): string {
+function describe(name: string, run: IngestMeasurement, ratio: number, target: number): string {
   const columns = [
     Math.round(run.acceptedPerS).toString().padStart(11),
     run.p50Ms.toFixed(2).padStart(9),
     run.p99Ms.toFixed(2).padStart(9),
     ratio.toFixed(2).padStart(8),
-    bar.toFixed(2).padStart(7),
+    target.toFixed(2).padStart(7),
   ];
   return name.padEnd(22) + columns.join('');
 }
 
-function problemsOf(name: string, run: IngestMeasurement, ratio: number, bar: number): string[] {
+function problemsOf(name: string, run: IngestMeasurement, ratio: number, target: number): string[] {
   const problems = [...run.failures].map(
     ([reason, count]) => `${name}: ${count} requests were not accepted: ${reason}`,
   );
   if (run.entries !== run.accepted) {
     problems.push(`${name}: ${run.accepted} requests were accepted and the streams have ${run.entries} entries`);
   }
-  if (!(ratio >= bar)) problems.push(`${name}: ratio ${ratio.toFixed(3)} is below ${bar}`);
+  if (!(ratio >= target)) problems.push(`${name}: ratio ${ratio.toFixed(3)} is below ${target}`);
   return problems;
 }
 

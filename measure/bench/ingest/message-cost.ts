@@ -3,7 +3,7 @@ import { readCpuMs, readEventLoopMs } from '../process-cost.ts';
 
 const PARTS = ['event_loop', 'verification', 'redis', 'load'] as const;
 
-/** Processor time of one message, microseconds, by who needs it; the load is the bench itself. */
+/** CPU time per message in microseconds, by component; `load` is the load generator. */
 export type MessageCost = Readonly<Record<(typeof PARTS)[number], number>>;
 
 export interface CostedPids {
@@ -11,8 +11,11 @@ export interface CostedPids {
   readonly redis: number;
 }
 
-/** So far, milliseconds. What ingest does beside its event loop is verification, and the collection of garbage. */
-export function readCost({ ingest, redis }: CostedPids): MessageCost {
+/**
+ * Cumulative CPU time in milliseconds. `verification` is all of ingest's time off the event loop, including garbage
+ * collection.
+ */
+export function readIngestCpuMs({ ingest, redis }: CostedPids): MessageCost {
   const loopMs = readEventLoopMs(ingest);
   const { user, system } = process.cpuUsage();
   return {
@@ -27,12 +30,12 @@ export function costSince(before: MessageCost, after: MessageCost, messages: num
   return eachPart((part) => ((after[part] - before[part]) * 1000) / messages);
 }
 
-/** The first window is dearer, because code is compiled meanwhile. */
+/** Uses the median because JIT compilation inflates the first window. */
 export function medianCost(costs: readonly MessageCost[]): MessageCost {
   return eachPart((part) => median(costs.map((cost) => cost[part])));
 }
 
-export function totalOf(cost: MessageCost): number {
+export function totalMessageCost(cost: MessageCost): number {
   return PARTS.reduce((sum, part) => sum + cost[part], 0);
 }
 

@@ -11,7 +11,7 @@ interface Signed {
 const MESSAGES = 256;
 const DIGEST_BASE64 = Buffer.alloc(32, 7).toString('base64');
 
-/** How many P-256 signatures node:crypto verifies in a second on one core, with the key at hand: what ingest is held to. */
+/** Baseline for ingest: P-256 verifications per second by node:crypto on one core, with the key already imported. */
 export class VerifyRate {
   readonly #key: KeyObject;
   readonly #signed: readonly Signed[];
@@ -32,12 +32,12 @@ export class VerifyRate {
     });
   }
 
-  /** Of all samples together. */
+  /** Mean rate over all samples. */
   get perS(): number {
     return (this.#verified * 1000) / this.#elapsedMs;
   }
 
-  /** Processor time of one, without what other programs had meanwhile. */
+  /** CPU time (not wall time) per verification, in microseconds. */
   get usEach(): number {
     return this.#cpuUs / this.#verified;
   }
@@ -46,7 +46,7 @@ export class VerifyRate {
     return this.#highestPerS;
   }
 
-  /** Verifies for this time, which nothing else can use. */
+  /** Verifies signatures for `durationMs`, blocking the event loop. */
   sample(durationMs: number): void {
     const startedAtMs = performance.now();
     const cpuBefore = process.cpuUsage();

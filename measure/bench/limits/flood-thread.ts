@@ -2,8 +2,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { z } from 'zod';
 import { Flood } from './flood.ts';
 
-/** A flood with an event loop of its own: in the one of the honest devices it would hold them up before they have sent. */
-if (parentPort === null) throw new Error('this is a thread of the bench of limits');
+/** Runs the flood in a worker thread, so that it does not delay the legitimate devices' event loop. */
+if (parentPort === null) throw new Error('this file must run as a worker thread of the limits bench');
 const port = parentPort;
 const optionsSchema = z.object({
   port: z.number(),

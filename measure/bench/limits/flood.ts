@@ -9,12 +9,12 @@ export interface FloodResult {
 
 export interface FloodOptions {
   readonly port: number;
-  /** One for each connection, sent over and over. */
+  /** One request per connection, sent repeatedly. */
   readonly requests: readonly Uint8Array[];
   readonly firstAddress: number;
 }
 
-/** Connections that send as fast as they are answered, and connect again when they are thrown out. */
+/** Closed-loop flood whose connections reconnect when the server closes them. */
 export class Flood {
   readonly #port: number;
   readonly #requests: readonly Buffer[];

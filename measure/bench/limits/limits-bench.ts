@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
-import { beginLogs, projectFleet } from '../load/prepare-log.ts';
+import { initShardStreams, projectFleet } from '../load/prepare-log.ts';
 import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
@@ -17,10 +17,10 @@ const HONEST_CONNECTIONS = 100;
 const HONEST_PER_S = 3000;
 const DURATION_S = 20;
 const FLOOD_CONNECTIONS = 32;
-const BARS = { share: 0.95, p99Ms: 100 } as const;
+const TARGETS = { share: 0.95, p99Ms: 100 } as const;
 
-/** Half of the flood has a valid API key and a signature that is wrong; the other half has API keys that nobody has. */
-function spoil(request: Buffer, index: number): Buffer {
+/** Half the flood has a valid API key with a bad signature; the other half has unknown API keys. */
+function corruptRequest(request: Buffer, index: number): Buffer {
   const text = request.toString('latin1');
   const wrong = text.replace(/Signature: sig1=:[^:]*:/, `Signature: sig1=:${Buffer.alloc(64, 7).toString('base64')}:`);
   const apiKey = createApiKey(randomBytes).text;
@@ -34,7 +34,7 @@ async function runLimitsBench({ guard, folder, stop, say }: BenchContext): Promi
   const redisFolder = join(folder, 'limits');
   await mkdir(redisFolder);
   await using redis = await openPrivateRedis(join(redisFolder, 'redis'), 'always', guard);
-  await beginLogs(redis.client, config.shardCount);
+  await initShardStreams(redis.client, config.shardCount);
   await projectFleet(redis.client, devices);
   await using ingest = await startPrivateIngest(redis.url, redisFolder, guard);
   const host = `127.0.0.1:${ingest.port}`;
@@ -50,7 +50,7 @@ async function runLimitsBench({ guard, folder, stop, say }: BenchContext): Promi
   say(`${HONEST_PER_S} honest requests a second for ${DURATION_S} s, and a flood on ${FLOOD_CONNECTIONS} connections`);
   await using flood = await startFlood({
     port: ingest.port,
-    requests: floodRequests.map(spoil),
+    requests: floodRequests.map(corruptRequest),
     firstAddress: HONEST_CONNECTIONS,
   });
   const load = await new PacedLoad({
@@ -68,13 +68,15 @@ async function runLimitsBench({ guard, folder, stop, say }: BenchContext): Promi
       fsync_longest_ms: longestFsyncMs,
     },
     lines: [
-      `honest   ${load.accepted} of ${load.due} accepted, p99 ${load.p99Ms.toFixed(1)} ms (bar ${BARS.p99Ms})`,
+      `honest   ${load.accepted} of ${load.due} accepted, p99 ${load.p99Ms.toFixed(1)} ms (bar ${TARGETS.p99Ms})`,
       `flood    ${Math.round(flooded.perS)} requests/s, answered ${statuses}`,
       `disk     the longest sync of the log, warm-up included: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
     ],
     problems: [
-      ...(share >= BARS.share ? [] : [`the honest share ${share.toFixed(3)} is below ${BARS.share}`]),
-      ...(load.p99Ms <= BARS.p99Ms ? [] : [`the honest p99 of ${load.p99Ms.toFixed(1)} ms is above ${BARS.p99Ms}`]),
+      ...(share >= TARGETS.share ? [] : [`the honest share ${share.toFixed(3)} is below ${TARGETS.share}`]),
+      ...(load.p99Ms <= TARGETS.p99Ms
+        ? []
+        : [`the honest p99 of ${load.p99Ms.toFixed(1)} ms is above ${TARGETS.p99Ms}`]),
       ...(flooded.statuses.has(202) ? ['a request of the flood was accepted'] : []),
       ...[...load.refused].map(([status, count]) => `${count} honest requests were answered ${status}`),
     ],
@@ -83,6 +85,6 @@ async function runLimitsBench({ guard, folder, stop, say }: BenchContext): Promi
 
 export const limitsBench: Bench = {
   name: 'limits',
-  description: 'honest devices beside a flood of bad signatures and unknown API keys',
+  description: 'legitimate devices during a flood of bad signatures and unknown API keys',
   run: runLimitsBench,
 };

@@ -7,7 +7,7 @@ import type { HttpReply } from './reply-reader.ts';
 
 export interface ClosedLoopOptions {
   readonly port: number;
-  /** For each connection, in the order in which they are sent. */
+  /** Requests per connection, in send order. */
   readonly requests: readonly (readonly Buffer[])[];
   readonly warmUpMs: number;
   readonly windowMs: number;
@@ -15,19 +15,19 @@ export interface ClosedLoopOptions {
 }
 
 export interface LoadResult {
-  /** In and outside the window. */
+  /** Accepted requests, including those outside the measurement window. */
   readonly accepted: number;
   readonly acceptedPerS: number;
-  /** From request to reply, of those that were accepted in the window. */
+  /** Latency of the requests accepted within the window. */
   readonly latencyUs: Histogram;
-  /** Requests without a 202, by problem code or by what happened to their connection. */
+  /** Requests without a 202, by error code or connection error. */
   readonly failures: ReadonlyMap<string, number>;
 }
 
-/** After the window every request under way is answered, or never. */
+/** Timeout for requests still in flight after the window. */
 const LAST_REPLY_DEADLINE_MS = 10_000;
 
-/** Keeps one request under way on every connection through the warm-up and the window. */
+/** Keeps one request in flight per connection throughout the warm-up and the window. */
 export class ClosedLoop {
   readonly #options: ClosedLoopOptions;
   readonly #connections: readonly LoadConnection[];

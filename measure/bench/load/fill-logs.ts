@@ -14,7 +14,7 @@ export interface LogPlan {
 const ENTRIES_PER_PIPELINE = 1000;
 const SECOND_US = 1_000_000;
 
-/** Each device once a second, without ingest. */
+/** Writes one reading per device per second directly to the Redis streams, bypassing ingest. */
 export async function fillLogs(redis: Redis, plan: LogPlan): Promise<void> {
   const metric = parseMetricName('acc_z');
   if (metric === undefined) throw new Error('acc_z is not a metric name');

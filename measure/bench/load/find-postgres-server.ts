@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
-import { readParent } from '../process-cost.ts';
+import { readParentPid } from '../process-cost.ts';
 
-/** The process that has started all others of the server: the parent of the one that serves a connection. */
-export async function findPostgresServer(database: Pool): Promise<number> {
+/** Returns the postmaster's process id: the parent of this connection's backend. */
+export async function findPostmasterPid(database: Pool): Promise<number> {
   const { rows } = await database.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
-  return readParent(rows[0]?.pid ?? 0);
+  return readParentPid(rows[0]?.pid ?? 0);
 }

@@ -3,24 +3,24 @@ import { once } from 'node:events';
 import { ReplyReader, type HttpReply } from './reply-reader.ts';
 
 export interface ConnectionEvents {
-  /** Answers what to send next; `later` idles until `resume`, undefined ends the connection. */
+  /** Returns the next request; `later` idles until `resume`, and undefined closes the connection. */
   readonly next: () => Buffer | 'later' | undefined;
   readonly replied: (reply: HttpReply, sentAtMs: number, nowMs: number) => void;
-  /** A request under way got no reply. */
+  /** The connection ended with a request in flight. */
   readonly broken: (reason: string) => void;
   readonly ended: () => void;
 }
 
-/** More than any reply of ours, so that one arrives in one piece. */
+/** Larger than any ingest response, so that each arrives in one read. */
 const READ_BUFFER_BYTES = 16_384;
 
 export interface LoadTarget {
   readonly port: number;
-  /** Limits count by source address, so that a fleet has many. */
+  /** Source address. Rate limits apply per address, so a fleet needs many. */
   readonly localAddress: string | undefined;
 }
 
-/** One keep-alive connection with one request under way at a time: next to nothing between it and the socket. */
+/** Low-overhead keep-alive HTTP connection with one request in flight. */
 export class LoadConnection {
   readonly #socket: Socket;
   readonly #events: ConnectionEvents;
@@ -60,7 +60,7 @@ export class LoadConnection {
     return !this.#waiting && !this.#ended;
   }
 
-  /** Asks again what to send next, when nothing is under way. */
+  /** Sends the next request if the connection is idle. */
   resume(): void {
     if (this.isIdle) this.#send();
   }

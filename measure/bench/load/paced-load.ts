@@ -5,20 +5,20 @@ import { LoadConnection } from './load-connection.ts';
 
 export interface PacedLoadOptions {
   readonly port: number;
-  /** For each connection, in the order in which they are sent. */
+  /** Requests per connection, in send order. */
   readonly requests: readonly (readonly Buffer[])[];
-  /** Of all connections together. */
+  /** Total request rate across all connections. */
   readonly perS: number;
-  /** What is due before counts as accepted or refused, and not for the latency: keys are imported, code is compiled. */
+  /** Requests due during warm-up (key imports, JIT compilation) are counted but excluded from the latency. */
   readonly warmUpMs: number;
   readonly stop: AbortSignal;
 }
 
 export interface PacedResult {
-  /** Due within the time, whether they were answered or not. */
+  /** Number of scheduled requests, with or without a response. */
   readonly due: number;
   readonly accepted: number;
-  /** From when a request was due, not from when it could be sent. */
+  /** Measured from the scheduled send time, to avoid coordinated omission. */
   readonly p99Ms: number;
   readonly refused: ReadonlyMap<number, number>;
 }
@@ -33,7 +33,7 @@ interface Pacing {
 const TICK_MS = 1;
 const LAST_REPLY_MS = 2000;
 
-/** Honest devices: each request has its time, and what is late counts as late from then on. */
+/** Open-loop load: each request has a scheduled time, and any delay counts towards its latency. */
 export class PacedLoad {
   readonly #options: PacedLoadOptions;
   readonly #latencyUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
@@ -50,7 +50,7 @@ export class PacedLoad {
     const pacings = requests.map((own, index) => this.#pace(own, index, startMs));
     await Promise.all(pacings.map(({ connection }) => connection.open()));
     const durationMs = ((requests[0]?.length ?? 0) * requests.length * 1000) / this.#options.perS;
-    while (performance.now() < startMs + durationMs + LAST_REPLY_MS && this.#isUnderWay(pacings)) {
+    while (performance.now() < startMs + durationMs + LAST_REPLY_MS && this.#hasPending(pacings)) {
       for (const { connection } of pacings) connection.resume();
       await delay(TICK_MS);
       stop.throwIfAborted();
@@ -64,7 +64,7 @@ export class PacedLoad {
     };
   }
 
-  #isUnderWay(pacings: readonly Pacing[]): boolean {
+  #hasPending(pacings: readonly Pacing[]): boolean {
     return pacings.some(({ connection, sent }, index) => {
       return !connection.isIdle || sent < (this.#options.requests[index]?.length ?? 0);
     });

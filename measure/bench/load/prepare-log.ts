@@ -11,8 +11,8 @@ import { BENCH_METRIC, BENCH_UNIT } from './bench-fleet.ts';
 const ALWAYS_VALID = { not_before_ms: null, not_after_ms: null, revoked_at_ms: null };
 const REGISTRY_VERSION = '1';
 
-/** What a worker does before ingest admits anything: every shard's log begins, as the first of its installation. */
-export async function beginLogs(redis: Redis, shardCount: number): Promise<void> {
+/** Initialises every shard's stream and epoch, as a worker does before ingest can admit packs. */
+export async function initShardStreams(redis: Redis, shardCount: number): Promise<void> {
   const epoch = formatShardEpoch({ createdMs: Date.now(), refuseAtOrBeforeMs: 0 });
   for (let shard = 0; shard < shardCount; shard += 1) {
     await redis.xgroup('CREATE', redisKeys.readings(shard), consumerGroups.persist, '0', 'MKSTREAM');
@@ -20,7 +20,7 @@ export async function beginLogs(redis: Redis, shardCount: number): Promise<void>
   }
 }
 
-/** Writes the fleet into the registry's projection by the worker's own script. */
+/** Writes the fleet into the registry projection, using the worker's Lua script. */
 export async function projectFleet(redis: Redis, devices: readonly FleetDevice[]): Promise<void> {
   const folder = new URL('../../../services/worker/project/', import.meta.url);
   const script = defineScript(redis, 'ttProject', 'project.lua', folder.href);

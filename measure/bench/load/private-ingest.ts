@@ -9,14 +9,14 @@ export interface PrivateIngest extends AsyncDisposable {
   readonly pid: number;
 }
 
-/** What ingest is started with below, for benches that reckon with it. */
+/** The configuration that `startPrivateIngest` runs with. */
 export function loadBenchedConfig(): IngestConfig {
   return loadIngestConfig(
     serviceEnvironment('ingest', process.env, { redisUrl: 'redis://127.0.0.1', databaseUrl: '' }),
   );
 }
 
-/** Ingest alone, ready. */
+/** Starts only the ingest service and waits until it is ready. */
 export async function startPrivateIngest(
   redisUrl: string,
   folder: string,

@@ -5,9 +5,9 @@ import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 
-const DEVICES_AT_ONCE = 1000;
+const BATCH_SIZE = 1000;
 
-/** Answers the version of the registry that has them. */
+/** Registers the devices and rules; returns the resulting registry version. */
 export async function registerFleet(
   database: Pool,
   devices: readonly FleetDevice[],
@@ -16,8 +16,8 @@ export async function registerFleet(
 ): Promise<string> {
   const store = new Registry(database);
   const registrations = parseManifest(formatManifest(devices));
-  for (let from = 0; from < registrations.length; from += DEVICES_AT_ONCE) {
-    await store.registerDevices(registrations.slice(from, from + DEVICES_AT_ONCE));
+  for (let from = 0; from < registrations.length; from += BATCH_SIZE) {
+    await store.registerDevices(registrations.slice(from, from + BATCH_SIZE));
     stop.throwIfAborted();
   }
   return await store.applyRules(rules);

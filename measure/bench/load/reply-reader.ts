@@ -1,7 +1,7 @@
 export interface HttpReply {
   readonly status: number;
   readonly body: string;
-  /** Where the reply says so. */
+  /** Retry-After header, if present. */
   readonly retryAfterS?: number;
 }
 
@@ -10,11 +10,11 @@ const STATUS = /^HTTP\/1\.1 (\d{3}) /;
 const CONTENT_LENGTH = /\r\ncontent-length: *(\d+)\r\n/i;
 const RETRY_AFTER = /\r\nretry-after: *(\d+)\r\n/i;
 
-/** Reads the replies of one connection that has one request under way at a time. */
+/** Parses the responses on a connection with one request in flight. */
 export class ReplyReader {
   #text = '';
 
-  /** Undefined while the reply is incomplete. Throws for what is not the one reply that was asked for. */
+  /** Returns undefined until the response is complete. Throws on malformed or surplus bytes. */
   read(chunk: Buffer): HttpReply | undefined {
     this.#text += chunk.toString('latin1');
     const headEnd = this.#text.indexOf(HEAD_END);

@@ -12,11 +12,11 @@ export interface SigningOptions {
   readonly requests: number;
   readonly host: string;
   readonly stop: AbortSignal;
-  /** Of each pack; one when it is not said. */
+  /** Readings per pack; default 1. */
   readonly readings?: number;
-  /** From one reading of a device to the next, so that no two have the same time; a millisecond when it is not said. */
+  /** Interval between a device's readings, which keeps their timestamps unique; default 1 ms. */
   readonly spacingMs?: number;
-  /** Of the newest reading of each device. */
+  /** Age of each device's newest reading. */
   readonly ageS?: number;
 }
 
@@ -25,10 +25,7 @@ interface Signing {
   readonly signer: HttpSignatureSigner;
 }
 
-/**
- * Every request of a run, for each connection in the order of sending: a device has one connection, and its nonces
- * ascend.
- */
+/** Pre-signs all requests, per connection in send order. Each device uses one connection, so that its nonces ascend. */
 export async function signRequests(devices: readonly FleetDevice[], options: SigningOptions): Promise<Buffer[][]> {
   const signing = devices.map((device): Signing => ({ id: device.id, signer: new HttpSignatureSigner(device) }));
   const createdS = Math.floor(Date.now() / 1000);
@@ -60,7 +57,7 @@ function signForConnection(devices: readonly Signing[], createdS: number, option
   return requests;
 }
 
-/** As it goes over the wire. */
+/** Serialises an envelope as a raw HTTP/1.1 request. */
 export function encodeRequest({ headers, content }: Envelope, host: string): Buffer {
   const fields = Object.entries({ Host: host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
   const head = `${TELEMETRY_METHOD} ${TELEMETRY_PATH} HTTP/1.1\r\n${fields.join('')}\r\n`;

@@ -1,5 +1,4 @@
 /**
- * Every device's key is imported then, and the compiler is at work for about 8 s of load, on the cores that are measured: what
- * is measured right after the start is the compiler.
+ * Warm-up before measuring: device keys are imported, and JIT compilation competes for the cores for about 8 s of load.
  */
 export const WARM_UP_MS = 10_000;

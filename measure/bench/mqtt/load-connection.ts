@@ -7,17 +7,17 @@ const MQTT_5 = { protocolVersion: 5 };
 const KEEP_ALIVE_S = 600;
 const PORT = 1883;
 const PUBACK = 0x40;
-/** Far more than are under way. */
+/** Number of MQTT packet ids; far more than are ever in flight. */
 const IDS = 65_535;
 
-export interface LoadConnectionOptions {
+export interface MqttLoadConnectionOptions {
   readonly url: string;
   readonly clientId: string;
   readonly topics: readonly string[];
   readonly onMessage: (payload: string) => void;
 }
 
-/** Before the load begins, as the requests over HTTP are. */
+/** Encodes a PUBLISH packet ahead of time, as the HTTP load does with its requests. */
 export function encodePublish(topic: string, payload: Buffer, index: number): Buffer {
   return generate(
     { cmd: 'publish', topic, payload, qos: 1, messageId: (index % IDS) + 1, dup: false, retain: false },
@@ -25,20 +25,20 @@ export function encodePublish(topic: string, payload: Buffer, index: number): Bu
   );
 }
 
-/** Next to nothing between a load and its socket, as with the load over HTTP. */
-export class LoadConnection {
+/** Low-overhead MQTT connection for load generation. */
+export class MqttLoadConnection {
   readonly #socket: Socket;
 
   private constructor(socket: Socket) {
     this.#socket = socket;
   }
 
-  /** Resolves when it has its subscriptions. */
-  static async open({ url, clientId, topics, onMessage }: LoadConnectionOptions): Promise<LoadConnection> {
+  /** Resolves once the subscriptions are acknowledged. */
+  static async open({ url, clientId, topics, onMessage }: MqttLoadConnectionOptions): Promise<MqttLoadConnection> {
     const { host, port = PORT, username, password } = brokerAddress(url);
     const socket = connect({ port, ...(host !== undefined && { host }), noDelay: true });
     await once(socket, 'connect');
-    const connection = new LoadConnection(socket);
+    const connection = new MqttLoadConnection(socket);
     await new Promise<void>((resolve, reject) => {
       const incoming = parser(MQTT_5);
       incoming.on('packet', (packet) => {
@@ -66,7 +66,7 @@ export class LoadConnection {
     return connection;
   }
 
-  /** @param packet by `encodePublish` */
+  /** @param packet output of `encodePublish` */
   publish(packet: Buffer): void {
     this.#socket.write(packet);
   }

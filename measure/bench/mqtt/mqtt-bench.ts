@@ -8,11 +8,11 @@ import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { beginCost, describeCost, type CostByPart } from '../cost-by-part.ts';
-import { readCost } from '../ingest/message-cost.ts';
+import { startCpuMeter, formatCpuCost, type CpuCostByComponent } from '../cost-by-part.ts';
+import { readIngestCpuMs } from '../ingest/message-cost.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
 import { ClosedLoop, type LoadResult } from '../load/closed-loop.ts';
-import { beginLogs, countEntries, projectFleet } from '../load/prepare-log.ts';
+import { initShardStreams, countEntries, projectFleet } from '../load/prepare-log.ts';
 import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
@@ -25,15 +25,15 @@ import { ReceiptLoad, type MqttEnvelope } from './receipt-load.ts';
 const DEVICES = 1000;
 const HTTP_CONNECTIONS = 64;
 const CLIENTS = 16;
-/** As many in all as the HTTP load has. */
-const UNDER_WAY = 4;
+/** In-flight messages per client; the total equals the HTTP load's concurrency. */
+const MAX_IN_FLIGHT = 4;
 const WINDOW_MS = 8000;
-/** As many are signed as can be sent. */
-const MOST_PER_S = { http: 15_000, mqtt: 7000 } as const;
-const BARS = { perS: 3000, ratio: 0.3 } as const;
+/** Upper bounds on throughput, used to pre-sign enough messages. */
+const MAX_PER_S = { http: 15_000, mqtt: 7000 } as const;
+const TARGETS = { perS: 3000, ratio: 0.3 } as const;
 const STOP_DEADLINE_MS = 5000;
 
-/** For each client the packs of its devices, which ascend in their nonces. */
+/** Pre-signs each client's packs, with ascending nonces per device. */
 async function signForMqtt(devices: readonly FleetDevice[], perClient: number): Promise<MqttEnvelope[][]> {
   const createdS = Math.floor(Date.now() / 1000);
   const signing = devices.map((device) => ({ id: device.id, signer: new JwsSigner(device) }));
@@ -45,7 +45,7 @@ async function signForMqtt(devices: readonly FleetDevice[], perClient: number): 
       for (const { id, signer } of own) {
         const timeUs = createdS * 1e6 - round * 1000;
         const pack = { deviceId: id, unit: BENCH_UNIT, metrics: [BENCH_METRIC], readings: [[0, timeUs, 9.8]] } as const;
-        // After the nonces of the HTTP load, which uses the same keys.
+        // Start above the nonces of the HTTP load, which uses the same keys.
         const nonce = firstNonceAfterBoot(createdS) + 2 ** 19 + round;
         const payload = Buffer.from(signer.sign(pack, createdS, nonce).content);
         envelopes.push({ deviceId: id, packet: encodePublish(mqttTopics.telemetry(id), payload, envelopes.length) });
@@ -57,22 +57,22 @@ async function signForMqtt(devices: readonly FleetDevice[], perClient: number): 
   return byClient;
 }
 
-/** On its own, so that its requests are garbage before the packs of MQTT are signed. */
+/** A separate function, so that its requests can be garbage-collected before the MQTT packs are signed. */
 async function loadHttp(
   devices: readonly FleetDevice[],
   port: number,
   readMs: () => Readonly<Record<string, number>>,
   { say, stop }: Pick<BenchContext, 'say' | 'stop'>,
-): Promise<LoadResult & { readonly cost: CostByPart }> {
+): Promise<LoadResult & { readonly cost: CpuCostByComponent }> {
   say('signing requests for HTTP');
   const requests = await signRequests(devices, {
     connections: HTTP_CONNECTIONS,
-    requests: Math.ceil((MOST_PER_S.http * (WARM_UP_MS + WINDOW_MS)) / 1000 / HTTP_CONNECTIONS),
+    requests: Math.ceil((MAX_PER_S.http * (WARM_UP_MS + WINDOW_MS)) / 1000 / HTTP_CONNECTIONS),
     host: `127.0.0.1:${port}`,
     stop,
   });
   say(`HTTP: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
-  const costOf = beginCost(readMs);
+  const costOf = startCpuMeter(readMs);
   const result = await new ClosedLoop({ port, requests, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop }).run();
   return { ...result, cost: costOf(result.accepted) };
 }
@@ -83,7 +83,7 @@ async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise
   const own = join(folder, 'mqtt');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  await beginLogs(redis.client, config.shardCount);
+  await initShardStreams(redis.client, config.shardCount);
   await projectFleet(redis.client, devices);
   const broker = await startMosquitto({ port: await findFreePort(), folder: join(own, 'mosquitto') }, guard);
   await using _broker = {
@@ -95,15 +95,15 @@ async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise
   const seconds = (WARM_UP_MS + WINDOW_MS) / 1000;
   const pids = { ingest: ingest.pid, redis: await readRedisInfo(redis.client, 'process_id') };
 
-  const http = await loadHttp(devices, ingest.port, () => readCost(pids), { say, stop });
+  const http = await loadHttp(devices, ingest.port, () => readIngestCpuMs(pids), { say, stop });
   const entriesOfHttp = await countEntries(redis.client, config.shardCount);
 
   say('signing packs for MQTT');
-  const envelopes = await signForMqtt(devices, Math.ceil((MOST_PER_S.mqtt * seconds) / CLIENTS));
+  const envelopes = await signForMqtt(devices, Math.ceil((MAX_PER_S.mqtt * seconds) / CLIENTS));
   say(`MQTT: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
-  const costOf = beginCost(() => ({ ...readCost(pids), broker: readCpuMs(broker.process.pid) }));
+  const costOf = startCpuMeter(() => ({ ...readIngestCpuMs(pids), broker: readCpuMs(broker.process.pid) }));
   const mqtt = await new ReceiptLoad({
-    ...{ url: broker.url, envelopes, underWay: UNDER_WAY, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop },
+    ...{ url: broker.url, envelopes, maxInFlight: MAX_IN_FLIGHT, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop },
   }).run();
   const cost = costOf(mqtt.accepted);
   const entries = (await countEntries(redis.client, config.shardCount)) - entriesOfHttp;
@@ -118,14 +118,16 @@ async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise
       us_per_message_http: http.cost,
     },
     lines: [
-      `MQTT   ${Math.round(mqtt.acceptedPerS)} packs/s from publish to receipt (bar ${BARS.perS})`,
-      `HTTP   ${Math.round(http.acceptedPerS)} packs/s; MQTT reaches ${ratio.toFixed(2)} of it (bar ${BARS.ratio})`,
-      `processor time of a message, us: ${describeCost(cost)}`,
-      `the same over HTTP: ${describeCost(http.cost)}`,
+      `MQTT   ${Math.round(mqtt.acceptedPerS)} packs/s from publish to receipt (bar ${TARGETS.perS})`,
+      `HTTP   ${Math.round(http.acceptedPerS)} packs/s; MQTT reaches ${ratio.toFixed(2)} of it (bar ${TARGETS.ratio})`,
+      `processor time of a message, us: ${formatCpuCost(cost)}`,
+      `the same over HTTP: ${formatCpuCost(http.cost)}`,
     ],
     problems: [
-      ...(mqtt.acceptedPerS >= BARS.perS ? [] : [`${Math.round(mqtt.acceptedPerS)} a second are below ${BARS.perS}`]),
-      ...(ratio >= BARS.ratio ? [] : [`ratio ${ratio.toFixed(3)} is below ${BARS.ratio}`]),
+      ...(mqtt.acceptedPerS >= TARGETS.perS
+        ? []
+        : [`${Math.round(mqtt.acceptedPerS)} a second are below ${TARGETS.perS}`]),
+      ...(ratio >= TARGETS.ratio ? [] : [`ratio ${ratio.toFixed(3)} is below ${TARGETS.ratio}`]),
       ...(mqtt.ranOut ? ['the signed packs ran out'] : []),
       ...[...mqtt.refused, ...http.failures].map(([code, count]) => `${count} were not accepted: ${code}`),
       ...(entries === mqtt.accepted ? [] : [`${mqtt.accepted} receipts of acceptance, ${entries} entries in the log`]),

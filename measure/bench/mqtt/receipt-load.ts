@@ -1,19 +1,19 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { mqttTopics, receiptSchema } from '../../../contracts/protocol/mqtt-topics.ts';
-import { LoadConnection } from './load-connection.ts';
+import { MqttLoadConnection } from './load-connection.ts';
 
 export interface MqttEnvelope {
   readonly deviceId: string;
-  /** By `encodePublish`. */
+  /** Output of `encodePublish`. */
   readonly packet: Buffer;
 }
 
 export interface ReceiptLoadOptions {
   readonly url: string;
-  /** For each client, in the order in which they are published. */
+  /** Envelopes per client, in publish order. */
   readonly envelopes: readonly (readonly MqttEnvelope[])[];
-  /** Envelopes without a receipt that a client has at most. */
-  readonly underWay: number;
+  /** Maximum envelopes awaiting a receipt, per client. */
+  readonly maxInFlight: number;
   readonly warmUpMs: number;
   readonly windowMs: number;
   readonly stop: AbortSignal;
@@ -22,7 +22,7 @@ export interface ReceiptLoadOptions {
 export interface ReceiptLoadResult {
   readonly accepted: number;
   readonly acceptedPerS: number;
-  /** Receipts by what they say instead. */
+  /** Rejection receipts by error code. */
   readonly refused: ReadonlyMap<string, number>;
   readonly ranOut: boolean;
 }
@@ -31,11 +31,11 @@ const POLL_MS = 50;
 const LAST_RECEIPT_MS = 10_000;
 
 interface LoadClient {
-  readonly connection: LoadConnection;
+  readonly connection: MqttLoadConnection;
   readonly publishNext: () => void;
 }
 
-/** Clients that publish signed packs, each as many at once as it may, and count their receipts. */
+/** Closed-loop MQTT load: clients publish signed packs and count the receipts. */
 export class ReceiptLoad {
   readonly #options: ReceiptLoadOptions;
   readonly #refused = new Map<string, number>();
@@ -43,7 +43,7 @@ export class ReceiptLoad {
   #inWindow = 0;
   #windowFromMs = 0;
   #windowToMs = 0;
-  #underWay = 0;
+  #inFlight = 0;
   #ranOut = false;
 
   constructor(options: ReceiptLoadOptions) {
@@ -56,10 +56,10 @@ export class ReceiptLoad {
     try {
       this.#windowFromMs = performance.now() + warmUpMs;
       this.#windowToMs = this.#windowFromMs + windowMs;
-      for (const { publishNext } of clients) for (let i = 0; i < this.#options.underWay; i += 1) publishNext();
+      for (const { publishNext } of clients) for (let i = 0; i < this.#options.maxInFlight; i += 1) publishNext();
       while (
         performance.now() < this.#windowToMs ||
-        (this.#underWay > 0 && performance.now() < this.#windowToMs + LAST_RECEIPT_MS)
+        (this.#inFlight > 0 && performance.now() < this.#windowToMs + LAST_RECEIPT_MS)
       ) {
         await delay(POLL_MS, undefined, { signal: stop });
       }
@@ -84,10 +84,10 @@ export class ReceiptLoad {
         this.#ranOut = true;
         return;
       }
-      this.#underWay += 1;
+      this.#inFlight += 1;
       connection.publish(envelope.packet);
     };
-    const connection = await LoadConnection.open({
+    const connection = await MqttLoadConnection.open({
       url: this.#options.url,
       clientId: `load-${index}`,
       topics: [...new Set(envelopes.map(({ deviceId }) => deviceId))].map((id) => mqttTopics.receipts(id)),
@@ -100,7 +100,7 @@ export class ReceiptLoad {
   }
 
   #count(receipt: { readonly status: number; readonly code?: unknown }): void {
-    this.#underWay -= 1;
+    this.#inFlight -= 1;
     if (receipt.status !== 202) {
       const code = String(receipt.code);
       this.#refused.set(code, (this.#refused.get(code) ?? 0) + 1);

@@ -7,24 +7,24 @@ import { channelIn } from '../../../platform/redis/channel-in.ts';
 import type { Acknowledgement } from './sensor-load.ts';
 
 interface Alert {
-  /** When it was told, Unix milliseconds. */
+  /** Time the alert was received, in Unix milliseconds. */
   readonly atMs: number;
-  /** Whose triggers it is made of. */
+  /** Devices whose triggers formed the alert. */
   readonly devices: ReadonlySet<string>;
 }
 
 interface Trigger {
   readonly device: string;
-  /** When it was found, and when its pack came, Unix milliseconds. */
+  /** Detection time of the trigger and ingest time of its pack, in Unix milliseconds. */
   readonly foundMs: number;
   readonly receivedMs: number;
 }
 
-/** Ingest says when it received a pack in whole milliseconds. */
+/** Ingest records receive times in integer milliseconds. */
 const ROUNDING_MS = 1;
 
-/** Alerts that several sensors agree on, and how long after the acknowledgement of what caused them they were told. */
-export class AlertWatch implements Disposable {
+/** Measures quorum alert latency, from the acknowledgement of the pack that caused the alert. */
+export class AlertLatencyMonitor implements Disposable {
   readonly #subscriber: Redis;
   readonly #alerts: Alert[] = [];
 
@@ -32,14 +32,14 @@ export class AlertWatch implements Disposable {
     this.#subscriber = subscriber;
   }
 
-  static async open(redisUrl: string): Promise<AlertWatch> {
-    const watch = new AlertWatch(new Redis(redisUrl));
-    watch.#subscriber.on('message', (_channel: string, message: string) => watch.#note(message));
+  static async open(redisUrl: string): Promise<AlertLatencyMonitor> {
+    const watch = new AlertLatencyMonitor(new Redis(redisUrl));
+    watch.#subscriber.on('message', (_channel: string, message: string) => watch.#onMessage(message));
     await watch.#subscriber.subscribe(channelIn(watch.#subscriber, redisChannels.alerts));
     return watch;
   }
 
-  /** Of those that were raised since then, milliseconds; 0 where the alert was faster than the acknowledgement. */
+  /** Latencies of the alerts raised since `sinceMs`; 0 if an alert arrived before the acknowledgement. */
   async latenciesMs(
     redis: Redis,
     sinceMs: number,
@@ -61,7 +61,7 @@ export class AlertWatch implements Disposable {
     this.#subscriber.disconnect();
   }
 
-  #note(message: string): void {
+  #onMessage(message: string): void {
     const atMs = Date.now();
     const { kind, rule_kind: ruleKind, evidence } = publishedTransitionSchema.parse(JSON.parse(message));
     if (kind !== 'raised' || ruleKind !== 'quorum') return;
@@ -69,7 +69,7 @@ export class AlertWatch implements Disposable {
   }
 }
 
-/** In the order in which they were found. */
+/** Reads the triggers in detection order. */
 async function readTriggers(redis: Redis, sinceMs: number): Promise<readonly Trigger[]> {
   const entries = await redis.xrange(redisKeys.triggers, String(Math.floor(sinceMs)), '+');
   return entries.flatMap(([id, fields]) => {

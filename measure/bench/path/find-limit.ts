@@ -1,39 +1,39 @@
-import { holdLoad, type Limit, type Stretch, type StretchParts } from './stretch.ts';
+import { holdLoad, type Bottleneck, type LoadStepResult, type LoadStepContext } from './load-step.ts';
 
-export interface LimitPlan {
+export interface RampPlan {
   readonly firstNetworks: number;
-  readonly mostNetworks: number;
-  /** From one load to the next. */
+  readonly maxNetworks: number;
+  /** Load multiplier between steps. */
   readonly factor: number;
-  /** How long each of them is tried, and how long the one is held that counts. */
+  /** `tryS` is the duration of each ramp step; `holdS` that of the final measurement. */
   readonly tryS: number;
   readonly holdS: number;
 }
 
-export interface FoundLimit {
-  readonly held: Stretch;
-  /** What falls behind first when more comes; undefined where the load ended before the platform did. */
-  readonly firstLimit: Limit | undefined;
+export interface MaxThroughput {
+  readonly held: LoadStepResult;
+  /** The first stage to fall behind at higher load; undefined if the maximum load was sustained. */
+  readonly firstLimit: Bottleneck | undefined;
 }
 
-/** What waits after too much load is dealt with before the next one, or it would count against that. */
+/** Reduced load that drains the backlog after an overload, so that it does not affect the next step. */
 const REST = { factor: 0.5, seconds: 8, atMost: 8 };
-/** What goes for a few seconds does not always go for a minute. */
+/** Back-off factor: a load sustained for seconds may not be sustainable for a minute. */
 const STEP_BACK = 0.92;
 const ATTEMPTS = 5;
 
-/** Raises the load until something falls behind, and then holds the most with which nothing does. */
-export async function findLimit(
-  parts: StretchParts,
-  plan: LimitPlan,
+/** Ramps up the load until a stage falls behind, then measures the highest sustainable load. */
+export async function findMaxThroughput(
+  parts: LoadStepContext,
+  plan: RampPlan,
   say: (line: string) => void,
-): Promise<FoundLimit> {
-  const tell = (stretch: Stretch, seconds: number): void => say(describe(stretch, seconds));
+): Promise<MaxThroughput> {
+  const print = (stretch: LoadStepResult, seconds: number): void => say(describe(stretch, seconds));
   let networks = plan.firstNetworks;
-  let firstLimit: Limit | undefined;
-  for (let next = networks; firstLimit === undefined && next <= plan.mostNetworks;) {
+  let firstLimit: Bottleneck | undefined;
+  for (let next = networks; firstLimit === undefined && next <= plan.maxNetworks;) {
     const tried = await holdLoad(parts, next, plan.tryS);
-    tell(tried, plan.tryS);
+    print(tried, plan.tryS);
     firstLimit = tried.behind;
     if (firstLimit === undefined) networks = next;
     next = Math.ceil(next * plan.factor);
@@ -42,20 +42,20 @@ export async function findLimit(
     if (firstLimit !== undefined) networks = Math.floor(networks * STEP_BACK);
     if (firstLimit !== undefined) await rest(parts, Math.ceil(networks * REST.factor));
     const held = await holdLoad(parts, networks, plan.holdS);
-    tell(held, plan.holdS);
+    print(held, plan.holdS);
     if (held.behind === undefined || attempt === ATTEMPTS) return { held, firstLimit: firstLimit ?? held.behind };
     firstLimit = held.behind;
   }
 }
 
-async function rest(parts: StretchParts, networks: number): Promise<void> {
+async function rest(parts: LoadStepContext, networks: number): Promise<void> {
   for (let time = 0; time < REST.atMost; time += 1) {
     const { behind } = await holdLoad(parts, networks, REST.seconds);
     if (behind === undefined) return;
   }
 }
 
-function describe({ readingsPerS, behind, detectLagS, storeLagS }: Stretch, seconds: number): string {
+function describe({ readingsPerS, behind, detectLagS, storeLagS }: LoadStepResult, seconds: number): string {
   const lags = `detection ${detectLagS.toFixed(1)} s and storing ${storeLagS.toFixed(1)} s behind at most`;
   return `${Math.round(readingsPerS)} readings/s for ${seconds} s: ${lags}${behind === undefined ? '' : `; too much for ${behind}`}`;
 }

@@ -6,16 +6,16 @@ import { Backlogs } from '../../../services/worker/log/backlogs.ts';
 
 export interface Lag {
   readonly atMs: number;
-  /** Age of the oldest entry that rules have not seen, seconds. */
+  /** Age of the oldest entry not yet evaluated by rules, in seconds. */
   readonly detectS: number;
-  /** The same of the oldest that is not stored. */
+  /** Age of the oldest entry not yet stored, in seconds. */
   readonly storeS: number;
 }
 
-const EVERY_MS = 250;
+const INTERVAL_MS = 250;
 
-/** How far detection and storing are behind, of all shards the worst. */
-export class LagWatch {
+/** Samples detection and storage lag, taking the worst shard. */
+export class LagMonitor {
   readonly #detection: DetectionLags;
   readonly #backlogs: Backlogs;
   readonly #lags: Lag[] = [];
@@ -23,11 +23,11 @@ export class LagWatch {
   constructor(redis: Redis) {
     const shards = Array.from({ length: DEFAULT_SHARD_COUNT }, (_, shard) => shard);
     this.#detection = new DetectionLags(redis, DEFAULT_SHARD_COUNT);
-    // As a worker that has all shards would see them.
+    // Pretend to hold every shard's lease.
     this.#backlogs = new Backlogs(redis, { tokenOf: () => 1 }, shards);
   }
 
-  /** @param sinceMs by the monotonic clock */
+  /** @param sinceMs time on the `performance.now()` clock */
   since(sinceMs: number): readonly Lag[] {
     return this.#lags.filter(({ atMs }) => atMs >= sinceMs);
   }
@@ -40,7 +40,7 @@ export class LagWatch {
         detectS: Math.max(0, ...[...detection.values()].map(({ ms }) => ms)) / 1000,
         storeS: this.#backlogs.storeLagS,
       });
-      await delay(EVERY_MS);
+      await delay(INTERVAL_MS);
     }
   }
 }

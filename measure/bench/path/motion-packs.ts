@@ -3,36 +3,42 @@ import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
 import { shakingAt, type SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { createAccelerationPack, type Sample, type Vector } from '../../../firmware-sim/pack.ts';
-import { offsetKmOf, placeAt, SITES_PER_NETWORK } from './sensor-networks.ts';
+import { offsetKmOf, offsetPosition, SITES_PER_NETWORK } from './sensor-networks.ts';
 
 export const SAMPLES_PER_PACK = 31;
 export const READINGS_PER_PACK = 3 * SAMPLES_PER_PACK;
-/** After this long nothing is left of an earthquake but noise. */
+/** Duration of an earthquake's shaking; only noise follows. */
 export const SHAKES_S = 20;
 const CALM_PACKS = 64;
 const STEPS_PER_MS2 = 100_000;
 const SEED = 1;
-/** Any time will do: what counts is the time since. */
+/** Arbitrary: only the time since the origin matters. */
 const ORIGIN_MS = 1e12;
 const MIDDLE = { lat: 0, lon: 0 };
-const QUAKE: Quake = { originMs: ORIGIN_MS, ...placeAt(MIDDLE, [3, -2]), depthKm: 10, magnitude: 5.5, seed: SEED };
+const QUAKE: Quake = {
+  originMs: ORIGIN_MS,
+  ...offsetPosition(MIDDLE, [3, -2]),
+  depthKm: 10,
+  magnitude: 5.5,
+  seed: SEED,
+};
 
-/** What a pack starts with, up to the time of its first sample; the rest is the same for all devices. */
+/** The pack prefix up to the base time; the remainder is identical for all devices. */
 const BEFORE_REST = '[{"bn":":","bt":0';
 
 /**
- * What accelerometers measure in a second, as they send it. All networks are alike, and so are their earthquakes, so that
- * everything but the name of the device and the time is encoded once.
+ * One-second accelerometer packs. All networks and their earthquakes are identical, so everything except the device id
+ * and base time is encoded once.
  */
 export class MotionPacks {
   readonly #calm: readonly Buffer[];
-  /** By site, and seconds since the earthquake. */
+  /** Encoded packs by site and by seconds since the earthquake. */
   readonly #shaking: readonly (readonly Buffer[])[];
 
   constructor() {
     this.#calm = Array.from({ length: CALM_PACKS }, (_, index) => encodeRest(index, 0, () => [0, 0, 0]));
     this.#shaking = Array.from({ length: SITES_PER_NETWORK }, (_, index) => {
-      const site: SensorSite = { index, position: placeAt(MIDDLE, offsetKmOf(index)), sampleUs: offsetUs(1) };
+      const site: SensorSite = { index, position: offsetPosition(MIDDLE, offsetKmOf(index)), sampleUs: offsetUs(1) };
       return Array.from({ length: SHAKES_S }, (__, second) =>
         encodeRest(index, second, (sinceS) =>
           shakingAt(site, QUAKE, ORIGIN_MS * 1000 + 1e6 * (sinceS + index / SITES_PER_NETWORK)),
@@ -42,8 +48,8 @@ export class MotionPacks {
   }
 
   /**
-   * @param endUs   time of the last sample, Unix microseconds
-   * @param sinceS  whole seconds since the last earthquake of the network; Infinity for none
+   * @param endUs time of the last sample, in Unix microseconds
+   * @param sinceS integer seconds since the network's last earthquake; Infinity if there was none
    */
   encode(deviceId: string, endUs: number, { site, sinceS }: { readonly site: number; readonly sinceS: number }) {
     const startUs = endUs - offsetUs(SAMPLES_PER_PACK - 1);
@@ -52,12 +58,12 @@ export class MotionPacks {
   }
 }
 
-/** Of a sample after the first one. */
+/** A sample's time offset from the pack's first sample. */
 function offsetUs(sample: number): number {
   return Math.round((sample * 1e6) / SAMPLES_PER_PACK);
 }
 
-/** @param motionAt seconds since the origin of the earthquake, without those that a site is behind */
+/** @param motionAt ground motion by seconds since the origin, excluding the site's phase offset */
 function encodeRest(noise: number, second: number, motionAt: (sinceS: number) => Vector): Buffer {
   const samples = Array.from({ length: SAMPLES_PER_PACK }, (_, index): Sample => {
     const timeUs = offsetUs(index);

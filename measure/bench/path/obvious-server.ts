@@ -8,8 +8,8 @@ import { signatureBase, TELEMETRY_PATH } from '../../../contracts/protocol/http-
 import { requireSetting } from '../require-setting.ts';
 
 /**
- * What the path is compared with: what somebody writes first. It checks each signature and inserts each reading, and knows no
- * replays, limits, rules or sums.
+ * Naive baseline for the path bench. It verifies each signature and inserts each reading, with no replay protection,
+ * rate limits, rules or rollups.
  */
 const database = new pg.Pool({ connectionString: requireSetting('DATABASE_URL') });
 await database.query(`CREATE TABLE readings

@@ -3,7 +3,7 @@ import { readRules } from '../../../cli/rules-file.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { BenchContext } from '../bench.ts';
-import { findPostgresServer } from '../load/find-postgres-server.ts';
+import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { startPrivateIngest } from '../load/private-ingest.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
@@ -16,16 +16,16 @@ import type { PlacedSensor } from './sensor-networks.ts';
 
 const RULES = 'deploy/rules/earthquake-dense.json';
 
-/** Everything from the front door to the database. */
+/** The full pipeline, from ingest to the database. */
 export interface PathPlatform {
   readonly redis: PrivateRedis;
   readonly ingestPort: number;
-  /** Processor time so far, milliseconds. */
+  /** Cumulative CPU times, in milliseconds. */
   readonly times: () => MachineTimes;
   readonly countStored: () => Promise<number>;
 }
 
-/** Ends all of it when `use` has ended. */
+/** Starts the pipeline, runs `use`, then stops everything. */
 export async function withPathPlatform<T>(
   sensors: readonly PlacedSensor[],
   { folder, guard, stop, durable }: BenchContext,
@@ -49,7 +49,7 @@ export async function withPathPlatform<T>(
       ingest: ingest.pid,
       worker: worker.pid,
       redis: await readRedisInfo(redis.client, 'process_id'),
-      postgres: await findPostgresServer(database),
+      postgres: await findPostmasterPid(database),
     };
     return await use({
       redis,

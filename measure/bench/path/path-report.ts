@@ -1,25 +1,25 @@
 import type { BenchReport } from '../bench.ts';
-import type { FoundLimit } from './find-limit.ts';
+import type { MaxThroughput } from './find-limit.ts';
 import { mapProcesses, PROCESSES } from './process-times.ts';
-import type { Stretch } from './stretch.ts';
+import type { LoadStepResult } from './load-step.ts';
 
-export interface Overload {
-  readonly stretch: Stretch;
-  /** From the acknowledgement of what caused them to the alerts. */
+export interface OverloadResult {
+  readonly stretch: LoadStepResult;
+  /** Alert latencies, from the acknowledgement of the causing pack. */
   readonly latenciesMs: readonly number[];
-  /** Readings that were acknowledged and are not stored. */
+  /** Readings that were acknowledged but not stored. */
   readonly lost: number;
-  /** By status. */
+  /** Rejected packs by HTTP status. */
   readonly refused: ReadonlyMap<number, number>;
 }
 
-const BARS = { readingsPerS: 60_000, detectLagS: 1 };
-/** By which an overloaded platform answers. */
-const COME_BACK = 503;
+const TARGETS = { readingsPerS: 60_000, detectLagS: 1 };
+/** Status with which an overloaded platform sheds load. */
+const OVERLOADED_STATUS = 503;
 
-export interface MeasuredPath extends FoundLimit {
-  readonly overload: Overload;
-  /** Readings a second that the obvious implementation stores. */
+export interface MeasuredPath extends MaxThroughput {
+  readonly overload: OverloadResult;
+  /** Readings per second stored by the naive baseline. */
   readonly obviousPerS: number;
 }
 
@@ -45,22 +45,22 @@ export function reportPath({ held, firstLimit, overload, obviousPerS }: Measured
       ratio_to_obvious: round(held.readingsPerS / obviousPerS, 1),
     },
     lines: [
-      `${Math.round(held.readingsPerS)} readings/s through everything (bar ${BARS.readingsPerS}); with more, ${firstLimit ?? 'the load'} falls behind first`,
+      `${Math.round(held.readingsPerS)} readings/s through everything (bar ${TARGETS.readingsPerS}); with more, ${firstLimit ?? 'the load'} falls behind first`,
       `microseconds of processor a reading: ${PROCESSES.map((name) => `${name} ${us[name]}`).join(', ')}`,
       `other programs had ${held.coresElsewhere.toFixed(2)} processors meanwhile, and ${stretch.coresElsewhere.toFixed(2)} later: only a quiet machine tells what it can do`,
       `detection ${held.detectLagS.toFixed(2)} s behind at most, storing ${held.storeLagS.toFixed(2)} s`,
-      `twice as many: ${Math.round(stretch.readingsPerS)} accepted, detection ${stretch.detectLagS.toFixed(2)} s behind at most (bar ${BARS.detectLagS}), storing ${stretch.storeLagS.toFixed(1)} s`,
+      `twice as many: ${Math.round(stretch.readingsPerS)} accepted, detection ${stretch.detectLagS.toFixed(2)} s behind at most (bar ${TARGETS.detectLagS}), storing ${stretch.storeLagS.toFixed(1)} s`,
       `${latenciesMs.length} alerts meanwhile, p99 ${p99Ms?.toFixed(0) ?? '-'} ms after the acknowledgement of what caused them; ${lost} readings lost`,
       `Fastify, @noble/curves and an INSERT for each reading store ${Math.round(obviousPerS)}/s: ${(held.readingsPerS / obviousPerS).toFixed(0)} times less`,
     ],
     problems: [
       ...(held.behind === undefined ? [] : [`nothing was found that ${held.behind} keeps up with`]),
-      ...(held.readingsPerS >= BARS.readingsPerS ? [] : [`less than ${BARS.readingsPerS} readings a second`]),
-      ...(stretch.detectLagS < BARS.detectLagS ? [] : [`detection was ${stretch.detectLagS.toFixed(2)} s behind`]),
+      ...(held.readingsPerS >= TARGETS.readingsPerS ? [] : [`less than ${TARGETS.readingsPerS} readings a second`]),
+      ...(stretch.detectLagS < TARGETS.detectLagS ? [] : [`detection was ${stretch.detectLagS.toFixed(2)} s behind`]),
       ...(lost === 0 ? [] : [`${lost} acknowledged readings are not stored, or others are`]),
-      ...(latenciesMs.length > 0 ? [] : ['no earthquake was told of']),
+      ...(latenciesMs.length > 0 ? [] : ['no earthquake alert was raised']),
       ...[...refused].flatMap(([status, packs]) =>
-        status === COME_BACK
+        status === OVERLOADED_STATUS
           ? []
           : [`${packs} packs were answered ${status === 0 ? 'by a broken connection' : status}`],
       ),

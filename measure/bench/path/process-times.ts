@@ -1,27 +1,27 @@
-import { readCpuMs, readFamilyMs, readMachineMs } from '../process-cost.ts';
+import { readCpuMs, readProcessTreeCpuMs, readMachineCpuMs } from '../process-cost.ts';
 
 export const PROCESSES = ['load', 'ingest', 'redis', 'worker', 'postgres'] as const;
 export type ProcessName = (typeof PROCESSES)[number];
 
-/** Processor time, by process. */
+/** CPU time by process. */
 export type ProcessTimes = Readonly<Record<ProcessName, number>>;
 
 export interface MachineTimes {
   readonly byProcess: ProcessTimes;
-  /** Of the whole machine, whoever used it. */
+  /** CPU time of the entire machine, including other programs. */
   readonly all: number;
 }
 
-/** Milliseconds so far; of PostgreSQL with all that serve its connections. */
+/** Cumulative CPU times in milliseconds; PostgreSQL includes its backends. */
 export function readProcessTimes(pids: Readonly<Record<Exclude<ProcessName, 'load'>, number>>): MachineTimes {
   const byProcess = {
     load: readCpuMs(process.pid),
     ingest: readCpuMs(pids.ingest),
     redis: readCpuMs(pids.redis),
     worker: readCpuMs(pids.worker),
-    postgres: readFamilyMs(pids.postgres),
+    postgres: readProcessTreeCpuMs(pids.postgres),
   };
-  return { byProcess, all: readMachineMs() };
+  return { byProcess, all: readMachineCpuMs() };
 }
 
 export function mapProcesses(compute: (name: ProcessName) => number): ProcessTimes {

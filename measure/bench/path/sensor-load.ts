@@ -1,32 +1,32 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { MotionPacks, READINGS_PER_PACK } from './motion-packs.ts';
-import { Sensor } from './sensor.ts';
+import { LoadSensor } from './sensor.ts';
 import { SITES_PER_NETWORK, type PlacedSensor } from './sensor-networks.ts';
 
 const TICK_MS = 2;
-/** Places in a second by which sensors are found when they are due. */
+/** Timer-wheel slots per second, used to find the sensors that are due. */
 const SLOTS = 1000;
-/** Somewhere the earth always shakes. */
-const QUAKE_EVERY_S = 2;
-/** What was refused is sent once more before it has its outcome. */
+/** Interval between earthquakes, which rotate through the networks. */
+const QUAKE_INTERVAL_S = 2;
+/** Long enough for a rejected pack to be retried once. */
 const SETTLED_WITHIN_MS = 15_000;
 
-/** When a pack was acknowledged, Unix milliseconds. */
+/** Send and acknowledgement times of a pack, in Unix milliseconds. */
 export interface Acknowledgement {
   readonly sentAtMs: number;
   readonly atMs: number;
 }
 
-/** Accelerometers that post a pack a second each, whatever becomes of it. Networks take turns at earthquakes. */
+/** Open-loop load of accelerometers that each post one pack per second. Earthquakes rotate through the networks. */
 export class SensorLoad {
-  readonly #sensors: readonly Sensor[];
-  readonly #slots: readonly (readonly Sensor[])[];
+  readonly #sensors: readonly LoadSensor[];
+  readonly #slots: readonly (readonly LoadSensor[])[];
   readonly #packs = new MotionPacks();
   readonly #startMs = Math.ceil(Date.now() / 1000) * 1000;
-  /** In which seconds of the run they began, by network. */
+  /** Earthquake start times (seconds into the run) by network. */
   readonly #quakes = new Map<number, number[]>();
-  /** By device. */
+  /** Acknowledgements by device id. */
   readonly #acknowledged = new Map<string, Acknowledgement[]>();
   readonly #refused = new Map<number, number>();
   #accepted = 0;
@@ -37,12 +37,12 @@ export class SensorLoad {
   constructor(port: number, placed: readonly PlacedSensor[]) {
     this.#sensors = placed.map(
       (each, index) =>
-        new Sensor(
+        new LoadSensor(
           each,
           { port, localAddress: localAddressOf(index) },
           {
             contentOf: (sensor, second) => this.#measure(sensor, second),
-            acknowledged: ({ device }, sentAtMs) => this.#take(device.id, sentAtMs),
+            acknowledged: ({ device }, sentAtMs) => this.#onAcknowledged(device.id, sentAtMs),
             refused: (status) => this.#refused.set(status, (this.#refused.get(status) ?? 0) + 1),
           },
         ),
@@ -52,27 +52,27 @@ export class SensorLoad {
     );
   }
 
-  /** How many networks measure. */
+  /** Sets the number of active networks. */
   set networks(count: number) {
     this.#networks = count;
   }
 
-  /** How many sensors measure: each a pack a second. */
+  /** Number of active sensors, which equals packs per second. */
   get sensors(): number {
     return this.#networks * SITES_PER_NETWORK;
   }
 
-  /** Readings so far. */
+  /** Total readings accepted so far. */
   get accepted(): number {
     return this.#accepted * READINGS_PER_PACK;
   }
 
-  /** Packs without an acknowledgement. */
+  /** Number of unacknowledged packs. */
   get waiting(): number {
     return this.#sensors.reduce((sum, sensor) => sum + sensor.waiting, 0);
   }
 
-  /** Packs that had to be sent again, by status; 0 for connections that broke. */
+  /** Retried packs by status; status 0 is a broken connection. */
   get refused(): ReadonlyMap<number, number> {
     return this.#refused;
   }
@@ -81,7 +81,7 @@ export class SensorLoad {
     return this.#quakesBegun;
   }
 
-  /** How late the load itself was at most since it was last asked, milliseconds. */
+  /** Returns and resets the load generator's own maximum scheduling delay, in milliseconds. */
   takeLateness(): number {
     const latestMs = this.#latestMs;
     this.#latestMs = 0;
@@ -92,7 +92,7 @@ export class SensorLoad {
     return this.#acknowledged.get(device) ?? [];
   }
 
-  /** Until the signal is aborted. */
+  /** Generates load until the signal aborts. */
   async run(stop: AbortSignal): Promise<void> {
     for (let slot = 0; !stop.aborted;) {
       const nowMs = Date.now();
@@ -102,7 +102,7 @@ export class SensorLoad {
     for (const sensor of this.#sensors) sensor.close();
   }
 
-  /** Nobody measures any more, and what was not sent is given up. */
+  /** Stops generating packs, discards unsent ones and waits for those in flight. */
   async settle(): Promise<void> {
     this.#networks = 0;
     for (const sensor of this.#sensors) sensor.giveUp();
@@ -112,7 +112,7 @@ export class SensorLoad {
 
   #measureAt(slot: number, nowMs: number): void {
     const second = Math.floor(slot / SLOTS);
-    if (slot % (SLOTS * QUAKE_EVERY_S) === 0) this.#shake(second);
+    if (slot % (SLOTS * QUAKE_INTERVAL_S) === 0) this.#shake(second);
     this.#latestMs = Math.max(this.#latestMs, nowMs - this.#startMs - slot);
     for (const sensor of this.#slots[slot % SLOTS] ?? []) {
       const { network, phaseS } = sensor.placed;
@@ -125,7 +125,7 @@ export class SensorLoad {
     const network = this.#quakesBegun % this.#networks;
     this.#quakesBegun += 1;
     const begun = this.#quakes.get(network);
-    // A moment later, so that no pack of it is due before.
+    // Start in the next second, so that none of the quake's packs is already overdue.
     if (begun === undefined) this.#quakes.set(network, [second + 1]);
     else begun.push(second + 1);
   }
@@ -136,7 +136,7 @@ export class SensorLoad {
     return this.#packs.encode(device.id, endUs, { site, sinceS: second - quake });
   }
 
-  #take(device: string, sentAtMs: number): void {
+  #onAcknowledged(device: string, sentAtMs: number): void {
     this.#accepted += 1;
     const atMs = Date.now();
     const acknowledgement = { sentAtMs: atMs - (performance.now() - sentAtMs), atMs };

@@ -6,27 +6,27 @@ import { encodeRequest } from '../load/sign-requests.ts';
 import type { PlacedSensor } from './sensor-networks.ts';
 
 export interface SensorEvents {
-  /** What was measured in a second of the run. */
+  /** Returns the pack body for one second of the run. */
   readonly contentOf: (sensor: PlacedSensor, second: number) => Buffer;
   readonly acknowledged: (sensor: PlacedSensor, sentAtMs: number) => void;
-  /** To be sent again; 0 for a connection that broke. */
+  /** The pack will be retried; status 0 is a broken connection. */
   readonly refused: (status: number) => void;
 }
 
 const ACCEPTED = 202;
-/** What broke off before its reply had been admitted. */
-const KNOWN_ALREADY = 409;
+/** Replay detected: an earlier attempt was admitted, but its response was lost. */
+const REPLAY_DETECTED = 409;
 const RECONNECT_MS = 200;
 
-/** A device that keeps what it measures until it is acknowledged, and sends it in order, one pack at a time. */
-export class Sensor {
+/** A load-test device that buffers packs until they are acknowledged and sends them in order, one at a time. */
+export class LoadSensor {
   readonly placed: PlacedSensor;
   readonly #target: LoadTarget;
   readonly #events: SensorEvents;
   readonly #signer: HttpSignatureSigner;
   readonly #waiting: number[] = [];
-  /** What has been sent and may have been admitted is sent again as it is. */
-  #unsettled: Buffer | undefined;
+  /** The in-flight request. It may already have been admitted, so it is resent unchanged. */
+  #inFlight: Buffer | undefined;
   #connection: LoadConnection | undefined;
   #nonce = 0;
   #notBeforeMs = 0;
@@ -39,19 +39,19 @@ export class Sensor {
     this.#signer = new HttpSignatureSigner(placed.device);
   }
 
-  /** Packs without an acknowledgement. */
+  /** Number of unacknowledged packs. */
   get waiting(): number {
     return this.#waiting.length;
   }
 
   measure(second: number): void {
     this.#waiting.push(second);
-    this.#go();
+    this.#flush();
   }
 
-  /** What waits is given up, but for a pack whose reply is still to come. */
+  /** Discards the queued packs, except the one in flight. */
   giveUp(): void {
-    this.#waiting.length = this.#unsettled === undefined ? 0 : 1;
+    this.#waiting.length = this.#inFlight === undefined ? 0 : 1;
   }
 
   close(): void {
@@ -59,8 +59,8 @@ export class Sensor {
     this.#connection?.abort('the load has ended');
   }
 
-  /** Ingest closes connections that are idle for long: each is opened when it is needed. */
-  #go(): void {
+  /** Connects on demand, because ingest closes idle connections. */
+  #flush(): void {
     if (this.#isEnded || this.#waiting.length === 0) return;
     if (this.#connection !== undefined) {
       this.#connection.resume();
@@ -68,7 +68,7 @@ export class Sensor {
     }
     const connection = new LoadConnection(this.#target, {
       next: () => this.#next(),
-      replied: (reply, sentAtMs) => this.#take(reply, sentAtMs),
+      replied: (reply, sentAtMs) => this.#onReply(reply, sentAtMs),
       broken: () => this.#events.refused(0),
       ended: () => this.#reconnect(),
     });
@@ -81,14 +81,14 @@ export class Sensor {
 
   #reconnect(): void {
     this.#connection = undefined;
-    if (this.#waiting.length > 0) setTimeout(() => this.#go(), RECONNECT_MS);
+    if (this.#waiting.length > 0) setTimeout(() => this.#flush(), RECONNECT_MS);
   }
 
   #next(): Buffer | 'later' {
     const [second] = this.#waiting;
     if (second === undefined || performance.now() < this.#notBeforeMs) return 'later';
-    this.#unsettled ??= this.#sign(this.#events.contentOf(this.placed, second));
-    return this.#unsettled;
+    this.#inFlight ??= this.#sign(this.#events.contentOf(this.placed, second));
+    return this.#inFlight;
   }
 
   #sign(content: Buffer): Buffer {
@@ -97,17 +97,17 @@ export class Sensor {
     return encodeRequest(this.#signer.signContent(content, nowS, this.#nonce), `127.0.0.1:${this.#target.port}`);
   }
 
-  #take({ status, retryAfterS = 1 }: HttpReply, sentAtMs: number): void {
-    this.#unsettled = undefined;
+  #onReply({ status, retryAfterS = 1 }: HttpReply, sentAtMs: number): void {
+    this.#inFlight = undefined;
     const [second] = this.#waiting;
     if (second === undefined) return;
-    if (status === ACCEPTED || status === KNOWN_ALREADY) {
+    if (status === ACCEPTED || status === REPLAY_DETECTED) {
       this.#waiting.shift();
       this.#events.acknowledged(this.placed, sentAtMs);
       return;
     }
     this.#events.refused(status);
     this.#notBeforeMs = performance.now() + retryAfterS * 1000;
-    setTimeout(() => this.#go(), retryAfterS * 1000 + 1);
+    setTimeout(() => this.#flush(), retryAfterS * 1000 + 1);
   }
 }

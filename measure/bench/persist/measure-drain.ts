@@ -5,39 +5,39 @@ import pg from 'pg';
 import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import type { PrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../bench.ts';
-import { beginCost, type CostByPart } from '../cost-by-part.ts';
-import { findPostgresServer } from '../load/find-postgres-server.ts';
+import { startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
+import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { fillLogs, type LogPlan } from '../load/fill-logs.ts';
-import { beginLogs } from '../load/prepare-log.ts';
+import { initShardStreams } from '../load/prepare-log.ts';
 import { median } from '../median.ts';
 import { createBenchDatabase, dropBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
-import { readCpuMs, readEventLoopMs, readFamilyMs } from '../process-cost.ts';
+import { readCpuMs, readEventLoopMs, readProcessTreeCpuMs } from '../process-cost.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
 
 export interface DrainMeasurement {
   readonly rows: number;
-  /** In the table, and counted by its rollups. */
+  /** Rows in the readings table; `rolledUp` is the count according to the rollups. */
   readonly stored: number;
   readonly rolledUp: number;
   readonly rowsPerS: number;
-  /** Of a row. */
-  readonly cost: CostByPart;
-  /** COPY of the same rows by the server from a file into a table without an index. */
+  /** CPU cost per row. */
+  readonly cost: CpuCostByComponent;
+  /** Baseline: rows per second for a server-side COPY of the same rows into an unindexed table. */
   readonly copyPerS: number;
 }
 
 type Drain = Pick<DrainMeasurement, 'rowsPerS' | 'cost'>;
 
 const POLL_MS = 50;
-const LONGEST_PAUSE_MS = 1000;
-/** So many rows a second are the least that is worth waiting for. */
-const LEAST_PER_S = 500;
-/** One alone differs by a third from the next. */
+const MAX_POLL_MS = 1000;
+/** The bench times out below this rate. */
+const MIN_ROWS_PER_S = 500;
+/** COPY is repeated because single runs vary by a third. */
 const COPIES = 5;
 
-/** Fills the log, has one worker process empty it into a database of its own, copies what is there then, and drops it. */
+/** Fills the streams, times one worker draining them into a scratch database, then measures the COPY baseline. */
 export async function measureDrain(
   plan: LogPlan,
   cluster: PrivateCluster,
@@ -48,12 +48,12 @@ export async function measureDrain(
   const databaseUrl = await createBenchDatabase(cluster, name);
   const rows = plan.devices * plan.entriesPerDevice * plan.readingsPerEntry;
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  await beginLogs(redis.client, plan.shardCount);
+  await initShardStreams(redis.client, plan.shardCount);
   say(`${plan.readingsPerEntry} readings an entry: filling the log with ${rows}`);
   await fillLogs(redis.client, plan);
   stop.throwIfAborted();
   const pool = new pg.Pool({ connectionString: databaseUrl });
-  const postgresPid = await findPostgresServer(pool).finally(() => pool.end());
+  const postgresPid = await findPostmasterPid(pool).finally(() => pool.end());
   const redisPid = await readRedisInfo(redis.client, 'process_id');
   let drain: Drain;
   {
@@ -64,7 +64,7 @@ export async function measureDrain(
       guard,
     });
     drain = await timeDrain(rows, worker.adminPort, stop, () => ({
-      postgres: readFamilyMs(postgresPid),
+      postgres: readProcessTreeCpuMs(postgresPid),
       storing: readCpuMs(worker.pid) - readEventLoopMs(worker.pid),
       rules: readEventLoopMs(worker.pid),
       redis: readCpuMs(redisPid),
@@ -77,16 +77,16 @@ export async function measureDrain(
   return { rows, ...drain, ...copied };
 }
 
-/** From the first rows to the last: the start of the process is not measured. */
+/** Times from the first stored rows to the last, excluding process startup. */
 async function timeDrain(
   rows: number,
   adminPort: number,
   stop: AbortSignal,
   readMs: () => Readonly<Record<string, number>>,
 ): Promise<Drain> {
-  const deadlineMs = performance.now() + (rows * 1000) / LEAST_PER_S;
+  const deadlineMs = performance.now() + (rows * 1000) / MIN_ROWS_PER_S;
   let first:
-    | { readonly rows: number; readonly atMs: number; readonly costOf: (rows: number) => CostByPart }
+    | { readonly rows: number; readonly atMs: number; readonly costOf: (rows: number) => CpuCostByComponent }
     | undefined;
   let pauseMs = POLL_MS;
   while (performance.now() < deadlineMs) {
@@ -94,15 +94,15 @@ async function timeDrain(
     await delay(pauseMs);
     const stored = sumMetric(await readMetrics(adminPort).catch(() => ''), 'persist_rows_total');
     const atMs = performance.now();
-    if (first === undefined && stored > 0) first = { rows: stored, atMs, costOf: beginCost(readMs) };
+    if (first === undefined && stored > 0) first = { rows: stored, atMs, costOf: startCpuMeter(readMs) };
     if (first === undefined || stored === first.rows) continue;
     const rowsPerS = ((stored - first.rows) * 1000) / (atMs - first.atMs);
     if (stored >= rows) return { rowsPerS, cost: first.costOf(stored - first.rows) };
-    // Each look takes the worker some milliseconds, so there are many only near the end.
+    // Each scrape costs the worker a few milliseconds, so poll frequently only near the end.
     const leftMs = ((rows - stored) * 1000) / rowsPerS;
-    pauseMs = Math.max(POLL_MS, Math.min(LONGEST_PAUSE_MS, leftMs / 4));
+    pauseMs = Math.max(POLL_MS, Math.min(MAX_POLL_MS, leftMs / 4));
   }
-  throw new Error(`the worker stores less than ${LEAST_PER_S} rows a second`);
+  throw new Error(`the worker stores less than ${MIN_ROWS_PER_S} rows a second`);
 }
 
 async function copySame(url: string): Promise<Pick<DrainMeasurement, 'stored' | 'rolledUp' | 'copyPerS'>> {

@@ -1,12 +1,12 @@
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { openBenchCluster } from '../private-database.ts';
-import { describeCost } from '../cost-by-part.ts';
+import { formatCpuCost } from '../cost-by-part.ts';
 import { measureDrain, type DrainMeasurement } from './measure-drain.ts';
 
 const DEVICES = 1000;
-const BAR = 0.3;
-/** One drain differs from the next by a fifth: the middle one counts, by its ratio to the COPY right after it. */
+const TARGET_RATIO = 0.3;
+/** Runs vary by a fifth, so the median counts, ranked by each run's ratio to the COPY that follows it. */
 const ROUNDS = 3;
 
 async function runPersistBench(context: BenchContext): Promise<BenchReport> {
@@ -22,7 +22,7 @@ async function runPersistBench(context: BenchContext): Promise<BenchReport> {
   };
   const rounds = await drain(10, 200);
   const singleRounds = await drain(1, 400);
-  const [packed, single] = [middleOf(rounds), middleOf(singleRounds)];
+  const [packed, single] = [medianRound(rounds), medianRound(singleRounds)];
   const ratio = ratioOf(packed);
   const ratioSingle = ratioOf(single);
   return {
@@ -36,24 +36,24 @@ async function runPersistBench(context: BenchContext): Promise<BenchReport> {
       us_per_row_single: single.cost,
     },
     lines: [
-      `10 readings an entry   ${Math.round(packed.rowsPerS)} rows/s, ${ratio.toFixed(2)} of COPY (bar ${BAR})`,
+      `10 readings an entry   ${Math.round(packed.rowsPerS)} rows/s, ${ratio.toFixed(2)} of COPY (bar ${TARGET_RATIO})`,
       `round by round: ${rounds.map((round) => ratioOf(round).toFixed(3)).join(', ')}`,
       `1 reading an entry     ${Math.round(single.rowsPerS)} rows/s, ${ratioSingle.toFixed(2)} of COPY`,
       `COPY                   ${Math.round(packed.copyPerS)} rows/s into a table without an index`,
-      `processor time of a row, us: ${describeCost(packed.cost)}`,
-      `the same with 1 an entry: ${describeCost(single.cost)}`,
+      `processor time of a row, us: ${formatCpuCost(packed.cost)}`,
+      `the same with 1 an entry: ${formatCpuCost(single.cost)}`,
     ],
     problems: [
       ...rounds.flatMap((round) => problemsOf('10 readings an entry', round)),
       ...singleRounds.flatMap((round) => problemsOf('1 reading an entry', round)),
-      ...(ratio >= BAR ? [] : [`ratio ${ratio.toFixed(3)} is below ${BAR}`]),
+      ...(ratio >= TARGET_RATIO ? [] : [`ratio ${ratio.toFixed(3)} is below ${TARGET_RATIO}`]),
     ],
   };
 }
 
 const ratioOf = ({ rowsPerS, copyPerS }: DrainMeasurement): number => rowsPerS / copyPerS;
 
-function middleOf(rounds: readonly DrainMeasurement[]): DrainMeasurement {
+function medianRound(rounds: readonly DrainMeasurement[]): DrainMeasurement {
   const middle = [...rounds].sort((a, b) => ratioOf(a) - ratioOf(b))[Math.floor(rounds.length / 2)];
   if (middle === undefined) throw new Error('no round was measured');
   return middle;

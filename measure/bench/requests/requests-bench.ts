@@ -15,12 +15,12 @@ import { writeRequests } from './write-requests.ts';
 
 const REQUESTS = 10_000_000;
 const DAYS = 30;
-const LOOKS = 25;
-const SLOWEST_MS = 200;
+const RUNS = 25;
+const TARGET_MS = 200;
 const PAGE = 100;
 const ACTOR = createLocalOperator('bench', 'localhost');
 
-/** What the page asks for: of much and of little, and of what there is not. */
+/** The request log's filters, with common, rare and absent values. */
 const SEARCHES: Readonly<Record<string, RequestChoice>> = {
   newest: {},
   refused: { only: 'refused' },
@@ -59,20 +59,20 @@ async function runRequestsBench({ guard, stop, say, durable }: BenchContext): Pr
   }
 }
 
-/** The slowest of several, milliseconds. */
-async function measure(ask: () => Promise<Outcome<unknown>>, stop: AbortSignal): Promise<number> {
+/** Returns the slowest of several runs, in milliseconds. */
+async function measure(query: () => Promise<Outcome<unknown>>, stop: AbortSignal): Promise<number> {
   let slowestMs = 0;
-  for (let look = 0; look < LOOKS; look += 1) {
+  for (let run = 0; run < RUNS; run += 1) {
     stop.throwIfAborted();
     const beganMs = performance.now();
-    const { ok } = await ask();
+    const { ok } = await query();
     if (!ok) throw new Error('a search was refused');
     slowestMs = Math.max(slowestMs, performance.now() - beganMs);
   }
   return slowestMs;
 }
 
-/** How long others waited for the database meanwhile. */
+/** Drops daily partitions and returns the latencies of concurrent reads and writes. */
 async function dropDays(database: Pool, stop: AbortSignal): Promise<Histogram> {
   const waitsUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
   let isDropping = true;
@@ -84,7 +84,7 @@ async function dropDays(database: Pool, stop: AbortSignal): Promise<Histogram> {
     }
   };
   const request = { address: '10.0.0.1', method: 'GET', route: '/v1/alerts', probe: null, status: 200, refused: false };
-  const nobody = { who: null, tried: null, country: null, city: null, times: 1 };
+  const anonymous = { who: null, tried: null, country: null, city: null, times: 1 };
   const drop = async (): Promise<void> => {
     const partitions = await listPartitions(database, 'api_requests');
     for (const partition of partitions.slice(0, DAYS / 2)) {
@@ -95,7 +95,7 @@ async function dropDays(database: Pool, stop: AbortSignal): Promise<Histogram> {
   };
   await Promise.all([
     drop().finally(() => (isDropping = false)),
-    use(() => storeRequests(database, [{ atMs: Date.now(), id: 1, ...request, ...nobody }])),
+    use(() => storeRequests(database, [{ atMs: Date.now(), id: 1, ...request, ...anonymous }])),
     use(() => listRequests({ database }, ACTOR, { limit: PAGE })),
   ]);
   return waitsUs;
@@ -103,7 +103,7 @@ async function dropDays(database: Pool, stop: AbortSignal): Promise<Histogram> {
 
 function report(written: number, slowest: ReadonlyMap<string, number>, waitsUs: Histogram): BenchReport {
   const longestMs = waitsUs.maxValue / 1000;
-  const slow = [...slowest].filter(([, ms]) => ms > SLOWEST_MS);
+  const slow = [...slowest].filter(([, ms]) => ms > TARGET_MS);
   const rounded = [...slowest].map(([name, ms]) => [name, Number(ms.toFixed(1))]);
   return {
     fields: {
@@ -114,13 +114,13 @@ function report(written: number, slowest: ReadonlyMap<string, number>, waitsUs: 
     },
     lines: [
       ...[...slowest].map(
-        ([name, ms]) => `${name.padEnd(28)} at most ${ms.toFixed(1)} ms of ${LOOKS} (bar ${SLOWEST_MS})`,
+        ([name, ms]) => `${name.padEnd(28)} at most ${ms.toFixed(1)} ms of ${RUNS} (bar ${TARGET_MS})`,
       ),
-      `dropping ${DAYS / 2} days          ${waitsUs.totalCount} others waited at most ${longestMs.toFixed(1)} ms (bar ${SLOWEST_MS})`,
+      `dropping ${DAYS / 2} days          ${waitsUs.totalCount} others waited at most ${longestMs.toFixed(1)} ms (bar ${TARGET_MS})`,
     ],
     problems: [
       ...slow.map(([name, ms]) => `${name} takes ${ms.toFixed(0)} ms`),
-      ...(longestMs <= SLOWEST_MS ? [] : [`somebody waited ${longestMs.toFixed(0)} ms while a day was dropped`]),
+      ...(longestMs <= TARGET_MS ? [] : [`somebody waited ${longestMs.toFixed(0)} ms while a day was dropped`]),
       ...(written === REQUESTS ? [] : [`${written} of ${REQUESTS} requests were written`]),
     ],
   };

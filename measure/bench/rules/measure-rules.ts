@@ -3,11 +3,11 @@ import { RuleStates } from '../../../core/detection/engine/rule-states.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 
 export const DEVICES = 10_000;
-/** Of each device, one a second. */
+/** Readings per device, one per second. */
 const READINGS = 30;
 const START_US = 1_700_000_000_000_000;
 
-/** Two for each zone: one that is for the zone, and one that is for a tag that its devices have. */
+/** Creates rules in pairs: one scoped to a zone, and one to a tag shared by that zone's devices. */
 function rulesOf(count: number): readonly Rule[] {
   return Array.from({ length: count }, (_, index) => {
     const place = Math.floor(index / 2);
@@ -26,7 +26,7 @@ function rulesOf(count: number): readonly Rule[] {
   });
 }
 
-/** Spread over all places, so that two rules apply to each device, however many there are. */
+/** Spreads the devices over all zones, so that exactly two rules apply to each for any rule count. */
 function targetsOf(rules: number): readonly RuleTarget[] {
   return Array.from({ length: DEVICES }, (_, index) => {
     const place = index % (rules / 2);
@@ -34,7 +34,7 @@ function targetsOf(rules: number): readonly RuleTarget[] {
   });
 }
 
-/** Microseconds for each reading of many devices, to each of which two of the rules apply. */
+/** Measures evaluation time per reading in microseconds, with two of the `rules` applying to each device. */
 export function measureRules(rules: number): { readonly perReadingUs: number; readonly transitions: number } {
   const index = new RuleIndex(rulesOf(rules));
   const targets = targetsOf(rules);

@@ -4,9 +4,9 @@ import { DEVICES, measureRules } from './measure-rules.ts';
 
 const FEW = 10;
 const MANY = 1000;
-/** The two sets of rules take turns, because a machine that others use changes its speed. */
+/** The two rule sets are measured in interleaved rounds, because a shared machine's speed varies. */
 const ROUNDS = 7;
-const BAR = 1.5;
+const MAX_COST_RATIO = 1.5;
 
 function runRulesBench({ stop, say }: BenchContext): Promise<BenchReport> {
   const [few, many]: [number[], number[]] = [[], []];
@@ -23,7 +23,7 @@ function runRulesBench({ stop, say }: BenchContext): Promise<BenchReport> {
       `round ${round + 1} of ${ROUNDS}: ${withFew.perReadingUs.toFixed(2)} and ${withMany.perReadingUs.toFixed(2)} us`,
     );
   }
-  // Of the ratios and not of the times: the two of a round had the same machine.
+  // Median of per-round ratios, because both runs of a round saw the same machine load.
   const ratio = median(many.map((us, round) => us / (few[round] ?? NaN)));
   return Promise.resolve({
     fields: {
@@ -35,11 +35,11 @@ function runRulesBench({ stop, say }: BenchContext): Promise<BenchReport> {
     lines: [
       `${DEVICES} devices, two rules apply to each reading`,
       `${FEW} rules     ${median(few).toFixed(2)} us a reading`,
-      `${MANY} rules   ${median(many).toFixed(2)} us a reading, ${ratio.toFixed(2)} times as much (bar ${BAR})`,
+      `${MANY} rules   ${median(many).toFixed(2)} us a reading, ${ratio.toFixed(2)} times as much (bar ${MAX_COST_RATIO})`,
     ],
     problems: [
       ...(problem === undefined ? [] : [problem]),
-      ...(ratio <= BAR ? [] : [`the ratio ${ratio.toFixed(2)} is above ${BAR}`]),
+      ...(ratio <= MAX_COST_RATIO ? [] : [`the ratio ${ratio.toFixed(2)} is above ${MAX_COST_RATIO}`]),
     ],
   });
 }

@@ -9,22 +9,22 @@ import { PacedLoad } from '../load/paced-load.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import type { PrivateService } from '../private-service.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import { mapParts, readPartTimes, type PartPids, type PartTimes } from './part-times.ts';
+import { mapComponents, readComponentTimes, type ComponentPids, type ComponentTimes } from './part-times.ts';
 
 const CONNECTIONS = 100;
 const IDLE_MS = 10_000;
 const STORED_WITHIN_MS = 120_000;
-/** The trimming of the log comes after storage and detection. */
+/** Allows for stream trimming, which follows storage and detection. */
 const SETTLE_MS = 3000;
 const IDLE_SOCKETS = 2000;
 
 export interface RoundPlan {
   readonly devices: readonly FleetDevice[];
-  /** Of each device. */
+  /** Packs per device. */
   readonly packs: number;
   readonly readings: number;
   readonly perS: number;
-  /** When they were measured, as for requests that are signed. */
+  /** Reading timestamps; see `SigningOptions`. */
   readonly spacingMs?: number;
   readonly ageS?: number;
 }
@@ -32,42 +32,42 @@ export interface RoundPlan {
 export interface RoundCost {
   readonly accepted: number;
   readonly readings: number;
-  /** Processor time of one pack, microseconds, without what the parts do when there is none. */
-  readonly usPerPack: PartTimes;
+  /** CPU time per pack in microseconds, excluding idle CPU use. */
+  readonly usPerPack: ComponentTimes;
 }
 
 interface Parts {
   readonly ingest: PrivateIngest;
   readonly worker: PrivateService;
-  readonly pids: PartPids;
+  readonly pids: ComponentPids;
   readonly shards: number;
   readonly stop: AbortSignal;
 }
 
-/** Loads a platform in rounds and reads what its parts have spent. */
+/** Sends load in rounds and measures each component's CPU time. */
 export class FleetRounds {
   readonly problems: string[] = [];
   readonly #parts: Parts;
-  #idle: PartTimes = mapParts(() => 0);
-  /** Readings that were acknowledged so far. */
+  #idle: ComponentTimes = mapComponents(() => 0);
+  /** Total readings acknowledged so far. */
   #acknowledged = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
   }
 
-  /** Processor time in a second without packs, milliseconds; it is taken off the rounds that follow. */
-  async measureIdle(): Promise<PartTimes> {
+  /** Measures idle CPU milliseconds per second, which later rounds subtract. */
+  async measureIdle(): Promise<ComponentTimes> {
     const { pids, stop } = this.#parts;
-    const [before, beganMs] = [readPartTimes(pids), performance.now()];
+    const [before, beganMs] = [readComponentTimes(pids), performance.now()];
     await delay(IDLE_MS, undefined, { signal: stop });
-    const [after, tookS] = [readPartTimes(pids), (performance.now() - beganMs) / 1000];
-    this.#idle = mapParts((part) => (after[part] - before[part]) / tookS);
+    const [after, tookS] = [readComponentTimes(pids), (performance.now() - beganMs) / 1000];
+    this.#idle = mapComponents((part) => (after[part] - before[part]) / tookS);
     return this.#idle;
   }
 
-  /** Until all of it is stored and evaluated. */
-  async measureThrough(plan: RoundPlan): Promise<RoundCost> {
+  /** Measures a round until all of it is stored and evaluated. */
+  async measureEndToEnd(plan: RoundPlan): Promise<RoundCost> {
     return await this.#measure(plan, async (requests) => {
       const accepted = await this.#send(requests, plan);
       await this.#untilStored();
@@ -75,21 +75,21 @@ export class FleetRounds {
     });
   }
 
-  /** Ingest and Redis alone; what was accepted stays in the log. */
+  /** Measures ingest and Redis only; accepted packs stay in the streams. */
   async measureAdmission(plan: RoundPlan): Promise<RoundCost> {
     return await this.#measure(plan, (requests) => this.#send(requests, plan));
   }
 
-  /** What the worker has to catch up with: the packs of these rounds. */
-  async measureStorage(rounds: readonly RoundCost[]): Promise<PartTimes> {
+  /** Resumes the worker and measures it draining the packs of these rounds. */
+  async measureStorage(rounds: readonly RoundCost[]): Promise<ComponentTimes> {
     const accepted = rounds.reduce((sum, round) => sum + round.accepted, 0);
-    const [before, beganMs] = [readPartTimes(this.#parts.pids), performance.now()];
+    const [before, beganMs] = [readComponentTimes(this.#parts.pids), performance.now()];
     this.resumeWorker();
     await this.#untilStored();
     return this.#perPack(before, accepted, beganMs);
   }
 
-  /** Stands still, as in a debugger: it need not be compiled again. */
+  /** Suspends the worker instead of stopping it, so that it stays JIT-warm. */
   pauseWorker(): void {
     process.kill(this.#parts.pids.worker, 'SIGSTOP');
   }
@@ -98,7 +98,7 @@ export class FleetRounds {
     process.kill(this.#parts.pids.worker, 'SIGCONT');
   }
 
-  /** Memory of ingest for a connection that sends nothing, bytes. */
+  /** Measures ingest's memory per idle connection, in bytes. */
   async measureSocket(): Promise<number> {
     const { pid, port } = this.#parts.ingest;
     const before = readResidentBytes(pid);
@@ -124,7 +124,7 @@ export class FleetRounds {
       stop: this.#parts.stop,
       ...{ readings, spacingMs, ageS },
     });
-    const [before, beganMs] = [readPartTimes(this.#parts.pids), performance.now()];
+    const [before, beganMs] = [readComponentTimes(this.#parts.pids), performance.now()];
     const accepted = await run(requests);
     return { accepted, readings: plan.readings, usPerPack: this.#perPack(before, accepted, beganMs) };
   }
@@ -132,16 +132,16 @@ export class FleetRounds {
   async #send(requests: Buffer[][], { perS, readings }: RoundPlan): Promise<number> {
     const { ingest, stop } = this.#parts;
     const { accepted, refused } = await new PacedLoad({ port: ingest.port, requests, perS, warmUpMs: 0, stop }).run();
-    // What a busy machine could not send in time costs nothing and is not counted.
+    // Status 0 is a request that a busy machine could not send in time; it costs nothing and is ignored.
     for (const [status, count] of refused)
       if (status !== 0) this.problems.push(`${count} packs were answered ${status}`);
     this.#acknowledged += accepted * readings;
     return accepted;
   }
 
-  #perPack(before: PartTimes, accepted: number, beganMs: number): PartTimes {
-    const [after, tookS] = [readPartTimes(this.#parts.pids), (performance.now() - beganMs) / 1000];
-    return mapParts((part) => ((after[part] - before[part] - this.#idle[part] * tookS) * 1000) / accepted);
+  #perPack(before: ComponentTimes, accepted: number, beganMs: number): ComponentTimes {
+    const [after, tookS] = [readComponentTimes(this.#parts.pids), (performance.now() - beganMs) / 1000];
+    return mapComponents((part) => ((after[part] - before[part] - this.#idle[part] * tookS) * 1000) / accepted);
   }
 
   async #untilStored(): Promise<void> {
@@ -150,7 +150,7 @@ export class FleetRounds {
     for (;;) {
       const metrics = await readMetrics(worker.adminPort).catch(() => '');
       const stored = sumMetric(metrics, 'persist_rows_total');
-      // Of all shards together; one that has caught up has less than a second.
+      // The lag is summed over shards; a shard that has caught up lags less than one second.
       if (stored >= this.#acknowledged && sumMetric(metrics, 'detect_lag_seconds') < this.#parts.shards) break;
       if (performance.now() > deadlineMs) throw new Error(`${stored} of ${this.#acknowledged} readings are stored`);
       await delay(100);

@@ -1,32 +1,40 @@
-import { readCpuMs, readEventLoopMs, readFamilyMs } from '../process-cost.ts';
+import { readCpuMs, readEventLoopMs, readProcessTreeCpuMs } from '../process-cost.ts';
 
-export const PARTS = ['ingest_event_loop', 'ingest_verification', 'redis', 'worker', 'postgres'] as const;
-export type Part = (typeof PARTS)[number];
+export const COMPONENTS = ['ingest_event_loop', 'ingest_verification', 'redis', 'worker', 'postgres'] as const;
+export type Component = (typeof COMPONENTS)[number];
 
-/** Processor time of the parts of the platform, milliseconds. */
-export type PartTimes = Readonly<Record<Part, number>>;
+/** CPU time by platform component, in milliseconds. */
+export type ComponentTimes = Readonly<Record<Component, number>>;
 
-export interface PartPids {
+export interface ComponentPids {
   readonly ingest: number;
   readonly redis: number;
   readonly worker: number;
-  /** The server that has started all others. */
+  /** Process id of the postmaster. */
   readonly postgres: number;
 }
 
-/** So far. What ingest does beside its event loop is verification, and the collection of garbage. */
-export function readPartTimes(pids: PartPids): PartTimes {
+/**
+ * Cumulative CPU times. `ingest_verification` is all of ingest's time off the event loop, including garbage collection.
+ */
+export function readComponentTimes(pids: ComponentPids): ComponentTimes {
   const loopMs = readEventLoopMs(pids.ingest);
   return {
     ingest_event_loop: loopMs,
     ingest_verification: readCpuMs(pids.ingest) - loopMs,
     redis: readCpuMs(pids.redis),
     worker: readCpuMs(pids.worker),
-    postgres: readFamilyMs(pids.postgres),
+    postgres: readProcessTreeCpuMs(pids.postgres),
   };
 }
 
-export function mapParts(compute: (part: Part) => number): PartTimes {
-  const [loop, verification, redis, worker, postgres] = PARTS.map(compute) as [number, number, number, number, number];
+export function mapComponents(compute: (part: Component) => number): ComponentTimes {
+  const [loop, verification, redis, worker, postgres] = COMPONENTS.map(compute) as [
+    number,
+    number,
+    number,
+    number,
+    number,
+  ];
   return { ingest_event_loop: loop, ingest_verification: verification, redis, worker, postgres };
 }

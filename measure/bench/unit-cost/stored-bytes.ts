@@ -3,38 +3,38 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 const SCAN_COUNT = 1000;
 
-/** Bytes of memory of the keys of Redis by what they are for, such as `replay` for `tt:{12}:replay:<thumbprint>`. */
+/** Redis memory in bytes by key type, such as `replay` for `tt:{12}:replay:<thumbprint>`. */
 export async function readRedisBytes(redis: Redis): Promise<ReadonlyMap<string, number>> {
   const bytes = new Map<string, number>();
   let cursor = '0';
   do {
     const [next, keys] = await redis.scan(cursor, 'COUNT', SCAN_COUNT);
     cursor = next;
-    const asking = redis.pipeline();
-    for (const key of keys) asking.memory('USAGE', key, 'SAMPLES', 0);
-    const answers = (await asking.exec()) ?? [];
+    const pipeline = redis.pipeline();
+    for (const key of keys) pipeline.memory('USAGE', key, 'SAMPLES', 0);
+    const replies = (await pipeline.exec()) ?? [];
     for (const [index, key] of keys.entries()) {
       const [, , purpose = ''] = key.split(':');
-      // Those of the registry have one key each, which says what it is.
-      bytes.set(purpose, (bytes.get(purpose) ?? 0) + Number(answers[index]?.[1] ?? 0));
+      // The registry has one key per type, so the same key segment identifies it.
+      bytes.set(purpose, (bytes.get(purpose) ?? 0) + Number(replies[index]?.[1] ?? 0));
     }
   } while (cursor !== '0');
   return bytes;
 }
 
-/** One number of INFO. */
+/** Reads one numeric field of INFO. */
 export async function readRedisInfo(redis: Redis, name: string): Promise<number> {
   const value = new RegExp(`^${name}:(\\d+)`, 'm').exec(await redis.info('everything'))?.[1];
-  if (value === undefined) throw new Error(`Redis does not tell ${name}`);
+  if (value === undefined) throw new Error(`Redis INFO has no field ${name}`);
   return Number(value);
 }
 
 export interface DatabaseBytes {
-  /** With their indexes. */
+  /** Table sizes include indexes. */
   readonly readings: number;
   readonly rollups: number;
   readonly registry: number;
-  /** Of the log before the tables, ever written. */
+  /** Total WAL bytes written. */
   readonly wal: number;
 }
 
@@ -65,7 +65,7 @@ export async function readDatabaseBytes(database: Pool): Promise<DatabaseBytes> 
   };
 }
 
-/** Rows of the rollup by the minute. */
+/** Counts the rows of the per-minute rollup. */
 export async function countMinuteRows(database: Pool): Promise<number> {
   const { rows } = await database.query<{ rows: string }>('SELECT count(*)::text AS rows FROM readings_minute');
   return Number(rows[0]?.rows);

@@ -12,7 +12,7 @@ import { HeardDevices } from '../../../services/worker/associate/heard-devices.t
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
 import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
-import { findPostgresServer } from '../load/find-postgres-server.ts';
+import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
@@ -21,16 +21,16 @@ import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { FleetRounds, type RoundCost } from './fleet-rounds.ts';
-import type { PartPids } from './part-times.ts';
+import type { ComponentPids } from './part-times.ts';
 import { countMinuteRows, readDatabaseBytes, readRedisBytes, readRedisInfo } from './stored-bytes.ts';
-import { BUSY_PER_S, DEVICES, QUIET_PER_S, READINGS, reportUnitCost, type Costs } from './unit-cost-report.ts';
+import { BUSY_PER_S, DEVICES, QUIET_PER_S, READINGS_PER_PACK, reportUnitCost, type Costs } from './unit-cost-report.ts';
 
-/** They compile the code and are not counted. */
+/** Unmeasured packs that warm up the JIT compiler. */
 const WARM_UP = { packs: 20, perS: 500 } as const;
 const WARM_UP_DEVICES = 500;
-/** Fewer than the public keys that a thread of ingest keeps; all devices together are more. */
+/** A subset that fits in a verify thread's public key cache; the full fleet does not. */
 const KNOWN = { devices: 2000, packs: 10 } as const;
-/** As while triggers wait for a quorum. */
+/** Presence polling, as while triggers wait for a quorum. */
 const LISTEN = { times: 20, everyMs: 250 } as const;
 const REFERENCE_MS = 2000;
 const RULES = 'deploy/rules/earthquake-dense.json';
@@ -40,7 +40,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'unit-cost');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  // A rewrite would hide how much is appended.
+  // An AOF rewrite would hide how many bytes are appended.
   await redis.client.config('SET', 'auto-aof-rewrite-percentage', 0);
   await using cluster = await openBenchCluster({ guard, durable });
   const databaseUrl = await createBenchDatabase(cluster, 'unitcost');
@@ -57,11 +57,11 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
     await untilProjected(redis.client, version, stop);
     const registered = await readSizes(redis.client, database);
     await using ingest = await startPrivateIngest(redis.url, own, guard);
-    const pids: PartPids = {
+    const pids: ComponentPids = {
       ingest: ingest.pid,
       redis: await readRedisInfo(redis.client, 'process_id'),
       worker: worker.pid,
-      postgres: await findPostgresServer(database),
+      postgres: await findPostmasterPid(database),
     };
     const shards = loadBenchedConfig().shardCount;
     const rounds = new FleetRounds({ ingest, worker, pids, shards, stop });
@@ -116,17 +116,22 @@ async function measure(
   { redis, database, say }: Stores,
 ): Promise<{ readonly costs: Costs; readonly bytes: Readonly<Record<string, number>> }> {
   const devices = all.slice(0, DEVICES);
-  const allOnce = { devices, packs: 1, readings: READINGS, perS: BUSY_PER_S };
+  const allOnce = { devices, packs: 1, readings: READINGS_PER_PACK, perS: BUSY_PER_S };
   const someOften = { ...allOnce, devices: devices.slice(0, KNOWN.devices), packs: KNOWN.packs };
   say('warming up');
-  await rounds.measureThrough({ devices: all.slice(DEVICES), ...WARM_UP, readings: READINGS });
+  await rounds.measureEndToEnd({ devices: all.slice(DEVICES), ...WARM_UP, readings: READINGS_PER_PACK });
   const idle = await rounds.measureIdle();
   const before = await readSizes(redis, database);
   say(`${QUIET_PER_S} packs a second`);
   const some = devices.slice(0, DEVICES / 2);
-  const quiet = await rounds.measureThrough({ devices: some, packs: 1, readings: READINGS, perS: QUIET_PER_S });
+  const quiet = await rounds.measureEndToEnd({
+    devices: some,
+    packs: 1,
+    readings: READINGS_PER_PACK,
+    perS: QUIET_PER_S,
+  });
 
-  say(`${BUSY_PER_S} packs a second, and the worker stands still`);
+  say(`${BUSY_PER_S} packs a second, with the worker paused`);
   rounds.pauseWorker();
   let busy: readonly [RoundCost, RoundCost];
   let logged: Sizes;
@@ -155,7 +160,7 @@ async function measure(
   const storingSingle = await rounds.measureStorage(single);
 
   const packs = busy[0].accepted + busy[1].accepted;
-  const stored = (quiet.accepted + packs) * READINGS;
+  const stored = (quiet.accepted + packs) * READINGS_PER_PACK;
   const perDevice = (purpose: string): number => (state.get(purpose) ?? 0) / all.length;
   return {
     costs: {
@@ -178,10 +183,10 @@ async function measure(
   };
 }
 
-/** Bytes so far. */
+/** Current sizes in bytes. */
 interface Sizes {
   readonly memory: number;
-  /** The streams of packs, of `memory`. */
+  /** The part of `memory` used by the readings streams. */
   readonly log: number;
   readonly appended: number;
   readonly readings: number;
@@ -199,7 +204,7 @@ async function readSizes(redis: Redis, database: Pool): Promise<Sizes> {
   };
 }
 
-/** One rule of its own for every reading, and the ones of a network for earthquakes. */
+/** A threshold rule that applies to every reading, plus the dense-network earthquake rules. */
 function rulesOfBench(): readonly Rule[] {
   const loud = ruleSchema.parse({
     ...{ kind: 'threshold', id: 'loud', version: 1, scope: { metrics: [BENCH_METRIC] } },
@@ -210,6 +215,6 @@ function rulesOfBench(): readonly Rule[] {
 
 export const unitCostBench: Bench = {
   name: 'unit-cost',
-  description: 'what a pack, a reading and a device cost each part, in processor time, memory and disk; no bars',
+  description: 'CPU, memory and disk cost per message, reading and device, by component; no targets',
   run: runUnitCost,
 };

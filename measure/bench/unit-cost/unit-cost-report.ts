@@ -1,35 +1,32 @@
 import type { BenchReport } from '../bench.ts';
-import { mapParts, PARTS, type PartTimes } from './part-times.ts';
+import { mapComponents, COMPONENTS, type ComponentTimes } from './part-times.ts';
 
 export const DEVICES = 20_000;
-/** So few that hardly one waits for another: nothing is done for several at once. */
+/** A rate low enough that packs are not batched. */
 export const QUIET_PER_S = 400;
-/** Most of what ingest and Redis can do on two cores with their load beside them. */
+/** Close to the capacity of ingest and Redis on two cores shared with the load generator. */
 export const BUSY_PER_S = 1000;
-/** Of a pack. */
-export const READINGS = 10;
+/** Readings per pack. */
+export const READINGS_PER_PACK = 10;
 
 export interface Costs {
-  /** Processor time in a second without packs, milliseconds, before any device was heard and after all were. */
-  readonly idle: PartTimes;
-  readonly idleHeard: PartTimes;
-  /**
-   * Of a pack of ten readings, microseconds: with time left, and of a busy ingest which still has the device's public key
-   * or has to import it.
-   */
-  readonly quiet: PartTimes;
-  readonly busyKnown: PartTimes;
-  readonly busyUnknown: PartTimes;
-  /** Of worker and database that catch up, a pack of ten readings and one of one, microseconds. */
-  readonly storing: PartTimes;
-  readonly storingSingle: PartTimes;
+  /** Idle CPU milliseconds per second, before any device has reported and after all have. */
+  readonly idle: ComponentTimes;
+  readonly idleHeard: ComponentTimes;
+  /** Microseconds per ten-reading pack: at low load, and at high load with the public key cached or not. */
+  readonly quiet: ComponentTimes;
+  readonly busyKnown: ComponentTimes;
+  readonly busyUnknown: ComponentTimes;
+  /** Microseconds per pack for the worker and database draining a backlog, with ten readings and with one. */
+  readonly storing: ComponentTimes;
+  readonly storingSingle: ComponentTimes;
 }
 
 interface Measured {
   readonly costs: Costs;
-  /** Of one signature by OpenSSL on one core of this machine in this minute, microseconds. */
+  /** Microseconds per OpenSSL signature verification on one core, measured during this run. */
   readonly verifyUs: number;
-  /** Processor time in a second in which association asks who is there, milliseconds; nobody has been heard again. */
+  /** CPU milliseconds per second spent polling device presence while it is unchanged. */
   readonly listening: number;
   readonly bytes: Readonly<Record<string, number>>;
   readonly problems: readonly string[];
@@ -37,9 +34,9 @@ interface Measured {
 
 export function reportUnitCost({ costs, verifyUs, listening, bytes, problems }: Measured): BenchReport {
   const columns = (cells: readonly string[]): string => cells.map((cell) => cell.padStart(21)).join('');
-  const line = (name: string, times: PartTimes): string =>
-    `${name.padEnd(48)}${columns(PARTS.map((part) => times[part].toFixed(0)))}`;
-  const rounded = (times: PartTimes): PartTimes => mapParts((part) => Number(times[part].toFixed(1)));
+  const line = (name: string, times: ComponentTimes): string =>
+    `${name.padEnd(48)}${columns(COMPONENTS.map((part) => times[part].toFixed(0)))}`;
+  const rounded = (times: ComponentTimes): ComponentTimes => mapComponents((part) => Number(times[part].toFixed(1)));
   return {
     fields: {
       devices: DEVICES,
@@ -60,11 +57,11 @@ export function reportUnitCost({ costs, verifyUs, listening, bytes, problems }: 
     },
     lines: [
       `one signature on one core                       ${verifyUs.toFixed(0)} us: what follows is as fast as this machine is now`,
-      `${'processor time'.padEnd(48)}${columns(PARTS)}`,
-      line(`us a pack of ${READINGS}, ${QUIET_PER_S} a second`, costs.quiet),
-      line(`us a pack of ${READINGS}, ${BUSY_PER_S} a second, key unknown`, costs.busyUnknown),
-      line(`us a pack of ${READINGS}, ${BUSY_PER_S} a second, key known`, costs.busyKnown),
-      line(`us catching up, a pack of ${READINGS}`, costs.storing),
+      `${'processor time'.padEnd(48)}${columns(COMPONENTS)}`,
+      line(`us a pack of ${READINGS_PER_PACK}, ${QUIET_PER_S} a second`, costs.quiet),
+      line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PER_S} a second, key unknown`, costs.busyUnknown),
+      line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PER_S} a second, key known`, costs.busyKnown),
+      line(`us catching up, a pack of ${READINGS_PER_PACK}`, costs.storing),
       line('us catching up, a pack of 1', costs.storingSingle),
       line('ms a second without packs, no device heard', costs.idle),
       line(`ms a second without packs, ${DEVICES} heard`, costs.idleHeard),

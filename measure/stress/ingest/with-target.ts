@@ -45,7 +45,7 @@ export async function withTarget<T>(
     const from = new Date().toISOString();
     const countPacks = async (): Promise<number> => {
       const to = new Date(Date.now() + 1000).toISOString();
-      return statisticsSchema.parse(await api.ask(`/v1/statistics?from=${from}&to=${to}`)).totals.packs;
+      return statisticsSchema.parse(await api.get(`/v1/statistics?from=${from}&to=${to}`)).totals.packs;
     };
     return await use({ url: new URL(`http://127.0.0.1:${ingest.port}`), countPacks });
   } finally {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseBenchOptions } from '../../../../measure/bench/bench-options.ts';
-import { growthOf, type Curve } from '../../../../measure/bench/growth/curve.ts';
+import { growthOf, type ScalingCurve } from '../../../../measure/bench/growth/curve.ts';
 import { drawChart } from '../../../../measure/bench/growth/draw-chart.ts';
-import { withFigures } from '../../../../measure/bench/growth/write-figures.ts';
+import { withGrowthTable } from '../../../../measure/bench/growth/write-figures.ts';
 
-const curve = (points: Curve['points'], changes: Partial<Curve> = {}): Curve => ({
+const curve = (points: ScalingCurve['points'], changes: Partial<ScalingCurve> = {}): ScalingCurve => ({
   ...{ name: 'devices', costOf: 'a message', by: 'devices', unit: 'µs', points, problems: [] },
   ...changes,
 });
@@ -42,12 +42,12 @@ test('in a chart a cost that stays makes a level line, and one that grows with t
 
 test('the page gets the figures in their place, again and again', () => {
   const page = readFileSync('docs/benchmarks.md', 'utf8');
-  const once = withFigures(page, [LEVEL, STEEP]);
+  const once = withGrowthTable(page, [LEVEL, STEEP]);
   assert.match(once, /\| a message \| µs \| devices \| 1,230 \(100\), 1,230 \(1,000\), 1,230 \(100,000\) \|/);
   assert.match(once, /0\.5 \(100,000\), 5 \(1 million\), 50 \(10 million\)/);
-  assert.equal(withFigures(once, [LEVEL, STEEP]), once);
-  assert.equal(withFigures(once, []).split('\n').length, withFigures(page, []).split('\n').length);
-  assert.throws(() => withFigures('# Benchmarks', [LEVEL]), /has no place/);
+  assert.equal(withGrowthTable(once, [LEVEL, STEEP]), once);
+  assert.equal(withGrowthTable(once, []).split('\n').length, withGrowthTable(page, []).split('\n').length);
+  assert.throws(() => withGrowthTable('# Benchmarks', [LEVEL]), /has no place/);
 });
 
 test('more stored readings are measured on request', () => {

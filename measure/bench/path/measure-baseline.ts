@@ -10,17 +10,17 @@ import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import type { BenchContext } from '../bench.ts';
 import { openBenchCluster } from '../private-database.ts';
 import { SensorLoad } from './sensor-load.ts';
-import { MOST_NETWORKS, type PlacedSensor } from './sensor-networks.ts';
+import { MAX_NETWORKS, type PlacedSensor } from './sensor-networks.ts';
 
-/** More than it can do; twice as many for as long as it can. */
+/** Initial load, meant to saturate the baseline; doubled for as long as the baseline keeps up. */
 const FIRST_NETWORKS = 24;
 const WARM_UP_MS = 6000;
 const MEASURED_MS = 12_000;
 const READY_WITHIN_MS = 20_000;
 const STOP_WITHIN_MS = 10_000;
 
-/** Readings a second that the obvious implementation stores, with the same sensors, when there is always more to do. */
-export async function measureObvious(
+/** Readings per second that the naive baseline server stores at saturation, with the same sensors. */
+export async function measureNaiveBaseline(
   sensors: readonly PlacedSensor[],
   { folder, guard, stop, durable }: BenchContext,
 ): Promise<number> {
@@ -49,17 +49,17 @@ export async function measureObvious(
   const load = new SensorLoad(port, sensors);
   let running: Promise<void> | undefined;
   try {
-    const answers = async (): Promise<boolean> => (await fetch(`http://127.0.0.1:${port}/`)).status === 404;
-    await waitUntilReady(server, answers, READY_WITHIN_MS);
+    const isListening = async (): Promise<boolean> => (await fetch(`http://127.0.0.1:${port}/`)).status === 404;
+    await waitUntilReady(server, isListening, READY_WITHIN_MS);
     running = load.run(ended.signal);
     for (let networks = FIRST_NETWORKS; ; networks *= 2) {
-      load.networks = Math.min(networks, MOST_NETWORKS);
+      load.networks = Math.min(networks, MAX_NETWORKS);
       await delay(WARM_UP_MS, undefined, { signal: stop });
       const [stored, beganMs] = [await countStored(), performance.now()];
       await delay(MEASURED_MS, undefined, { signal: stop });
       const perS = (((await countStored()) - stored) * 1000) / (performance.now() - beganMs);
       if (load.refused.size > 0) throw server.explain('refused what the platform accepts');
-      if (load.waiting > load.sensors || networks >= MOST_NETWORKS) return perS;
+      if (load.waiting > load.sensors || networks >= MAX_NETWORKS) return perS;
     }
   } finally {
     ended.abort();

@@ -1,49 +1,49 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Lag, LagWatch } from './lag-watch.ts';
+import type { Lag, LagMonitor } from './lag-watch.ts';
 import { mapProcesses, PROCESSES, type MachineTimes, type ProcessTimes } from './process-times.ts';
 import type { SensorLoad } from './sensor-load.ts';
 
-/** What falls behind first when more comes. */
-export type Limit = 'detection' | 'storing' | 'admission' | 'load';
+/** The pipeline stage that falls behind first as load increases. */
+export type Bottleneck = 'detection' | 'storing' | 'admission' | 'load';
 
-/** What became of a load that was held for a time. */
-export interface Stretch {
+/** Result of holding a constant load for a period. */
+export interface LoadStepResult {
   readonly networks: number;
-  /** Acknowledged. */
+  /** Acknowledged readings per second. */
   readonly readingsPerS: number;
   readonly usPerReading: ProcessTimes;
-  /** Processors that other programs had meanwhile. */
+  /** CPU cores used by other programs during the step. */
   readonly coresElsewhere: number;
-  /** Largest ones. */
+  /** Maximum lags during the step. */
   readonly detectLagS: number;
   readonly storeLagS: number;
-  /** Undefined when all went on in time. */
-  readonly behind: Limit | undefined;
+  /** Undefined if every stage kept up. */
+  readonly behind: Bottleneck | undefined;
 }
 
-export interface StretchParts {
+export interface LoadStepContext {
   readonly load: SensorLoad;
-  readonly lags: LagWatch;
-  /** Milliseconds so far. */
+  readonly lags: LagMonitor;
+  /** Cumulative CPU times, in milliseconds. */
   readonly times: () => MachineTimes;
   readonly stop: AbortSignal;
 }
 
-/** Alerts come too late, and ingest begins to refuse. */
+/** Above this lag, alerts are late and ingest starts shedding load. */
 const DETECTION_BEHIND_S = 0.5;
-/** Rows come in batches. */
+/** Higher than the detection threshold, because rows are written in batches. */
 const STORING_BEHIND_S = 3;
-/** Packs without an acknowledgement, in seconds of the load. */
+/** Unacknowledged backlog, in seconds of load. */
 const ADMISSION_BEHIND_S = 1;
 const LOAD_BEHIND_MS = 1000;
-/** It is behind when it was for the whole end of the time. */
+/** A stage is behind if its lag exceeded the threshold throughout this final period. */
 const END_MS = 3000;
 
 export async function holdLoad(
-  { load, lags, times, stop }: StretchParts,
+  { load, lags, times, stop }: LoadStepContext,
   networks: number,
   seconds: number,
-): Promise<Stretch> {
+): Promise<LoadStepResult> {
   load.networks = networks;
   load.takeLateness();
   const [sinceMs, before, accepted] = [performance.now(), times(), load.accepted];
@@ -65,10 +65,10 @@ export async function holdLoad(
   };
 }
 
-function findBehind(end: readonly Lag[], load: SensorLoad): Limit | undefined {
-  const leastOf = (lagOf: (lag: Lag) => number): number => Math.min(...end.map(lagOf));
+function findBehind(end: readonly Lag[], load: SensorLoad): Bottleneck | undefined {
+  const minOf = (lagOf: (lag: Lag) => number): number => Math.min(...end.map(lagOf));
   if (load.takeLateness() > LOAD_BEHIND_MS) return 'load';
-  if (leastOf(({ detectS }) => detectS) > DETECTION_BEHIND_S) return 'detection';
-  if (leastOf(({ storeS }) => storeS) > STORING_BEHIND_S) return 'storing';
+  if (minOf(({ detectS }) => detectS) > DETECTION_BEHIND_S) return 'detection';
+  if (minOf(({ storeS }) => storeS) > STORING_BEHIND_S) return 'storing';
   return load.waiting > ADMISSION_BEHIND_S * load.sensors ? 'admission' : undefined;
 }

@@ -1,34 +1,37 @@
 import { Agent, request } from 'node:http';
 import { build, type Histogram } from 'hdr-histogram-js';
 
-export interface AskedTarget {
+export interface ApiTarget {
   readonly port: number;
   readonly token: string;
 }
 
-export interface AskedRequests {
-  /** Each asks for one after the other, without a pause. */
-  readonly askers: number;
+export interface RequestPlan {
+  /** Number of clients; each sends its requests back to back. */
+  readonly clients: number;
   readonly requestsEach: number;
   readonly paths: readonly string[];
 }
 
-export interface Answers {
+export interface RequestStatistics {
   readonly latencyUs: Histogram;
-  /** Of all that were not answered with 200. */
+  /** Path and status or error of each request that did not return 200. */
   readonly failures: readonly string[];
   readonly perS: number;
 }
 
-/** So many at once, each on a connection of its own. */
-export async function askAtOnce(target: AskedTarget, { askers, requestsEach, paths }: AskedRequests): Promise<Answers> {
-  const agent = new Agent({ keepAlive: true, maxSockets: askers });
+/** Closed-loop load: concurrent clients, each on its own connection. */
+export async function runConcurrentRequests(
+  target: ApiTarget,
+  { clients, requestsEach, paths }: RequestPlan,
+): Promise<RequestStatistics> {
+  const agent = new Agent({ keepAlive: true, maxSockets: clients });
   const latencyUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
   const failures: string[] = [];
   const beganMs = performance.now();
-  const ask = async (asker: number): Promise<void> => {
+  const runClient = async (client: number): Promise<void> => {
     for (let count = 0; count < requestsEach; count += 1) {
-      const path = paths[(asker + count) % paths.length] ?? '/v1/platform';
+      const path = paths[(client + count) % paths.length] ?? '/v1/platform';
       const sentMs = performance.now();
       const status = await statusOf(target, path, agent);
       latencyUs.recordValue(Math.max(1, Math.round((performance.now() - sentMs) * 1000)));
@@ -36,14 +39,14 @@ export async function askAtOnce(target: AskedTarget, { askers, requestsEach, pat
     }
   };
   try {
-    await Promise.all(Array.from({ length: askers }, (_, asker) => ask(asker)));
+    await Promise.all(Array.from({ length: clients }, (_, client) => runClient(client)));
   } finally {
     agent.destroy();
   }
-  return { latencyUs, failures, perS: (askers * requestsEach) / ((performance.now() - beganMs) / 1000) };
+  return { latencyUs, failures, perS: (clients * requestsEach) / ((performance.now() - beganMs) / 1000) };
 }
 
-async function statusOf({ port, token }: AskedTarget, path: string, agent: Agent): Promise<string> {
+async function statusOf({ port, token }: ApiTarget, path: string, agent: Agent): Promise<string> {
   return await new Promise((resolve) => {
     const headers = { authorization: `Bearer ${token}` };
     request({ host: '127.0.0.1', port, path, agent, headers }, (response) => {

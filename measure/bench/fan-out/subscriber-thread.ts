@@ -3,7 +3,7 @@ import { extname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { z } from 'zod';
-import type { CrowdOptions, CrowdResult } from './subscriber-crowd.ts';
+import type { SubscriberPoolOptions, DeliveryCounts } from './subscriber-pool.ts';
 
 const resultSchema = z.object({
   delivered: z.number(),
@@ -13,46 +13,46 @@ const resultSchema = z.object({
 
 const POLL_MS = 50;
 
-/** Very many subscribers in a thread of their own. */
-export class RunningCrowd implements AsyncDisposable {
+/** Controls a pool of subscribers running in a worker thread. */
+export class SubscriberThread implements AsyncDisposable {
   readonly #thread: Worker;
 
   private constructor(thread: Worker) {
     this.#thread = thread;
   }
 
-  /** All are connected when it returns. */
-  static async open(options: CrowdOptions): Promise<RunningCrowd> {
+  /** Resolves once all subscribers are connected. */
+  static async open(options: SubscriberPoolOptions): Promise<SubscriberThread> {
     const file = new URL(`./crowd-thread${extname(import.meta.url)}`, import.meta.url);
     const thread = new Worker(file, { workerData: options });
     await once(thread, 'message');
-    return new RunningCrowd(thread);
+    return new SubscriberThread(thread);
   }
 
   async untilLive(sockets: number, deadlineMs: number): Promise<void> {
     const deadline = performance.now() + deadlineMs;
     for (;;) {
-      const lives = z.number().parse(await this.#ask('lives'));
+      const lives = z.number().parse(await this.#request('lives'));
       if (lives >= sockets) return;
       if (performance.now() > deadline) throw new Error(`${lives} of ${sockets} subscribers are live`);
       await delay(POLL_MS);
     }
   }
 
-  /** Alerts that have not been taken, over all sockets. */
+  /** Alerts delivered across all sockets since the last `take`. */
   async delivered(): Promise<number> {
-    return z.number().parse(await this.#ask('delivered'));
+    return z.number().parse(await this.#request('delivered'));
   }
 
-  /** What came since the last call. */
-  async take(): Promise<CrowdResult> {
-    return resultSchema.parse(await this.#ask('take'));
+  /** Returns and resets the delivery counts. */
+  async take(): Promise<DeliveryCounts> {
+    return resultSchema.parse(await this.#request('take'));
   }
 
-  async #ask(question: string): Promise<unknown> {
-    const answer = once(this.#thread, 'message');
-    this.#thread.postMessage(question);
-    const [value] = (await answer) as unknown[];
+  async #request(command: string): Promise<unknown> {
+    const response = once(this.#thread, 'message');
+    this.#thread.postMessage(command);
+    const [value] = (await response) as unknown[];
     return value;
   }
 

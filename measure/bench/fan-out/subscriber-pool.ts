@@ -4,46 +4,46 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { FrameReader } from './frame-reader.ts';
 
-export interface CrowdOptions {
+export interface SubscriberPoolOptions {
   readonly port: number;
   readonly sockets: number;
-  /** Said by each once it is connected; undefined for nothing. */
+  /** Message that each subscriber sends after connecting, if any. */
   readonly message: string | undefined;
 }
 
-export interface CrowdResult {
-  /** Alerts that came, over all sockets. */
+export interface DeliveryCounts {
+  /** Alerts delivered across all sockets. */
   readonly delivered: number;
-  /** By the how-manieth alert of its socket: how many sockets had it, and when the last one had, Unix milliseconds. */
+  /** Per alert, in arrival order: how many sockets received it and when the last did (Unix milliseconds). */
   readonly alerts: readonly { readonly sockets: number; readonly lastAtMs: number }[];
   readonly closed: number;
 }
 
-/** Connections that are made at once; more would overflow the queue of those that wait. */
-const TOGETHER = 50;
-/** Those of one address have so many ports. */
+/** Concurrent connection attempts; more would overflow the listen backlog. */
+const CONNECT_BATCH = 50;
+/** Sockets per source address, limited by ephemeral ports. */
 const PER_ADDRESS = 20_000;
-/** `{"type":"alert"` differs here from all else that is sent. */
+/** Offset of the first letter of `type`, which identifies the message without parsing JSON. */
 const KIND_AT = '{"type":"'.length;
 const HEAD_END = '\r\n\r\n';
 
 const nowMs = (): number => performance.timeOrigin + performance.now();
 
-/** Very many subscribers that do as little as they can: what is measured is the server. */
-export class SubscriberCrowd {
-  readonly #options: CrowdOptions;
+/** Minimal WebSocket subscribers, cheap enough that the server is the bottleneck. */
+export class SubscriberPool {
+  readonly #options: SubscriberPoolOptions;
   readonly #sockets: Socket[] = [];
   #alerts: { sockets: number; lastAtMs: number }[] = [];
   #counts: Uint32Array;
   #lives = 0;
   #closed = 0;
 
-  constructor(options: CrowdOptions) {
+  constructor(options: SubscriberPoolOptions) {
     this.#options = options;
     this.#counts = new Uint32Array(options.sockets);
   }
 
-  /** Sockets that were told that they are live. */
+  /** Number of sockets that received the `live` message. */
   get lives(): number {
     return this.#lives;
   }
@@ -54,14 +54,14 @@ export class SubscriberCrowd {
 
   async open(): Promise<void> {
     const { sockets } = this.#options;
-    for (let first = 0; first < sockets; first += TOGETHER) {
-      const count = Math.min(TOGETHER, sockets - first);
+    for (let first = 0; first < sockets; first += CONNECT_BATCH) {
+      const count = Math.min(CONNECT_BATCH, sockets - first);
       await Promise.all(Array.from({ length: count }, (_, index) => this.#connect(first + index)));
     }
   }
 
-  /** What came since the last call. */
-  take(): CrowdResult {
+  /** Returns and resets the delivery counts. */
+  take(): DeliveryCounts {
     const result = { delivered: this.delivered, alerts: this.#alerts, closed: this.#closed };
     this.#alerts = [];
     this.#counts = new Uint32Array(this.#options.sockets);
@@ -103,11 +103,11 @@ export class SubscriberCrowd {
   }
 
   #receive(index: number, kind: number | undefined): void {
-    if (kind === 0x6c /* l of live */) this.#lives += 1;
-    if (kind !== 0x61 /* a of alert */) return;
-    const place = this.#counts[index] ?? 0;
-    this.#counts[index] = place + 1;
-    const alert = (this.#alerts[place] ??= { sockets: 0, lastAtMs: 0 });
+    if (kind === 0x6c /* "l" for live */) this.#lives += 1;
+    if (kind !== 0x61 /* "a" for alert */) return;
+    const position = this.#counts[index] ?? 0;
+    this.#counts[index] = position + 1;
+    const alert = (this.#alerts[position] ??= { sockets: 0, lastAtMs: 0 });
     alert.sockets += 1;
     alert.lastAtMs = nowMs();
   }

@@ -1,0 +1,31 @@
+import { quantileOf } from './score-alerts.ts';
+
+/** A rounded report value; null if it could not be measured. */
+export type ReportValue = number | null;
+
+export function roundOrNull(value: number | null | undefined, digits: number): ReportValue {
+  return typeof value === 'number' && Number.isFinite(value) ? Number(value.toFixed(digits)) : null;
+}
+
+export function withoutNulls(values: readonly ReportValue[]): number[] {
+  return values.filter((value) => value !== null);
+}
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+export function meanAbsolute(values: readonly ReportValue[]): ReportValue {
+  const known = withoutNulls(values);
+  return roundOrNull(sum(known.map(Math.abs)) / known.length, 2);
+}
+
+export function median(values: readonly ReportValue[], digits: number): ReportValue {
+  return roundOrNull(quantileOf(withoutNulls(values), 0.5), digits);
+}
+
+export function secondsAfter(originUs: number, timeUs: number | undefined): ReportValue {
+  return timeUs === undefined ? null : roundOrNull((timeUs - originUs) / 1e6, 2);
+}
+
+export const formatValue = (value: ReportValue): string => String(value ?? '-');
