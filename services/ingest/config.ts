@@ -5,43 +5,43 @@ import type { TlsFiles } from '../../platform/http/tls-files.ts';
 import { StartupError } from '../../platform/lifecycle/startup-error.ts';
 import type { SafetyWait } from '../../platform/redis/until-safe.ts';
 import type { AdmitOptions } from './admit/admit-script.ts';
-import type { HostileSourcesOptions } from './hostile/hostile-sources.ts';
-import type { Freshness } from './identify/decide-claim.ts';
-import type { RatesPerS } from './limit/create-rate-limits.ts';
+import type { SourceBlockerOptions } from './blocking/source-blocker.ts';
+import type { FreshnessWindow } from './identify/check-claim.ts';
+import type { RequestRatesPerS } from './limit/create-rate-limits.ts';
 import type { MqttIntakeOptions } from './mqtt/mqtt-intake.ts';
 import { ingestSettings, type IngestSettings } from './settings.ts';
 import type { VerifyPoolOptions } from './verify/verify-pool.ts';
 
-/** How long a score at the limit lasts, and how long after a block the next one counts as a first one. */
-const FORGET_FAILURES_MS = 120_000;
-const FORGET_OFFENCES_MS = 86_400_000;
+/** Decay time of a failure score at the limit, and the time after a block until the offence count resets. */
+const FAILURE_DECAY_MS = 120_000;
+const OFFENCE_RESET_MS = 86_400_000;
 
-/** What ingest is told, in the terms of its parts. */
+/** Ingest settings, grouped by the component that uses them. */
 export interface IngestConfig {
   readonly redisUrl: string;
   readonly shardCount: number;
-  readonly public: { readonly host: string; readonly port: number; readonly tls: GivenTlsFiles };
+  readonly public: { readonly host: string; readonly port: number; readonly tls: PartialTlsFiles };
   readonly admin: { readonly host: string; readonly port: number };
   readonly trustedProxies: IngestSettings['TELLTALE_INGEST_TRUSTED_PROXIES'];
   readonly verify: VerifyPoolOptions;
-  readonly freshness: Freshness;
+  readonly freshness: FreshnessWindow;
   readonly admission: AdmitOptions;
-  readonly ratesPerS: RatesPerS;
-  readonly blocking: Pick<HostileSourcesOptions, 'failures' | 'terms'>;
-  /** How long the reply to an enrolment or a new key waits for the registry. */
+  readonly ratesPerS: RequestRatesPerS;
+  readonly blocking: Pick<SourceBlockerOptions, 'failures' | 'terms'>;
+  /** How long an enrolment or key request waits for the registry update before it gets 202. */
   readonly registryWaitMs: number;
-  /** Undefined for no broker. */
+  /** Undefined if MQTT is not configured. */
   readonly broker: Pick<MqttIntakeOptions, 'url' | 'clientId' | 'group' | 'connections'> | undefined;
 }
 
-type GivenTlsFiles = { readonly [Name in keyof TlsFiles]: string | undefined };
+type PartialTlsFiles = { readonly [Name in keyof TlsFiles]: string | undefined };
 
-export function tlsFilesIn(
+export function tlsFilesFromSettings(
   settings: Pick<
     IngestSettings,
     'TELLTALE_INGEST_TLS_CERT_PATH' | 'TELLTALE_INGEST_TLS_KEY_PATH' | 'TELLTALE_INGEST_TLS_CLIENT_CA_PATH'
   >,
-): GivenTlsFiles {
+): PartialTlsFiles {
   return {
     certPath: settings.TELLTALE_INGEST_TLS_CERT_PATH,
     keyPath: settings.TELLTALE_INGEST_TLS_KEY_PATH,
@@ -49,8 +49,8 @@ export function tlsFilesIn(
   };
 }
 
-/** The files of the public port's TLS, undefined for plain HTTP. */
-export function requireWholeTls({ certPath, keyPath, clientCaPath }: GivenTlsFiles): TlsFiles | undefined {
+/** Returns the public port's TLS files, or undefined for plain HTTP. Throws if they are only partly configured. */
+export function requireCompleteTls({ certPath, keyPath, clientCaPath }: PartialTlsFiles): TlsFiles | undefined {
   if (certPath !== undefined && keyPath !== undefined) return { certPath, keyPath, clientCaPath };
   if (certPath === undefined && keyPath === undefined && clientCaPath === undefined) return undefined;
   throw new StartupError(
@@ -71,7 +71,7 @@ function configOf(settings: IngestSettings): IngestConfig {
     public: {
       host: settings.TELLTALE_INGEST_HOST,
       port: settings.TELLTALE_INGEST_PORT,
-      tls: tlsFilesIn(settings),
+      tls: tlsFilesFromSettings(settings),
     },
     admin: { host: settings.TELLTALE_INGEST_ADMIN_HOST, port: settings.TELLTALE_INGEST_ADMIN_PORT },
     trustedProxies: settings.TELLTALE_INGEST_TRUSTED_PROXIES,
@@ -89,7 +89,7 @@ function configOf(settings: IngestSettings): IngestConfig {
     admission: {
       replayWindow: settings.TELLTALE_INGEST_REPLAY_WINDOW,
       maxBacklog: settings.TELLTALE_INGEST_MAX_BACKLOG,
-      safety: safetyWaitOf(settings),
+      safety: durabilityOf(settings),
     },
     ratesPerS: {
       device: settings.TELLTALE_INGEST_LIMIT_DEVICE_PER_S,
@@ -98,11 +98,11 @@ function configOf(settings: IngestSettings): IngestConfig {
       overall: settings.TELLTALE_INGEST_LIMIT_OVERALL_PER_S,
     },
     blocking: {
-      failures: { limit: settings.TELLTALE_INGEST_BLOCK_AFTER, forgetMs: FORGET_FAILURES_MS },
+      failures: { limit: settings.TELLTALE_INGEST_BLOCK_AFTER, forgetMs: FAILURE_DECAY_MS },
       terms: {
         firstMs: settings.TELLTALE_INGEST_BLOCK_FIRST_S * 1000,
         longestMs: settings.TELLTALE_INGEST_BLOCK_LONGEST_S * 1000,
-        quietMs: FORGET_OFFENCES_MS,
+        quietMs: OFFENCE_RESET_MS,
       },
     },
     registryWaitMs: settings.TELLTALE_INGEST_REQUEST_WAIT_S * 1000,
@@ -110,8 +110,8 @@ function configOf(settings: IngestSettings): IngestConfig {
   };
 }
 
-/** Undefined where a reply waits for nobody. */
-function safetyWaitOf(settings: IngestSettings): SafetyWait | undefined {
+/** Returns undefined if acknowledgements wait for neither replicas nor fsync. */
+function durabilityOf(settings: IngestSettings): SafetyWait | undefined {
   const { TELLTALE_INGEST_WAIT_REPLICAS: replicas, TELLTALE_INGEST_WAIT_MS: timeoutMs } = settings;
   const onDisk = settings.TELLTALE_INGEST_WAIT_FOR === 'disk';
   return replicas === 0 && !onDisk ? undefined : { replicas, onDisk, timeoutMs };

@@ -13,19 +13,18 @@ import type { IngestConfig } from './config.ts';
 
 const START_TIMEOUT_MS = 20_000;
 
-/** To Redis. */
-export interface Connections {
+export interface RedisConnections {
   readonly redis: Redis;
   readonly subscriber: RedisConnection;
-  /** For admissions: who waits for replicas holds up what comes after it on the connection. */
+  /** Connection for admissions. Dedicated when they wait for replicas, because WAIT stalls later commands. */
   readonly admitting: Redis;
 }
 
-/** Refuses a Redis that could lose what is acknowledged. */
-export async function openConnections(
+/** Connects to Redis. Throws if its configuration could lose acknowledged readings. */
+export async function openRedisConnections(
   { config, log, resources }: ServiceContext<IngestConfig>,
   registry: Registry,
-): Promise<Connections> {
+): Promise<RedisConnections> {
   const metrics = new RedisMetrics(registry);
   const open = (name: string): Redis => {
     const connection = openRedis({ url: config.redisUrl, name, manner: 'fail-fast' }, log);

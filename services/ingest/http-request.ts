@@ -1,4 +1,4 @@
-/** Header fields of a request that have a meaning here; empty where there is none. */
+/** The request headers that ingest uses; an absent one is an empty string. */
 export interface RequestHeaders {
   readonly apiKey: string;
   readonly contentType: string;
@@ -6,14 +6,13 @@ export interface RequestHeaders {
   readonly signatureInput: string;
   readonly signature: string;
   readonly contentDigest: string;
-  /** All of them, in order, with commas between. */
+  /** All X-Forwarded-For values, in order, joined by commas. */
   readonly forwardedFor: string;
 }
 
-/** When and from where a request came, once its content is complete. */
-export interface Arrival {
-  /** What rate limits count by; undefined when no address is known. */
+/** Source and time of a fully received request. */
+export interface RequestArrival {
+  /** Client address for rate limits and blocks; undefined if unknown. */
   readonly source: string | undefined;
-  /** Unix milliseconds. */
   readonly receivedMs: number;
 }

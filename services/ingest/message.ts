@@ -2,20 +2,21 @@ import type { EnvelopeClaim, EnvelopeRefusal, StatedOrigin } from '../../contrac
 import type { DeviceId } from '../../core/identity/ids.ts';
 import type { Result } from '../../core/result.ts';
 
-/** Who says that it sends: the holder of an API key, or whoever the broker let publish on a device's topic. */
-export type Sender =
+/**
+ * The claimed sender: the holder of an API key, or the client that the broker allowed to publish on a device's topic.
+ */
+export type ClaimedSender =
   | { readonly kind: 'api-key'; readonly text: string }
   | { readonly kind: 'topic'; readonly deviceId: DeviceId };
 
-/** Something signed as it came in, by whatever way: framed and complete, nothing about it believed. */
-export interface Message<Claim extends StatedOrigin = EnvelopeClaim> {
-  readonly sender: Sender;
-  /** What rate limits count by; undefined when the way in hides it. */
+/** A complete but unverified signed message from any transport. */
+export interface SignedMessage<Claim extends StatedOrigin = EnvelopeClaim> {
+  readonly sender: ClaimedSender;
+  /** Client address for rate limits and blocks; undefined if the transport hides it (MQTT). */
   readonly source: string | undefined;
-  /** Whether a gateway may have held it: a self-contained envelope outlives its transport. */
+  /** Whether a gateway may have buffered the message, as is possible with self-contained envelopes. */
   readonly mayBeHeld: boolean;
-  /** Unix milliseconds. */
   readonly receivedMs: number;
-  /** Read late, because most of what is refused is refused without it. */
+  /** Parses the claim lazily, because most rejections do not need it. */
   readonly readClaim: () => Result<Claim, EnvelopeRefusal>;
 }

@@ -1,11 +1,11 @@
 import { UNREAD } from '../../platform/metrics/unread.ts';
-import { createHostileMetrics } from './hostile/hostile-metrics.ts';
+import { createBlockingMetrics } from './blocking/blocking-metrics.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { MetricSet } from '../../platform/metrics/metric-set.ts';
 import { CAPACITY_CAUSES } from './outcome.ts';
 
 export interface IngestMetrics {
-  /** By outcome: `accepted`, `registered`, `pending` or `read`, or a problem code. */
+  /** Labelled by outcome: `accepted`, `registered`, `pending`, `read` or a problem code. */
   readonly requests: Counter<'transport' | 'code'>;
   readonly readings: Counter;
   readonly requestSeconds: Histogram<'transport'>;
@@ -31,13 +31,13 @@ export interface IngestGauges {
   readonly blocks: () => number;
   readonly suspects: () => number;
   readonly blockedNetworks: () => number;
-  /** Undefined without a broker. */
+  /** Undefined if MQTT is not configured. */
   readonly mqttConnected: (() => number) | undefined;
 }
 
-const REQUEST_S = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
-const STEP_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1];
-const SKEW_S = [-300, -30, -10, -3, -1, -0.3, 0, 0.3, 1, 3, 10, 30, 60, 300, 3600];
+const REQUEST_BUCKETS_S = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
+const STEP_BUCKETS_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1];
+const SKEW_BUCKETS_S = [-300, -30, -10, -3, -1, -0.3, 0, 0.3, 1, 3, 10, 30, 60, 300, 3600];
 
 export function createIngestMetrics(registry: Registry): IngestMetrics {
   const metrics = new MetricSet(registry);
@@ -50,66 +50,59 @@ export function createIngestMetrics(registry: Registry): IngestMetrics {
     readings: metrics.counter('ingest_readings_total', 'Readings accepted.'),
     requestSeconds: metrics.histogram(
       'ingest_request_duration_seconds',
-      'From the header of a message to its reply.',
-      REQUEST_S,
+      'Time from receiving the headers of a message to its response.',
+      REQUEST_BUCKETS_S,
       ['transport'],
     ),
     rateLimited: metrics.counter(
       'rate_limited_total',
-      'Messages refused with `quota-exceeded`, by the policy that refused: of the device (`burst`, `sustained`), its `address`, or `overall`.',
+      'Messages rejected with `quota-exceeded`, by policy: `burst` and `sustained` (per device), `address` or `overall`.',
       ['policy'],
     ),
     reducedCapacity: metrics.counterOf(
       'ingest_reduced_capacity_total',
-      'Messages refused with `temporary-reduced-capacity`, by cause.',
+      'Messages rejected with `temporary-reduced-capacity`, by cause.',
       'cause',
       CAPACITY_CAUSES,
     ),
     clockSkewSeconds: metrics.histogram(
       'clock_skew_seconds',
-      'How old the signatures of known devices are on arrival; below 0 if the clock of the device is ahead. Envelopes that may have been held on their way (JWS, COSE) are not counted.',
-      SKEW_S,
+      'Signature age on arrival for known devices; negative if the device clock is ahead. Excludes JWS and COSE envelopes, which gateways may buffer.',
+      SKEW_BUCKETS_S,
     ),
     verifySeconds: metrics.histogram(
       'signature_verify_duration_seconds',
       'Time to verify a batch of up to 16 envelopes.',
-      STEP_S,
+      STEP_BUCKETS_S,
     ),
     admitSeconds: metrics.histogram(
       'admit_duration_seconds',
-      'Time to write a batch of up to 64 envelopes to the log, including the disk.',
-      STEP_S,
+      'Time to write a batch of up to 64 envelopes to the log, including fsync.',
+      STEP_BUCKETS_S,
     ),
-    mqttRetries: metrics.counter(
-      'ingest_mqtt_retries_total',
-      'MQTT messages that were refused for now and tried again later.',
-    ),
+    mqttRetries: metrics.counter('ingest_mqtt_retries_total', 'MQTT messages retried after a temporary rejection.'),
   };
 }
 
-/** Read when scraped, not kept up to date. */
+/** Registers the gauges, which are evaluated at scrape time. */
 export function registerIngestGauges(registry: Registry, gauges: IngestGauges): void {
   const metrics = new MetricSet(registry);
-  metrics.reading('ingest_connections', 'Connections of devices.', gauges.connections);
-  metrics.reading('ingest_in_flight_requests', 'Messages without a reply yet.', gauges.inFlight);
-  metrics.reading('ingest_full_shards', 'Shards that refuse because too much waits to be stored.', gauges.fullShards);
+  metrics.reading('ingest_connections', 'Open device connections.', gauges.connections);
+  metrics.reading('ingest_in_flight_requests', 'Requests awaiting a response.', gauges.inFlight);
+  metrics.reading('ingest_full_shards', 'Shards rejecting messages due to a full backlog.', gauges.fullShards);
   metrics.reading(
     'ingest_behind_shards',
-    'Shards whose rules are so far behind that large senders are refused.',
+    'Shards whose detection lag is high enough to throttle heavy senders.',
     gauges.behindShards,
   );
-  metrics.reading('verify_threads', 'Threads that verify.', gauges.verifyThreads);
-  metrics.reading('verify_queue_depth', 'Envelopes that wait for a verify thread.', gauges.verifyWaiting);
-  metrics.reading('admit_queue_depth', 'Envelopes that wait to be written to the log.', gauges.admitWaiting);
+  metrics.reading('verify_threads', 'Signature verification threads.', gauges.verifyThreads);
+  metrics.reading('verify_queue_depth', 'Envelopes queued for verification.', gauges.verifyWaiting);
+  metrics.reading('admit_queue_depth', 'Envelopes queued for writing to the log.', gauges.admitWaiting);
   metrics.reading('ingest_registry_version', 'Version of the registry that this process uses.', gauges.registryVersion);
   if (gauges.mqttConnected !== undefined) {
-    metrics.reading('ingest_mqtt_connections', 'Connections to the broker that are up.', gauges.mqttConnected);
+    metrics.reading('ingest_mqtt_connections', 'Established broker connections.', gauges.mqttConnected);
   }
-  metrics.reading(
-    'ingest_known_identities',
-    'API keys and devices in the cache of the registry.',
-    gauges.knownIdentities,
-  );
+  metrics.reading('ingest_known_identities', 'API keys and devices in the registry cache.', gauges.knownIdentities);
   metrics.reading(
     'ingest_rate_limit_allowances',
     'Devices and addresses that have used some of their allowance.',
@@ -122,7 +115,7 @@ export function registerIngestGauges(registry: Registry, gauges: IngestGauges): 
   );
   metrics.reading(
     'ingest_suspects',
-    'Addresses, and devices at addresses, whose failures are counted.',
+    'Addresses, and devices at addresses, with a non-zero failure score.',
     gauges.suspects,
   );
   metrics.reading(
@@ -132,9 +125,12 @@ export function registerIngestGauges(registry: Registry, gauges: IngestGauges): 
   );
 }
 
-/** Everything that the service measures, without values. docs/metrics.md is written from it. @public */
+/**
+ * Registers all of the service's metrics without values, to generate docs/metrics.md.
+ * @public
+ */
 export function registerUnread(registry: Registry): void {
   createIngestMetrics(registry);
-  createHostileMetrics(registry);
+  createBlockingMetrics(registry);
   registerIngestGauges(registry, UNREAD);
 }

@@ -2,21 +2,21 @@ import type { Counter, Histogram } from 'prom-client';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { IngestMetrics } from './metrics.ts';
 import type { HttpOutcome, Rejected } from './outcome.ts';
-import type { RefusalLog } from './refusals/refusal-log.ts';
-import type { SaidSender } from './refusals/refused-sender.ts';
+import type { RejectionLog } from './rejections/rejection-log.ts';
+import type { SenderHints } from './rejections/rejected-sender.ts';
 
-/** What became of a message, for operators: counter, duration and log record together. */
+/** Records the outcome of each message in the metrics, the log and the rejection log. */
 export class OutcomeObserver {
   readonly #metrics: IngestMetrics;
   readonly #log: Logger;
-  readonly #refusals: RefusalLog;
+  readonly #rejections: RejectionLog;
   readonly #transport: 'http' | 'mqtt';
-  /** Finding a counter by its labels costs more than counting. */
+  /** Cached child counters: a lookup by labels costs more than the increment. */
   readonly #counters = new Map<string, Counter.Internal>();
   readonly #seconds: Histogram.Internal<'transport'>;
 
-  constructor(transport: 'http' | 'mqtt', metrics: IngestMetrics, log: Logger, refusals: RefusalLog) {
-    this.#refusals = refusals;
+  constructor(transport: 'http' | 'mqtt', metrics: IngestMetrics, log: Logger, rejections: RejectionLog) {
+    this.#rejections = rejections;
     this.#transport = transport;
     this.#metrics = metrics;
     this.#log = log;
@@ -25,19 +25,19 @@ export class OutcomeObserver {
 
   /**
    * @param startedMs Unix milliseconds
-   * @param sender undefined when nothing could be read of it
+   * @param sender undefined if the headers could not be parsed
    */
-  decided(outcome: HttpOutcome, startedMs: number, sender: SaidSender | undefined): void {
+  record(outcome: HttpOutcome, startedMs: number, sender: SenderHints | undefined): void {
     const code = outcome.kind === 'rejected' ? outcome.code : outcome.kind;
     this.#counterOf(code).inc();
     this.#seconds.observe((Date.now() - startedMs) / 1000);
     if (outcome.kind === 'accepted') this.#metrics.readings.inc(outcome.readings);
     if (outcome.kind !== 'rejected') return;
-    this.#refused(outcome);
-    this.#refusals.note(sender, outcome);
+    this.#recordRejection(outcome);
+    this.#rejections.record(sender, outcome);
   }
 
-  #refused({ code, cause, rateLimit }: Rejected): void {
+  #recordRejection({ code, cause, rateLimit }: Rejected): void {
     const { rateLimited, reducedCapacity } = this.#metrics;
     if (code === 'quota-exceeded' && rateLimit !== undefined) rateLimited.inc({ policy: rateLimit.policy.name });
     if (cause !== undefined) reducedCapacity.inc({ cause });
@@ -53,8 +53,8 @@ export class OutcomeObserver {
     return counter;
   }
 
-  /** A fault of ours: the sender is told to come back. */
-  undecided(error: unknown): void {
-    this.#log.error({ err: error, transport: this.#transport }, 'a message could not be decided');
+  /** Logs an internal error. The sender is asked to retry. */
+  recordError(error: unknown): void {
+    this.#log.error({ err: error, transport: this.#transport }, 'failed to process a message');
   }
 }

@@ -1,66 +1,66 @@
 import type { ProblemCode, ProblemExtras } from '../../contracts/protocol/problem.ts';
 import type { RateLimitStatus } from '../../core/limits/rate-limit-status.ts';
 
-interface Decided {
-  /** Undefined for what was decided before the limits. */
+interface OutcomeBase {
+  /** Undefined if the outcome was decided before the rate limit check. */
   readonly rateLimit?: RateLimitStatus;
 }
 
-/** What becomes of an envelope: one of these, whatever brought it. */
-export type Outcome =
-  | (Decided & { readonly kind: 'accepted'; readonly readings: number })
-  | (Decided & {
+/** The transport-independent result of processing an envelope. */
+export type IngestOutcome =
+  | (OutcomeBase & { readonly kind: 'accepted'; readonly readings: number })
+  | (OutcomeBase & {
       readonly kind: 'rejected';
       readonly code: ProblemCode;
       readonly extras?: ProblemExtras;
       readonly retryAfterS?: number;
-      /** Of `temporary-reduced-capacity`. */
+      /** Set for `temporary-reduced-capacity`. */
       readonly cause?: CapacityCause;
-      /** The method that the resource has, for `method-not-allowed`. */
+      /** Value of the Allow header, for `method-not-allowed`. */
       readonly allow?: string;
     });
 
-/** What is said about a request to the registry. */
-export interface Answered extends Decided {
+/** Successful response to an enrolment, key or status request. */
+export interface RegistryResponse extends OutcomeBase {
   readonly kind: 'registered' | 'pending' | 'read';
-  /** Where the state of the request can be asked for. */
+  /** URL path at which the request's status can be polled. */
   readonly location?: string;
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** Over HTTP a device does more than send packs. */
-export type HttpOutcome = Outcome | Answered;
+/** The result of any HTTP request: telemetry or a registry request. */
+export type HttpOutcome = IngestOutcome | RegistryResponse;
 
-export type Rejected = Extract<Outcome, { kind: 'rejected' }>;
+export type Rejected = Extract<IngestOutcome, { kind: 'rejected' }>;
 
 export function rejected(code: ProblemCode, extras?: ProblemExtras): Rejected {
   return { kind: 'rejected', code, ...(extras !== undefined && { extras }) };
 }
 
-const FEWEST_RETRY_AFTER_S = 1;
-const RETRY_AFTER_SPREAD_S = 4;
+const MIN_RETRY_AFTER_S = 1;
+const RETRY_AFTER_JITTER_S = 4;
 
-/** What is short for now, to what is said of it. */
-const CAPACITY = {
-  'verify-queue-full': 'too many messages wait to be verified',
-  'backlog-full': 'too much waits to be stored',
-  'detection-behind': 'more comes than can be watched in time; send again later, or send less',
-  'no-log': 'the log has not been begun; the worker does that when it starts',
+/** Error detail for each cause of `temporary-reduced-capacity`. */
+const CAPACITY_DETAILS = {
+  'verify-queue-full': 'the verification queue is full',
+  'backlog-full': 'the storage backlog is full',
+  'detection-behind': 'detection is overloaded; retry later or send less',
+  'no-log': 'the log is not initialised; the worker does that when it starts',
   'log-unwritable': 'the log cannot be written',
   'registry-unprojected': 'the registry is not projected yet',
   'registry-unreadable': 'the registry cannot be read',
   'registry-changing': 'the registry keeps changing',
-  'requests-full': 'too many requests to the registry wait to be carried out',
-  'requests-unwritable': 'the request cannot be passed on',
+  'requests-full': 'the queue of registry requests is full',
+  'requests-unwritable': 'the request cannot be queued',
   'requests-unreadable': 'the state of the request cannot be read',
-  fault: 'the message could not be decided',
+  fault: 'internal error while processing the message',
 } as const;
-export type CapacityCause = keyof typeof CAPACITY;
-export const CAPACITY_CAUSES: readonly string[] = Object.keys(CAPACITY);
+export type CapacityCause = keyof typeof CAPACITY_DETAILS;
+export const CAPACITY_CAUSES: readonly string[] = Object.keys(CAPACITY_DETAILS);
 
-/** It cannot be taken now. The wait is spread, so that a fleet that was refused at once does not return at once. */
+/** Builds a 503 rejection. Retry-After is jittered, so that devices rejected together do not retry together. */
 export function reducedCapacity(cause: CapacityCause): Rejected {
-  const retryAfterS = FEWEST_RETRY_AFTER_S + Math.floor(Math.random() * (RETRY_AFTER_SPREAD_S + 1));
-  const extras = { detail: CAPACITY[cause] };
+  const retryAfterS = MIN_RETRY_AFTER_S + Math.floor(Math.random() * (RETRY_AFTER_JITTER_S + 1));
+  const extras = { detail: CAPACITY_DETAILS[cause] };
   return { kind: 'rejected', code: 'temporary-reduced-capacity', cause, extras, retryAfterS };
 }

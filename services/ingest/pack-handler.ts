@@ -4,11 +4,11 @@ import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
 import { MAX_ERRORS, type PackError } from '../../core/telemetry/senml-pack.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from './admit/admission-queue.ts';
-import type { SenderChecks, Stale } from './sender-checks.ts';
-import { claimedKey } from './identify/decide-claim.ts';
-import type { Message } from './message.ts';
-import { reducedCapacity, rejected, type Outcome, type Rejected } from './outcome.ts';
-import type { Overload } from './overload/overload.ts';
+import type { SenderChecks, StaleRegistry } from './sender-checks.ts';
+import { claimedKey } from './identify/check-claim.ts';
+import type { SignedMessage } from './message.ts';
+import { reducedCapacity, rejected, type IngestOutcome, type Rejected } from './outcome.ts';
+import type { LoadShedder } from './overload/load-shedder.ts';
 import type { Envelope, MetricDoubt, PackMetric } from './verify/envelope.ts';
 import type { VerifyPool } from './verify/verify-pool.ts';
 
@@ -16,12 +16,15 @@ export interface PackHandlerParts {
   readonly senderChecks: SenderChecks;
   readonly pool: VerifyPool;
   readonly admissions: AdmissionQueue;
-  /** Metrics that devices send in secondary units, as `<metric>|<unit>`. */
+  /** Receives the metrics that devices send in secondary units, as `<metric>|<unit>`. */
   readonly onSentUnits: (sent: readonly string[]) => void;
-  readonly overload: Pick<Overload, 'admits'>;
+  readonly overload: Pick<LoadShedder, 'admits'>;
 }
 
-/** Decides what becomes of a pack. The order of the steps is the precedence of the problem codes, cheap ones first. */
+/**
+ * Authenticates, verifies and admits a pack. Cheap checks run first; their order is the precedence of the problem
+ * codes.
+ */
 export class PackHandler {
   readonly #parts: PackHandlerParts;
   readonly #log: Logger;
@@ -31,27 +34,27 @@ export class PackHandler {
     this.#log = log;
   }
 
-  handle(message: Message): Promise<Outcome> {
-    return this.#parts.senderChecks.pass<EnvelopeClaim, Outcome>(message, (claim, device, registryVersion) =>
-      this.#prove(message, claim, device, registryVersion),
+  handle(message: SignedMessage): Promise<IngestOutcome> {
+    return this.#parts.senderChecks.run<EnvelopeClaim, IngestOutcome>(message, (claim, device, registryVersion) =>
+      this.#verifyAndAdmit(message, claim, device, registryVersion),
     );
   }
 
-  async #prove(
-    message: Message,
+  async #verifyAndAdmit(
+    message: SignedMessage,
     claim: EnvelopeClaim,
     device: DeviceRecord,
     registryVersion: number,
-  ): Promise<Outcome | Stale> {
+  ): Promise<IngestOutcome | StaleRegistry> {
     const envelope = envelopeOf(message, device, claim);
     if (envelope === undefined) return rejected('signature-invalid', { detail: 'keyid names no key of this device' });
     if (!this.#parts.overload.admits(device.id, claim.content.length)) return reducedCapacity('detection-behind');
     const verification = await this.#parts.pool.verify(envelope);
     if (verification === undefined) return reducedCapacity('verify-queue-full');
     if (verification.kind === 'refused') return rejected(verification.code, verification.extras);
-    const unmeant = verification.doubts.filter((doubt) => !isAsBefore(device, doubt));
-    if (unmeant.length > 0)
-      return unfitAt(unmeant.slice(0, MAX_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })));
+    const errors = verification.doubts.filter((warning) => !matchesRegisteredMetric(device, warning));
+    if (errors.length > 0)
+      return schemaInvalid(errors.slice(0, MAX_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })));
     const metrics = newMetricsOf(device, verification.metrics);
     if ('kind' in metrics) return metrics;
     try {
@@ -74,7 +77,7 @@ export class PackHandler {
   }
 }
 
-function envelopeOf(message: Message, device: DeviceRecord, claim: EnvelopeClaim): Envelope | undefined {
+function envelopeOf(message: SignedMessage, device: DeviceRecord, claim: EnvelopeClaim): Envelope | undefined {
   const key = claimedKey(device, claim);
   if (key === undefined) return undefined;
   return {
@@ -92,34 +95,38 @@ function envelopeOf(message: Message, device: DeviceRecord, claim: EnvelopeClaim
   };
 }
 
-/** Whether the metric may go on as it is. A metric with a unit has numbers, and texts are one without. */
-function isAsBefore(device: DeviceRecord, { about, metric }: MetricDoubt): boolean {
+/** Whether the warning can be ignored because the metric is already registered that way. Text metrics have no unit. */
+function matchesRegisteredMetric(device: DeviceRecord, { about, metric }: MetricDoubt): boolean {
   const unit = device.metrics.get(metric);
   return about === 'unit' ? unit !== undefined : unit === null && device.numbers?.includes(metric) !== true;
 }
 
-/** Those that the registry does not have. A metric keeps the unit of its first reading. */
+/**
+ * Returns the pack's unregistered metrics, or a rejection if a metric's unit differs from that of its first reading.
+ */
 function newMetricsOf(device: DeviceRecord, metrics: readonly PackMetric[]): Map<string, string | null> | Rejected {
   const added = new Map<string, string | null>();
   for (const { name, unit } of metrics) {
     const known = device.metrics.get(name);
     if (known === undefined) added.set(name, unit);
     else if (known !== unit) {
-      return unfit(`${name} is in ${known ?? 'no unit'} since its first reading and in ${unit ?? 'no unit'} here`);
+      return invalidPack(
+        `${name} is in ${known ?? 'no unit'} since its first reading and in ${unit ?? 'no unit'} here`,
+      );
     }
   }
   return added;
 }
 
-function unfit(detail: string): Rejected {
-  return unfitAt([{ pointer: '', detail }]);
+function invalidPack(detail: string): Rejected {
+  return schemaInvalid([{ pointer: '', detail }]);
 }
 
-function unfitAt(errors: readonly PackError[]): Rejected {
+function schemaInvalid(errors: readonly PackError[]): Rejected {
   return rejected('schema-invalid', { errors });
 }
 
-function outcomeOf(admission: Extract<AdmissionOutcome, string>, readings: number): Outcome {
+function outcomeOf(admission: Extract<AdmissionOutcome, string>, readings: number): IngestOutcome {
   switch (admission) {
     case 'accepted':
       return { kind: 'accepted', readings };
@@ -127,9 +134,9 @@ function outcomeOf(admission: Extract<AdmissionOutcome, string>, readings: numbe
     case 'nonce-too-old':
       return rejected(admission);
     case 'unit-conflict':
-      return unfit('a metric is in another unit since its first reading, a moment ago');
+      return invalidPack('a metric is in another unit since its first reading, a moment ago');
     case 'too-many-metrics':
-      return unfit(`a device has at most ${MAX_METRICS_PER_DEVICE} metrics`);
+      return invalidPack(`a device has at most ${MAX_METRICS_PER_DEVICE} metrics`);
     case 'backlog-full':
       return reducedCapacity('backlog-full');
     case 'no-log':

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { explainJsonMistake } from '../../core/telemetry/json-mistake.ts';
 import { hasDuplicateMember } from '../../core/telemetry/json-members.ts';
 
-/** Undefined for what is not JSON in UTF-8 with each member once. */
+/** Returns undefined unless the content is UTF-8 JSON without duplicate fields. */
 export function parseJson(content: Uint8Array): { readonly json: unknown } | undefined {
   if (!isUtf8(content)) return undefined;
   const text = textOf(content);
@@ -14,8 +14,8 @@ export function parseJson(content: Uint8Array): { readonly json: unknown } | und
   }
 }
 
-/** Why it is undefined. */
-export function explainJson(content: Uint8Array): string {
+/** Explains why `parseJson` rejected the content. */
+export function explainInvalidJson(content: Uint8Array): string {
   if (!isUtf8(content)) return 'the content is not JSON in UTF-8: it is in another encoding';
   const text = textOf(content);
   try {

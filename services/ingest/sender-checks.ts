@@ -2,53 +2,53 @@ import type { StatedOrigin } from '../../contracts/protocol/envelope-claim.ts';
 import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { parseApiKey } from '../../core/identity/api-key.ts';
-import { failureOfClaim, failureOfProof, type FailureKind } from './hostile/failure.ts';
-import type { HostileSources } from './hostile/hostile-sources.ts';
-import { decideClaim, type Freshness } from './identify/decide-claim.ts';
-import type { Identities } from './identify/identities.ts';
+import { failureOfClaim, failureOfVerification, type AuthFailureKind } from './blocking/failure.ts';
+import type { HostileSources } from './blocking/source-blocker.ts';
+import { checkClaim, type FreshnessWindow } from './identify/check-claim.ts';
+import type { IdentityCache } from './identify/identity-cache.ts';
 import { quotaExceeded } from './limit/limit-outcome.ts';
 import { allowanceOf } from '../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from './limit/rate-limiter.ts';
-import type { Message } from './message.ts';
+import type { SignedMessage } from './message.ts';
 import { reducedCapacity, rejected, type HttpOutcome, type Rejected } from './outcome.ts';
 
-/** The registry may change again while a message is judged again; a device that is told to come back loses nothing. */
-const MAX_JUDGEMENTS = 3;
+/** Limits rechecks while the registry keeps changing. After that the device gets 503 and retries. */
+const MAX_ATTEMPTS = 3;
 
 export interface SenderChecksParts {
   readonly registry: { readonly version: number | undefined; advance(version: number): void; check(): Promise<void> };
-  readonly identities: Identities;
+  readonly identities: IdentityCache;
   readonly limiter: RateLimiter;
-  readonly hostile: HostileSources;
+  readonly blocker: HostileSources;
 }
 
 export interface SenderChecksOptions {
-  readonly freshness: Freshness;
-  /** How far what a known device states lies behind our clock, seconds. */
+  readonly freshness: FreshnessWindow;
+  /** Receives the age of a known device's signature, in seconds. */
   readonly observeSkew: (seconds: number) => void;
   readonly log: Logger;
 }
 
-/** The registry has changed meanwhile in what devices may do. */
-export interface Stale {
+/** Device permissions changed in the registry after the message was checked. */
+export interface StaleRegistry {
   readonly staleBefore: number;
 }
 
-/** What is left to do once a message is worth curve arithmetic. */
-export type Prove<Claim, Reply> = (
+/** Verifies and processes a message that has passed the sender checks. */
+export type VerifyMessage<Claim, Reply> = (
   claim: Claim,
   device: DeviceRecord,
   registryVersion: number,
-) => Promise<Reply | Rejected | Stale>;
+) => Promise<Reply | Rejected | StaleRegistry>;
 
 /**
- * What a device passes before anything of its message is proved: who it is, blocks, the state of device and key, freshness,
- * limits. The order of the steps is the precedence of the problem codes, cheap ones first; only from an address that is
- * blocked nothing is looked up, so that strangers hear what devices hear there.
+ * Checks that run before signature verification: identity, blocks, device and key state, freshness and rate limits.
+ * Their order is the precedence of the problem codes. A blocked address is rejected before any lookup, so that valid
+ * and invalid API keys get the same response there.
  */
 export class SenderChecks {
   readonly #parts: SenderChecksParts;
-  readonly #freshness: Freshness;
+  readonly #freshness: FreshnessWindow;
   readonly #observeSkew: (seconds: number) => void;
   readonly #log: Logger;
 
@@ -59,30 +59,30 @@ export class SenderChecks {
     this.#log = options.log;
   }
 
-  async pass<Claim extends StatedOrigin, Reply extends HttpOutcome>(
-    message: Message<Claim>,
-    prove: Prove<Claim, Reply>,
+  async run<Claim extends StatedOrigin, Reply extends HttpOutcome>(
+    message: SignedMessage<Claim>,
+    verify: VerifyMessage<Claim, Reply>,
   ): Promise<Reply | Rejected> {
     const { registry } = this.#parts;
-    for (let judgement = 0; judgement < MAX_JUDGEMENTS; judgement += 1) {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       if (registry.version === undefined) await registry.check();
       if (registry.version === undefined) return reducedCapacity('registry-unprojected');
-      const outcome = await this.#judge(message, registry.version, prove);
+      const outcome = await this.#check(message, registry.version, verify);
       if (!('staleBefore' in outcome)) return outcome;
       registry.advance(outcome.staleBefore);
     }
     return reducedCapacity('registry-changing');
   }
 
-  async #judge<Claim extends StatedOrigin, Reply extends HttpOutcome>(
-    message: Message<Claim>,
+  async #check<Claim extends StatedOrigin, Reply extends HttpOutcome>(
+    message: SignedMessage<Claim>,
     registryVersion: number,
-    prove: Prove<Claim, Reply>,
-  ): Promise<Reply | Rejected | Stale> {
-    const { hostile } = this.#parts;
+    verify: VerifyMessage<Claim, Reply>,
+  ): Promise<Reply | Rejected | StaleRegistry> {
+    const { blocker } = this.#parts;
     const { source, receivedMs } = message;
-    const unwelcome = hostile.refuseAddress(source, receivedMs);
-    if (unwelcome !== undefined) return unwelcome;
+    const addressBlock = blocker.refuseAddress(source, receivedMs);
+    if (addressBlock !== undefined) return addressBlock;
     let device: DeviceRecord | undefined;
     try {
       const found = this.#parts.identities.find(message.sender, message.receivedMs);
@@ -91,51 +91,61 @@ export class SenderChecks {
       this.#log.debug({ err: error }, 'the registry cannot be read');
       return reducedCapacity('registry-unreadable');
     }
-    if (device === undefined) return this.#refuseStranger(message);
-    const refused = hostile.refusePair(source, device.id, receivedMs);
-    if (refused !== undefined) return refused;
+    if (device === undefined) return this.#rejectUnknownSender(message);
+    const pairBlock = blocker.checkPair(source, device.id, receivedMs);
+    if (pairBlock !== undefined) return pairBlock;
     if (device.disabled) return rejected('device-disabled');
     const claim = message.readClaim();
     const origin = claim.ok ? claim.value : claim.error.origin;
-    // What a gateway or a broker may have held says nothing of a clock.
+    // The age of a message that a gateway or broker may have buffered is no measure of clock skew.
     if (origin?.createdS !== undefined && !message.mayBeHeld) {
       this.#observeSkew(receivedMs / 1000 - origin.createdS);
     }
-    const refusal = origin === undefined ? undefined : decideClaim(device, origin, message, this.#freshness);
-    if (refusal !== undefined) {
-      if (refusal.code === 'key-revoked') this.#fail(message, device, refusal, 'key-revoked');
-      return refusal;
+    const rejection = origin === undefined ? undefined : checkClaim(device, origin, message, this.#freshness);
+    if (rejection !== undefined) {
+      if (rejection.code === 'key-revoked') this.#recordFailure(message, device, rejection, 'key-revoked');
+      return rejection;
     }
     const requester = { deviceId: device.id, deviceClass: device.class, address: source };
     const verdict = this.#parts.limiter.decide(requester, receivedMs * 1000);
     if (!verdict.allowed) return quotaExceeded(verdict);
     const outcome = claim.ok
-      ? await prove(claim.value, device, registryVersion)
+      ? await verify(claim.value, device, registryVersion)
       : rejected(claim.error.code, { detail: claim.error.detail });
     if ('staleBefore' in outcome) return outcome;
-    if (outcome.kind !== 'rejected') hostile.admitted(source, device.id, receivedMs);
-    else this.#fail(message, device, outcome, claim.ok ? failureOfProof(outcome.code) : failureOfClaim(outcome.code));
-    // A spread would make a hidden class of its own for every request.
+    if (outcome.kind !== 'rejected') blocker.recordAdmission(source, device.id, receivedMs);
+    else
+      this.#recordFailure(
+        message,
+        device,
+        outcome,
+        claim.ok ? failureOfVerification(outcome.code) : failureOfClaim(outcome.code),
+      );
+    // Object.assign: a spread would create a new V8 hidden class for every request.
     return Object.assign(outcome, { rateLimit: allowanceOf(verdict) });
   }
 
-  /** Asked after the look-up: who guesses at somebody's API key must not keep the one who has it from being heard. */
-  #refuseStranger({ sender, source, receivedMs }: Pick<Message, 'sender' | 'source' | 'receivedMs'>): Rejected {
+  /** Runs after the lookup, so that guessing at an API key cannot block its real owner. */
+  #rejectUnknownSender({
+    sender,
+    source,
+    receivedMs,
+  }: Pick<SignedMessage, 'sender' | 'source' | 'receivedMs'>): Rejected {
     const apiKeyId = sender.kind === 'api-key' ? parseApiKey(sender.text)?.id : undefined;
     const claimant = apiKeyId === undefined ? undefined : `@${apiKeyId}`;
-    const { hostile } = this.#parts;
-    const refused = claimant === undefined ? undefined : hostile.refusePair(source, claimant, receivedMs);
-    if (refused !== undefined) return refused;
-    hostile.failed({ kind: 'api-key-unknown', code: 'unauthorized', source, claimant }, receivedMs);
+    const { blocker } = this.#parts;
+    const pairBlock = claimant === undefined ? undefined : blocker.checkPair(source, claimant, receivedMs);
+    if (pairBlock !== undefined) return pairBlock;
+    blocker.recordFailure({ kind: 'api-key-unknown', code: 'unauthorized', source, claimant }, receivedMs);
     return rejected('unauthorized');
   }
 
-  #fail(
-    { source, receivedMs }: Pick<Message, 'source' | 'receivedMs'>,
+  #recordFailure(
+    { source, receivedMs }: Pick<SignedMessage, 'source' | 'receivedMs'>,
     device: DeviceRecord,
     { code }: Rejected,
-    kind: FailureKind | undefined,
+    kind: AuthFailureKind | undefined,
   ): void {
-    if (kind !== undefined) this.#parts.hostile.failed({ kind, code, source, claimant: device.id }, receivedMs);
+    if (kind !== undefined) this.#parts.blocker.recordFailure({ kind, code, source, claimant: device.id }, receivedMs);
   }
 }

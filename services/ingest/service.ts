@@ -14,37 +14,37 @@ import { createIngestHeartbeat, HEARTBEAT_EVERY_MS } from '../../platform/redis/
 import { RegistryWatch } from '../../platform/redis/registry-watch.ts';
 import { SourceBlocks } from '../../platform/redis/source-blocks.ts';
 import { AdmissionQueue } from './admit/admission-queue.ts';
-import { requireWholeTls, type IngestConfig } from './config.ts';
-import { openConnections, type Connections } from './connections.ts';
-import { createHostileMetrics } from './hostile/hostile-metrics.ts';
-import { HostileSources } from './hostile/hostile-sources.ts';
-import { NetworkBlocks } from './hostile/network-blocks.ts';
-import { SecurityReporter } from './hostile/security-reporter.ts';
-import { Endpoint } from './http/endpoint.ts';
+import { requireCompleteTls, type IngestConfig } from './config.ts';
+import { openRedisConnections, type RedisConnections } from './connections.ts';
+import { createBlockingMetrics } from './blocking/blocking-metrics.ts';
+import { HostileSources } from './blocking/source-blocker.ts';
+import { NetworkBlocks } from './blocking/network-blocks.ts';
+import { SecurityReporter } from './blocking/security-reporter.ts';
+import { HttpEndpoint } from './http/endpoint.ts';
 import { createFindResource } from './http/find-resource.ts';
 import { HttpServer } from './http/http-server.ts';
 import { createEnrolmentsResource, createKeysResource } from './http/registry-resources.ts';
 import type { FindResource } from './http/resource.ts';
 import { createTelemetryResource } from './http/telemetry-resource.ts';
-import { Identities } from './identify/identities.ts';
+import { IdentityCache } from './identify/identity-cache.ts';
 import { createRateLimits } from './limit/create-rate-limits.ts';
 import { RateLimiter } from './limit/rate-limiter.ts';
 import { createIngestMetrics, registerIngestGauges, type IngestMetrics } from './metrics.ts';
 import type { MqttIntake } from './mqtt/mqtt-intake.ts';
 import { OutcomeObserver } from './outcome-observer.ts';
 import { DetectionLags } from './overload/detection-lags.ts';
-import { Overload } from './overload/overload.ts';
+import { LoadShedder } from './overload/load-shedder.ts';
 import { PackHandler } from './pack-handler.ts';
-import { RefusalLog } from './refusals/refusal-log.ts';
+import { RejectionLog } from './rejections/rejection-log.ts';
 import { EnrolmentHandler } from './registry-requests/enrolment-handler.ts';
 import { NewKeyHandler } from './registry-requests/new-key-handler.ts';
 import { RegistryRequests } from './registry-requests/registry-requests.ts';
 import { SenderChecks } from './sender-checks.ts';
 import { VerifyPool } from './verify/verify-pool.ts';
 
-/** With its allowance and its key in a verification thread, a device takes 4.4 kB. */
+/** Identity cache size. A device takes 4.4 kB, including its allowance and its parsed key in a verification thread. */
 const MAX_IDENTITIES = 100_000;
-/** For keys of requests to the registry, which are rare, in this thread. */
+/** Key cache size of the main thread's verifier, which handles only the rare registry requests. */
 const MAX_REQUEST_KEYS = 100;
 
 type Context = ServiceContext<IngestConfig>;
@@ -54,9 +54,9 @@ export async function startIngest(context: Context): Promise<void> {
   reportBinding(log);
   const registry = createMetricsRegistry('ingest');
   const metrics = createIngestMetrics(registry);
-  const connections = await openConnections(context, registry);
+  const connections = await openRedisConnections(context, registry);
   const { redis } = connections;
-  const known = await watchRegistry(context, connections);
+  const caches = await watchRegistry(context, connections);
   const pool = await openVerifyPool(context, metrics);
   const admissions = new AdmissionQueue(connections.admitting, config.shardCount, config.admission, (seconds) =>
     metrics.admitSeconds.observe(seconds),
@@ -65,24 +65,24 @@ export async function startIngest(context: Context): Promise<void> {
   const limiter = new RateLimiter({ redis, shardCount: config.shardCount, limits, log });
   resources.defer('rate limits', () => limiter.close());
   limiter.start();
-  const hostile = await watchHostileSources(context, redis, known.networks, registry);
-  const overload = new Overload(new DetectionLags(redis, config.shardCount), config.shardCount, log);
+  const blocker = await startSourceBlocker(context, redis, caches.networks, registry);
+  const overload = new LoadShedder(new DetectionLags(redis, config.shardCount), config.shardCount, log);
   resources.defer('overload', () => overload.close());
   overload.start();
 
   const senderChecks = new SenderChecks(
-    { registry: known.watch, identities: known.identities, limiter, hostile },
+    { registry: caches.watch, identities: caches.identities, limiter, blocker },
     { freshness: config.freshness, observeSkew: (seconds) => metrics.clockSkewSeconds.observe(seconds), log },
   );
-  const onSentUnits = noteSentUnits(context, redis);
+  const onSentUnits = createSentUnitsRecorder(context, redis);
   const packHandler = new PackHandler({ senderChecks, pool, admissions, overload, onSentUnits }, log);
   const requests = new RegistryRequests(
-    { redis, limiter, hostile, registry: known.watch },
+    { redis, limiter, blocker, registry: caches.watch },
     { waitMs: config.registryWaitMs, log },
   );
   const verifier = createVerifier(config.verify.verifier, MAX_REQUEST_KEYS);
   const enrolments = new EnrolmentHandler(
-    { redis, limiter, hostile, verifier, requests },
+    { redis, limiter, blocker, verifier, requests },
     { freshness: config.freshness, log },
   );
   const newKeys = new NewKeyHandler({ senderChecks, verifier, admissions, requests }, log);
@@ -95,29 +95,29 @@ export async function startIngest(context: Context): Promise<void> {
 
   const unready = (): readonly string[] => [
     ...(redis.status === 'ready' ? [] : ['Redis does not answer']),
-    ...(admissions.refusesAll
-      ? ['too much waits to be stored: is a worker running, and does its database answer?']
+    ...(admissions.isRejectingAll
+      ? ['the storage backlog is full: check that a worker is running and can reach its database']
       : []),
   ];
-  const refusals = new RefusalLog(redis, log);
-  resources.defer('refusals', () => refusals.close());
-  refusals.start();
-  const server = createServer(context, findResource, new OutcomeObserver('http', metrics, log, refusals), unready);
-  const mqtt = await createIntake(config, { packHandler, metrics, log, refusals });
+  const rejections = new RejectionLog(redis, log);
+  resources.defer('rejection log', () => rejections.close());
+  rejections.start();
+  const server = createServer(context, findResource, new OutcomeObserver('http', metrics, log, rejections), unready);
+  const mqtt = await createIntake(config, { packHandler, metrics, log, refusals: rejections });
   registerIngestGauges(registry, {
     connections: () => server.connections,
     inFlight: () => server.inFlight,
     verifyThreads: () => pool.threads,
     verifyWaiting: () => pool.waiting,
     admitWaiting: () => admissions.waiting,
-    fullShards: () => admissions.full.length,
+    fullShards: () => admissions.fullShards.length,
     behindShards: () => overload.behind,
-    registryVersion: () => known.watch.version ?? 0,
-    knownIdentities: () => known.identities.size,
+    registryVersion: () => caches.watch.version ?? 0,
+    knownIdentities: () => caches.identities.size,
     knownAllowances: () => limiter.size,
-    blocks: () => hostile.blocks,
-    suspects: () => hostile.suspects,
-    blockedNetworks: () => known.networks.size,
+    blocks: () => blocker.blocks,
+    suspects: () => blocker.suspects,
+    blockedNetworks: () => caches.networks.size,
     mqttConnected: mqtt === undefined ? undefined : () => mqtt.connected,
   });
   const admin = new AdminServer({ ...config.admin, setting: 'TELLTALE_INGEST_ADMIN_PORT', registry, unready });
@@ -125,22 +125,22 @@ export async function startIngest(context: Context): Promise<void> {
   await admin.listen();
 
   resources.defer('HTTP connections', () => server.close());
-  // Closed first, because the connections close when every reply is out.
+  // Closed before the server, which waits for all pending responses.
   resources.defer('registry requests', () => requests.close());
   await server.listen();
   const beat = createIngestHeartbeat(redis);
-  // While ingest refuses everything, devices cannot be blamed for their silence either.
-  // A missing beat is the signal, and the connection logs its own outage.
-  const pass = async (): Promise<void> => (admissions.refusesAll ? undefined : await beat().catch(() => undefined));
+  // Skip the heartbeat while ingest rejects everything, so that devices are not reported offline for it. Errors are
+  // ignored: the missing heartbeat is the signal, and the connection logs its own outage.
+  const pass = async (): Promise<void> => (admissions.isRejectingAll ? undefined : await beat().catch(() => undefined));
   const heartbeat = new RunLoop({ name: 'heartbeat', log, pass, pauseMs: HEARTBEAT_EVERY_MS });
-  // Not awaited: a Redis that does not answer must not delay the shutdown.
+  // Not awaited: an unresponsive Redis must not delay shutdown.
   resources.defer('heartbeat', () => void heartbeat.close());
   heartbeat.start();
   log.info({ host: config.public.host, port: config.public.port }, 'listening');
   if (mqtt === undefined || config.broker === undefined) return;
   resources.defer('MQTT connections', () => mqtt.close());
   mqtt.start();
-  const { createBrokerCheck, BROKER_CHECK_EVERY_MS: pauseMs } = await import('./mqtt/broker-check.ts');
+  const { createBrokerCheck, BROKER_CHECK_INTERVAL_MS: pauseMs } = await import('./mqtt/broker-check.ts');
   const brokerCheck = new RunLoop({
     name: 'check broker',
     log,
@@ -151,15 +151,18 @@ export async function startIngest(context: Context): Promise<void> {
   brokerCheck.start();
 }
 
-interface KnownRegistry {
+interface RegistryCaches {
   readonly watch: RegistryWatch;
-  readonly identities: Identities;
+  readonly identities: IdentityCache;
   readonly networks: NetworkBlocks;
 }
 
-/** What is remembered of the projected registry, until it changes. */
-async function watchRegistry({ log, resources }: Context, { redis, subscriber }: Connections): Promise<KnownRegistry> {
-  const identities = new Identities(redis, MAX_IDENTITIES);
+/** Creates the registry caches and invalidates them whenever the projection changes. */
+async function watchRegistry(
+  { log, resources }: Context,
+  { redis, subscriber }: RedisConnections,
+): Promise<RegistryCaches> {
+  const identities = new IdentityCache(redis, MAX_IDENTITIES);
   const networks = new NetworkBlocks(redis);
   const onChange = (): void => {
     identities.clear();
@@ -171,7 +174,7 @@ async function watchRegistry({ log, resources }: Context, { redis, subscriber }:
   return { watch, identities, networks };
 }
 
-/** The first request need not wait for its threads. */
+/** Waits for the verification threads to start, so that the first request does not have to. */
 async function openVerifyPool({ config, resources }: Context, metrics: IngestMetrics): Promise<VerifyPool> {
   const pool = new VerifyPool(config.verify, (seconds) => metrics.verifySeconds.observe(seconds));
   resources.defer('verify threads', () => pool.close());
@@ -179,27 +182,27 @@ async function openVerifyPool({ config, resources }: Context, metrics: IngestMet
   return pool;
 }
 
-async function watchHostileSources(
+async function startSourceBlocker(
   { config, log, resources }: Context,
   redis: Redis,
   networks: NetworkBlocks,
   registry: Registry,
 ): Promise<HostileSources> {
-  const metrics = createHostileMetrics(registry);
+  const metrics = createBlockingMetrics(registry);
   const append = (events: readonly SecurityEvent[]): Promise<void> => appendSecurityEvents(redis, events);
   const reporter = new SecurityReporter({ append, metrics, log });
   const parts = { blocks: new SourceBlocks(redis), networks, reporter, metrics };
-  const hostile = new HostileSources(parts, { ...config.blocking, log });
-  resources.defer('hostile sources', () => hostile.close());
-  await hostile.start();
-  return hostile;
+  const blocker = new HostileSources(parts, { ...config.blocking, log });
+  resources.defer('source blocker', () => blocker.close());
+  await blocker.start();
+  return blocker;
 }
 
-function noteSentUnits({ log }: Context, redis: Redis): (sent: readonly string[]) => void {
+function createSentUnitsRecorder({ log }: Context, redis: Redis): (sent: readonly string[]) => void {
   return (sent) => {
     redis
       .hset(redisKeys.sentUnits, new Map(sent.map((each) => [each, Date.now()])))
-      .catch((error: unknown) => log.debug({ err: error }, 'units that devices send in are not noted'));
+      .catch((error: unknown) => log.debug({ err: error }, 'failed to record secondary units'));
   };
 }
 
@@ -212,16 +215,16 @@ function createServer(
   const { host, port, tls } = config.public;
   const clientAddress = new ClientAddress(config.trustedProxies);
   return new HttpServer({
-    ...{ host, port, portSetting: 'TELLTALE_INGEST_PORT', tls: requireWholeTls(tls), unready, log },
-    createEndpoint: () => new Endpoint(findResource, clientAddress, observer),
+    ...{ host, port, portSetting: 'TELLTALE_INGEST_PORT', tls: requireCompleteTls(tls), unready, log },
+    createEndpoint: () => new HttpEndpoint(findResource, clientAddress, observer),
   });
 }
 
-/** A broker that is down does not keep HTTP from working, and its client is loaded where there is one. */
+/** Loads the MQTT client only if a broker is configured. A broker outage does not affect HTTP. */
 async function createIntake(
   { broker }: IngestConfig,
-  surroundings: { packHandler: PackHandler; metrics: IngestMetrics; log: Context['log']; refusals: RefusalLog },
+  dependencies: { packHandler: PackHandler; metrics: IngestMetrics; log: Context['log']; refusals: RejectionLog },
 ): Promise<MqttIntake | undefined> {
   if (broker === undefined) return undefined;
-  return (await import('./mqtt/create-intake.ts')).createMqttIntake(broker, surroundings);
+  return (await import('./mqtt/create-intake.ts')).createMqttIntake(broker, dependencies);
 }

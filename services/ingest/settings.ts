@@ -19,8 +19,8 @@ const ratesByClass = z.string().transform((text, context): ReadonlyMap<string, n
 export const ingestSettings = {
   ...logSettings,
   ...redisSettings,
-  TELLTALE_INGEST_HOST: z.string().default('127.0.0.1').describe('address for devices'),
-  TELLTALE_INGEST_PORT: port.default(SERVICES.ingest.port).describe('port of that address'),
+  TELLTALE_INGEST_HOST: z.string().default('127.0.0.1').describe('listen address for devices'),
+  TELLTALE_INGEST_PORT: port.default(SERVICES.ingest.port).describe('listen port for devices'),
   TELLTALE_INGEST_ADMIN_HOST: z
     .string()
     .default('127.0.0.1')
@@ -32,11 +32,11 @@ export const ingestSettings = {
     .describe('`noble` is the reference implementation, about 30 times slower'),
   TELLTALE_INGEST_VERIFY_THREADS: integer(1, 256)
     .default(Math.max(1, availableParallelism() - 1))
-    .meta({ description: 'threads that verify', defaultText: 'cores − 1' }),
-  TELLTALE_INGEST_FRESHNESS_LATE_S: integer(1, 86_400).default(300).describe('how old a signature may be'),
+    .meta({ description: 'signature verification threads', defaultText: 'cores − 1' }),
+  TELLTALE_INGEST_FRESHNESS_LATE_S: integer(1, 86_400).default(300).describe('maximum age of a signature'),
   TELLTALE_INGEST_FRESHNESS_EARLY_S: integer(0, EARLY_SKEW_MS / 1000)
     .default(30)
-    .describe('how far in the future it may be'),
+    .describe('how far in the future a signature may be dated'),
   TELLTALE_INGEST_MAX_HOLD_S: integer(1, 604_800)
     .default(86_400)
     .describe('how long a gateway may hold a JWS or COSE envelope'),
@@ -45,15 +45,13 @@ export const ingestSettings = {
     .describe('how much older than its signature a reading may be'),
   TELLTALE_INGEST_MAX_BACKLOG: integer(1, 100_000_000)
     .default(65_536)
-    .describe(
-      'messages of one shard that may wait to be stored, before devices get 503; see [Redis](install.md#redis)',
-    ),
+    .describe('maximum unstored messages per shard before devices get 503; see [Redis](install.md#redis)'),
   TELLTALE_INGEST_WAIT_REPLICAS: integer(0, 5)
     .default(0)
     .describe('replicas of Redis that must have a reading before it is acknowledged'),
   TELLTALE_INGEST_WAIT_MS: integer(1, 1500)
     .default(500)
-    .describe('how long they may take, before devices get 503 and send again'),
+    .describe('timeout for those replicas; after it, devices get 503 and retry'),
   TELLTALE_INGEST_WAIT_FOR: z
     .enum(['memory', 'disk'])
     .default('memory')
@@ -61,13 +59,13 @@ export const ingestSettings = {
   TELLTALE_INGEST_REPLAY_WINDOW: integer(64, 65_536)
     .refine((value) => value % 8 === 0, 'must be a multiple of 8')
     .default(2048)
-    .describe('nonces that are remembered for each key; a multiple of 8'),
+    .describe('size of the replay window per key, in nonces; a multiple of 8'),
   TELLTALE_INGEST_REQUEST_WAIT_S: integer(0, 30)
     .default(5)
-    .describe('how long an enrolment or new key waits for its final answer; 0 answers 202 at once'),
+    .describe('how long an enrolment or new key waits for its result; 0 responds with 202 immediately'),
   TELLTALE_INGEST_LIMIT_DEVICE_PER_S: ratePerS
     .default(50)
-    .describe('requests a second of one device, averaged over a minute; twice as many within one second'),
+    .describe('requests a second per device, averaged over a minute; twice as many within one second'),
   TELLTALE_INGEST_LIMIT_CLASSES: ratesByClass
     .default(new Map())
     .describe('different rates for classes of devices, such as `mobile=10,fixed=50`'),
@@ -81,23 +79,23 @@ export const ingestSettings = {
   TELLTALE_INGEST_BLOCK_FIRST_S: integer(1, 86_400)
     .default(60)
     .describe('length of the first block; each one is twice as long as the one before'),
-  TELLTALE_INGEST_BLOCK_LONGEST_S: integer(1, 604_800).default(86_400).describe('longest block'),
+  TELLTALE_INGEST_BLOCK_LONGEST_S: integer(1, 604_800).default(86_400).describe('maximum length of a block'),
   TELLTALE_INGEST_TRUSTED_PROXIES: networks
     .default([])
     .describe('addresses and networks of proxies whose `X-Forwarded-For` is trusted, separated by commas'),
   TELLTALE_INGEST_TLS_CERT_PATH: z
     .string()
     .optional()
-    .describe('PEM file with the certificate; with it and the next setting the port speaks TLS'),
-  TELLTALE_INGEST_TLS_KEY_PATH: z.string().optional().describe('PEM file with its key'),
+    .describe('PEM certificate file; together with the key file it enables TLS'),
+  TELLTALE_INGEST_TLS_KEY_PATH: z.string().optional().describe('PEM private key file'),
   TELLTALE_INGEST_TLS_CLIENT_CA_PATH: z
     .string()
     .optional()
-    .describe('PEM file with the authorities of client certificates; clients may still show none'),
+    .describe('PEM file with the CAs for client certificates, which remain optional'),
   MQTT_URL: z
     .url({ protocol: /^(mqtts?|wss?)$/, error: 'must be an mqtt:// or mqtts:// URL' })
     .optional()
-    .describe('MQTT broker; without it, ingest takes only HTTP'),
+    .describe('MQTT broker; without it, ingest accepts only HTTP'),
   TELLTALE_INGEST_MQTT_CONNECTIONS: integer(1, 256)
     .default(32)
     .describe('connections to the broker, each with one message at a time'),
@@ -106,7 +104,7 @@ export const ingestSettings = {
     .regex(/^[A-Za-z0-9_-]{1,64}$/, 'letters, digits, hyphen and underscore')
     .default('_telltale-ingest')
     .describe(
-      'start of the client ids of these connections. Use a different one for each ingest process, because the broker keeps a session for each. Device ids never start with `_`',
+      'client id prefix for these connections. Use a different one for each ingest process, because the broker keeps a session for each. Device ids never start with `_`',
     ),
   TELLTALE_INGEST_MQTT_GROUP: z
     .string()

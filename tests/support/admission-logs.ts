@@ -4,13 +4,17 @@ import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { formatShardEpoch } from '../../contracts/redis/shard-epoch.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
-import { AdmitScript, type Admission, type Admittable } from '../../services/ingest/admit/admit-script.ts';
+import {
+  AdmitScript,
+  type AdmissionResult,
+  type AdmissibleEnvelope,
+} from '../../services/ingest/admit/admit-script.ts';
 import { startRedis, type TestRedis } from './redis.ts';
 
 export const CREATED_MS = 1_734_567_891_000;
 export const EPOCH = formatShardEpoch({ createdMs: CREATED_MS - 1000, refuseAtOrBeforeMs: 0 });
 
-export function createAdmittable(nonce: number, changes: Partial<Admittable> = {}): Admittable {
+export function createAdmittable(nonce: number, changes: Partial<AdmissibleEnvelope> = {}): AdmissibleEnvelope {
   return {
     registryVersion: 1,
     deviceId: 'dev-1',
@@ -34,8 +38,8 @@ export function createAdmitScript(logs: AdmissionLogs, replayWindow: number): Ad
 export async function admitAll(
   script: AdmitScript,
   shard: number,
-  envelopes: readonly Admittable[],
-): Promise<readonly Admission[]> {
+  envelopes: readonly AdmissibleEnvelope[],
+): Promise<readonly AdmissionResult[]> {
   const [reply] = await script.run([{ shard, epoch: EPOCH, envelopes }]);
   assert.ok(reply?.kind === 'decided', JSON.stringify(reply));
   return reply.admissions;

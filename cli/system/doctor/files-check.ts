@@ -6,7 +6,7 @@ import { GEOIP_FIX, parseGeoIpDatabase } from '../../../platform/geoip/geoip-dat
 import { explainUnusable } from '../../../platform/http/tls-files.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import { configurations } from '../../../services/configurations.ts';
-import { requireWholeTls, tlsFilesIn } from '../../../services/ingest/config.ts';
+import { requireCompleteTls, tlsFilesFromSettings } from '../../../services/ingest/config.ts';
 import { problem, warning, type Finding } from './finding.ts';
 
 /** Settings whose names end so name a file; `NAME_FILE` is read with the settings themselves. */
@@ -76,7 +76,7 @@ function checkGeoIp(path: string): readonly Finding[] {
 
 function checkTls(values: Readonly<Record<string, string>>): readonly Finding[] {
   try {
-    const files = requireWholeTls(tlsFilesIn(values));
+    const files = requireCompleteTls(tlsFilesFromSettings(values));
     const unusable = files && explainUnusable(files);
     if (unusable === undefined) return [];
     return [

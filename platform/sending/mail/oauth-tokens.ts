@@ -1,6 +1,6 @@
 import { failed } from '../sent.ts';
 import type { GuardedPoster } from '../web/guarded-poster.ts';
-import { isSuccess, judgeReply } from '../web/http-reply.ts';
+import { isSuccess, classifyReply } from '../web/http-reply.ts';
 
 export interface OAuthClient {
   readonly token_url: string;
@@ -48,7 +48,7 @@ export class OAuthTokens {
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
     let value = '';
     const sent = await this.#poster.post({ url, headers, body: body.toString(), secrets: this.secrets }, (reply) => {
-      if (!isSuccess(reply)) return judgeReply(reply);
+      if (!isSuccess(reply)) return classifyReply(reply);
       const { access_token: token, expires_in: expiresInS, refresh_token: rotated } = reply.json;
       if (typeof token !== 'string') return failed(`${reply.host} returned no access token`, 'channel');
       value = token;

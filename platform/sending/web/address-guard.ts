@@ -4,46 +4,46 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isInNetworks, parseAddress, parseNetwork } from '../../http/client-address.ts';
 
 type Networks = Parameters<typeof isInNetworks>[1];
-export type Resolve = (host: string) => Promise<readonly LookupAddress[]>;
+export type ResolveHost = (host: string) => Promise<readonly LookupAddress[]>;
 
 const PROXIED_LOOKUP_TIMEOUT_MS = 1000;
 
-/** Written as IPv6 in a manner of long ago, an address of any kind; the parser takes them for public ones. */
-const COMPATIBLE = [parseNetwork('::/96')].filter((network) => network !== undefined);
+/** Deprecated IPv4-compatible IPv6 addresses can embed any IPv4 address, but the parser classifies them as public. */
+const IPV4_COMPATIBLE_NETWORKS = [parseNetwork('::/96')].filter((network) => network !== undefined);
 
-/** Nothing is sent to an address of this host's own networks unless somebody has allowed it. */
-export class RefusedAddressError extends Error {
+/** The destination is in a private network that the operator has not allowed. */
+export class ForbiddenAddressError extends Error {
   constructor(address: string) {
     super(`${address} is in a private network that TELLTALE_NOTIFIER_ALLOWED_NETWORKS does not name`);
   }
 }
 
-const resolveByDns: Resolve = (host) =>
+const resolveByDns: ResolveHost = (host) =>
   new Promise((resolve, reject) => {
     lookup(host, { all: true }, (error, addresses) => (error === null ? resolve(addresses) : reject(error)));
   });
 
-/** Decides where what others have named may be reached: in public, and in the private networks that are allowed. */
+/** SSRF guard: user-configured destinations must be public or inside an allowed private network. */
 export class AddressGuard {
   readonly #allowed: Networks;
-  readonly #resolve: Resolve;
+  readonly #resolve: ResolveHost;
 
-  constructor(allowed: Networks, resolve: Resolve = resolveByDns) {
+  constructor(allowed: Networks, resolve: ResolveHost = resolveByDns) {
     this.#allowed = allowed;
     this.#resolve = resolve;
   }
 
-  mayReach(text: string): boolean {
+  isAllowed(text: string): boolean {
     const address = parseAddress(text);
     if (address === undefined) return false;
     if (isInNetworks(address, this.#allowed)) return true;
-    return address.range() === 'unicast' && !isInNetworks(address, COMPATIBLE);
+    return address.range() === 'unicast' && !isInNetworks(address, IPV4_COMPATIBLE_NETWORKS);
   }
 
-  /** For a host as URLs have it after parsing: HTTP libraries look up no address that is written out. */
+  /** Checks an IP literal in a parsed URL. HTTP libraries skip `lookup` for literals. */
   checkHost(hostname: string): void {
     const host = hostname.replace(/^\[(.*)\]$/, '$1');
-    if (isIP(host) !== 0 && !this.mayReach(host)) throw new RefusedAddressError(host);
+    if (isIP(host) !== 0 && !this.isAllowed(host)) throw new ForbiddenAddressError(host);
   }
 
   /**
@@ -56,17 +56,17 @@ export class AddressGuard {
       this.#resolve(host).catch(() => []),
       delay(PROXIED_LOOKUP_TIMEOUT_MS, [], { ref: false }),
     ]);
-    const refused = addresses.find(({ address }) => !this.mayReach(address));
-    if (refused !== undefined) throw new RefusedAddressError(`${host} (${refused.address})`);
+    const forbidden = addresses.find(({ address }) => !this.isAllowed(address));
+    if (forbidden !== undefined) throw new ForbiddenAddressError(`${host} (${forbidden.address})`);
   }
 
-  /** For `connect`: one look-up, whose answer is the one that is connected to. */
+  /** DNS lookup for `connect`. The checked addresses are the ones connected to, which prevents DNS rebinding. */
   readonly lookup: LookupFunction = (host, options, callback) => {
     this.#resolve(host).then(
       (addresses) => {
         const [first] = addresses;
-        const refused = addresses.find(({ address }) => !this.mayReach(address));
-        if (refused !== undefined) callback(new RefusedAddressError(`${host} (${refused.address})`), []);
+        const forbidden = addresses.find(({ address }) => !this.isAllowed(address));
+        if (forbidden !== undefined) callback(new ForbiddenAddressError(`${host} (${forbidden.address})`), []);
         else if (first === undefined) callback(new Error(`${host} has no address`), []);
         else if (options.all === true) callback(null, [...addresses]);
         else callback(null, first.address, first.family);

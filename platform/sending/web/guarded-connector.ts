@@ -1,10 +1,10 @@
 import { buildConnector } from 'undici';
 import type { OutboundProxy } from '../outbound-proxy.ts';
-import { RefusedAddressError, type AddressGuard } from './address-guard.ts';
+import { ForbiddenAddressError, type AddressGuard } from './address-guard.ts';
 
 const CONNECT_TIMEOUT_MS = 5000;
 
-/** No request was sent. */
+/** The connection failed before any request was sent. */
 export class ConnectError extends Error {
   constructor(cause: unknown) {
     super('cannot connect', { cause });
@@ -42,9 +42,9 @@ export function createGuardedConnector(
     connect(options, (...[error, socket]) => {
       if (error !== null) return fail(error);
       const peer = socket.remoteAddress ?? 'an unknown address';
-      if (guard.mayReach(peer)) return callback(null, socket);
+      if (guard.isAllowed(peer)) return callback(null, socket);
       socket.destroy();
-      fail(new RefusedAddressError(peer));
+      fail(new ForbiddenAddressError(peer));
     });
   };
 }

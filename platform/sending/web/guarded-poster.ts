@@ -1,17 +1,17 @@
 import { Agent, request } from 'undici';
 import { ProxyError, type OutboundProxy } from '../outbound-proxy.ts';
 import { failed, type Sent } from '../sent.ts';
-import { RefusedAddressError, type AddressGuard } from './address-guard.ts';
+import { ForbiddenAddressError, type AddressGuard } from './address-guard.ts';
 import { ConnectError, createGuardedConnector } from './guarded-connector.ts';
-import { judgeReply, type HttpReply } from './http-reply.ts';
+import { classifyReply, type HttpReply } from './http-reply.ts';
 
-export interface Post {
+export interface PostRequest {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Buffer;
   /** PEM certificates to trust instead of the system's. */
   readonly ca?: string | null | undefined;
-  /** To redact from the reply. */
+  /** Secrets to redact from the quoted response. */
   readonly secrets?: HttpReply['secrets'];
 }
 
@@ -22,7 +22,7 @@ const MAX_REPLY_BYTES = 65_536;
 export class GuardedPoster {
   readonly #guard: AddressGuard;
   readonly #proxy: OutboundProxy | undefined;
-  /** By trusted CA. */
+  /** One agent per trusted CA. */
   readonly #agents = new Map<string | undefined, Agent>();
 
   constructor(guard: AddressGuard, proxy?: OutboundProxy) {
@@ -32,11 +32,11 @@ export class GuardedPoster {
   }
 
   async post(
-    { url, headers, body, ca, secrets = [] }: Post,
-    judge: (reply: HttpReply) => Sent = judgeReply,
+    { url, headers, body, ca, secrets = [] }: PostRequest,
+    classify: (reply: HttpReply) => Sent = classifyReply,
   ): Promise<Sent> {
     const { host, hostname } = new URL(url);
-    // AbortSignal.timeout would keep a timer for every message long after its reply.
+    // AbortSignal.timeout would leave a timer running for every request long after its response.
     const timeout = new AbortController();
     const { signal } = timeout;
     const timer = setTimeout(() => timeout.abort(), REPLY_TIMEOUT_MS);
@@ -45,23 +45,25 @@ export class GuardedPoster {
       this.#guard.checkHost(hostname);
       const dispatcher = this.#agentFor(ca ?? undefined);
       const response = await request(url, { method: 'POST', headers, body, dispatcher, signal });
-      const text = await readStart(response.body);
+      const text = await readBodyPrefix(response.body);
       const [retryAfter] = [response.headers['retry-after']].flat();
       reply = { host, status: response.statusCode, retryAfter, text, json: parseObject(text), secrets };
     } catch (error) {
-      if (error instanceof ConnectError || error instanceof RefusedAddressError) {
+      if (error instanceof ConnectError || error instanceof ForbiddenAddressError) {
         return failed(explainConnectError(host, error.cause ?? error), 'channel', { isAtConnect: true });
       }
-      const why = signal.aborted ? 'does not answer in time' : 'closed the connection without a valid response';
-      return failed(`${host} ${why}`, 'channel', { mayHaveArrived: true });
+      const reason = signal.aborted ? 'does not answer in time' : 'closed the connection without a valid response';
+      return failed(`${host} ${reason}`, 'channel', { mayHaveArrived: true });
     } finally {
       clearTimeout(timer);
     }
-    return judge(reply);
+    return classify(reply);
   }
 
-  /** Opens a connection, with its TLS handshake, and closes it without a request: any request might set something off. */
-  async checkConnection(url: string, ca: Post['ca']): Promise<Sent> {
+  /**
+   * Opens a connection, including the TLS handshake, and closes it without a request, which could have side effects.
+   */
+  async checkConnection(url: string, ca: PostRequest['ca']): Promise<Sent> {
     const { host, hostname, port, protocol } = new URL(url);
     const connect = createGuardedConnector(this.#guard, this.#proxy, ca ?? undefined);
     try {
@@ -91,7 +93,7 @@ export class GuardedPoster {
   }
 }
 
-async function readStart(body: AsyncIterable<Buffer>): Promise<string> {
+async function readBodyPrefix(body: AsyncIterable<Buffer>): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   try {
@@ -101,7 +103,7 @@ async function readStart(body: AsyncIterable<Buffer>): Promise<string> {
       if (bytes > MAX_REPLY_BYTES) break;
     }
   } catch {
-    // The status has arrived, and it counts even if the body is cut off.
+    // The status code has arrived and is valid even if the body is truncated.
   }
   return Buffer.concat(chunks).toString();
 }
@@ -116,7 +118,7 @@ function parseObject(text: string): HttpReply['json'] {
 }
 
 function explainConnectError(host: string, cause: unknown): string {
-  if (cause instanceof RefusedAddressError || cause instanceof ProxyError) return cause.message;
+  if (cause instanceof ForbiddenAddressError || cause instanceof ProxyError) return cause.message;
   const { code = '' } = cause as { readonly code?: string };
   if (code === 'ENOTFOUND') return `${host} is not known: is its name right?`;
   if (/CERT|SIGNATURE/.test(code)) return `the certificate of ${host} is not valid (${code})`;

@@ -7,31 +7,31 @@ export interface HttpReply {
   readonly host: string;
   readonly status: number;
   readonly retryAfter: string | undefined;
-  /** The start of the body. */
+  /** The first bytes of the response body. */
   readonly text: string;
-  /** Empty unless the body is a JSON object. */
+  /** The parsed body; empty unless it is a JSON object. */
   readonly json: Readonly<Record<string, unknown>>;
-  /** To redact when the body is quoted. */
+  /** Secrets to redact when the body is quoted. */
   readonly secrets: readonly (string | null | undefined)[];
 }
 
 export const isSuccess = ({ status }: HttpReply): boolean => status >= 200 && status < 300;
 
-/** The default verdict: 2xx is delivered, and anything else is a failure of the channel that is retried. */
-export function judgeReply(reply: HttpReply): Sent {
+/** Default classification: 2xx means delivered; any other status is a retryable channel failure. */
+export function classifyReply(reply: HttpReply): Sent {
   if (isSuccess(reply)) return { ok: true };
   const { host, status } = reply;
   if (status >= 300 && status < 400) return failed(`${host} redirects (${status}): use the final URL`, 'channel');
   return failed(describeReply(reply), 'channel', retryAfterOf(reply));
 }
 
-/** `hooks.example.org answers 400: invalid_payload` */
+/** Summarises an error response as host, status and the reason from its body. */
 export function describeReply({ host, status, text, json, secrets }: HttpReply): string {
   const reasons = ['error_description', 'description', 'errors', 'error', 'message', 'reason'].map(
     (name) => json[name],
   );
   const reason = reasons.find((value) => typeof value === 'string' || Array.isArray(value));
-  // An HTML error page says nothing in its first line.
+  // The start of an HTML error page holds no useful reason.
   const fallback = text.trimStart().startsWith('<') ? '' : text;
   const parts: readonly unknown[] = reason === undefined ? [fallback] : [reason].flat();
   const quote = quoteReply(
@@ -41,7 +41,7 @@ export function describeReply({ host, status, text, json, secrets }: HttpReply):
   return `${host} answers ${status}${quote === '' ? '' : `: ${quote}`}`;
 }
 
-/** From `Retry-After`, in seconds or as a date, or from the body, where Discord and Telegram put it. */
+/** Reads the retry delay from `Retry-After` (seconds or a date) or from the body, where Discord and Telegram put it. */
 function retryAfterOf({ retryAfter = '', json }: HttpReply): { readonly retryAfterS?: number } {
   const { parameters } = json as { readonly parameters?: { readonly retry_after?: unknown } | null };
   const inBody = json['retry_after'] ?? parameters?.retry_after;

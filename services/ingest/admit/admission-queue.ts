@@ -3,53 +3,59 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { CallBatcher } from '../../../platform/redis/call-batcher.ts';
-import { AdmitScript, type Admission, type AdmitOptions, type AdmitReply, type Admittable } from './admit-script.ts';
+import {
+  AdmitScript,
+  type AdmissionResult,
+  type AdmitOptions,
+  type AdmitReply,
+  type AdmissibleEnvelope,
+} from './admit-script.ts';
 
 export type AdmissionOutcome =
-  | Exclude<Admission, 'stale'>
-  /** Nobody has begun this shard's log, so that nothing can be admitted yet. */
+  | Exclude<AdmissionResult, 'stale'>
+  /** The shard's log has not been initialised, so nothing can be admitted yet. */
   | 'no-log'
-  /** Not admitted: the registry has changed to this version since the envelope was judged. */
+  /** Not admitted: the registry advanced to this version after the envelope was checked. */
   | { readonly staleBefore: number };
 
-/** Larger batches hold Redis up for more than half a millisecond at a time. */
+/** Larger batches block Redis for more than half a millisecond. */
 const MAX_BATCH = 64;
-/** Who is not asked because of it cannot find out that it has passed. */
-const FULL_FOR_MS = 5000;
+/** How long a shard counts as full. It must expire: an unready instance gets no traffic that would show recovery. */
+const FULL_STATE_TTL_MS = 5000;
 
-interface Waiting {
+interface QueuedEnvelope {
   readonly shard: number;
-  readonly envelope: Admittable;
+  readonly envelope: AdmissibleEnvelope;
 }
 
-interface Group {
+interface ShardBatch {
   readonly shard: number;
-  /** Empty while it is not known. */
+  /** The shard's epoch; empty while unknown. */
   epoch: string;
-  /** What the log has to have, when that is to be looked at. */
+  /** Entry id that the log must still contain; undefined to skip the check for data loss. */
   newest: string | undefined;
-  readonly envelopes: Admittable[];
-  /** Of the envelopes among those that wait. */
+  readonly envelopes: AdmissibleEnvelope[];
+  /** Index of each envelope in the batch. */
   readonly positions: number[];
 }
 
-/** Admits envelopes, many in one call. */
+/** Batches envelopes into calls of admit.lua. */
 export class AdmissionQueue {
   readonly #redis: Redis;
   readonly #script: AdmitScript;
   readonly #shardCount: number;
   readonly #epochs = new Map<number, string>();
-  /** Ids of the newest entries that were acknowledged, by shard. */
-  readonly #newest = new Map<number, string>();
-  /** Shards of a Redis that may have been started anew, perhaps from an older file, since they were last written to. */
-  readonly #doubted = new Set<number>();
-  /** When a shard last refused for its backlog, by the monotonic clock. */
+  /** Id of the newest acknowledged entry, by shard. */
+  readonly #newestEntryIds = new Map<number, string>();
+  /** Shards not written since a reconnect. Redis may have restarted from an older file and lost entries. */
+  readonly #unconfirmedShards = new Set<number>();
+  /** Monotonic time of each shard's last `backlog-full` rejection. */
   readonly #fullAtMs = new Map<number, number>();
   #admittedAtMs = -Infinity;
   readonly #observeSeconds: (seconds: number) => void;
-  readonly #batcher: CallBatcher<Waiting, AdmissionOutcome>;
+  readonly #batcher: CallBatcher<QueuedEnvelope, AdmissionOutcome>;
 
-  /** @param observeSeconds from sending a batch to its reply */
+  /** @param observeSeconds receives the round-trip time of each batch */
   constructor(
     redis: Redis,
     shardCount: number,
@@ -61,14 +67,14 @@ export class AdmissionQueue {
     this.#script = new AdmitScript(redis, options);
     this.#shardCount = shardCount;
     redis.on('ready', () => {
-      for (const shard of this.#newest.keys()) this.#doubted.add(shard);
+      for (const shard of this.#newestEntryIds.keys()) this.#unconfirmedShards.add(shard);
     });
     this.#batcher = new CallBatcher({ redis, maxBatch: MAX_BATCH, run: (waiting) => this.#admitAll(waiting) });
   }
 
-  /** Shards that refused an envelope a moment ago because too much waits to be stored. */
-  get full(): readonly number[] {
-    const sinceMs = performance.now() - FULL_FOR_MS;
+  /** Shards that recently rejected an envelope because their storage backlog was full. */
+  get fullShards(): readonly number[] {
+    const sinceMs = performance.now() - FULL_STATE_TTL_MS;
     return [...this.#fullAtMs].flatMap(([shard, atMs]) => (atMs > sinceMs ? [shard] : []));
   }
 
@@ -76,36 +82,36 @@ export class AdmissionQueue {
     return this.#batcher.waiting;
   }
 
-  /** Whether all that came lately was refused for that. */
-  get refusesAll(): boolean {
-    return this.full.length > 0 && performance.now() - this.#admittedAtMs > FULL_FOR_MS;
+  /** Whether every recent envelope was rejected because of a full backlog. */
+  get isRejectingAll(): boolean {
+    return this.fullShards.length > 0 && performance.now() - this.#admittedAtMs > FULL_STATE_TTL_MS;
   }
 
-  /** Rejects when Redis fails: the envelope may or may not be in the log, and the device has to ask again. */
-  admit(envelope: Admittable): Promise<AdmissionOutcome> {
+  /** Rejects when Redis fails. The envelope may or may not be in the log, so the device must retry. */
+  admit(envelope: AdmissibleEnvelope): Promise<AdmissionOutcome> {
     const shard = shardOf(envelope.deviceId, this.#shardCount);
     return this.#batcher.run(shard, { shard, envelope });
   }
 
-  async #admitAll(waiting: readonly Waiting[]): Promise<readonly (AdmissionOutcome | Error)[]> {
+  async #admitAll(waiting: readonly QueuedEnvelope[]): Promise<readonly (AdmissionOutcome | Error)[]> {
     const outcomes: (AdmissionOutcome | Error)[] = waiting.map(() => 'no-log');
     let groups = groupByShard(waiting);
-    // An epoch is learnt once when it is another one than this process knew.
+    // Retry once if a shard's epoch differs from the cached one.
     for (let attempt = 0; attempt < 2 && groups.length > 0; attempt += 1) {
       groups = await this.#attempt(groups, (position, outcome) => (outcomes[position] = outcome));
     }
     return outcomes;
   }
 
-  /** Answers the groups whose log is another one. */
+  /** Returns the groups to retry because their shard's epoch has changed. */
   async #attempt(
-    groups: readonly Group[],
+    groups: readonly ShardBatch[],
     settle: (position: number, outcome: AdmissionOutcome | Error) => void,
-  ): Promise<Group[]> {
-    await this.#learnEpochs(groups);
+  ): Promise<ShardBatch[]> {
+    await this.#loadEpochs(groups);
     for (const group of groups) {
       group.epoch = this.#epochs.get(group.shard) ?? '';
-      group.newest = this.#isDoubted(group.shard) ? this.#newest.get(group.shard) : undefined;
+      group.newest = this.#mayHaveLostEntries(group.shard) ? this.#newestEntryIds.get(group.shard) : undefined;
     }
     const requests = groups.filter(({ epoch }) => epoch !== '');
     const startedMs = performance.now();
@@ -115,14 +121,14 @@ export class AdmissionQueue {
     return requests.filter((group, index) => {
       const reply = replies[index];
       if (reply?.kind === 'other-epoch') {
-        this.#newest.delete(group.shard);
+        this.#newestEntryIds.delete(group.shard);
         if (reply.current === undefined) this.#epochs.delete(group.shard);
         else this.#epochs.set(group.shard, reply.current);
         return reply.current !== undefined;
       }
       if (reply?.kind === 'decided') {
-        if (group.newest !== undefined) this.#doubted.delete(group.shard);
-        if (reply.newest !== undefined) this.#newest.set(group.shard, reply.newest);
+        if (group.newest !== undefined) this.#unconfirmedShards.delete(group.shard);
+        if (reply.newest !== undefined) this.#newestEntryIds.set(group.shard, reply.newest);
       }
       for (const [at, position] of group.positions.entries()) {
         const outcome = outcomeAt(reply, at);
@@ -134,12 +140,12 @@ export class AdmissionQueue {
     });
   }
 
-  /** A connection that was not broken leads to the server that it led to. In a cluster others take over without one. */
-  #isDoubted(shard: number): boolean {
-    return this.#redis instanceof Cluster || this.#doubted.has(shard);
+  /** An unbroken connection still reaches the same server, except in a cluster, where failover needs no reconnect. */
+  #mayHaveLostEntries(shard: number): boolean {
+    return this.#redis instanceof Cluster || this.#unconfirmedShards.has(shard);
   }
 
-  async #learnEpochs(groups: readonly Group[]): Promise<void> {
+  async #loadEpochs(groups: readonly ShardBatch[]): Promise<void> {
     const unknown = groups.filter(({ shard }) => !this.#epochs.has(shard));
     if (unknown.length === 0) return;
     const epochs = await this.#redis.mget(unknown.map(({ shard }) => redisKeys.epoch(shard)));
@@ -150,8 +156,8 @@ export class AdmissionQueue {
   }
 }
 
-function groupByShard(waiting: readonly Waiting[]): Group[] {
-  const groups = new Map<number, Group>();
+function groupByShard(waiting: readonly QueuedEnvelope[]): ShardBatch[] {
+  const groups = new Map<number, ShardBatch>();
   for (const [position, { shard, envelope }] of waiting.entries()) {
     const group = groups.get(shard);
     if (group === undefined)
@@ -165,8 +171,9 @@ function groupByShard(waiting: readonly Waiting[]): Group[] {
 }
 
 function outcomeAt(reply: AdmitReply | undefined, index: number): AdmissionOutcome | Error {
-  if (reply?.kind !== 'decided') return new Error(reply?.kind === 'failed' ? reply.message : 'a shard was left out');
+  if (reply?.kind !== 'decided')
+    return new Error(reply?.kind === 'failed' ? reply.message : 'admit.lua returned no result for a shard');
   const admission = reply.admissions[index];
-  if (admission === undefined) return new Error('an envelope was left out');
+  if (admission === undefined) return new Error('admit.lua returned no result for an envelope');
   return admission === 'stale' ? { staleBefore: reply.trustVersion } : admission;
 }

@@ -5,71 +5,71 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import { untilSafe, type SafetyWait } from '../../../platform/redis/until-safe.ts';
 
-/** Units by metric, null for none. */
-export type Units = ReadonlyMap<string, string | null>;
+/** Unit by metric name; null for a unitless metric. */
+export type UnitsByMetric = ReadonlyMap<string, string | null>;
 
-export interface Admittable {
+export interface AdmissibleEnvelope {
   readonly deviceId: string;
-  /** Version of the registry by which the envelope was judged. */
+  /** Registry version that the envelope was checked against. */
   readonly registryVersion: number;
-  /** Thumbprint of the key that signed. */
+  /** Thumbprint of the signing key. */
   readonly key: string;
   readonly nonce: number;
   readonly createdMs: number;
-  /** Empty for a request that uses its nonce and leaves nothing in the log. */
+  /** The encoded pack; empty for a request that only consumes its nonce. */
   readonly pack: string;
-  /** Which of its readings are relative, by contracts/redis/own-times.ts; none when it is absent. */
+  /** Which readings have relative times, encoded as in contracts/redis/own-times.ts. */
   readonly relative?: string | undefined;
-  /** When the pack has metrics that the registry did not have: those that it had, and the new ones. */
-  readonly metrics: { readonly known: Units; readonly new: Units } | undefined;
+  /** The device's registered metrics and the pack's new ones; undefined if the pack adds none. */
+  readonly metrics: { readonly known: UnitsByMetric; readonly new: UnitsByMetric } | undefined;
 }
 
-/** Envelopes for the log of one shard. */
+/** Envelopes to append to one shard. */
 export interface AdmitRequest {
   readonly shard: number;
-  /** As the caller knows it. */
+  /** The shard's epoch as cached by the caller. */
   readonly epoch: string;
-  /** Id of an entry that the caller has seen in it: a log that has lost it gets another epoch. Not looked at without it. */
+  /** Id of an entry that the caller saw in the log. If the log has lost it, the shard gets a new epoch. */
   readonly newest?: string | undefined;
-  readonly envelopes: readonly Admittable[];
+  readonly envelopes: readonly AdmissibleEnvelope[];
 }
 
-export const ADMISSIONS = [
+export const ADMISSION_RESULTS = [
   'accepted',
   'replay-detected',
   'nonce-too-old',
   'stale',
   'unit-conflict',
   'too-many-metrics',
-  /** Too much waits to be stored. */
+  /** The shard's storage backlog is at its limit. */
   'backlog-full',
 ] as const;
-export type Admission = (typeof ADMISSIONS)[number];
+export type AdmissionResult = (typeof ADMISSION_RESULTS)[number];
 
 export type AdmitReply =
   | {
       readonly kind: 'decided';
-      readonly admissions: readonly Admission[];
-      /** What was judged by an older version of the registry is stale. */
+      readonly admissions: readonly AdmissionResult[];
+      /** Envelopes checked against a registry version older than this are stale. */
       readonly trustVersion: number;
-      /** Id of the newest entry that was appended; undefined when none was. */
+      /** Id of the newest appended entry; undefined if nothing was appended. */
       readonly newest: string | undefined;
     }
-  /** The log is another one; `current` is undefined when nobody has begun it yet. */
+  /** The epoch differs from the caller's; `current` is undefined if the log has not been initialised. */
   | { readonly kind: 'other-epoch'; readonly current: string | undefined }
-  /** A command failed: the outcome of the envelopes is not known. */
+  /** A Redis command failed, so the outcome of the envelopes is unknown. */
   | { readonly kind: 'failed'; readonly message: string };
 
 export interface AdmitOptions {
-  /** Nonces below the highest one that are told apart; a multiple of 8. */
+  /** Size of the replay window in nonces; a multiple of 8. */
   readonly replayWindow: number;
-  /** Entries of a shard that may wait to be stored. */
+  /** Maximum number of unstored entries per shard. */
   readonly maxBacklog: number;
-  /** Where what was admitted has to be before it counts, beside the memory of the Redis that took it. */
+  /** Replication and fsync to wait for before an admission is acknowledged. */
   readonly safety?: SafetyWait | undefined;
 }
 
-/** Runs admit.lua for shards of one node. Rejects when Redis does not answer: then the outcome is not known. */
+/** Runs admit.lua for the shards of one Redis node. If Redis does not respond, rejects with the outcome unknown. */
 export class AdmitScript {
   readonly #redis: Redis;
   readonly #script: Script;
@@ -81,7 +81,7 @@ export class AdmitScript {
     this.#script = defineScript(redis, 'ttAdmit', 'admit.lua', import.meta.url);
   }
 
-  /** Answers for each request, in order. */
+  /** Returns one reply per request, in order. */
   async run(requests: readonly AdmitRequest[]): Promise<readonly AdmitReply[]> {
     const keys: string[] = [];
     const { replayWindow, maxBacklog } = this.#options;
@@ -99,17 +99,17 @@ export class AdmitScript {
       }
     }
     const replies = await this.#script(keys, values);
-    if (!Array.isArray(replies)) throw new Error('admit.lua answered something else than an array');
+    if (!Array.isArray(replies)) throw new Error('admit.lua did not return an array');
     const parsed = requests.map(({ envelopes }, index) => parseReply(replies[index], envelopes.length));
-    await this.#untilSafe(requests, parsed);
+    await this.#waitForDurability(requests, parsed);
     return parsed;
   }
 
   /**
-   * What is known already has to be safe as well: a device that sends again because we gave up here, or because another process
-   * did, is told so only once its reading is.
+   * Replays wait for durability too: a device that retries after a timed-out wait must not be told that its reading is
+   * a duplicate until the original is durable.
    */
-  async #untilSafe(requests: readonly AdmitRequest[], replies: readonly AdmitReply[]): Promise<void> {
+  async #waitForDurability(requests: readonly AdmitRequest[], replies: readonly AdmitReply[]): Promise<void> {
     const { safety } = this.#options;
     const [first] = requests;
     if (safety === undefined || first === undefined) return;
@@ -118,21 +118,21 @@ export class AdmitScript {
   }
 }
 
-function encodeMetrics(metrics: NonNullable<Admittable['metrics']>): string {
-  const object = (units: Units) => Object.fromEntries([...units].map(([name, unit]) => [name, unit ?? '']));
+function encodeMetrics(metrics: NonNullable<AdmissibleEnvelope['metrics']>): string {
+  const object = (units: UnitsByMetric) => Object.fromEntries([...units].map(([name, unit]) => [name, unit ?? '']));
   return JSON.stringify([object(metrics.known), object(metrics.new)]);
 }
 
 function parseReply(reply: unknown, expected: number): AdmitReply {
   const parts: readonly unknown[] = Array.isArray(reply) ? reply : [];
-  const [kind, detail, newest, ...words] = parts;
+  const [kind, detail, newest, ...results] = parts;
   const text = typeof detail === 'string' ? detail : '';
   if (kind === 'epoch') return { kind: 'other-epoch', current: text === '' ? undefined : text };
   if (kind === 'error') return { kind: 'failed', message: text };
-  const admissions = words.map((word) => ADMISSIONS.find((admission) => admission === word));
+  const admissions = results.map((result) => ADMISSION_RESULTS.find((admission) => admission === result));
   const known = admissions.filter((admission) => admission !== undefined);
   if (kind !== 'decided' || known.length !== expected) {
-    throw new Error('admit.lua answered for another number of envelopes');
+    throw new Error('admit.lua returned the wrong number of results');
   }
   return {
     kind: 'decided',

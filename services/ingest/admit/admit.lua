@@ -1,45 +1,43 @@
--- Admits verified envelopes of one shard or of several that lie on one node: decides replay and appends, all in one step.
+-- Atomically checks verified envelopes for replay and appends them to the log. All shards must be on one node.
 --
--- ARGV[1]  size of the replay window in nonces, a multiple of 8
--- ARGV[2]  how many metrics a device may have
--- ARGV[3]  how many entries of a shard may wait to be stored
--- ARGV[4]  consumer group that stores them
--- ARGV[5]  milliseconds by which a device's clock may be ahead
--- For each shard, one after the other:
---   KEYS   readings stream, epoch, version of the registry at its last change of what devices may do (trust version),
---          numbers of the devices, and for each envelope the replay window of the key that signed it and, if it has new metrics, those of the device
---   ARGV   epoch as the caller knows it, id of the newest entry that it has seen or "" when there is no need to look, number
---          of envelopes, and for each envelope: version of the registry by which it
---          was judged, nonce (decimal, below 2^53), created (Unix milliseconds), pack, new metrics,
---          which readings are relative, device
+-- ARGV[1]: size of the replay window in nonces, a multiple of 8
+-- ARGV[2]: maximum metrics per device
+-- ARGV[3]: maximum unstored entries per shard
+-- ARGV[4]: consumer group that stores the entries
+-- ARGV[5]: milliseconds by which a device's clock may be ahead
 --
--- The pack is empty for a request that uses its nonce here and leaves nothing in the log.
+-- Then, for each shard:
+-- KEYS: readings stream, epoch, trust version, device sequence numbers; then per envelope the signing key's replay
+-- window and, if the pack has new metrics, the device's metrics.
+-- ARGV: the caller's epoch, id of the newest entry it has seen ("" skips the data loss check), envelope count; then per
+-- envelope the registry version it was checked against, nonce (decimal, below 2^53), created (Unix milliseconds), pack,
+-- new metrics, relative readings, device id.
 --
--- New metrics are empty, or when the pack has metrics that the caller does not know, JSON [known, new], each an object of
--- name to unit, "" for none. A metric gets its unit here, from the first pack that is admitted with it.
+-- The pack is empty for a request that only consumes its nonce.
+-- New metrics are "" or JSON [known, new], each mapping name to unit ("" for unitless). The first admitted pack fixes a
+-- metric's unit.
+-- Relative readings are "" if there are none. Otherwise the pack gets the device's next sequence number, whichever key
+-- signed it, so that no two envelopes get the same timestamps (contracts/redis/own-times.ts).
 --
--- Relative readings are "" for none. A pack that has some gets a number, by contracts/redis/own-times.ts: the next one of its device,
--- whichever key signed, so that no two envelopes give their readings one time by themselves.
+-- Returns one of these per shard:
+-- {"epoch", <epoch or "">}: the caller's epoch is outdated; nothing was done.
+-- {"error", <message>}: a command failed; earlier envelopes stay admitted.
+-- {"decided", <trust version>, <newest appended id or "">, <result per envelope>...}, where a result is "accepted",
+-- "stale", "unit-conflict", "too-many-metrics", "nonce-too-old", "replay-detected" or "backlog-full".
 --
--- Returns for each shard one of
---   {"epoch", <epoch or "">}   nothing was done: the log is not the one that the caller knows
---   {"error", <message>}       a command failed; what came before it is admitted
---   {"decided", <trust version>, <id of the newest entry of these or "">, then for each envelope "accepted", "stale", "unit-conflict", "too-many-metrics",
---               "nonce-too-old", "replay-detected" or "backlog-full"}
--- A log without an entry that the caller has seen has gone back: what was acknowledged is missing in it, and its replay
--- windows are old ones. It gets a new epoch here, so that nothing that was signed before is taken any more.
+-- A log that lacks an entry the caller has seen was rolled back, and so were its replay windows. It gets a new epoch,
+-- which rejects everything signed earlier.
+-- An envelope is stale if it was checked against a registry older than the trust version: its key may be revoked.
 --
--- A stale envelope was judged by an older registry than the trust version: its key may have been revoked since.
---
--- A replay window is a string: 16 digits, the highest nonce, then one bit for each nonce in (highest - size, highest],
--- at the position nonce mod size. It keeps the size that it was made with until a nonce jumps past the whole window, so
--- that callers with another size still find its bits. Numbers stay exact: all are below 2^53, and no bit operation is
--- used (those are 32-bit in Lua 5.1).
+-- A replay window is a string: the highest nonce in 16 digits, then one bit per nonce in (highest - size, highest], at
+-- position nonce mod size. It keeps its original size until a nonce jumps past the whole window, so callers configured
+-- with another size still find its bits. All numbers are below 2^53 and stay exact; bit operations are avoided because
+-- they are 32-bit in Lua 5.1.
 
 local HEAD = 16
--- Microseconds that a relative reading may be moved by: so little that nobody misses them.
+-- Sequence numbers per device. Each shifts a relative time by one microsecond, so the shift stays negligible.
 local NUMBERS = 100000
--- Above its number a device has the second in which the numbers were used up.
+-- A device's counter stores the second in which it was exhausted as a multiple of this.
 local SECOND = 2 ^ 20
 local window = tonumber(ARGV[1])
 local max_metrics = tonumber(ARGV[2])
@@ -47,7 +45,7 @@ local max_backlog = tonumber(ARGV[3])
 local storing_group = ARGV[4]
 local early_ms = tonumber(ARGV[5])
 
--- Clears the bits of positions first..last, which do not wrap.
+-- Clears bits first..last; the range must not wrap around.
 local function clear(key, first, last)
   while first <= last and first % 8 ~= 0 do
     redis.call('SETBIT', key, HEAD * 8 + first, 0)
@@ -73,7 +71,7 @@ local function mark(key, nonce, highest, size)
   elseif nonce - highest >= size then
     size = begin(key, nonce, size)
   elseif nonce > highest then
-    -- The nonces in between; mostly there are none.
+    -- Clear the bits of skipped nonces. Usually there are none.
     if nonce - highest > 1 then
       local first = math.fmod(highest + 1, size)
       local last = math.fmod(nonce - 1, size)
@@ -89,21 +87,21 @@ local function mark(key, nonce, highest, size)
   redis.call('SETBIT', key, HEAD * 8 + math.fmod(nonce, size), 1)
 end
 
--- Whether the bit of a position is set; bit 0 of a byte is its highest, as in SETBIT.
+-- Tests a bit of the replay window. Bit 0 of a byte is the most significant, as in SETBIT.
 local function is_marked(state, position)
   local bit = math.fmod(position, 8)
   local byte = string.byte(state, HEAD + (position - bit) / 8 + 1)
   return math.fmod(math.floor(byte / 2 ^ (7 - bit)), 2) == 1
 end
 
--- Whether as many entries wait to be stored as may. The length of the stream says more than that: entries stay for a while
--- after they were stored. It is asked first, because it costs next to nothing.
+-- Whether the storage backlog is at its limit. XLEN overestimates it, because stored entries are trimmed later, but is
+-- cheap and so comes first.
 local function is_full(stream)
   local length = redis.call('XLEN', stream)
   if length < max_backlog then
     return false
   end
-  -- Stored or not, it is not evaluated: somebody has to look why.
+  -- Hard cap: even if these entries are stored, detection is not consuming them.
   if length >= 4 * max_backlog then
     return true
   end
@@ -112,7 +110,7 @@ local function is_full(stream)
     for i = 1, #group, 2 do
       info[group[i]] = group[i + 1]
     end
-    -- The lag is not known after entries in the middle were deleted.
+    -- Redis reports no lag after entries were deleted from the middle of a stream.
     if info['name'] == storing_group and info['lag'] then
       return info['pending'] + info['lag'] >= max_backlog
     end
@@ -127,7 +125,7 @@ local function is_before(id, other)
   return ms < other_ms or ms == other_ms and tonumber(seq) < tonumber(other_seq)
 end
 
--- Whether the log has lost an entry that it had. Entries are deleted from the front alone, once they are stored.
+-- Whether the log has lost an entry. Regular trimming only removes stored entries from the front.
 local function has_lost(stream, id)
   if #redis.call('XRANGE', stream, id, id) > 0 then
     return false
@@ -148,8 +146,8 @@ local function has_lost(stream, id)
   return true
 end
 
--- Why a device cannot have these metrics; else what is to be added to them.
-local function judge_metrics(key, json)
+-- Returns a rejection code, or nil and the name/unit pairs to add to the device's metrics.
+local function check_metrics(key, json)
   local known, new = unpack(cjson.decode(json))
   local units = redis.call('HGETALL', key)
   for i = 1, #units, 2 do
@@ -171,7 +169,8 @@ local function judge_metrics(key, json)
   return count > max_metrics and 'too-many-metrics' or nil, added
 end
 
--- Starts again once the numbers are used up, and then with a new second: one second never has a number twice.
+-- Returns the device's next sequence number. The counter wraps only in a later second, so a number never repeats within
+-- one second.
 local function next_number(key, device, created_ms)
   local state = redis.call('HINCRBY', key, device, 1)
   if state <= NUMBERS then
@@ -201,13 +200,13 @@ local function decide(log, key, metrics_key, version, nonce, created_ms, pack, m
   end
   local added = {}
   if metrics ~= '' then
-    local refusal
-    refusal, added = judge_metrics(metrics_key, metrics)
-    if refusal then
-      return refusal
+    local rejection
+    rejection, added = check_metrics(metrics_key, metrics)
+    if rejection then
+      return rejection
     end
   end
-  if created_ms <= log.refuse_at_or_before then
+  if created_ms <= log.reject_at_or_before then
     return 'nonce-too-old'
   end
   local state = redis.call('GET', key)
@@ -226,7 +225,7 @@ local function decide(log, key, metrics_key, version, nonce, created_ms, pack, m
   if pack ~= '' and log.is_full then
     return 'backlog-full'
   end
-  -- First append, then mark: an append that fails must not leave a mark behind, or the reading would be lost for good.
+  -- Append before marking the nonce: if a failed append left a mark, the retry would be rejected as a replay.
   if pack ~= '' then
     log.newest = append(log, created_ms, pack, relative, device)
   end
@@ -237,7 +236,8 @@ local function decide(log, key, metrics_key, version, nonce, created_ms, pack, m
   return 'accepted'
 end
 
--- The shard whose keys begin after `key` and whose values begin after `value`; `own[i]` is where the keys of an envelope are.
+-- Admits the shard whose KEYS start after index `key` and whose ARGV start after `value`. `own[i]` is the index of
+-- envelope i's first key.
 local function decide_shard(key, value, own)
   local epoch = redis.call('GET', KEYS[key + 2]) or ''
   if epoch ~= ARGV[value + 1] or epoch == '' then
@@ -256,12 +256,12 @@ local function decide_shard(key, value, own)
     is_full = is_full(KEYS[key + 1]),
     trust = tonumber(redis.call('GET', KEYS[key + 3]) or '0'),
     numbers = KEYS[key + 4],
-    refuse_at_or_before = tonumber(string.match(epoch, ':(%d+)$')),
+    reject_at_or_before = tonumber(string.match(epoch, ':(%d+)$')),
   }
-  local words = {}
+  local results = {}
   for i = 1, #own do
     local at = value + 7 * i - 3
-    words[i] = decide(
+    results[i] = decide(
       log,
       KEYS[own[i]],
       KEYS[own[i] + 1],
@@ -274,7 +274,7 @@ local function decide_shard(key, value, own)
       ARGV[at + 6]
     )
   end
-  return { 'decided', string.format('%.0f', log.trust), log.newest, unpack(words) }
+  return { 'decided', string.format('%.0f', log.trust), log.newest, unpack(results) }
 end
 
 local replies = {}
@@ -285,7 +285,7 @@ while key < #KEYS do
     own[i] = next_key
     next_key = next_key + (ARGV[value + 7 * i + 1] == '' and 1 or 2)
   end
-  -- One shard that is broken must not stop the others.
+  -- An error in one shard must not affect the others.
   local done, reply = pcall(decide_shard, key, value, own)
   if not done then
     reply = { 'error', type(reply) == 'table' and reply.err or tostring(reply) }

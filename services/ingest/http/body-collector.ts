@@ -1,4 +1,7 @@
-/** Collects a body of bounded size. uWebSockets takes each chunk back on return, so every chunk is copied once. */
+/**
+ * Collects a request body of bounded size. uWebSockets reuses each chunk's memory after the callback, so chunks are
+ * copied.
+ */
 export class BodyCollector {
   readonly #maxBytes: number;
   #chunks: Uint8Array[] = [];
@@ -8,7 +11,7 @@ export class BodyCollector {
     this.#maxBytes = maxBytes;
   }
 
-  /** False when the body has grown too large; what was collected is dropped then. */
+  /** Returns false, and drops the collected chunks, if the body exceeds the limit. */
   add(chunk: ArrayBuffer): boolean {
     this.#length += chunk.byteLength;
     if (this.#length > this.#maxBytes) {

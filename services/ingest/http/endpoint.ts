@@ -6,36 +6,35 @@ import { reducedCapacity, rejected, type HttpOutcome, type Rejected } from '../o
 import { BodyCollector } from './body-collector.ts';
 import type { ClientAddress } from '../../../platform/http/client-address.ts';
 import { readHeaders } from './read-headers.ts';
-import type { Arrival, RequestHeaders } from '../http-request.ts';
-import { reply } from './reply.ts';
-import type { Decide, FindResource, Resource } from './resource.ts';
+import type { RequestArrival, RequestHeaders } from '../http-request.ts';
+import { writeResponse } from './reply.ts';
+import type { BodyHandler, FindResource, HttpResource } from './resource.ts';
 
 /**
- * A body that takes longer is a slow sender or an attack. uWebSockets closes, without a reply, a connection that brings
- * less than 16 kB/s for 8 to 12 s: the reply has to come before.
+ * Body timeout. It must fire before uWebSockets silently closes a connection that sends under 16 kB/s for 8 to 12 s.
  */
 const BODY_TIMEOUT_MS = 7000;
-/** While the service stops: well within the time that a drain may take. */
+/** Body timeout during shutdown; well below the drain deadline. */
 const DRAINING_BODY_TIMEOUT_MS = 1500;
-const SWEEP_EVERY_MS = 250;
+const SWEEP_INTERVAL_MS = 250;
 
 interface Exchange {
   readonly response: HttpResponse;
-  /** Address of the peer: gone once the client is. */
+  /** Copied early, because uWebSockets cannot return the address after a disconnect. */
   readonly peer: string;
   readonly startedMs: number;
-  /** Undefined until they are read, and when they cannot be. */
+  /** Undefined until parsed, or if parsing failed. */
   headers: RequestHeaders | undefined;
-  /** The client is gone: the response must not be touched any more. */
+  /** The client has disconnected, so `response` must not be used. */
   aborted: boolean;
 }
 
-/** The HTTP edge: framing and size; everything after that is the resource's. */
-export class Endpoint {
+/** Validates HTTP framing and size, then passes the request to its resource. */
+export class HttpEndpoint {
   readonly #findResource: FindResource;
   readonly #clientAddress: ClientAddress;
   readonly #observer: OutcomeObserver;
-  /** Exchanges whose body is not complete. */
+  /** Exchanges whose body is still being received. */
   readonly #receiving = new Set<Exchange>();
   readonly #sweeper: NodeJS.Timeout;
   #inFlight = 0;
@@ -46,30 +45,32 @@ export class Endpoint {
     this.#findResource = findResource;
     this.#clientAddress = clientAddress;
     this.#observer = observer;
-    this.#sweeper = setInterval(() => this.#sweep(), SWEEP_EVERY_MS);
+    this.#sweeper = setInterval(() => this.#sweep(), SWEEP_INTERVAL_MS);
   }
 
   get inFlight(): number {
     return this.#inFlight;
   }
 
-  /** uWebSockets lets `request` live until this returns. */
+  /** `request` is valid only until this method returns. */
   handle(response: HttpResponse, request: HttpRequest): void {
     const peer = remoteAddressOf(response);
     const exchange: Exchange = { response, peer, startedMs: Date.now(), headers: undefined, aborted: false };
     this.#inFlight += 1;
     response.onAborted(() => this.#abort(exchange));
-    const framed = this.#decideFraming(request);
+    const framed = this.#checkFraming(request);
     if (framed.ok) exchange.headers = framed.value.headers;
     const decide = framed.ok ? openResource(framed.value) : framed;
     if (framed.ok && decide.ok) this.#receive(exchange, framed.value, decide.value);
-    else if (!decide.ok) this.#refuse(exchange, decide.error);
+    else if (!decide.ok) this.#rejectAndClose(exchange, decide.error);
   }
 
-  /** From now on every reply closes its connection. Resolves when no more is to come and nothing is in flight. */
-  async drain(noMoreToCome: Promise<void>): Promise<void> {
+  /**
+   * Makes every further response close its connection. Resolves after `lastRequestReceived`, once nothing is in flight.
+   */
+  async drain(lastRequestReceived: Promise<void>): Promise<void> {
     this.#draining = true;
-    await noMoreToCome;
+    await lastRequestReceived;
     if (this.#inFlight > 0) {
       await new Promise<void>((resolve) => {
         this.#whenIdle = resolve;
@@ -79,15 +80,15 @@ export class Endpoint {
   }
 
   /**
-   * Closes the connection, because the body that is still to come would have to be read to the end. Not in this turn:
-   * after such a reply uWebSockets serves what follows in the same segment, such as a request that is hidden behind a
-   * second Content-Length; while a reply is pending it closes the connection instead.
+   * Rejects and closes the connection, to avoid reading the rest of the body. Deferred, because after a synchronous
+   * response uWebSockets would serve the rest of the TCP segment, such as a request smuggled behind a second
+   * Content-Length. While a response is pending it closes the connection instead.
    */
-  #refuse(exchange: Exchange, outcome: Rejected): void {
-    setImmediate(() => this.#answer(exchange, outcome, true));
+  #rejectAndClose(exchange: Exchange, outcome: Rejected): void {
+    setImmediate(() => this.#respond(exchange, outcome, true));
   }
 
-  #receive(exchange: Exchange, { headers, resource }: Framed, decide: Decide): void {
+  #receive(exchange: Exchange, { headers, resource }: FramedRequest, decide: BodyHandler): void {
     const body = new BodyCollector(resource.maxContentBytes);
     this.#receiving.add(exchange);
     exchange.response.onData((chunk, isLast) => {
@@ -96,11 +97,11 @@ export class Endpoint {
       if (fits && !isLast) return;
       this.#receiving.delete(exchange);
       if (fits) void this.#decide(exchange, decide(this.#arrivalOf(exchange, headers), body.bytes()));
-      else this.#refuse(exchange, tooLarge(resource));
+      else this.#rejectAndClose(exchange, tooLarge(resource));
     });
   }
 
-  #arrivalOf(exchange: Exchange, headers: RequestHeaders): Arrival {
+  #arrivalOf(exchange: Exchange, headers: RequestHeaders): RequestArrival {
     return { source: this.#clientAddress.sourceOf(exchange.peer, headers.forwardedFor), receivedMs: Date.now() };
   }
 
@@ -109,19 +110,19 @@ export class Endpoint {
     try {
       outcome = await decision;
     } catch (error) {
-      this.#observer.undecided(error);
+      this.#observer.recordError(error);
       outcome = reducedCapacity('fault');
     }
-    this.#answer(exchange, outcome, false);
+    this.#respond(exchange, outcome, false);
   }
 
-  #answer(exchange: Exchange, outcome: HttpOutcome, closeConnection: boolean): void {
-    this.#observer.decided(outcome, exchange.startedMs, exchange.headers);
-    if (!exchange.aborted) reply(exchange.response, outcome, closeConnection || this.#draining);
+  #respond(exchange: Exchange, outcome: HttpOutcome, closeConnection: boolean): void {
+    this.#observer.record(outcome, exchange.startedMs, exchange.headers);
+    if (!exchange.aborted) writeResponse(exchange.response, outcome, closeConnection || this.#draining);
     this.#end();
   }
 
-  /** What is being decided goes on: the envelope may be in the log already. */
+  /** A request with a complete body is still processed: its envelope may already be in the log. */
   #abort(exchange: Exchange): void {
     exchange.aborted = true;
     if (this.#receiving.delete(exchange)) this.#end();
@@ -137,39 +138,39 @@ export class Endpoint {
     for (const exchange of this.#receiving) {
       if (exchange.startedMs > startedBeforeMs) continue;
       this.#receiving.delete(exchange);
-      this.#answer(exchange, rejected('request-timeout'), true);
+      this.#respond(exchange, rejected('request-timeout'), true);
     }
   }
 
-  /** In the order of the problem codes. */
-  #decideFraming(request: HttpRequest): Result<Framed, Rejected> {
-    const refuse = (code: ProblemCode, detail?: string) =>
+  /** The order of the checks is the precedence of the problem codes. */
+  #checkFraming(request: HttpRequest): Result<FramedRequest, Rejected> {
+    const fail = (code: ProblemCode, detail?: string) =>
       reject(rejected(code, detail === undefined ? undefined : { detail }));
-    if (queryOf(request) !== undefined) return refuse('malformed-request', 'no query string is accepted');
+    if (queryOf(request) !== undefined) return fail('malformed-request', 'no query string is accepted');
     const headers = readHeaders(request);
     if (!headers.ok && headers.error.code === 'malformed-request')
-      return refuse('malformed-request', headers.error.detail);
+      return fail('malformed-request', headers.error.detail);
     const resource = this.#findResource(request.getUrl());
-    if (resource === undefined) return refuse('not-found');
+    if (resource === undefined) return fail('not-found');
     if (request.getCaseSensitiveMethod() !== resource.method) {
       return reject({ ...rejected('method-not-allowed'), allow: resource.method });
     }
-    return headers.ok ? accept({ headers: headers.value, resource }) : refuse(headers.error.code, headers.error.detail);
+    return headers.ok ? accept({ headers: headers.value, resource }) : fail(headers.error.code, headers.error.detail);
   }
 }
 
-interface Framed {
+interface FramedRequest {
   readonly headers: RequestHeaders;
-  readonly resource: Resource;
+  readonly resource: HttpResource;
 }
 
-function openResource({ headers, resource }: Framed): Result<Decide, Rejected> {
+function openResource({ headers, resource }: FramedRequest): Result<BodyHandler, Rejected> {
   if (headers.contentLength !== undefined && headers.contentLength > resource.maxContentBytes) {
     return reject(tooLarge(resource));
   }
   return resource.open(headers);
 }
 
-function tooLarge({ maxContentBytes }: Resource): Rejected {
+function tooLarge({ maxContentBytes }: HttpResource): Rejected {
   return rejected('payload-too-large', { detail: `at most ${maxContentBytes} bytes of content` });
 }

@@ -1,19 +1,19 @@
 import { KEYS_PATH, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { ENROLMENT_PATH } from '../../../contracts/protocol/possession.ts';
 import type { RegistryRequests } from '../registry-requests/registry-requests.ts';
-import { createRequestResource } from './registry-resources.ts';
-import type { FindResource, Resource } from './resource.ts';
+import { createRequestStatusResource } from './registry-resources.ts';
+import type { FindResource, HttpResource } from './resource.ts';
 
-export interface Resources {
-  readonly telemetry: Resource;
-  readonly enrolments: Resource;
-  readonly keys: Resource;
+export interface IngestResources {
+  readonly telemetry: HttpResource;
+  readonly enrolments: HttpResource;
+  readonly keys: HttpResource;
   readonly requests: RegistryRequests;
 }
 
 const REQUEST_PATH = /^\/v1\/(enrolments|keys)\/([A-Za-z0-9_-]{22})$/;
 
-export function createFindResource({ telemetry, enrolments, keys, requests }: Resources): FindResource {
+export function createFindResource({ telemetry, enrolments, keys, requests }: IngestResources): FindResource {
   const fixed = new Map([
     [TELEMETRY_PATH, telemetry],
     [ENROLMENT_PATH, enrolments],
@@ -24,6 +24,6 @@ export function createFindResource({ telemetry, enrolments, keys, requests }: Re
     if (resource !== undefined) return resource;
     const [, collection, id] = REQUEST_PATH.exec(path) ?? [];
     if (id === undefined) return undefined;
-    return createRequestResource(requests, collection === 'keys' ? 'key' : 'enrolment', id);
+    return createRequestStatusResource(requests, collection === 'keys' ? 'key' : 'enrolment', id);
   };
 }

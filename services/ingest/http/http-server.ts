@@ -10,42 +10,42 @@ import {
 } from '../../../platform/http/uws.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { HttpEndpoint } from './endpoint.ts';
 import { OpenConnections } from './open-connections.ts';
 import { addPublicRoutes } from './public-routes.ts';
 
 export interface HttpServerOptions {
   readonly host: string;
   readonly port: number;
-  /** The variable that sets the port, for the error when it is taken. */
+  /** Name of the port's environment variable, for the "port in use" error. */
   readonly portSetting: string;
   /** Undefined for plain HTTP. */
   readonly tls: TlsFiles | undefined;
-  readonly createEndpoint: () => Endpoint;
+  readonly createEndpoint: () => HttpEndpoint;
   readonly unready: () => readonly string[];
   readonly log: Logger;
 }
 
-/** A server with one certificate; another certificate needs another server, on the same port. */
+/** One listening server. uWebSockets cannot swap certificates, so each renewal starts a new server on the same port. */
 interface Generation {
   readonly app: TemplatedApp;
-  readonly endpoint: Endpoint;
+  readonly endpoint: HttpEndpoint;
   readonly connections: OpenConnections;
   readonly listening: ListenSocket;
-  /** Once it is on its way out. */
+  /** Set when draining starts; resolves when the server is closed. */
   retired?: Promise<void>;
 }
 
-const CHECK_CERTIFICATE_EVERY_MS = 2000;
+const CERTIFICATE_CHECK_INTERVAL_MS = 2000;
 /**
- * How long connections stay open for a last request when a server stops. A close from our side can meet a request on its
- * way; a device that sends every second is told by a reply to connect anew.
+ * How long idle connections stay open during shutdown. Closing one could race with a request in transit, so a device
+ * that sends every second gets a response with `Connection: close` instead.
  */
-const LAST_REQUESTS_MS = 1500;
-/** A TLS connection that is closed in the turn of its last reply loses it; 50 ms are enough, and nobody waits for more. */
+const IDLE_DRAIN_MS = 1500;
+/** Closing a TLS connection in the same tick as its last response loses that response. 50 ms is enough to flush it. */
 const LINGER_MS = 100;
 
-/** The public port. A renewed certificate is taken up by a second server beside the first, which then finishes what it has. */
+/** The public HTTP listener. After a certificate renewal, a second server takes over while the first one drains. */
 export class HttpServer {
   readonly #options: HttpServerOptions;
   readonly #generations = new Set<Generation>();
@@ -74,15 +74,15 @@ export class HttpServer {
     const unusable = explainUnusable(tls);
     if (unusable !== undefined) throw new StartupError(`The TLS files cannot be used: ${unusable}.`);
     this.#fingerprint = fingerprintOf(tls);
-    // Our own generations share the port, so it has to be free of others first.
+    // Generations share the port (SO_REUSEPORT), so first check that no other process is using it.
     stopListening(await listenExclusively(createApp(), host, port, portSetting));
     await this.#open((app) => listenShared(app, host, port));
     this.#timer = setInterval(() => {
       this.#renewing = this.#renewing.then(() => this.#renew(tls));
-    }, CHECK_CERTIFICATE_EVERY_MS);
+    }, CERTIFICATE_CHECK_INTERVAL_MS);
   }
 
-  /** Every request in flight is answered. */
+  /** Responds to every request in flight before closing. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     await this.#renewing;
@@ -99,12 +99,12 @@ export class HttpServer {
   }
 
   #retire(generation: Generation): Promise<void> {
-    return (generation.retired ??= this.#finish(generation));
+    return (generation.retired ??= this.#drainAndClose(generation));
   }
 
-  async #finish(generation: Generation): Promise<void> {
+  async #drainAndClose(generation: Generation): Promise<void> {
     stopListening(generation.listening);
-    await generation.endpoint.drain(generation.connections.none(LAST_REQUESTS_MS));
+    await generation.endpoint.drain(generation.connections.waitUntilClosed(IDLE_DRAIN_MS));
     await delay(LINGER_MS);
     generation.app.close();
     this.#generations.delete(generation);
@@ -117,14 +117,14 @@ export class HttpServer {
     const { log, host, port } = this.#options;
     const unusable = explainUnusable(tls);
     if (unusable !== undefined) {
-      log.error({ reason: unusable }, 'the renewed TLS files cannot be used; the old certificate stays');
+      log.error({ reason: unusable }, 'the renewed TLS files cannot be used; still using the old certificate');
       return;
     }
     const older = [...this.#generations];
     try {
       await this.#open((app) => listenShared(app, host, port));
     } catch (error) {
-      log.error({ err: error }, 'the renewed certificate could not be taken up; the old one stays');
+      log.error({ err: error }, 'failed to load the renewed certificate; still using the old one');
       return;
     }
     log.info('a renewed certificate is in use');

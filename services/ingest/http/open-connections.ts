@@ -1,14 +1,14 @@
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
 
-/** Counts the connections of an app. */
+/** Counts the open connections of a uWebSockets app. */
 export class OpenConnections {
   #count = 0;
-  #whenNone: (() => void) | undefined;
+  #onAllClosed: (() => void) | undefined;
 
   constructor(app: TemplatedApp) {
     app.filter((_response, change) => {
       this.#count += Number(change);
-      if (this.#count === 0) this.#whenNone?.();
+      if (this.#count === 0) this.#onAllClosed?.();
     });
   }
 
@@ -16,12 +16,12 @@ export class OpenConnections {
     return this.#count;
   }
 
-  /** Resolves when there is none, or after the time. */
-  async none(withinMs: number): Promise<void> {
+  /** Resolves when all connections have closed or the timeout has passed. */
+  async waitUntilClosed(timeoutMs: number): Promise<void> {
     if (this.#count === 0) return;
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, withinMs);
-      this.#whenNone = () => {
+      const timer = setTimeout(resolve, timeoutMs);
+      this.#onAllClosed = () => {
         clearTimeout(timer);
         resolve();
       };

@@ -12,7 +12,7 @@ import { plainTypeOf } from '../../../contracts/protocol/media-type.ts';
 import type { Result } from '../../../core/result.ts';
 import type { RequestHeaders } from '../http-request.ts';
 
-/** How a request carries its proof: in header fields over a pack, or inside a self-contained body. */
+/** Where a request carries its signature: in HTTP headers, or inside a self-contained JWS or COSE body. */
 export type EnvelopeForm =
   | { readonly kind: 'http-signature'; readonly mediaType: PackMediaType }
   | { readonly kind: 'jws' | 'cose' };
@@ -20,7 +20,7 @@ export type EnvelopeForm =
 const COSE_SIGN1 = /^application\/cose *; *cose-type=(?:"cose-sign1"|cose-sign1)$/i;
 export const ACCEPTED_MEDIA_TYPES = `${SENML_JSON}, ${SENML_CBOR}, ${JWS_MEDIA_TYPE}, application/cose; cose-type="cose-sign1"`;
 
-/** Undefined for a content type that no envelope has. */
+/** Returns undefined for an unsupported content type. */
 export function envelopeFormOf(contentType: string): EnvelopeForm | undefined {
   switch (plainTypeOf(contentType)) {
     case SENML_JSON:

@@ -6,13 +6,13 @@ import type { RequestHeaders } from '../http-request.ts';
 
 export type HeadersResult = Result<RequestHeaders, { readonly code: ProblemCode; readonly detail: string }>;
 
-/** Name, colon, space and line end. */
+/** Colon, space and CRLF of a header line. */
 const FIELD_OVERHEAD_BYTES = 4;
 const DIGITS = /^[0-9]{1,10}$/;
 
 /**
- * Walks all fields, because uWebSockets answers only the first of a repeated one, and two of a kind would let two readers
- * of one request see two different requests. Strings are copied: `request` dies soon.
+ * Iterates over all headers to detect duplicates, which enable request smuggling and which uWebSockets' `getHeader`
+ * hides. Values are copied, because `request` is valid only during the handler.
  */
 export function readHeaders(request: Pick<HttpRequest, 'forEach'>): HeadersResult {
   let apiKey: string | undefined;

@@ -7,20 +7,24 @@ import type { EnrolmentHandler } from '../registry-requests/enrolment-handler.ts
 import type { NewKeyHandler } from '../registry-requests/new-key-handler.ts';
 import type { RegistryRequests } from '../registry-requests/registry-requests.ts';
 import type { RequestHeaders } from '../http-request.ts';
-import type { Decide, Resource } from './resource.ts';
+import type { BodyHandler, HttpResource } from './resource.ts';
 
-/** Where a device asks to be enrolled. */
-export function createEnrolmentsResource(handler: EnrolmentHandler): Resource {
+/** POST /v1/enrolments: enrols a new device. */
+export function createEnrolmentsResource(handler: EnrolmentHandler): HttpResource {
   return jsonResource(() => (arrival, content) => handler.handle(arrival, content));
 }
 
-/** Where a device asks for a new key. */
-export function createKeysResource(handler: NewKeyHandler): Resource {
+/** POST /v1/keys: registers a new key for a device. */
+export function createKeysResource(handler: NewKeyHandler): HttpResource {
   return jsonResource((headers) => (arrival, content) => handler.handle(headers, arrival, content));
 }
 
-/** What became of one request: for whoever knows its id, which nobody can guess. */
-export function createRequestResource(requests: RegistryRequests, kind: RegistryRequestKind, id: string): Resource {
+/** Returns the status of an enrolment or key request. Its unguessable id is the only authorisation. */
+export function createRequestStatusResource(
+  requests: RegistryRequests,
+  kind: RegistryRequestKind,
+  id: string,
+): HttpResource {
   return {
     method: 'GET',
     maxContentBytes: 0,
@@ -28,7 +32,7 @@ export function createRequestResource(requests: RegistryRequests, kind: Registry
   };
 }
 
-function jsonResource(decide: (headers: RequestHeaders) => Decide): Resource {
+function jsonResource(decide: (headers: RequestHeaders) => BodyHandler): HttpResource {
   return {
     method: 'POST',
     maxContentBytes: MAX_REQUEST_BYTES,

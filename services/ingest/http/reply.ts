@@ -2,13 +2,13 @@ import { STATUS_CODES } from 'node:http';
 import type { HttpResponse } from '../../../platform/http/uws.ts';
 import { problemOf } from '../../../contracts/protocol/problem.ts';
 import { formatPolicy, formatRateLimit } from '../../../core/limits/rate-limit-status.ts';
-import type { Answered, HttpOutcome, Outcome } from '../outcome.ts';
+import type { RegistryResponse, HttpOutcome, IngestOutcome } from '../outcome.ts';
 
-/** Writes the reply in one piece. The caller has made sure that the response is still there. */
-export function reply(response: HttpResponse, outcome: HttpOutcome, closeConnection: boolean): void {
+/** Sends the response in one write. The caller must check that the request was not aborted. */
+export function writeResponse(response: HttpResponse, outcome: HttpOutcome, closeConnection: boolean): void {
   response.cork(() => {
     if (outcome.kind !== 'accepted' && outcome.kind !== 'rejected') {
-      writeAnswer(response, outcome, closeConnection);
+      writeRegistryResponse(response, outcome, closeConnection);
       return;
     }
     if (outcome.kind === 'accepted') {
@@ -28,20 +28,20 @@ export function reply(response: HttpResponse, outcome: HttpOutcome, closeConnect
   });
 }
 
-const ANSWER_STATUS = { registered: '201 Created', pending: '202 Accepted', read: '200 OK' } as const;
+const REGISTRY_STATUS = { registered: '201 Created', pending: '202 Accepted', read: '200 OK' } as const;
 
-/** Not to be kept by anything on its way: it may carry a new API key. */
-function writeAnswer(response: HttpResponse, answer: Answered, closeConnection: boolean): void {
+/** Must not be cached: the body may contain a new API key. */
+function writeRegistryResponse(response: HttpResponse, outcome: RegistryResponse, closeConnection: boolean): void {
   response
-    .writeStatus(ANSWER_STATUS[answer.kind])
+    .writeStatus(REGISTRY_STATUS[outcome.kind])
     .writeHeader('Content-Type', 'application/json')
     .writeHeader('Cache-Control', 'no-store');
-  if (answer.location !== undefined) response.writeHeader('Location', answer.location);
-  writeRateLimit(response, answer);
-  response.end(JSON.stringify(answer.body), closeConnection);
+  if (outcome.location !== undefined) response.writeHeader('Location', outcome.location);
+  writeRateLimit(response, outcome);
+  response.end(JSON.stringify(outcome.body), closeConnection);
 }
 
-function writeRateLimit(response: HttpResponse, { rateLimit }: Pick<Outcome, 'rateLimit'>): void {
+function writeRateLimit(response: HttpResponse, { rateLimit }: Pick<IngestOutcome, 'rateLimit'>): void {
   if (rateLimit === undefined) return;
   response
     .writeHeader('RateLimit-Policy', formatPolicy(rateLimit.policy))

@@ -1,16 +1,16 @@
 import type { Result } from '../../../core/result.ts';
-import type { Arrival, RequestHeaders } from '../http-request.ts';
+import type { RequestArrival, RequestHeaders } from '../http-request.ts';
 import type { HttpOutcome, Rejected } from '../outcome.ts';
 
-export type Decide = (arrival: Arrival, content: Uint8Array) => Promise<HttpOutcome>;
+export type BodyHandler = (arrival: RequestArrival, content: Uint8Array) => Promise<HttpOutcome>;
 
-/** What can be asked of one path, by its only method. */
-export interface Resource {
+/** Handler for one path, which supports exactly one method. */
+export interface HttpResource {
   readonly method: 'GET' | 'POST';
   readonly maxContentBytes: number;
-  /** Judges the header fields; answers what decides the request once its content is there. */
-  readonly open: (headers: RequestHeaders) => Result<Decide, Rejected>;
+  /** Validates the headers and returns the handler for the complete body. */
+  readonly open: (headers: RequestHeaders) => Result<BodyHandler, Rejected>;
 }
 
-/** Undefined for a path that leads nowhere. */
-export type FindResource = (path: string) => Resource | undefined;
+/** Returns undefined for an unknown path. */
+export type FindResource = (path: string) => HttpResource | undefined;

@@ -3,19 +3,19 @@ import { accept, reject } from '../../../core/result.ts';
 import type { PackHandler } from '../pack-handler.ts';
 import { rejected } from '../outcome.ts';
 import { ACCEPTED_MEDIA_TYPES, envelopeFormOf, readEnvelope } from './read-envelope.ts';
-import type { Resource } from './resource.ts';
+import type { HttpResource } from './resource.ts';
 
-const LONGEST_QUOTED = 80;
+const MAX_QUOTED_LENGTH = 80;
 
-/** Where packs are posted; everything after their framing is the handler's. */
-export function createTelemetryResource(packHandler: PackHandler): Resource {
+/** POST /v1/telemetry: checks the content type and passes the message to the pack handler. */
+export function createTelemetryResource(packHandler: PackHandler): HttpResource {
   return {
     method: 'POST',
     maxContentBytes: MAX_CONTENT_BYTES,
     open: (headers) => {
       const form = envelopeFormOf(headers.contentType);
       if (form === undefined) {
-        const given = headers.contentType === '' ? '' : `, and not ${headers.contentType.slice(0, LONGEST_QUOTED)}`;
+        const given = headers.contentType === '' ? '' : `, and not ${headers.contentType.slice(0, MAX_QUOTED_LENGTH)}`;
         const detail = `the content type must be one of ${ACCEPTED_MEDIA_TYPES}${given}`;
         return reject(rejected('unsupported-media-type', { detail }));
       }

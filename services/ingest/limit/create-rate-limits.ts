@@ -1,19 +1,19 @@
 import type { LimitPolicy } from '../../../core/limits/gcra.ts';
 import type { RateLimits } from './rate-limiter.ts';
 
-export interface RatesPerS {
+export interface RequestRatesPerS {
   readonly device: number;
-  /** Of devices whose class is named here. */
+  /** Overrides of the device rate, by device class. */
   readonly byClass: ReadonlyMap<string, number>;
   readonly address: number;
   readonly overall: number;
 }
 
 const SUSTAINED_S = 60;
-/** A device that was cut off for a moment may catch up at twice its rate, for as long as the minute allows. */
+/** After a brief outage a device may catch up at twice its rate, within its per-minute quota. */
 const BURST_FACTOR = 2;
 
-export function createRateLimits({ device, byClass, address, overall }: RatesPerS): RateLimits {
+export function createRateLimits({ device, byClass, address, overall }: RequestRatesPerS): RateLimits {
   const classes = new Map([...byClass].map(([name, rate]) => [name, devicePolicies(rate)]));
   const others = devicePolicies(device);
   return {

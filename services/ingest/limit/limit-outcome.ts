@@ -1,7 +1,7 @@
 import type { LimitVerdict } from '../../../core/limits/allowance.ts';
 import type { Rejected } from '../outcome.ts';
 
-/** Returns are spread over a tenth of the wait, so that those who were refused together do not come back together. */
+/** Up to 10 % jitter on Retry-After, so that devices rejected together do not retry together. */
 const JITTER = 0.1;
 
 export function quotaExceeded({ refusedBy, waitUs }: Extract<LimitVerdict, { allowed: false }>): Rejected {

@@ -5,46 +5,46 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { LimitScript } from '../../../platform/redis/limit-script.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { Allowance, judge, type LimitVerdict } from '../../../core/limits/allowance.ts';
-import { KnownAllowances } from './known-allowances.ts';
+import { AllowanceCache } from './allowance-cache.ts';
 
 export interface RateLimits {
-  /** Policies of a device, by its class; the same array for the same class. */
+  /** Policies for a device class. Must return the same array instance for the same class. */
   readonly device: (deviceClass: string) => readonly LimitPolicy[];
   readonly address: readonly LimitPolicy[];
-  /** Of this process, whoever asks. */
+  /** Policies for all requests to this process combined. */
   readonly overall: readonly LimitPolicy[];
 }
 
-export interface Requester {
+export interface RateLimitSubject {
   readonly deviceId: string;
   readonly deviceClass: string;
-  /** What an address counts as: an IPv4 address, or the /64 of an IPv6 address; undefined when none is known (MQTT). */
+  /** An IPv4 address or the /64 of an IPv6 address; undefined if unknown (MQTT). */
   readonly address: string | undefined;
 }
 
-/** How long other processes do not know of what this one let through. */
-const REPORT_EVERY_MS = 20;
-/** The same of those who have used little of their allowance, as nearly all have. */
-const REPORT_ALL_EVERY_MS = 1000;
+/** Interval at which heavily used allowances are synchronised with other processes. */
+const REPORT_INTERVAL_MS = 20;
+/** Interval at which all used allowances are synchronised. Nearly all are lightly used. */
+const REPORT_ALL_INTERVAL_MS = 1000;
 const MAX_KEYS_PER_REPORT = 256;
-const SWEEP_EVERY_MS = 10_000;
-/** Slots that addresses are spread over in a cluster. */
+const SWEEP_INTERVAL_MS = 10_000;
+/** Number of hash tags that address keys are spread over in a cluster. */
 const ADDRESS_SLOTS = 16;
 
 /**
- * Decides before any curve arithmetic whether somebody has asked too often: everybody together, an address, a device. The
- * answer comes from memory; what was let through is reported to Redis, and the reports of all processes come back with the
- * reply. See docs/adr/0006-limits-decided-in-memory.md.
+ * Applies the overall, per-address and per-device rate limits before signature verification. Decisions are made in
+ * memory. Usage is reported to Redis, which returns the combined usage of all processes. See
+ * docs/adr/0006-limits-decided-in-memory.md.
  */
 export class RateLimiter {
   readonly #redis: Redis;
   readonly #limits: RateLimits;
   readonly #script: LimitScript;
   readonly #log: Logger;
-  readonly #devices: KnownAllowances;
-  readonly #addresses: KnownAllowances;
+  readonly #devices: AllowanceCache;
+  readonly #addresses: AllowanceCache;
   readonly #unreported = new Set<Allowance>();
-  /** Those of them that others have to hear of soon. */
+  /** The unreported allowances that are heavily used and so are synchronised sooner. */
   readonly #urgent = new Set<Allowance>();
   readonly #overall: Allowance;
   readonly #timers: NodeJS.Timeout[] = [];
@@ -57,11 +57,11 @@ export class RateLimiter {
     this.#log = options.log;
     this.#script = new LimitScript(options.redis);
     this.#overall = new Allowance('overall', 0, options.limits.overall);
-    this.#devices = new KnownAllowances((deviceId) => {
+    this.#devices = new AllowanceCache((deviceId) => {
       const slot = shardOf(deviceId, options.shardCount);
       return { key: redisKeys.deviceLimit(slot, deviceId), slot };
     });
-    this.#addresses = new KnownAllowances((address) => {
+    this.#addresses = new AllowanceCache((address) => {
       const slot = shardOf(address, ADDRESS_SLOTS);
       return { key: redisKeys.addressLimit(slot, address), slot: options.shardCount + slot };
     });
@@ -69,8 +69,8 @@ export class RateLimiter {
 
   start(): void {
     this.#timers.push(
-      setInterval(() => void this.report(), REPORT_EVERY_MS),
-      setInterval(() => this.#forgetWhole(Date.now() * 1000), SWEEP_EVERY_MS),
+      setInterval(() => void this.report(), REPORT_INTERVAL_MS),
+      setInterval(() => this.#evictFull(Date.now() * 1000), SWEEP_INTERVAL_MS),
     );
   }
 
@@ -78,48 +78,44 @@ export class RateLimiter {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  /** How many devices and addresses have an allowance that is not whole. */
+  /** Number of devices and addresses with a partly used allowance. */
   get size(): number {
     return this.#devices.size + this.#addresses.size;
   }
 
   /**
-   * A request that any policy refuses counts for none. What it is told is the allowance of the device.
-   *
+   * A request rejected by any policy is charged to none. An allowed verdict describes the device's allowance.
    * @param nowUs Unix microseconds
    */
-  decide({ deviceId, deviceClass, address }: Requester, nowUs: number): LimitVerdict {
+  decide({ deviceId, deviceClass, address }: RateLimitSubject, nowUs: number): LimitVerdict {
     const device = this.#devices.find(deviceId, this.#limits.device(deviceClass));
-    if (address === undefined) return this.#judge([this.#overall, device], nowUs);
-    return this.#judge([this.#overall, this.#addresses.find(address, this.#limits.address), device], nowUs);
+    if (address === undefined) return this.#consume([this.#overall, device], nowUs);
+    return this.#consume([this.#overall, this.#addresses.find(address, this.#limits.address), device], nowUs);
   }
 
-  /** For somebody who is no device yet. */
-  decideStranger(address: string | undefined, nowUs: number): LimitVerdict {
-    if (address === undefined) return this.#judge([this.#overall], nowUs);
-    return this.#judge([this.#overall, this.#addresses.find(address, this.#limits.address)], nowUs);
+  /** Applies the overall and per-address limits to a client that is not an enrolled device. */
+  decideAnonymous(address: string | undefined, nowUs: number): LimitVerdict {
+    if (address === undefined) return this.#consume([this.#overall], nowUs);
+    return this.#consume([this.#overall, this.#addresses.find(address, this.#limits.address)], nowUs);
   }
 
-  /**
-   * Tells Redis what was let through since the last report, to those who use much and, when it is time for that, to everybody.
-   * One report at a time; what fails is told to nobody.
-   */
+  /** Reports the usage that is due to Redis. Only one report runs at a time, and a failed one is not retried. */
   async report(): Promise<void> {
     if (this.#reporting) return;
     const allowances = this.#takeDue(Date.now());
     if (allowances.length === 0) return;
     this.#reporting = true;
     try {
-      await Promise.all(this.#partsOf(allowances).map((part) => this.#send(part)));
+      await Promise.all(this.#splitIntoBatches(allowances).map((batch) => this.#send(batch)));
     } catch (error) {
-      this.#log.debug({ err: error }, 'rate limits could not be shared');
+      this.#log.debug({ err: error }, 'failed to synchronise rate limits');
     } finally {
       this.#reporting = false;
     }
   }
 
   #takeDue(nowMs: number): Allowance[] {
-    const isTimeForAll = Math.abs(nowMs - this.#reportedAllMs) >= REPORT_ALL_EVERY_MS;
+    const isTimeForAll = Math.abs(nowMs - this.#reportedAllMs) >= REPORT_ALL_INTERVAL_MS;
     const due = [...(isTimeForAll ? this.#unreported : this.#urgent)];
     if (isTimeForAll) {
       this.#reportedAllMs = nowMs;
@@ -131,10 +127,10 @@ export class RateLimiter {
     return due;
   }
 
-  #judge(asking: readonly Allowance[], nowUs: number): LimitVerdict {
-    const verdict = judge(asking, nowUs);
+  #consume(allowances: readonly Allowance[], nowUs: number): LimitVerdict {
+    const verdict = judge(allowances, nowUs);
     if (verdict.allowed) {
-      for (const allowance of asking) {
+      for (const allowance of allowances) {
         if (allowance === this.#overall) continue;
         this.#unreported.add(allowance);
         if (allowance.isMuchUsed(nowUs)) this.#urgent.add(allowance);
@@ -145,19 +141,19 @@ export class RateLimiter {
 
   async #send(allowances: readonly Allowance[]): Promise<void> {
     const sentUs = Date.now() * 1000;
-    const passed = allowances.map((allowance) => allowance.takeReport());
-    const arrivals = await this.#script.run(passed);
+    const usage = allowances.map((allowance) => allowance.takeReport());
+    const arrivals = await this.#script.run(usage);
     for (const [index, allowance] of allowances.entries()) allowance.merge(arrivals[index] ?? [], sentUs);
   }
 
-  /** Keys of different slots cannot be in one call in a cluster. */
-  #partsOf(allowances: readonly Allowance[]): Allowance[][] {
+  /** Splits allowances into batches. In a cluster, one call cannot span hash slots. */
+  #splitIntoBatches(allowances: readonly Allowance[]): Allowance[][] {
     const bySlot = new Map<number, Allowance[]>();
     for (const allowance of allowances) {
       const slot = this.#redis.isCluster ? allowance.slot : 0;
-      const part = bySlot.get(slot);
-      if (part === undefined) bySlot.set(slot, [allowance]);
-      else part.push(allowance);
+      const batch = bySlot.get(slot);
+      if (batch === undefined) bySlot.set(slot, [allowance]);
+      else batch.push(allowance);
     }
     return [...bySlot.values()].flatMap((all) =>
       Array.from({ length: Math.ceil(all.length / MAX_KEYS_PER_REPORT) }, (_, index) =>
@@ -166,9 +162,9 @@ export class RateLimiter {
     );
   }
 
-  #forgetWhole(nowUs: number): void {
-    for (const known of [this.#devices, this.#addresses]) {
-      known.forgetWhole(nowUs, (allowance) => this.#unreported.has(allowance));
+  #evictFull(nowUs: number): void {
+    for (const cache of [this.#devices, this.#addresses]) {
+      cache.evictFull(nowUs, (allowance) => this.#unreported.has(allowance));
     }
   }
 }

@@ -6,22 +6,22 @@ import type { DeviceId } from '../../../core/identity/ids.ts';
 import { reject, type Result } from '../../../core/result.ts';
 import type { PackHandler } from '../pack-handler.ts';
 import type { OutcomeObserver } from '../outcome-observer.ts';
-import { reducedCapacity, type Outcome } from '../outcome.ts';
-import type { Decision } from './mqtt-intake.ts';
+import { reducedCapacity, type IngestOutcome } from '../outcome.ts';
+import type { MqttDecision } from './mqtt-intake.ts';
 
 /** The first byte of a tagged COSE_Sign1; a JWS begins with a base64url character. */
 const COSE_SIGN1_TAG = 0xd2;
 
-/** Decides a message of a device's topic as one that came over HTTP. */
-export async function decideMqttMessage(
+/** Passes a message from a device's topic to the same handler that HTTP uses. */
+export async function handleMqttMessage(
   packHandler: PackHandler,
   observer: OutcomeObserver,
   deviceId: DeviceId,
   payload: Uint8Array,
-): Promise<Decision> {
+): Promise<MqttDecision> {
   const receivedMs = Date.now();
   const claim = readEnvelope(payload);
-  let outcome: Outcome;
+  let outcome: IngestOutcome;
   try {
     outcome = await packHandler.handle({
       sender: { kind: 'topic', deviceId },
@@ -31,14 +31,14 @@ export async function decideMqttMessage(
       readClaim: () => claim,
     });
   } catch (error) {
-    observer.undecided(error);
+    observer.recordError(error);
     outcome = reducedCapacity('fault');
   }
-  observer.decided(outcome, receivedMs, { deviceId });
+  observer.record(outcome, receivedMs, { deviceId });
   return { outcome, nonce: claim.ok ? claim.value.nonce : undefined };
 }
 
-/** The broker's limit on messages is not ours, so the size is checked again. */
+/** Checks the size again, because the broker may allow larger messages. */
 function readEnvelope(payload: Uint8Array): Result<EnvelopeClaim, EnvelopeRefusal> {
   if (payload.length > MAX_CONTENT_BYTES) {
     return reject({ code: 'payload-too-large', detail: `at most ${MAX_CONTENT_BYTES} bytes` });

@@ -4,35 +4,35 @@ import { problemOf } from '../../../contracts/protocol/problem.ts';
 import type { DeviceId } from '../../../core/identity/ids.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { MqttConnection, type MqttMessage } from '../../../platform/mqtt/mqtt-connection.ts';
-import type { Outcome } from '../outcome.ts';
+import type { IngestOutcome } from '../outcome.ts';
 
-export interface Decision {
-  readonly outcome: Outcome;
-  /** Undefined when the envelope could not be read. */
+export interface MqttDecision {
+  readonly outcome: IngestOutcome;
+  /** Undefined if the envelope could not be parsed. */
   readonly nonce: number | undefined;
 }
 
 export interface MqttIntakeOptions {
   readonly url: string;
   readonly clientId: string;
-  /** Of the shared subscription. */
+  /** Group name of the shared subscription. */
   readonly group: string;
   /**
-   * Deferring the acknowledgement leaves one message at a time to a connection: at 5 ms each, 1 connection carries 190
-   * messages a second, 8 carry 1,506, 32 carry 5,805.
+   * Deferred acknowledgement limits a connection to one message at a time. At 5 ms each, 1 connection carries 190
+   * messages a second, 8 carry 1,506 and 32 carry 5,805.
    */
   readonly connections: number;
   readonly log: Logger;
-  /** A message is refused for now. */
+  /** Called when a message will be retried after a temporary rejection. */
   readonly onRetry: () => void;
-  readonly decide: (deviceId: DeviceId, payload: Uint8Array) => Promise<Decision>;
+  readonly decide: (deviceId: DeviceId, payload: Uint8Array) => Promise<MqttDecision>;
 }
 
 const DEFAULT_RETRY_S = 1;
 
 /**
- * Takes envelopes from the broker. The broker is not trusted: the signature decides, and the topic must name the device
- * that signed. A message leaves the broker after its final outcome, which the device learns by a receipt.
+ * Consumes envelopes from the MQTT broker. The broker is untrusted: the signature must be valid and the topic must name
+ * the signer. A message is acknowledged after its final outcome, which is published to the device as a receipt.
  */
 export class MqttIntake {
   readonly #options: MqttIntakeOptions;
@@ -74,15 +74,16 @@ export class MqttIntake {
         connection.publish(mqttTopics.receipts(deviceId), JSON.stringify(receiptOf(outcome, nonce)));
         return true;
       }
-      // It has no receipt, so the device publishes again: those behind it here must not wait for one that sends too much.
+      // Drop the message so that a heavy sender does not stall this connection. Without a receipt, the device
+      // republishes.
       if (outcome.kind === 'rejected' && outcome.cause === 'detection-behind') return true;
       this.#options.onRetry();
       if (!(await this.#wait(outcome))) return false;
     }
   }
 
-  /** False when we are about to leave: the broker keeps the message for whoever comes next. */
-  async #wait(outcome: Outcome): Promise<boolean> {
+  /** Waits before a retry. Returns false on shutdown; the broker then redelivers the unacknowledged message. */
+  async #wait(outcome: IngestOutcome): Promise<boolean> {
     const seconds = outcome.kind === 'rejected' ? (outcome.retryAfterS ?? DEFAULT_RETRY_S) : DEFAULT_RETRY_S;
     try {
       await delay(seconds * 1000, undefined, { signal: this.#stop.signal });
@@ -93,12 +94,12 @@ export class MqttIntake {
   }
 }
 
-/** What a later attempt could change is not final. */
-function isFinal(outcome: Outcome): boolean {
+/** An outcome is final unless a retry could change it. */
+function isFinal(outcome: IngestOutcome): boolean {
   return outcome.kind === 'accepted' || ![429, 503].includes(problemOf(outcome.code).status);
 }
 
-function receiptOf(outcome: Outcome, nonce: number | undefined): Receipt {
+function receiptOf(outcome: IngestOutcome, nonce: number | undefined): Receipt {
   if (outcome.kind === 'accepted') return { nonce: String(nonce), status: 202, accepted: outcome.readings };
   return { ...problemOf(outcome.code, outcome.extras), nonce: nonce === undefined ? null : String(nonce) };
 }

@@ -3,7 +3,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { getOfShards } from '../../../platform/redis/asked-together.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-/** What workers report of detection, by shard: nothing of a shard that nobody has, or has had for long enough. */
+/** Reads the detection lag that workers report per shard. Unowned and newly acquired shards have no report. */
 export class DetectionLags {
   readonly #redis: Redis;
   readonly #shards: readonly number[];

@@ -13,9 +13,9 @@ import type { SignatureVerifier } from '../../../platform/crypto/signature-verif
 import type { Logger } from '../../../platform/log/logger.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { Arrival } from '../http-request.ts';
-import type { HostileSources } from '../hostile/hostile-sources.ts';
-import { decideTime, type Freshness } from '../identify/decide-claim.ts';
+import type { RequestArrival } from '../http-request.ts';
+import type { HostileSources } from '../blocking/source-blocker.ts';
+import { checkFreshness, type FreshnessWindow } from '../identify/check-claim.ts';
 import { quotaExceeded } from '../limit/limit-outcome.ts';
 import { allowanceOf } from '../../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from '../limit/rate-limiter.ts';
@@ -27,83 +27,83 @@ import type { RegistryRequests } from './registry-requests.ts';
 export interface EnrolmentHandlerParts {
   readonly redis: Redis;
   readonly limiter: RateLimiter;
-  readonly hostile: Pick<HostileSources, 'refuseAddress'>;
+  readonly blocker: Pick<HostileSources, 'refuseAddress'>;
   readonly verifier: SignatureVerifier;
   readonly requests: RegistryRequests;
 }
 
-interface NamingToken {
+interface TokenScope {
   readonly hash: string;
-  /** The only device that it lets in; null for any. */
-  readonly names: string | null;
+  /** The only device that the token may enrol; null for any device. */
+  readonly deviceId: string | null;
 }
 
 /**
- * Lets a new device in, on a token that an operator gave out for once and a proof that it holds its private key. Judged by
- * the projection alone; the worker has the last word. The order of the steps is the precedence of the problem codes.
+ * Enrols a device that presents a single-use token and proves possession of its private key. Checks use the registry
+ * projection; the worker makes the final decision. Their order is the precedence of the problem codes.
  */
 export class EnrolmentHandler {
   readonly #parts: EnrolmentHandlerParts;
-  readonly #freshness: Freshness;
+  readonly #freshness: FreshnessWindow;
   readonly #log: Logger;
 
-  constructor(parts: EnrolmentHandlerParts, options: { readonly freshness: Freshness; readonly log: Logger }) {
+  constructor(parts: EnrolmentHandlerParts, options: { readonly freshness: FreshnessWindow; readonly log: Logger }) {
     this.#parts = parts;
     this.#freshness = options.freshness;
     this.#log = options.log;
   }
 
-  async handle(arrival: Arrival, content: Uint8Array): Promise<HttpOutcome> {
-    const unwelcome = this.#parts.hostile.refuseAddress(arrival.source, arrival.receivedMs);
-    if (unwelcome !== undefined) return unwelcome;
+  async handle(arrival: RequestArrival, content: Uint8Array): Promise<HttpOutcome> {
+    const blocked = this.#parts.blocker.refuseAddress(arrival.source, arrival.receivedMs);
+    if (blocked !== undefined) return blocked;
     const body = parseRequestBody(content, enrolmentRequestSchema);
     if (!body.ok) return body.error;
     try {
       return await this.#decide(body.value, arrival);
     } catch (error) {
-      this.#log.debug({ err: error }, 'an enrolment cannot be decided');
+      this.#log.debug({ err: error }, 'failed to process an enrolment');
       return reducedCapacity('registry-unreadable');
     }
   }
 
-  async #decide(request: EnrolmentRequest, { source, receivedMs }: Arrival): Promise<HttpOutcome> {
+  async #decide(request: EnrolmentRequest, { source, receivedMs }: RequestArrival): Promise<HttpOutcome> {
     const tokenHash = sha256('sha256', request.token, 'base64url');
-    const token = await this.#findGood(request, tokenHash, receivedMs);
+    const token = await this.#findValidToken(request, tokenHash, receivedMs);
     if (token === undefined) return rejected('enrolment-token-invalid');
     const arrival = { receivedMs, mayBeHeld: false };
-    const untimely = decideTime({ createdS: request.created }, arrival, this.#freshness);
-    if (untimely !== undefined) return untimely;
-    const verdict = this.#parts.limiter.decideStranger(source, receivedMs * 1000);
+    const skewed = checkFreshness({ createdS: request.created }, arrival, this.#freshness);
+    if (skewed !== undefined) return skewed;
+    const verdict = this.#parts.limiter.decideAnonymous(source, receivedMs * 1000);
     if (!verdict.allowed) return quotaExceeded(verdict);
     return {
-      ...(await this.#enrol(request, { hash: tokenHash, names: token.device }, receivedMs)),
+      ...(await this.#enrol(request, { hash: tokenHash, deviceId: token.device }, receivedMs)),
       rateLimit: allowanceOf(verdict),
     };
   }
 
-  async #findGood(
+  async #findValidToken(
     request: EnrolmentRequest,
     tokenHash: string,
     nowMs: number,
   ): Promise<EnrolmentTokenRecord | undefined> {
     if (parseEnrolmentToken(request.token) === undefined) return undefined;
-    // Found by its hash, whose bytes nobody can choose: how long the look-up takes tells nothing about a token.
+    // Looked up by hash, so that lookup timing reveals nothing about valid tokens.
     const json = await this.#parts.redis.hget(redisKeys.enrolmentTokens, tokenHash);
     if (json === null) return undefined;
     const record = parseEnrolmentTokenRecord(json);
-    const isGood = nowMs <= record.expires_at_ms && (record.device === null || record.device === request.device_id);
-    return isGood ? record : undefined;
+    const isValid = nowMs <= record.expires_at_ms && (record.device === null || record.device === request.device_id);
+    return isValid ? record : undefined;
   }
 
-  /** Whether the device is known, and not one that an operator has added without a key, for this token. */
-  async #isTaken(deviceId: string, token: NamingToken): Promise<boolean> {
+  /** Whether the device id is in use. A keyless pending device that this token was issued for does not count. */
+  async #isTaken(deviceId: string, token: TokenScope): Promise<boolean> {
     const json = await this.#parts.redis.hget(redisKeys.devices, deviceId);
     if (json === null) return false;
     const { disabled, keys } = parseDeviceRecord(json);
-    return disabled || keys.size > 0 || token.names !== deviceId;
+    return disabled || keys.size > 0 || token.deviceId !== deviceId;
   }
 
-  async #enrol(request: EnrolmentRequest, token: NamingToken, receivedMs: number): Promise<HttpOutcome> {
+  async #enrol(request: EnrolmentRequest, token: TokenScope, receivedMs: number): Promise<HttpOutcome> {
     const { device_id: deviceId, key_id: keyId, created: createdS, signature } = request;
     const key = parseNewKey(request.public_key);
     if (!key.ok) return key.error;

@@ -7,9 +7,9 @@ import { hasFuture, MAX_ACTIVE_KEYS } from '../../../core/identity/key-validity.
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from '../admit/admission-queue.ts';
-import type { SenderChecks, Stale } from '../sender-checks.ts';
-import type { Arrival, RequestHeaders } from '../http-request.ts';
-import { claimedKey } from '../identify/decide-claim.ts';
+import type { SenderChecks, StaleRegistry } from '../sender-checks.ts';
+import type { RequestArrival, RequestHeaders } from '../http-request.ts';
+import { claimedKey } from '../identify/check-claim.ts';
 import { reducedCapacity, rejected, type HttpOutcome, type Rejected } from '../outcome.ts';
 import { parseNewKey, type NewKey } from './new-key.ts';
 import { parseRequestBody } from './parse-request-body.ts';
@@ -22,8 +22,8 @@ export interface NewKeyHandlerParts {
   readonly requests: RegistryRequests;
 }
 
-/** A request that is proved by the old key, before anything of the new one is. */
-interface Vouched {
+/** A request authenticated by an existing key, before the new key is checked. */
+interface AuthenticatedRequest {
   readonly claim: SignedRequestClaim;
   readonly device: DeviceRecord;
   readonly signer: DeviceKeyRecord;
@@ -32,8 +32,8 @@ interface Vouched {
 }
 
 /**
- * Takes a new key of a device on the word of an old one: the request passes the same checks of the sender and the same replay window as a
- * pack. The order of the steps is the precedence of the problem codes.
+ * Registers a device's new key, authorised by an existing one. The request passes the same sender checks and replay
+ * window as a pack. The order of the checks is the precedence of the problem codes.
  */
 export class NewKeyHandler {
   readonly #parts: NewKeyHandlerParts;
@@ -44,7 +44,11 @@ export class NewKeyHandler {
     this.#log = log;
   }
 
-  async handle(headers: RequestHeaders, { source, receivedMs }: Arrival, content: Uint8Array): Promise<HttpOutcome> {
+  async handle(
+    headers: RequestHeaders,
+    { source, receivedMs }: RequestArrival,
+    content: Uint8Array,
+  ): Promise<HttpOutcome> {
     const message = {
       sender: { kind: 'api-key', text: headers.apiKey },
       source,
@@ -52,34 +56,34 @@ export class NewKeyHandler {
       receivedMs,
       readClaim: () => parseSignedRequest(headers, KEYS_PATH),
     } as const;
-    return await this.#parts.senderChecks.pass<SignedRequestClaim, HttpOutcome>(
+    return await this.#parts.senderChecks.run<SignedRequestClaim, HttpOutcome>(
       message,
       async (claim, device, registryVersion) => {
         const signer = claimedKey(device, claim);
-        if (signer === undefined) return refuse('keyid names no key of this device');
-        const unproved = this.#decideProof(claim, signer, content);
-        if (unproved !== undefined) return unproved;
+        if (signer === undefined) return invalidSignature('keyid names no key of this device');
+        const rejection = this.#checkSignature(claim, signer, content);
+        if (rejection !== undefined) return rejection;
         return await this.#decide({ claim, device, signer, registryVersion, receivedMs }, content);
       },
     );
   }
 
-  #decideProof(claim: SignedRequestClaim, signer: DeviceKeyRecord, content: Uint8Array): Rejected | undefined {
+  #checkSignature(claim: SignedRequestClaim, signer: DeviceKeyRecord, content: Uint8Array): Rejected | undefined {
     if (sha256('sha256', content, 'base64') !== claim.digestBase64) {
-      return refuse('Content-Digest is not that of the content');
+      return invalidSignature('Content-Digest is not that of the content');
     }
     const { verifier } = this.#parts;
     const matches = verifier.verify(signer.public_key, claim.signed, claim.signature);
-    return matches ? undefined : refuse('the signature does not match');
+    return matches ? undefined : invalidSignature('the signature does not match');
   }
 
-  async #decide(vouched: Vouched, content: Uint8Array): Promise<HttpOutcome | Stale> {
-    const { claim, device, receivedMs } = vouched;
+  async #decide(authenticated: AuthenticatedRequest, content: Uint8Array): Promise<HttpOutcome | StaleRegistry> {
+    const { claim, device, receivedMs } = authenticated;
     const body = parseRequestBody(content, keyRequestSchema);
     if (!body.ok) return body.error;
     const request = body.value;
-    const unfit = decideLimits(request, receivedMs);
-    if (unfit !== undefined) return unfit;
+    const invalid = checkValidityPeriod(request, receivedMs);
+    if (invalid !== undefined) return invalid;
     const key = parseNewKey(request.public_key);
     if (!key.ok) return key.error;
     const challenge = keyChallenge({
@@ -93,17 +97,24 @@ export class NewKeyHandler {
     });
     const proof = Buffer.from(request.signature, 'base64url');
     if (!this.#parts.verifier.verify(key.value.publicKey, Buffer.from(challenge), proof)) {
-      return refuse('the signature in the content does not prove that the device holds the new key');
+      return invalidSignature('the signature in the content does not prove that the device holds the new key');
     }
-    return decideKeys(device, request, key.value, receivedMs) ?? (await this.#submit(vouched, request, key.value));
+    return (
+      checkKeyConflicts(device, request, key.value, receivedMs) ??
+      (await this.#submit(authenticated, request, key.value))
+    );
   }
 
   /**
-   * The nonce is used up before the request is passed on: what fails in between is refused as a replay afterwards, and the
-   * device signs anew; the other way round a captured request could be passed on twice.
+   * Consumes the nonce before queueing the request; in the reverse order, a captured request could be queued twice.
+   * After a failure in between, the device must sign a new request.
    */
-  async #submit(vouched: Vouched, request: KeyRequest, key: NewKey): Promise<HttpOutcome | Stale> {
-    const { claim, signer, registryVersion, receivedMs } = vouched;
+  async #submit(
+    authenticated: AuthenticatedRequest,
+    request: KeyRequest,
+    key: NewKey,
+  ): Promise<HttpOutcome | StaleRegistry> {
+    const { claim, signer, registryVersion, receivedMs } = authenticated;
     const { deviceId, keyId } = claim.keyName;
     try {
       const admission = await this.#parts.admissions.admit({
@@ -116,8 +127,8 @@ export class NewKeyHandler {
         metrics: undefined,
       });
       if (typeof admission === 'object') return admission;
-      const refusal = refusalOf(admission);
-      if (refusal !== undefined) return refusal;
+      const rejection = rejectionOf(admission);
+      if (rejection !== undefined) return rejection;
     } catch (error) {
       this.#log.debug({ err: error }, 'the log cannot be written');
       return reducedCapacity('log-unwritable');
@@ -137,7 +148,7 @@ export class NewKeyHandler {
   }
 }
 
-function refusalOf(admission: Extract<AdmissionOutcome, string>): Rejected | undefined {
+function rejectionOf(admission: Extract<AdmissionOutcome, string>): Rejected | undefined {
   switch (admission) {
     case 'accepted':
       return undefined;
@@ -153,7 +164,7 @@ function refusalOf(admission: Extract<AdmissionOutcome, string>): Rejected | und
   }
 }
 
-function refuse(detail: string): Rejected {
+function invalidSignature(detail: string): Rejected {
   return rejected('signature-invalid', { detail });
 }
 
@@ -161,15 +172,20 @@ function millisecondsOf(seconds: number | null): number | null {
   return seconds === null ? null : seconds * 1000;
 }
 
-function decideLimits(request: KeyRequest, nowMs: number): Rejected | undefined {
+function checkValidityPeriod(request: KeyRequest, nowMs: number): Rejected | undefined {
   const { not_before: notBeforeS, not_after: notAfterS } = request;
   if (notAfterS === null || (notAfterS * 1000 > nowMs && notAfterS > (notBeforeS ?? 0))) return undefined;
   const detail = 'must lie in the future and after not_before';
   return rejected('schema-invalid', { errors: [{ pointer: '/not_after', detail }] });
 }
 
-/** By what is projected; the worker decides again, for keys that are on their way. */
-function decideKeys(device: DeviceRecord, request: KeyRequest, key: NewKey, nowMs: number): Rejected | undefined {
+/** Checks against the projection. The worker checks again, because other keys may still be queued. */
+function checkKeyConflicts(
+  device: DeviceRecord,
+  request: KeyRequest,
+  key: NewKey,
+  nowMs: number,
+): Rejected | undefined {
   const keys = [...device.keys.values()];
   if (device.keys.has(request.key_id) || keys.some(({ thumbprint }) => thumbprint === key.thumbprint)) {
     return rejected('key-exists');

@@ -1,13 +1,13 @@
 import type { z } from 'zod';
 import { accept, reject, type Result } from '../../../core/result.ts';
 import { rejected, type Rejected } from '../outcome.ts';
-import { explainJson, parseJson } from '../parse-json.ts';
+import { explainInvalidJson, parseJson } from '../parse-json.ts';
 
-/** Reads the JSON of a request to the registry. */
+/** Parses and validates the JSON body of a registry request. */
 export function parseRequestBody<T>(content: Uint8Array, schema: z.ZodType<T>): Result<T, Rejected> {
   const input = parseJson(content);
   if (input === undefined) {
-    return reject(rejected('malformed-body', { detail: explainJson(content) }));
+    return reject(rejected('malformed-body', { detail: explainInvalidJson(content) }));
   }
   const parsed = schema.safeParse(input.json);
   if (parsed.success) return accept(parsed.data);
@@ -17,7 +17,7 @@ export function parseRequestBody<T>(content: Uint8Array, schema: z.ZodType<T>): 
 
 const TYPES: Readonly<Record<string, string>> = { string: 'a text', number: 'a number', int: 'a whole number' };
 
-/** What a schema says of a form is in our words already. */
+/** Rewords Zod's generic issues. Format issues already carry the schema's own message. */
 function explain(issue: z.core.$ZodIssue): string {
   switch (issue.code) {
     case 'invalid_type':
@@ -33,7 +33,7 @@ function explain(issue: z.core.$ZodIssue): string {
   }
 }
 
-/** RFC 6901. */
+/** Formats a path as a JSON Pointer (RFC 6901). */
 function pointerOf(path: readonly PropertyKey[]): string {
   return path.map((name) => `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 }

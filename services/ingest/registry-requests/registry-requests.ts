@@ -17,8 +17,8 @@ import {
 } from '../../../contracts/redis/registry-request.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { HostileSources } from '../hostile/hostile-sources.ts';
-import type { Arrival } from '../http-request.ts';
+import type { HostileSources } from '../blocking/source-blocker.ts';
+import type { RequestArrival } from '../http-request.ts';
 import { quotaExceeded } from '../limit/limit-outcome.ts';
 import { allowanceOf } from '../../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from '../limit/rate-limiter.ts';
@@ -27,20 +27,20 @@ import { reducedCapacity, rejected, type HttpOutcome, type CapacityCause } from 
 export interface RegistryRequestsParts {
   readonly redis: Redis;
   readonly limiter: RateLimiter;
-  readonly hostile: Pick<HostileSources, 'refuseAddress'>;
+  readonly blocker: Pick<HostileSources, 'refuseAddress'>;
   readonly registry: { advance(version: number): void };
 }
 
 export interface RegistryRequestsOptions {
-  /** How long a reply waits for the worker and the projection. */
+  /** How long a response waits for the worker and the projection. */
   readonly waitMs: number;
   readonly log: Logger;
 }
 
-/** Each entry is half a kilobyte: a worker that is away for a day may find this many. */
+/** Maximum queued requests while the worker is down; about 500 bytes each. */
 const MAX_BACKLOG = 10_000;
-/** Replies that wait ask Redis this often, and no more of them wait at once. */
-const ASK_EVERY_MS = 50;
+/** Interval at which each waiting request polls Redis for its outcome. */
+const POLL_INTERVAL_MS = 50;
 const MAX_WAITING = 500;
 const ID_BYTES = 16;
 
@@ -49,7 +49,7 @@ const PATHS = { enrolment: '/v1/enrolments', key: '/v1/keys' } as const satisfie
 type Distribute<T> = T extends unknown ? Omit<T, 'id'> : never;
 type Submission = Distribute<EnrolmentEntry | KeyEntry>;
 
-/** Passes what devices ask of the registry to the worker, and tells what became of it. */
+/** Queues enrolment and key requests for the worker and reports their outcome. */
 export class RegistryRequests {
   readonly #parts: RegistryRequestsParts;
   readonly #options: RegistryRequestsOptions;
@@ -61,12 +61,12 @@ export class RegistryRequests {
     this.#options = options;
   }
 
-  /** Nobody waits any more, but for one more look: replies say that the request is pending. */
+  /** Ends all waits after their next poll. Unfinished requests get a `pending` response. */
   close(): void {
     this.#closed = true;
   }
 
-  /** @param secrets go into the reply and nowhere else */
+  /** @param secrets fields for the response only; never stored */
   async submit(submission: Submission, secrets: Readonly<Record<string, string>>): Promise<HttpOutcome> {
     const { redis } = this.#parts;
     const request = { ...submission, id: randomBytes(ID_BYTES).toString('base64url') };
@@ -75,7 +75,7 @@ export class RegistryRequests {
       if ((await redis.xlen(redisKeys.requests)) >= MAX_BACKLOG) {
         return reducedCapacity('requests-full');
       }
-      // Together, so that there is a state for as long as there is a request.
+      // One transaction, so that a queued request always has a status.
       const results = await redis
         .multi()
         .set(stateKey, encodeRequestState(stateOf(request, null)), 'EX', REQUEST_STATE_KEPT_S)
@@ -87,54 +87,58 @@ export class RegistryRequests {
       return this.#unavailable(error, 'requests-unwritable');
     }
     const location = `${PATHS[request.kind]}/${request.id}`;
-    const outcome = await this.#settle(stateKey);
+    const outcome = await this.#waitForOutcome(stateKey);
     if (outcome?.state === 'refused') return rejected(outcome.code);
-    const about = { device_id: request.device, key_id: request.key.id, ...secrets };
+    const fields = { device_id: request.device, key_id: request.key.id, ...secrets };
     return outcome === undefined
-      ? { kind: 'pending', location, body: { state: 'pending', ...about } }
-      : { kind: 'registered', location, body: { state: 'done', ...about } };
+      ? { kind: 'pending', location, body: { state: 'pending', ...fields } }
+      : { kind: 'registered', location, body: { state: 'done', ...fields } };
   }
 
-  /** What became of a request. */
-  async read(kind: RegistryRequestKind, id: string, { source, receivedMs }: Arrival): Promise<HttpOutcome> {
-    const unwelcome = this.#parts.hostile.refuseAddress(source, receivedMs);
-    if (unwelcome !== undefined) return unwelcome;
-    const verdict = this.#parts.limiter.decideStranger(source, receivedMs * 1000);
+  /** Returns the status of a request. */
+  async read(kind: RegistryRequestKind, id: string, { source, receivedMs }: RequestArrival): Promise<HttpOutcome> {
+    const blocked = this.#parts.blocker.refuseAddress(source, receivedMs);
+    if (blocked !== undefined) return blocked;
+    const verdict = this.#parts.limiter.decideAnonymous(source, receivedMs * 1000);
     if (!verdict.allowed) return quotaExceeded(verdict);
     const rateLimit = allowanceOf(verdict);
     try {
-      const { state, outcome } = await this.#look(redisKeys.requestState(id));
+      const { state, outcome } = await this.#readStatus(redisKeys.requestState(id));
       if (state?.kind !== kind) return { ...rejected('not-found'), rateLimit };
-      const about = { device_id: state.device, key_id: state.key };
-      return { kind: 'read', rateLimit, body: { state: outcome?.state ?? 'pending', ...about, ...problemIn(outcome) } };
+      const fields = { device_id: state.device, key_id: state.key };
+      return {
+        kind: 'read',
+        rateLimit,
+        body: { state: outcome?.state ?? 'pending', ...fields, ...problemIn(outcome) },
+      };
     } catch (error) {
       return this.#unavailable(error, 'requests-unreadable');
     }
   }
 
-  /** Undefined while the request is pending after all that time. */
-  async #settle(stateKey: string): Promise<RequestOutcome | undefined> {
+  /** Polls for the outcome. Returns undefined if the request is still pending at the deadline. */
+  async #waitForOutcome(stateKey: string): Promise<RequestOutcome | undefined> {
     const untilMs = performance.now() + this.#options.waitMs;
     if (this.#waiting >= MAX_WAITING) return undefined;
     this.#waiting += 1;
     try {
       while (!this.#closed && performance.now() < untilMs) {
-        await delay(ASK_EVERY_MS);
-        const { outcome } = await this.#look(stateKey);
+        await delay(POLL_INTERVAL_MS);
+        const { outcome } = await this.#readStatus(stateKey);
         if (outcome !== undefined) return outcome;
       }
       return undefined;
     } catch (error) {
-      // The request is on its way, and whoever made it must not be told otherwise.
-      this.#options.log.debug({ err: error }, 'nobody waits for the outcome of a request to the registry');
+      // The request is already queued, so report it as pending rather than failed.
+      this.#options.log.debug({ err: error }, 'failed to poll the outcome of a registry request');
       return undefined;
     } finally {
       this.#waiting -= 1;
     }
   }
 
-  /** A change counts once it is projected: until then a device that was told would be turned away. */
-  async #look(
+  /** A change counts as done only once it is projected; until then ingest would still reject the device. */
+  async #readStatus(
     stateKey: string,
   ): Promise<{ readonly state: RequestState | undefined; readonly outcome: RequestOutcome | undefined }> {
     const [json, projected] = await this.#parts.redis.mget(stateKey, redisKeys.registryVersion);
@@ -147,7 +151,7 @@ export class RegistryRequests {
   }
 
   #unavailable(error: unknown, cause: CapacityCause): HttpOutcome {
-    this.#options.log.debug({ err: error, cause }, 'a request to the registry cannot be dealt with now');
+    this.#options.log.debug({ err: error, cause }, 'failed to process a registry request');
     return reducedCapacity(cause);
   }
 }

@@ -7,7 +7,7 @@ import type { Reading } from '../../../core/telemetry/reading.ts';
 import { parsePack } from '../../../core/telemetry/senml-pack.ts';
 import { parseUsualPack, type UsualPack } from '../../../core/telemetry/usual-pack.ts';
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
-import { explainJson, parseJson } from '../parse-json.ts';
+import { explainInvalidJson, parseJson } from '../parse-json.ts';
 import { sentUnitsOf } from './sent-units.ts';
 import type { Envelope, MetricDoubt, PackMetric, Verification } from './envelope.ts';
 
@@ -36,7 +36,10 @@ export function verifyEnvelope(envelope: Envelope, verifier: SignatureVerifier, 
   const input = envelope.mediaType === SENML_CBOR ? parseSenmlCbor(content) : parseJson(content);
   if (input === undefined) {
     const isCbor = envelope.mediaType === SENML_CBOR;
-    return refuse('malformed-body', isCbor ? 'the content is not CBOR with each member once' : explainJson(content));
+    return refuse(
+      'malformed-body',
+      isCbor ? 'the content is not CBOR with each member once' : explainInvalidJson(content),
+    );
   }
   const pack = parsePack(input.json, context);
   if (!pack.ok) return { kind: 'refused', code: 'schema-invalid', extras: { errors: pack.error } };

@@ -1,7 +1,7 @@
 import { CHANNEL_TYPES, type ChannelType } from '../../../contracts/operations/channels.ts';
 import type { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
-import { AddressGuard, type Resolve } from '../../../platform/sending/web/address-guard.ts';
+import { AddressGuard, type ResolveHost } from '../../../platform/sending/web/address-guard.ts';
 import { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
 import type { NotifierConfig } from '../config.ts';
 import type { ChannelSender } from './channel-type.ts';
@@ -16,7 +16,7 @@ export interface SenderOptions {
   /** A push service no longer knows this subscription. */
   readonly onPushTargetGone: (id: string) => void;
   /** Replaces DNS for HTTP requests. */
-  readonly resolve?: Resolve;
+  readonly resolve?: ResolveHost;
 }
 
 /** One sender for channels of every type. */

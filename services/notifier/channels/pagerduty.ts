@@ -1,6 +1,6 @@
 import { pagerdutyPolicy } from '../../../contracts/operations/channel-types/pagerduty.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { AlertNews } from '../messages/alert-news.ts';
 import type { Message } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
@@ -79,4 +79,4 @@ function testEvent(message: Message, source: string): Event {
 }
 
 const judge = (reply: HttpReply): Sent =>
-  reply.status === 400 ? failed(describeReply(reply), 'channel', { isFinal: true }) : judgeReply(reply);
+  reply.status === 400 ? failed(describeReply(reply), 'channel', { isFinal: true }) : classifyReply(reply);

@@ -2,7 +2,7 @@ import { generateRequestDetails, getVapidHeaders } from 'web-push';
 import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { AddressTracker } from '../../../platform/sending/address-results.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { Message } from '../messages/message.ts';
 import { writePushBody, type PushBody } from './push-body.ts';
 import { PushOutages } from './push-outages.ts';
@@ -107,7 +107,7 @@ function judge(reply: HttpReply): Sent {
   if (reply.status === 404 || reply.status === 410) return failed(describeReply(reply), 'recipient', { isGone: true });
   // Usually a subscription that was made with another VAPID key.
   if ([400, 401, 403, 413].includes(reply.status)) return failed(describeReply(reply), 'recipient', { isFinal: true });
-  return judgeReply(reply);
+  return classifyReply(reply);
 }
 
 export const push: TypeDefinition<'push'> = {

@@ -1,6 +1,6 @@
 import { telegramPolicy } from '../../../contracts/operations/channel-types/telegram.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, isSuccess, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeReply, isSuccess, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { defuseMention, fit, lines, textOf } from './message-text.ts';
 import { endpoint, JSON_HEADERS, sendToEach } from './requests.ts';
 import { FOR_PEOPLE, perMinute, type TypeDefinition } from './type-definition.ts';
@@ -37,7 +37,7 @@ function judge(reply: HttpReply, chats: number): Sent {
   if (isSuccess(reply)) return reply.json['ok'] === true ? { ok: true } : failed(describeReply(reply), 'channel');
   // 400: the chat does not exist or has a new id. 403: the bot was blocked or removed.
   const isChatError = reply.json['ok'] === false && (reply.status === 400 || reply.status === 403);
-  if (!isChatError) return judgeReply(reply);
+  if (!isChatError) return classifyReply(reply);
   // Without its only chat, the channel reaches nobody.
   return failed(describeReply(reply), chats === 1 ? 'channel' : 'recipient', { isFinal: true });
 }

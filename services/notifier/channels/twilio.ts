@@ -1,7 +1,7 @@
 import { twilioPolicy } from '../../../contracts/operations/channel-types/twilio.ts';
 import { basicAuth } from '../../../platform/sending/basic-auth.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { fit, lines, textOf } from './message-text.ts';
 import type { Message } from '../messages/message.ts';
 import { endpoint, FORM_HEADERS, sendToEach } from './requests.ts';
@@ -85,4 +85,4 @@ export const twilio: TypeDefinition<'twilio'> = {
 const judge = (reply: HttpReply, recipients: number): Sent =>
   RECIPIENT_ERRORS.has(reply.json['code'])
     ? failed(describeReply(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })
-    : judgeReply(reply);
+    : classifyReply(reply);

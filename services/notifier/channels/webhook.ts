@@ -4,7 +4,7 @@ import type { Preset } from '../../../contracts/operations/channel-types/webhook
 import type { WebhookSecret } from '../../../control/notifications/channels/configuration.ts';
 import { basicAuthOf } from '../../../platform/sending/basic-auth.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, judgeReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { apprise } from './presets/apprise.ts';
 import { discord } from './presets/discord.ts';
 import { homeAssistant } from './presets/home-assistant.ts';
@@ -62,7 +62,7 @@ export const webhook: TypeDefinition<'webhook'> = {
 const judge = (reply: HttpReply): Sent =>
   reply.status === 410
     ? failed(`${describeReply(reply)}, which disables the channel`, 'channel', { isGone: true })
-    : judgeReply(reply);
+    : classifyReply(reply);
 
 /** Receivers put their secret in the password, the query, the last path segment or a long one, and may echo it. */
 function secretsIn({ password, pathname, searchParams }: URL): readonly string[] {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { RefusalLog } from '../../../services/ingest/refusals/refusal-log.ts';
+import { RejectionLog } from '../../../services/ingest/rejections/rejection-log.ts';
 import { rejected } from '../../../services/ingest/outcome.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
@@ -99,9 +99,9 @@ test('the readings of a device are those of the days of a time zone, also where 
 test('refusals are counted by code, with their devices where those are known', async () => {
   await using api = await openApi();
   const region = await ObservedRegion.open(api.stores);
-  const refusals = new RefusalLog(api.stores.redis, createLogger('test', 'silent'));
-  for (let time = 0; time < 30; time += 1) refusals.note({ deviceId: 'north-1' }, rejected('timestamp-skew'));
-  refusals.note(undefined, rejected('malformed-request'));
+  const refusals = new RejectionLog(api.stores.redis, createLogger('test', 'silent'));
+  for (let time = 0; time < 30; time += 1) refusals.record({ deviceId: 'north-1' }, rejected('timestamp-skew'));
+  refusals.record(undefined, rejected('malformed-request'));
   await refusals.close();
   await region.sumUp();
   await region.sumUp();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
-import type { AdmitReply, AdmitScript, Admittable } from '../../../services/ingest/admit/admit-script.ts';
+import type { AdmitReply, AdmitScript, AdmissibleEnvelope } from '../../../services/ingest/admit/admit-script.ts';
 import {
   admitAll,
   createAdmitScript,
@@ -19,7 +19,7 @@ async function run(
   script: AdmitScript,
   shard: number,
   epoch: string,
-  envelopes: readonly Admittable[],
+  envelopes: readonly AdmissibleEnvelope[],
 ): Promise<AdmitReply | undefined> {
   const [reply] = await script.run([{ shard, epoch, envelopes }]);
   return reply;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Admission, Admittable } from '../../../services/ingest/admit/admit-script.ts';
+import type { AdmissionResult, AdmissibleEnvelope } from '../../../services/ingest/admit/admit-script.ts';
 import {
   admitAll,
   createAdmitScript,
@@ -54,8 +54,8 @@ for (const window of WINDOWS) {
         const models = [0, 1, 2].map(() => new ReplayModel(window));
         const log: string[] = [];
         for (const steps of run) {
-          const expected: Admission[] = [];
-          const envelopes = steps.map((each): Admittable => {
+          const expected: AdmissionResult[] = [];
+          const envelopes = steps.map((each): AdmissibleEnvelope => {
             const model = models[each.key]!;
             const nonce = nonceOf(each, model.highest, window);
             const decision = model.admit(nonce);

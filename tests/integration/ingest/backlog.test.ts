@@ -76,7 +76,7 @@ test('a log that is stored and not evaluated is refused as well, once it is four
   assert.deepEqual(await admitAll(script, shard, [createAdmittable((nonce += 1))]), ['backlog-full']);
 });
 
-test('while too much waits to be stored devices are told to come back and ingest, when it refuses all, is not ready; both pass by themselves', async () => {
+test('while the storage backlog is full devices are told to come back and ingest, when it refuses all, is not ready; both pass by themselves', async () => {
   await using platform = await openIngestPlatform({ TELLTALE_INGEST_MAX_BACKLOG: '2' });
   const { redis } = platform.stores;
   const device = await platform.addDevice();
@@ -95,7 +95,7 @@ test('while too much waits to be stored devices are told to come back and ingest
   assert.equal((await ready()).status, 200);
   clock.advance(UNREADY_WITHIN_MS);
   assertProblem(await send(platform.port, request), 503, 'temporary-reduced-capacity');
-  assert.match(await (await ready()).text(), /too much waits to be stored/);
+  assert.match(await (await ready()).text(), /the storage backlog is full/);
 
   await readSome(redis, stream);
   await acknowledgeFirst(redis, stream);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { parseSignatureClaim } from '../../../contracts/protocol/http-signature.ts';
 import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
-import { decideClaim } from '../../../services/ingest/identify/decide-claim.ts';
+import { checkClaim } from '../../../services/ingest/identify/check-claim.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { fieldOf, send } from '../../support/raw-http.ts';
@@ -86,7 +86,7 @@ test('the borders of the window belong to it, to the millisecond', () => {
   };
   assert.ok(claim.ok);
   const decide = (nowMs: number) =>
-    decideClaim(
+    checkClaim(
       parseDeviceRecord(JSON.stringify(record)),
       claim.value,
       { receivedMs: nowMs, mayBeHeld: false },

@@ -5,7 +5,7 @@ import { intervalUsOf, type LimitPolicy } from '../../../core/limits/gcra.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { LimitVerdict } from '../../../core/limits/allowance.ts';
-import { RateLimiter, type RateLimits, type Requester } from '../../../services/ingest/limit/rate-limiter.ts';
+import { RateLimiter, type RateLimits, type RateLimitSubject } from '../../../services/ingest/limit/rate-limiter.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -47,10 +47,14 @@ function openLimiter(limits: Partial<RateLimits>, store = redis): RateLimiter {
 }
 
 const ofDevice = (...device: readonly LimitPolicy[]): Partial<RateLimits> => ({ device: () => device });
-const requesterOf = (deviceId: string, address?: string): Requester => ({ deviceId, deviceClass: 'fixed', address });
+const requesterOf = (deviceId: string, address?: string): RateLimitSubject => ({
+  deviceId,
+  deviceClass: 'fixed',
+  address,
+});
 const nowUs = (): number => Date.now() * 1000;
 const nameOf = (verdict: LimitVerdict): string => (verdict.allowed ? 'allowed' : verdict.refusedBy.name);
-const ask = (limits: RateLimiter, requester: Requester, times: number): LimitVerdict[] =>
+const ask = (limits: RateLimiter, requester: RateLimitSubject, times: number): LimitVerdict[] =>
   Array.from({ length: times }, () => limits.decide(requester, nowUs()));
 const passedOf = (verdicts: readonly LimitVerdict[]): number => verdicts.filter(({ allowed }) => allowed).length;
 
@@ -121,10 +125,10 @@ test('an address counts for strangers and devices together', () => {
   const limits = openLimiter({ address: [hourly('address', 3)] });
   const address = '203.0.113.3';
   const verdicts = [
-    limits.decideStranger(address, nowUs()),
+    limits.decideAnonymous(address, nowUs()),
     limits.decide(requesterOf('e5', address), nowUs()),
-    limits.decideStranger(address, nowUs()),
-    limits.decideStranger(address, nowUs()),
+    limits.decideAnonymous(address, nowUs()),
+    limits.decideAnonymous(address, nowUs()),
     limits.decide(requesterOf('e5', address), nowUs()),
   ];
   assert.deepEqual(verdicts.map(nameOf), ['allowed', 'allowed', 'allowed', 'address', 'address']);
@@ -136,8 +140,8 @@ test('the process has a limit of its own, for devices and for strangers without 
   const limits = openLimiter({ overall: [hourly('overall', 2)] });
   const verdicts = [
     ...ask(limits, requesterOf('f1'), 1),
-    limits.decideStranger(undefined, nowUs()),
-    limits.decideStranger(undefined, nowUs()),
+    limits.decideAnonymous(undefined, nowUs()),
+    limits.decideAnonymous(undefined, nowUs()),
     ...ask(limits, requesterOf('f2'), 1),
   ];
   assert.deepEqual(verdicts.map(nameOf), ['allowed', 'allowed', 'overall', 'overall']);
@@ -182,7 +186,7 @@ test('an address is shared as a device is', async () => {
   const address = hourly('address', 3);
   const limiters = [openLimiter({ address: [address] }), openLimiter({ address: [address] })];
   for (const [index, limits] of limiters.entries()) {
-    assert.equal(nameOf(limits.decideStranger('203.0.113.4', nowUs())), 'allowed');
+    assert.equal(nameOf(limits.decideAnonymous('203.0.113.4', nowUs())), 'allowed');
     assert.equal(nameOf(limits.decide(requesterOf(`k${index}`, '203.0.113.4'), nowUs())), 'allowed');
     await limits.report();
   }

@@ -31,7 +31,7 @@ test('nothing is sent to this machine unless it is allowed, however it is writte
     assert.ok(!sent.ok, host);
     assert.match(sent.failure, /private network/, host);
   }
-  assert.equal(guard.mayReach('::127.0.0.1'), false, 'the parser takes it for a public address');
+  assert.equal(guard.isAllowed('::127.0.0.1'), false, 'the parser takes it for a public address');
   assert.equal(receiver.posts.length, 0);
   assert.deepEqual(await post(new AddressGuard(allowed('127.0.0.1')), '127.0.0.1'), { ok: true });
   assert.equal(receiver.posts.length, 1);

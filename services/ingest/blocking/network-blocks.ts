@@ -7,18 +7,18 @@ type Network = NonNullable<ReturnType<typeof parseNetwork>>;
 
 interface NetworkBlock {
   readonly network: Network;
-  /** Unix milliseconds; infinite for one without an end. */
+  /** Expiry in Unix milliseconds; Infinity if permanent. */
   readonly untilMs: number;
 }
 
-const MAX_KNOWN_SOURCES = 50_000;
-const NONE = 0;
+const MAX_CACHED_SOURCES = 50_000;
+const NOT_BLOCKED = 0;
 
-/** The networks that operators refuse, as the registry's projection says. */
+/** Networks blocked by operators, read from the registry projection. */
 export class NetworkBlocks {
   readonly #redis: Redis;
   #blocks: readonly NetworkBlock[] = [];
-  /** Until when a source is refused: to match it against many networks again and again costs more than to know it. */
+  /** Cache of block expiry by source, to avoid matching every message against every network. */
   readonly #untilMs = new Map<string, number>();
   #stale = true;
 
@@ -30,12 +30,12 @@ export class NetworkBlocks {
     return this.#blocks.length;
   }
 
-  /** The registry has changed: what is known holds until it is read again. */
+  /** Marks the list for reloading. The old list applies until then. */
   invalidate(): void {
     this.#stale = true;
   }
 
-  /** Rejects when Redis does not answer; what is known still holds then. */
+  /** Reloads the list if stale. If Redis fails, rejects and retains the old list. */
   async refresh(): Promise<void> {
     if (!this.#stale) return;
     this.#stale = false;
@@ -53,8 +53,8 @@ export class NetworkBlocks {
     }
   }
 
-  /** Unix milliseconds, or infinite; undefined when no operator refuses the source. */
-  untilOf(source: string, nowMs: number): number | undefined {
+  /** Block expiry in Unix milliseconds (Infinity if permanent); undefined if the source is not blocked. */
+  blockedUntil(source: string, nowMs: number): number | undefined {
     if (this.#blocks.length === 0) return undefined;
     const untilMs = this.#untilMs.get(source) ?? this.#find(source);
     return nowMs < untilMs ? untilMs : undefined;
@@ -64,8 +64,8 @@ export class NetworkBlocks {
     const [text = ''] = source.split('/');
     const address = parseAddress(text);
     const matching = this.#blocks.filter(({ network }) => address !== undefined && isInNetworks(address, [network]));
-    const untilMs = Math.max(NONE, ...matching.map((block) => block.untilMs));
-    if (this.#untilMs.size >= MAX_KNOWN_SOURCES) this.#untilMs.clear();
+    const untilMs = Math.max(NOT_BLOCKED, ...matching.map((block) => block.untilMs));
+    if (this.#untilMs.size >= MAX_CACHED_SOURCES) this.#untilMs.clear();
     this.#untilMs.set(source, untilMs);
     return untilMs;
   }

@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import type { SecurityEvent } from '../../../../../contracts/redis/security-event.ts';
 import { createLogger } from '../../../../../platform/log/logger.ts';
-import { createHostileMetrics } from '../../../../../services/ingest/hostile/hostile-metrics.ts';
-import { SecurityReporter } from '../../../../../services/ingest/hostile/security-reporter.ts';
+import { createBlockingMetrics } from '../../../../../services/ingest/blocking/blocking-metrics.ts';
+import { SecurityReporter } from '../../../../../services/ingest/blocking/security-reporter.ts';
 
 function openReporter(append: (events: readonly SecurityEvent[]) => Promise<void>) {
-  const metrics = createHostileMetrics(new Registry());
+  const metrics = createBlockingMetrics(new Registry());
   return { metrics, reporter: new SecurityReporter({ append, metrics, log: createLogger('test', 'silent') }) };
 }
 

@@ -6,55 +6,55 @@ import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { SourceBlocks } from '../../../platform/redis/source-blocks.ts';
 import type { Rejected } from '../outcome.ts';
-import { ActiveBlocks, type EndedBlock } from './active-blocks.ts';
-import { blocked } from './blocked.ts';
-import type { Failure } from './failure.ts';
-import type { HostileMetrics } from './hostile-metrics.ts';
+import { ActiveBlocks, type ExpiredBlock } from './active-blocks.ts';
+import { blockedOutcome } from './blocked.ts';
+import type { AuthFailure } from './failure.ts';
+import type { BlockingMetrics } from './blocking-metrics.ts';
 import type { NetworkBlocks } from './network-blocks.ts';
-import { RecentAdmissions, REPORT_HOLDS_MS } from './recent-admissions.ts';
+import { RecentAdmissions, ADMISSION_REPORT_TTL_MS } from './recent-admissions.ts';
 import type { SecurityReporter } from './security-reporter.ts';
-import { Suspects } from './suspects.ts';
+import { FailureTracker } from './failure-tracker.ts';
 
-export interface HostileSourcesParts {
+export interface SourceBlockerParts {
   readonly blocks: SourceBlocks;
   readonly networks: NetworkBlocks;
   readonly reporter: SecurityReporter;
-  readonly metrics: HostileMetrics;
+  readonly metrics: BlockingMetrics;
 }
 
-export interface HostileSourcesOptions {
+export interface SourceBlockerOptions {
   readonly failures: FailurePolicy;
   readonly terms: BlockPolicy;
   readonly log: Logger;
 }
 
-/** A block of another process or an operator's is in force here after at most this. */
-const SHARE_EVERY_MS = 250;
-const REPORT_EVERY_MS = 1000;
-const SWEEP_EVERY_MS = 10_000;
-/** After a block everybody is heard for this time, or for the length of a first block if that is shorter. */
-const LONGEST_HEARING_MS = 10_000;
+/** Maximum delay until a block by another process or an operator takes effect here. */
+const SYNC_INTERVAL_MS = 250;
+const REPORT_INTERVAL_MS = 1000;
+const SWEEP_INTERVAL_MS = 10_000;
+/** Grace period after a block; capped at the length of a first block. */
+const MAX_GRACE_MS = 10_000;
 
 /**
- * Refuses those who failed too often or whom an operator refuses. What is asked for each message is answered from memory;
- * Redis is asked when a block begins, and has it for all processes and for the next start.
+ * Rejects sources that failed too often or that an operator has blocked. Per-message checks use memory only. New blocks
+ * are written to Redis, which shares them between processes and across restarts.
  */
 export class HostileSources {
-  readonly #parts: HostileSourcesParts;
-  readonly #options: HostileSourcesOptions;
+  readonly #parts: SourceBlockerParts;
+  readonly #options: SourceBlockerOptions;
   readonly #admissions = new RecentAdmissions();
-  readonly #suspects: Suspects;
+  readonly #suspects: FailureTracker;
   readonly #active: ActiveBlocks;
-  readonly #deciding = new Set<string>();
+  readonly #pendingBlocks = new Set<string>();
   readonly #timers: NodeJS.Timeout[] = [];
-  #sharing = false;
+  #syncing = false;
   #loaded = false;
 
-  constructor(parts: HostileSourcesParts, options: HostileSourcesOptions) {
+  constructor(parts: SourceBlockerParts, options: SourceBlockerOptions) {
     this.#parts = parts;
     this.#options = options;
-    this.#suspects = new Suspects(options.failures, this.#admissions);
-    this.#active = new ActiveBlocks(Math.min(LONGEST_HEARING_MS, options.terms.firstMs));
+    this.#suspects = new FailureTracker(options.failures, this.#admissions);
+    this.#active = new ActiveBlocks(Math.min(MAX_GRACE_MS, options.terms.firstMs));
   }
 
   get blocks(): number {
@@ -65,13 +65,13 @@ export class HostileSources {
     return this.#suspects.size;
   }
 
-  /** Resolves when the blocks of before the start are known, or cannot be: then they are asked for until they are. */
+  /** Resolves after the first attempt to load existing blocks. A failed load is retried in the background. */
   async start(): Promise<void> {
-    await this.#shareSafely();
+    await this.#trySync();
     this.#timers.push(
-      setInterval(() => void this.#shareSafely(), SHARE_EVERY_MS),
-      setInterval(() => this.#report(), REPORT_EVERY_MS),
-      setInterval(() => this.#sweep(Date.now()), SWEEP_EVERY_MS),
+      setInterval(() => void this.#trySync(), SYNC_INTERVAL_MS),
+      setInterval(() => this.#report(), REPORT_INTERVAL_MS),
+      setInterval(() => this.#sweep(Date.now()), SWEEP_INTERVAL_MS),
     );
   }
 
@@ -80,56 +80,57 @@ export class HostileSources {
     await this.#parts.reporter.flush(Date.now(), true);
   }
 
-  /** Before anything is looked up: whoever is there hears the same, so that nobody learns which API keys are good. */
+  /** Runs before any lookup, so that a blocked address cannot learn which API keys are valid. */
   refuseAddress(source: string | undefined, nowMs: number): Rejected | undefined {
     if (source === undefined) return undefined;
-    const byOperatorUntilMs = this.#parts.networks.untilOf(source, nowMs);
-    if (byOperatorUntilMs !== undefined) return blocked('an operator refuses this network', byOperatorUntilMs, nowMs);
+    const byOperatorUntilMs = this.#parts.networks.blockedUntil(source, nowMs);
+    if (byOperatorUntilMs !== undefined)
+      return blockedOutcome('an operator has blocked this network', byOperatorUntilMs, nowMs);
     const untilMs = this.#active.addressUntil(source, nowMs);
     return untilMs === undefined
       ? undefined
-      : blocked('too many API keys that are not good came from this address', untilMs, nowMs);
+      : blockedOutcome('too many invalid API keys from this address', untilMs, nowMs);
   }
 
-  refusePair(source: string | undefined, claimant: string, nowMs: number): Rejected | undefined {
+  checkPair(source: string | undefined, claimant: string, nowMs: number): Rejected | undefined {
     if (source === undefined) return undefined;
     const untilMs = this.#active.pairUntil(source, claimant, nowMs);
     return untilMs === undefined
       ? undefined
-      : blocked('too many failures in this name came from this address', untilMs, nowMs);
+      : blockedOutcome('too many failed requests for this device or API key from this address', untilMs, nowMs);
   }
 
-  admitted(source: string | undefined, deviceId: string, nowMs: number): void {
-    if (source !== undefined) this.#admissions.note(source, deviceId, nowMs);
+  recordAdmission(source: string | undefined, deviceId: string, nowMs: number): void {
+    if (source !== undefined) this.#admissions.record(source, deviceId, nowMs);
   }
 
-  failed(failure: Failure, nowMs: number): void {
+  recordFailure(failure: AuthFailure, nowMs: number): void {
     const { kind, code, source, claimant } = failure;
     const device = claimant === undefined || claimant.startsWith('@') ? null : claimant;
     this.#parts.reporter.count({ kind, code, device, address: source ?? null }, nowMs);
     const suspect = this.#suspects.decide(failure, nowMs);
-    if (suspect === undefined || this.#active.isKnown(suspect)) return;
+    if (suspect === undefined || this.#active.has(suspect)) return;
     const name = formatBlockedSource(suspect);
-    if (this.#deciding.has(name)) return;
-    this.#deciding.add(name);
-    void this.#block(suspect, nowMs).finally(() => this.#deciding.delete(name));
+    if (this.#pendingBlocks.has(name)) return;
+    this.#pendingBlocks.add(name);
+    void this.#block(suspect, nowMs).finally(() => this.#pendingBlocks.delete(name));
   }
 
   async #block(source: BlockedSource, nowMs: number): Promise<void> {
     const { blocks, metrics } = this.#parts;
     let verdict: BlockTerm | 'admitted';
     try {
-      // An admission that is on its way to Redis counts too.
-      await this.#tellAdmissions();
+      // Flush recent admissions first: they exempt a source from blocking.
+      await this.#flushAdmissions();
       verdict = await blocks.block(source, this.#options.terms, nowMs);
     } catch (error) {
-      // Nothing is admitted without Redis, so that nothing is lost by a block that begins later.
+      // Nothing is admitted while Redis is down, so delaying the block does no harm.
       this.#options.log.debug({ err: error }, 'a source could not be blocked');
       return;
     }
-    this.#suspects.acquit(source);
+    this.#suspects.reset(source);
     if (verdict === 'admitted') {
-      this.#admissions.noteElsewhere(source, nowMs);
+      this.#admissions.recordRemote(source, nowMs);
       return;
     }
     this.#active.set({ ...source, offence: verdict.offence, until_ms: verdict.untilMs }, nowMs);
@@ -142,55 +143,55 @@ export class HostileSources {
     });
   }
 
-  async #shareSafely(): Promise<void> {
-    if (this.#sharing) return;
-    this.#sharing = true;
+  async #trySync(): Promise<void> {
+    if (this.#syncing) return;
+    this.#syncing = true;
     try {
-      await this.#share(Date.now());
+      await this.#sync(Date.now());
     } catch (error) {
-      this.#options.log.debug({ err: error }, 'blocks could not be shared');
+      this.#options.log.debug({ err: error }, 'failed to synchronise blocks');
     } finally {
-      this.#sharing = false;
+      this.#syncing = false;
     }
   }
 
-  async #share(nowMs: number): Promise<void> {
+  async #sync(nowMs: number): Promise<void> {
     const { blocks, networks } = this.#parts;
-    await this.#tellAdmissions();
+    await this.#flushAdmissions();
     await networks.refresh();
     const changes: readonly BlockChange[] = this.#loaded ? await blocks.readChanges() : await blocks.load();
     this.#loaded = true;
     for (const change of changes) {
-      if (change.until_ms > nowMs && this.#admissions.has(change, nowMs)) await this.#object(change, nowMs);
+      if (change.until_ms > nowMs && this.#admissions.has(change, nowMs)) await this.#liftBlock(change, nowMs);
       else this.#active.set(change, nowMs);
     }
   }
 
-  /** Another process has blocked somebody whose envelope this one has admitted a moment ago. */
-  async #object({ address, claimant, offence }: BlockChange, nowMs: number): Promise<void> {
+  /** Lifts a block that another process imposed on a source recently admitted by this one. */
+  async #liftBlock({ address, claimant, offence }: BlockChange, nowMs: number): Promise<void> {
     const source = { address, claimant };
     await this.#parts.blocks.end([source]);
     this.#parts.reporter.report({ ...this.#eventOf('source-unblocked', source, nowMs), detail: { offence } });
   }
 
-  async #tellAdmissions(): Promise<void> {
+  async #flushAdmissions(): Promise<void> {
     const unreported = this.#admissions.takeUnreported();
     try {
-      await this.#parts.blocks.markAdmitted(unreported, REPORT_HOLDS_MS);
+      await this.#parts.blocks.markAdmitted(unreported, ADMISSION_REPORT_TTL_MS);
     } catch (error) {
-      this.#admissions.giveBack(unreported);
+      this.#admissions.requeue(unreported);
       throw error;
     }
   }
 
   #report(): void {
     const nowMs = Date.now();
-    for (const ended of this.#active.takeEnded(nowMs)) this.#reportEnd(ended);
+    for (const expired of this.#active.takeExpired(nowMs)) this.#reportExpiry(expired);
     void this.#parts.reporter.flush(nowMs);
   }
 
-  /** Every process reports it, under the same id: the one that began the block may be gone. */
-  #reportEnd({ term, ...source }: EndedBlock): void {
+  /** Every process reports the expiry, under the same id, because the one that imposed the block may have stopped. */
+  #reportExpiry({ term, ...source }: ExpiredBlock): void {
     this.#parts.reporter.report({
       ...this.#eventOf('source-unblocked', source, term.untilMs),
       id: nameBasedId(`${formatBlockedSource(source)} ${term.untilMs}`),
@@ -208,8 +209,8 @@ export class HostileSources {
   }
 
   #sweep(nowMs: number): void {
-    this.#admissions.forgetOld(nowMs);
-    this.#suspects.forgetOld(nowMs);
+    this.#admissions.evictExpired(nowMs);
+    this.#suspects.evictExpired(nowMs);
   }
 }
 

@@ -3,22 +3,22 @@ import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-/** How often each code was answered, for statistics. What Redis does not take waits for the next time. */
-export class RefusalCounts {
+/** Counts rejections by problem code, for statistics. Counts from a failed write are retried with the next one. */
+export class RejectionCounts {
   readonly #redis: Redis;
-  /** By code and device. */
+  /** Keyed by code and device. */
   #counts = new Map<string, { readonly code: ProblemCode; readonly device: string; count: number }>();
 
   constructor(redis: Redis) {
     this.#redis = redis;
   }
 
-  /** @param device empty for all that are refused, whoever sent them */
+  /** @param device device id, or empty for the total over all senders */
   add(code: ProblemCode, device: string, count: number): void {
     const key = `${code} ${device}`;
-    const known = this.#counts.get(key);
-    if (known === undefined) this.#counts.set(key, { code, device, count });
-    else known.count += count;
+    const existing = this.#counts.get(key);
+    if (existing === undefined) this.#counts.set(key, { code, device, count });
+    else existing.count += count;
   }
 
   async write(nowMs: number): Promise<void> {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DetectionLag } from '../../../../../contracts/redis/detection-lag.ts';
 import { createLogger } from '../../../../../platform/log/logger.ts';
-import { Overload } from '../../../../../services/ingest/overload/overload.ts';
+import { LoadShedder } from '../../../../../services/ingest/overload/load-shedder.ts';
 
 const LOOK_EVERY_MS = 100;
 const PACK_BYTES = 5000;
@@ -11,7 +11,7 @@ const IDLE = { busy: 0, packUs: new Map<string, number>() };
 /** Ten packs a second and device, while detection reports what it is told to; answers how many were refused. */
 async function refusedWhile(reportAt: (nowMs: number) => DetectionLag, seconds: number): Promise<number> {
   let nowMs = 0;
-  const overload = new Overload(
+  const overload = new LoadShedder(
     { read: () => Promise.resolve(new Map([[0, reportAt(nowMs)]])) },
     1,
     createLogger('test', 'silent'),
@@ -19,7 +19,7 @@ async function refusedWhile(reportAt: (nowMs: number) => DetectionLag, seconds: 
   let refused = 0;
   for (; nowMs < seconds * 1000; nowMs += LOOK_EVERY_MS) {
     for (const device of ['a', 'b', 'c']) if (!overload.admits(device, PACK_BYTES, nowMs)) refused += 1;
-    await overload.look(nowMs);
+    await overload.poll(nowMs);
   }
   return refused;
 }
@@ -65,7 +65,7 @@ test('who gives rules much to do by small packs is refused, and who gives them l
   let waitingUs = 0;
   let turn = 0;
   const report = (): DetectionLag => ({ ms: waitingUs / 1000, oldest: `${turn}-0`, busy: 1, packUs });
-  const overload = new Overload(
+  const overload = new LoadShedder(
     { read: () => Promise.resolve(new Map([[0, report()]])) },
     1,
     createLogger('test', 'silent'),
@@ -79,7 +79,7 @@ test('who gives rules much to do by small packs is refused, and who gives them l
     }
     waitingUs = Math.max(0, waitingUs - LOOK_EVERY_MS * 1000);
     longestUs = Math.max(longestUs, waitingUs);
-    await overload.look(nowMs);
+    await overload.poll(nowMs);
   }
   assert.equal(refused.cheap, 0);
   assert.ok(refused.dear > 100, `${refused.dear} packs were refused`);

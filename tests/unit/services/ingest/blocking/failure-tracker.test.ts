@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { formatBlockedSource, type BlockedSource } from '../../../../../contracts/redis/source-block.ts';
 import type { FailurePolicy } from '../../../../../core/limits/failure-score.ts';
-import type { Failure, FailureKind } from '../../../../../services/ingest/hostile/failure.ts';
-import { RecentAdmissions } from '../../../../../services/ingest/hostile/recent-admissions.ts';
-import { Suspects } from '../../../../../services/ingest/hostile/suspects.ts';
+import type { AuthFailure, AuthFailureKind } from '../../../../../services/ingest/blocking/failure.ts';
+import { RecentAdmissions } from '../../../../../services/ingest/blocking/recent-admissions.ts';
+import { FailureTracker } from '../../../../../services/ingest/blocking/failure-tracker.ts';
 
 const POLICY: FailurePolicy = { limit: 5, forgetMs: 50_000 };
 const RECENT_MS = 600_000;
@@ -13,7 +13,7 @@ const START_MS = 1.8e12;
 
 const ADDRESSES = ['192.0.2.1', '2001:db8::/64'] as const;
 const DEVICES = ['dev-1', 'dev-2', '@abcdefghijkl'] as const;
-const KINDS: readonly FailureKind[] = [
+const KINDS: readonly AuthFailureKind[] = [
   'api-key-unknown',
   'bad-signature',
   'malformed-envelope',
@@ -21,12 +21,17 @@ const KINDS: readonly FailureKind[] = [
   'key-revoked',
 ];
 
-function failure(kind: FailureKind, source: string | undefined, claimant: string | undefined): Failure {
+function failure(kind: AuthFailureKind, source: string | undefined, claimant: string | undefined): AuthFailure {
   return { kind, source, claimant, code: kind === 'api-key-unknown' ? 'unauthorized' : 'signature-invalid' };
 }
 
 type Step =
-  | { readonly do: 'fail'; readonly kind: FailureKind; readonly source: string; readonly claimant: string | undefined }
+  | {
+      readonly do: 'fail';
+      readonly kind: AuthFailureKind;
+      readonly source: string;
+      readonly claimant: string | undefined;
+    }
   | { readonly do: 'admit'; readonly source: string; readonly device: string }
   | { readonly do: 'wait'; readonly ms: number };
 
@@ -87,13 +92,13 @@ test('whatever happens in whatever order and at whatever time, nobody is blocked
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const admissions = new RecentAdmissions();
-      const suspects = new Suspects(POLICY, admissions);
+      const suspects = new FailureTracker(POLICY, admissions);
       const chronicle = new Chronicle();
       let nowMs = START_MS;
       for (const each of steps) {
         if (each.do === 'wait') nowMs += each.ms;
         else if (each.do === 'admit') {
-          admissions.note(each.source, each.device, nowMs);
+          admissions.record(each.source, each.device, nowMs);
           chronicle.admit(each.source, each.device, nowMs);
         } else {
           const { kind, claimant } = each;
@@ -108,7 +113,7 @@ test('whatever happens in whatever order and at whatever time, nobody is blocked
           assert.notEqual(kind, 'key-revoked');
           if (suspect.claimant === null) assert.equal(kind, 'api-key-unknown');
           else assert.equal(suspect.claimant, claimant);
-          suspects.acquit(suspect);
+          suspects.reset(suspect);
           chronicle.forgive(name);
         }
       }
@@ -117,12 +122,17 @@ test('whatever happens in whatever order and at whatever time, nobody is blocked
   );
 });
 
-function failAtOnce(suspects: Suspects, each: Failure, times: number, nowMs = START_MS): (BlockedSource | undefined)[] {
+function failAtOnce(
+  suspects: FailureTracker,
+  each: AuthFailure,
+  times: number,
+  nowMs = START_MS,
+): (BlockedSource | undefined)[] {
   return Array.from({ length: times }, () => suspects.decide(each, nowMs));
 }
 
 test('unknown API keys of many ids block their address; bad signatures of many devices block nobody', () => {
-  const suspects = new Suspects(POLICY, new RecentAdmissions());
+  const suspects = new FailureTracker(POLICY, new RecentAdmissions());
   for (let id = 0; id < POLICY.limit - 1; id += 1) {
     assert.equal(suspects.decide(failure('api-key-unknown', '192.0.2.1', `@id${id}`), START_MS), undefined);
   }
@@ -135,8 +145,8 @@ test('unknown API keys of many ids block their address; bad signatures of many d
 
 test('where somebody is admitted one API key that is repeated is blocked for itself, until ten minutes have passed', () => {
   const admissions = new RecentAdmissions();
-  const suspects = new Suspects(POLICY, admissions);
-  admissions.note('192.0.2.1', 'dev-1', START_MS);
+  const suspects = new FailureTracker(POLICY, admissions);
+  admissions.record('192.0.2.1', 'dev-1', START_MS);
   const guess = failure('api-key-unknown', '192.0.2.1', '@abcdefghijkl');
   const verdicts = failAtOnce(suspects, guess, POLICY.limit);
   assert.deepEqual(verdicts.at(-1), { address: '192.0.2.1', claimant: '@abcdefghijkl' });
@@ -146,8 +156,8 @@ test('where somebody is admitted one API key that is repeated is blocked for its
 
 test('bad signatures under a device that is admitted from the same address block nobody, and from another one that pair', () => {
   const admissions = new RecentAdmissions();
-  const suspects = new Suspects(POLICY, admissions);
-  admissions.note('192.0.2.1', 'dev-1', START_MS);
+  const suspects = new FailureTracker(POLICY, admissions);
+  admissions.record('192.0.2.1', 'dev-1', START_MS);
   assert.ok(
     failAtOnce(suspects, failure('bad-signature', '192.0.2.1', 'dev-1'), 50).every((each) => each === undefined),
   );
@@ -156,7 +166,7 @@ test('bad signatures under a device that is admitted from the same address block
 });
 
 test('what comes without an address is nobody’s failure: over MQTT others could silence a device', () => {
-  const suspects = new Suspects(POLICY, new RecentAdmissions());
+  const suspects = new FailureTracker(POLICY, new RecentAdmissions());
   const verdicts = failAtOnce(suspects, failure('bad-signature', undefined, 'dev-1'), 100);
   assert.ok(verdicts.every((each) => each === undefined));
   assert.equal(suspects.size, 0);
@@ -164,18 +174,18 @@ test('what comes without an address is nobody’s failure: over MQTT others coul
 
 test('a device that lost a thousand replies is not blocked, and one that replays without an end is', () => {
   const usual: FailurePolicy = { limit: 20, forgetMs: 120_000 };
-  const suspects = new Suspects(usual, new RecentAdmissions());
+  const suspects = new FailureTracker(usual, new RecentAdmissions());
   const replay = failure('replay', '192.0.2.1', 'dev-1');
   assert.ok(failAtOnce(suspects, replay, 999).every((each) => each === undefined));
   assert.deepEqual(failAtOnce(suspects, replay, 2).at(-1), { address: '192.0.2.1', claimant: 'dev-1' });
 });
 
 test('an attack from a million addresses fills no memory', () => {
-  const suspects = new Suspects(POLICY, new RecentAdmissions());
+  const suspects = new FailureTracker(POLICY, new RecentAdmissions());
   for (let network = 0; network < 150_000; network += 1) {
     suspects.decide(failure('api-key-unknown', `2001:db8:${network.toString(16)}::/64`, `@id${network}`), START_MS);
   }
   assert.ok(suspects.size <= 200_000, `${suspects.size} scores`);
-  suspects.forgetOld(START_MS + POLICY.forgetMs);
+  suspects.evictExpired(START_MS + POLICY.forgetMs);
   assert.equal(suspects.size, 0);
 });

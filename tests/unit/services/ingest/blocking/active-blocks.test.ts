@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ActiveBlocks } from '../../../../../services/ingest/hostile/active-blocks.ts';
+import { ActiveBlocks } from '../../../../../services/ingest/blocking/active-blocks.ts';
 
 const HEAR_MS = 1000;
 const block = (address: string, claimant: string | null, untilMs: number, offence = 1) => {
@@ -13,12 +13,12 @@ test('a block holds until its end, and is known for as long after it as everybod
   blocks.set(block('a', 'dev-1', 7000), 0);
   assert.deepEqual([blocks.addressUntil('a', 4999), blocks.addressUntil('a', 5000)], [5000, undefined]);
   assert.deepEqual([blocks.pairUntil('a', 'dev-1', 6999), blocks.pairUntil('a', 'dev-2', 0)], [7000, undefined]);
-  assert.deepEqual(blocks.takeEnded(5999), []);
-  assert.equal(blocks.isKnown({ address: 'a', claimant: null }), true);
-  assert.deepEqual(blocks.takeEnded(6000), [{ address: 'a', claimant: null, term: { offence: 1, untilMs: 5000 } }]);
-  assert.equal(blocks.isKnown({ address: 'a', claimant: null }), false);
+  assert.deepEqual(blocks.takeExpired(5999), []);
+  assert.equal(blocks.has({ address: 'a', claimant: null }), true);
+  assert.deepEqual(blocks.takeExpired(6000), [{ address: 'a', claimant: null, term: { offence: 1, untilMs: 5000 } }]);
+  assert.equal(blocks.has({ address: 'a', claimant: null }), false);
   assert.equal(blocks.size, 1);
-  assert.equal(blocks.takeEnded(8000).length, 1);
+  assert.equal(blocks.takeExpired(8000).length, 1);
   assert.equal(blocks.size, 0);
 });
 

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { HostileMetrics } from './hostile-metrics.ts';
+import type { BlockingMetrics } from './blocking-metrics.ts';
 
-/** What is alike is reported at once and then as one event for each of these times. */
-const REPORT_EVERY_MS = 10_000;
-/** Different ones at a time, about 200 bytes each. What is beyond them is reported without its device and address. */
-const MAX_SUBJECTS = 500;
+/** The first incident of a series is reported immediately; repeats are aggregated into one event per interval. */
+const REPORT_INTERVAL_MS = 10_000;
+/** Maximum concurrent series, about 200 bytes each. Further incidents are reported without device and address. */
+const MAX_SERIES = 500;
 const MAX_PENDING = 500;
 
 type Incident = Pick<SecurityEvent, 'kind' | 'code' | 'device' | 'address'>;
@@ -15,17 +15,17 @@ interface Series {
   readonly incident: Incident;
   count: number;
   lastMs: number;
-  /** From when what has happened since is reported. */
+  /** Earliest time of the next report, in Unix milliseconds. */
   dueMs: number;
 }
 
 export interface SecurityReporterOptions {
   readonly append: (events: readonly SecurityEvent[]) => Promise<void>;
-  readonly metrics: HostileMetrics;
+  readonly metrics: BlockingMetrics;
   readonly log: Logger;
 }
 
-/** Tells operators what happens, off the way of the messages: a flood of failures makes few events. */
+/** Aggregates security events and writes them off the request path, so that a flood of failures produces few events. */
 export class SecurityReporter {
   readonly #options: SecurityReporterOptions;
   readonly #series = new Map<string, Series>();
@@ -36,23 +36,27 @@ export class SecurityReporter {
     this.#options = options;
   }
 
-  /** One of many of its kind. */
+  /** Counts an incident towards an aggregated event. */
   count(incident: Incident, nowMs: number): void {
     const { kind, code, device, address } = incident;
     const key = `${kind} ${address ?? ''} ${device ?? ''}`;
-    const known = this.#series.get(key);
-    if (known !== undefined) this.#add(known, nowMs);
-    else if (this.#series.size < MAX_SUBJECTS) this.#begin(key, incident, nowMs);
-    else if (device !== null || address !== null) this.#countRest({ kind, code, device: null, address: null }, nowMs);
+    const existing = this.#series.get(key);
+    if (existing !== undefined) this.#add(existing, nowMs);
+    else if (this.#series.size < MAX_SERIES) this.#startSeries(key, incident, nowMs);
+    else if (device !== null || address !== null)
+      this.#countOverflow({ kind, code, device: null, address: null }, nowMs);
   }
 
-  /** One that stands for itself. */
+  /** Queues an event that is not aggregated. */
   report(event: Omit<SecurityEvent, 'id'> & { readonly id?: string }): void {
     if (this.#pending.length < MAX_PENDING) this.#pending.push({ id: randomUUID(), ...event });
     else this.#options.metrics.eventsDropped.inc();
   }
 
-  /** Sends what is due; all of it when the service stops. What Redis does not take is dropped and counted. */
+  /**
+   * Sends the events that are due, or all of them if `isLast`. Events that Redis does not accept are dropped and
+   * counted.
+   */
   async flush(nowMs: number, isLast = false): Promise<void> {
     if (this.#sending !== undefined && !isLast) return;
     await this.#sending;
@@ -64,14 +68,14 @@ export class SecurityReporter {
     this.#sending = undefined;
   }
 
-  #countRest(incident: Incident, nowMs: number): void {
+  #countOverflow(incident: Incident, nowMs: number): void {
     const key = `${incident.kind}  `;
-    const known = this.#series.get(key);
-    if (known === undefined) this.#begin(key, incident, nowMs);
-    else this.#add(known, nowMs);
+    const existing = this.#series.get(key);
+    if (existing === undefined) this.#startSeries(key, incident, nowMs);
+    else this.#add(existing, nowMs);
   }
 
-  #begin(key: string, incident: Incident, nowMs: number): void {
+  #startSeries(key: string, incident: Incident, nowMs: number): void {
     this.#series.set(key, { incident, count: 1, lastMs: nowMs, dueMs: nowMs });
   }
 
@@ -91,7 +95,7 @@ export class SecurityReporter {
       const { incident, count, lastMs } = series;
       events.push({ id: randomUUID(), ...incident, at_ms: lastMs, actor: 'ingest', detail: { count } });
       series.count = 0;
-      series.dueMs = nowMs + REPORT_EVERY_MS;
+      series.dueMs = nowMs + REPORT_INTERVAL_MS;
     }
     return events;
   }
@@ -103,7 +107,7 @@ export class SecurityReporter {
       for (const { kind } of events) metrics.events.inc({ kind });
     } catch (error) {
       metrics.eventsDropped.inc(events.length);
-      log.debug({ err: error, events: events.length }, 'security events could not be reported');
+      log.debug({ err: error, events: events.length }, 'failed to report security events');
     }
   }
 }

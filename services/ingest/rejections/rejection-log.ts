@@ -6,50 +6,52 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import type { Rejected } from '../outcome.ts';
-import { RefusalCounts } from './refusal-counts.ts';
-import { findSenders, refusedSenderOf, type RefusedSender, type SaidSender } from './refused-sender.ts';
+import { RejectionCounts } from './rejection-counts.ts';
+import { resolveSenders, rejectedSenderOf, type RejectedSender, type SenderHints } from './rejected-sender.ts';
 
-const WRITE_EVERY_MS = 1000;
-/** The first of a kind is written at once, and what is like it together after each of these times. */
-const REPEAT_EVERY_MS = 10_000;
-/** Kinds at a time, about 500 bytes each: a flood is no flood of writes, and what is beyond them is not kept. */
-const MAX_KNOWN = 1000;
-/** Of those whose API key nobody has looked at: made-up names must not push out the others. */
-const MAX_CLAIMED = 200;
-const CLAIMED_CODES: ReadonlySet<ProblemCode> = new Set(PROBLEM_CODES.slice(0, PROBLEM_CODES.indexOf('blocked') + 1));
+const WRITE_INTERVAL_MS = 1000;
+/** The first rejection of a series is written immediately; repeats are aggregated over this interval. */
+const REPEAT_INTERVAL_MS = 10_000;
+/** Maximum concurrent series, about 500 bytes each. Further ones are dropped, which bounds writes during a flood. */
+const MAX_SERIES = 1000;
+/** Separate cap for unauthenticated senders, so that forged names cannot crowd out real devices. */
+const MAX_UNAUTHENTICATED_SERIES = 200;
+const UNAUTHENTICATED_CODES: ReadonlySet<ProblemCode> = new Set(
+  PROBLEM_CODES.slice(0, PROBLEM_CODES.indexOf('blocked') + 1),
+);
 
 interface Series {
-  readonly sender: RefusedSender;
+  readonly sender: RejectedSender;
   readonly code: ProblemCode;
   detail: string;
   count: number;
   lastMs: number;
-  /** From when it is written. */
+  /** Earliest time of the next write, in Unix milliseconds. */
   dueMs: number;
 }
 
-/** Keeps why devices are refused, for operators. What is refused costs two look-ups in memory. */
-export class RefusalLog {
+/** Records for operators why each device's messages are rejected. A rejection costs two in-memory lookups. */
+export class RejectionLog {
   readonly #redis: Redis;
   readonly #log: Logger;
   readonly #script: Script;
-  readonly #counts: RefusalCounts;
+  readonly #counts: RejectionCounts;
   readonly #series = new Map<string, Series>();
-  #claimed = 0;
+  #unauthenticatedSeries = 0;
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> = Promise.resolve();
 
   constructor(redis: Redis, log: Logger) {
     this.#redis = redis;
     this.#log = log;
-    this.#counts = new RefusalCounts(redis);
-    this.#script = defineScript(redis, 'ttKeepRefusals', 'keep-refusals.lua', import.meta.url);
+    this.#counts = new RejectionCounts(redis);
+    this.#script = defineScript(redis, 'ttRecordRejections', 'record-rejections.lua', import.meta.url);
   }
 
   start(): void {
     this.#timer = setInterval(() => {
       this.#writing = this.#writing.then(() => this.#write(false));
-    }, WRITE_EVERY_MS);
+    }, WRITE_INTERVAL_MS);
   }
 
   async close(): Promise<void> {
@@ -58,27 +60,31 @@ export class RefusalLog {
     await this.#write(true);
   }
 
-  /** @param said undefined when nothing could be read of the sender */
-  note(said: SaidSender | undefined, outcome: Rejected): void {
+  /** @param hints undefined if the headers could not be parsed */
+  record(hints: SenderHints | undefined, outcome: Rejected): void {
     const { code } = outcome;
     this.#counts.add(code, '', 1);
-    // What is short is the platform's, and no fault of the device.
+    // Reduced capacity is the platform's problem, not the device's.
     if (code === 'temporary-reduced-capacity') return;
-    const sender = said && refusedSenderOf(said);
+    const sender = hints && rejectedSenderOf(hints);
     if (sender === undefined) return;
     const nowMs = Date.now();
     const key = `${code} ${sender.apiKeyId ?? ''} ${sender.deviceId ?? ''}`;
-    const known = this.#series.get(key) ?? this.#begin(key, sender, code, nowMs);
+    const known = this.#series.get(key) ?? this.#startSeries(key, sender, code, nowMs);
     if (known === undefined) return;
     known.count += 1;
     known.lastMs = nowMs;
     known.detail = detailOf(outcome);
   }
 
-  #begin(key: string, sender: RefusedSender, code: ProblemCode, nowMs: number): Series | undefined {
-    const isClaimed = CLAIMED_CODES.has(code);
-    if (this.#series.size >= MAX_KNOWN || (isClaimed && this.#claimed >= MAX_CLAIMED)) return undefined;
-    if (isClaimed) this.#claimed += 1;
+  #startSeries(key: string, sender: RejectedSender, code: ProblemCode, nowMs: number): Series | undefined {
+    const isUnauthenticated = UNAUTHENTICATED_CODES.has(code);
+    if (
+      this.#series.size >= MAX_SERIES ||
+      (isUnauthenticated && this.#unauthenticatedSeries >= MAX_UNAUTHENTICATED_SERIES)
+    )
+      return undefined;
+    if (isUnauthenticated) this.#unauthenticatedSeries += 1;
     const series = { sender, code, detail: '', count: 0, lastMs: nowMs, dueMs: nowMs };
     this.#series.set(key, series);
     return series;
@@ -90,29 +96,29 @@ export class RefusalLog {
       if (!all && nowMs < series.dueMs) continue;
       if (series.count === 0) {
         this.#series.delete(key);
-        if (CLAIMED_CODES.has(series.code)) this.#claimed -= 1;
+        if (UNAUTHENTICATED_CODES.has(series.code)) this.#unauthenticatedSeries -= 1;
         continue;
       }
       due.push({ ...series });
       series.count = 0;
-      series.dueMs = nowMs + REPEAT_EVERY_MS;
+      series.dueMs = nowMs + REPEAT_INTERVAL_MS;
     }
     return due;
   }
 
-  /** Never rejects: what Redis does not take is not kept. */
+  /** Never rejects: series that cannot be written to Redis are dropped. */
   async #write(all: boolean): Promise<void> {
     const due = this.#takeDue(Date.now(), all);
     try {
       if (due.length > 0) await this.#writeSeries(due);
       await this.#counts.write(Date.now());
     } catch (error) {
-      this.#log.debug({ err: error }, 'refusals could not be kept');
+      this.#log.debug({ err: error }, 'failed to record rejections');
     }
   }
 
   async #writeSeries(due: readonly Series[]): Promise<void> {
-    const senders = await findSenders(
+    const senders = await resolveSenders(
       this.#redis,
       due.map(({ sender }) => sender),
     );
@@ -120,8 +126,8 @@ export class RefusalLog {
       const found = senders[index];
       if (found === undefined) return [];
       this.#counts.add(code, found.device, count);
-      const why = code === 'unauthorized' ? explainApiKey(found.apiKey, lastMs) : detail;
-      return [[found.device, code, why, lastMs, count]];
+      const reason = code === 'unauthorized' ? explainApiKey(found.apiKey, lastMs) : detail;
+      return [[found.device, code, reason, lastMs, count]];
     });
     if (items.length === 0) return;
     await this.#script([redisKeys.refusals, redisKeys.refusedDevices], [MAX_REFUSED_DEVICES, JSON.stringify(items)]);
@@ -137,12 +143,11 @@ function detailOf({ extras }: Rejected): string {
   return text.slice(0, LONGEST_REFUSAL_DETAIL).replace(/[\ud800-\udbff]$/, '') + more;
 }
 
-/** Devices are told nothing of it, so that nobody can find out which API keys there are. */
+/** Explains an API key failure to operators. Devices never see this, to prevent key enumeration. */
 function explainApiKey(record: ApiKeyRecord | undefined, atMs: number): string {
-  if (record === undefined)
-    return 'somebody with an API key that is not known signs in its name, or its API key is damaged';
+  if (record === undefined) return 'unknown API key: it is corrupted, or another sender is using this device id';
   if (record.revoked_at_ms !== null && record.revoked_at_ms <= atMs) return 'its API key is revoked';
   if (record.not_after_ms !== null && record.not_after_ms < atMs) return 'its API key has expired';
   if (record.not_before_ms !== null && record.not_before_ms > atMs) return 'its API key is not valid yet';
-  return 'the id is that of its API key, and the rest is another one';
+  return 'the API key id matches, but the secret is wrong';
 }

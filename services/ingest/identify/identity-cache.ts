@@ -10,28 +10,31 @@ import { parseApiKey } from '../../../core/identity/api-key.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ProjectionCache } from '../../../platform/redis/projection-cache.ts';
 import { CallBatcher } from '../../../platform/redis/call-batcher.ts';
-import type { Sender } from '../message.ts';
+import type { ClaimedSender } from '../message.ts';
 
-interface KnownApiKey {
+interface CachedApiKey {
   readonly record: ApiKeyRecord;
   /** SHA-256 of the API key's text, 32 bytes. */
   readonly hash: Uint8Array;
 }
 
-/** Records in one question. Larger ones hold Redis up. */
+/** Maximum records per HMGET; larger batches block Redis. */
 const MAX_BATCH = 64;
 
 type Maybe<T> = T | undefined | Promise<T | undefined>;
 
-/** Whom a sender is, as the registry's projection says. Rejects when Redis does not answer. */
-export class Identities {
-  readonly #apiKeys: ProjectionCache<KnownApiKey>;
+/** Resolves senders to devices through a cache of the registry projection. Lookups reject if Redis fails. */
+export class IdentityCache {
+  readonly #apiKeys: ProjectionCache<CachedApiKey>;
   readonly #devices: ProjectionCache<DeviceRecord>;
 
-  /** @param maxKnown API keys, and as many devices; 1.4 kB for the two */
+  /** @param maxKnown capacity of each cache; an API key and its device take 1.4 kB together */
   constructor(redis: Redis, maxKnown: number) {
-    this.#apiKeys = new ProjectionCache({ read: readerOf(redis, redisKeys.apiKeys, readApiKey), maxKnown });
-    this.#devices = new ProjectionCache({ read: readerOf(redis, redisKeys.devices, parseDeviceRecord), maxKnown });
+    this.#apiKeys = new ProjectionCache({ read: createBatchedReader(redis, redisKeys.apiKeys, readApiKey), maxKnown });
+    this.#devices = new ProjectionCache({
+      read: createBatchedReader(redis, redisKeys.devices, parseDeviceRecord),
+      maxKnown,
+    });
   }
 
   get size(): number {
@@ -43,8 +46,10 @@ export class Identities {
     this.#devices.clear();
   }
 
-  /** Undefined for what is unknown, wrong, expired or revoked: outside they look the same. */
-  find(sender: Sender, nowMs: number): Maybe<DeviceRecord> {
+  /**
+   * Returns undefined for unknown, wrong, expired and revoked API keys alike, so that clients cannot distinguish them.
+   */
+  find(sender: ClaimedSender, nowMs: number): Maybe<DeviceRecord> {
     if (sender.kind === 'topic') return this.#devices.find(sender.deviceId);
     const presented = parseApiKey(sender.text);
     if (presented === undefined) return undefined;
@@ -53,13 +58,13 @@ export class Identities {
     return this.#ownerOf(known, sender.text, nowMs);
   }
 
-  #ownerOf(apiKey: KnownApiKey | undefined, presented: string, nowMs: number): Maybe<DeviceRecord> {
-    if (apiKey === undefined || !opens(apiKey, presented, nowMs)) return undefined;
+  #ownerOf(apiKey: CachedApiKey | undefined, presented: string, nowMs: number): Maybe<DeviceRecord> {
+    if (apiKey === undefined || !isValidApiKey(apiKey, presented, nowMs)) return undefined;
     return this.#devices.find(apiKey.record.device);
   }
 }
 
-function opens({ record, hash }: KnownApiKey, presented: string, nowMs: number): boolean {
+function isValidApiKey({ record, hash }: CachedApiKey, presented: string, nowMs: number): boolean {
   if (!timingSafeEqual(sha256('sha256', presented, 'buffer'), hash)) return false;
   const { not_before_ms: notBeforeMs, not_after_ms: notAfterMs, revoked_at_ms: revokedAtMs } = record;
   if (revokedAtMs !== null && nowMs >= revokedAtMs) return false;
@@ -67,13 +72,17 @@ function opens({ record, hash }: KnownApiKey, presented: string, nowMs: number):
   return notAfterMs === null || nowMs <= notAfterMs;
 }
 
-function readApiKey(json: string): KnownApiKey {
+function readApiKey(json: string): CachedApiKey {
   const record = parseApiKeyRecord(json);
   return { record, hash: Buffer.from(record.hash, 'base64url') };
 }
 
-/** Reads records of one hash, those that are wanted at a time together. */
-function readerOf<V>(redis: Redis, hash: string, parse: (json: string) => V): (id: string) => Promise<V | undefined> {
+/** Creates a reader for one Redis hash that batches concurrent lookups into one HMGET. */
+function createBatchedReader<V>(
+  redis: Redis,
+  hash: string,
+  parse: (json: string) => V,
+): (id: string) => Promise<V | undefined> {
   const batcher = new CallBatcher<string, string | null>({
     redis,
     maxBatch: MAX_BATCH,

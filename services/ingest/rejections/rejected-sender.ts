@@ -4,40 +4,44 @@ import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { parseSigningKeyName } from '../../../core/identity/ids.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-/** What a message says of its sender; nothing of it need be true. */
-export interface SaidSender {
+/** Unverified fields of a message that may identify its sender. */
+export interface SenderHints {
   readonly apiKey?: string;
   readonly signatureInput?: string;
-  /** Of the topic of an MQTT message. */
+  /** Device id from the MQTT topic. */
   readonly deviceId?: string;
 }
 
-/** Names by which the device can be found. The secret of the API key is not kept. */
-export interface RefusedSender {
+/** Identifiers for looking up a rejected sender. Never includes the API key's secret. */
+export interface RejectedSender {
   readonly apiKeyId: string | undefined;
   readonly deviceId: string | undefined;
 }
 
 const KEY_ID = /;keyid="([^"]{1,200})"/;
 
-/** Undefined when it names nobody. */
-export function refusedSenderOf({ apiKey = '', signatureInput = '', deviceId }: SaidSender): RefusedSender | undefined {
+/** Returns undefined if the message names neither an API key nor a device. */
+export function rejectedSenderOf({
+  apiKey = '',
+  signatureInput = '',
+  deviceId,
+}: SenderHints): RejectedSender | undefined {
   const apiKeyId = parseApiKey(apiKey)?.id;
   const signer = deviceId ?? parseSigningKeyName(KEY_ID.exec(signatureInput)?.[1] ?? '')?.deviceId;
   return apiKeyId === undefined && signer === undefined ? undefined : { apiKeyId, deviceId: signer };
 }
 
-export interface FoundSender {
+export interface ResolvedSender {
   readonly device: string;
-  /** What is known of its API key; undefined for one that nobody has given out, or none. */
+  /** Undefined if the API key is missing or unknown. */
   readonly apiKey: ApiKeyRecord | undefined;
 }
 
-/** The devices in the registry that are meant, in order; undefined for none. */
-export async function findSenders(
+/** Looks up each sender's device in the registry, in order; undefined where there is none. */
+export async function resolveSenders(
   redis: Redis,
-  senders: readonly RefusedSender[],
-): Promise<readonly (FoundSender | undefined)[]> {
+  senders: readonly RejectedSender[],
+): Promise<readonly (ResolvedSender | undefined)[]> {
   const records = await redis.hmget(redisKeys.apiKeys, ...senders.map(({ apiKeyId }) => apiKeyId ?? ''));
   const apiKeys = records.map((json) => (json === null ? undefined : parseApiKeyRecord(json)));
   const pipeline = redis.pipeline();

@@ -1,0 +1,44 @@
+import type { LimitPolicy } from '../../../core/limits/gcra.ts';
+import { Allowance } from '../../../core/limits/allowance.ts';
+import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+
+/** Memory bound, about 200 bytes each. An evicted allowance starts full again until the next sync with Redis. */
+const MAX_ALLOWANCES = 100_000;
+
+/** Location of an allowance in Redis. */
+export interface AllowanceLocation {
+  readonly key: string;
+  /** Keys with the same slot number share a cluster hash tag. */
+  readonly slot: number;
+}
+
+/** Partly used rate-limit allowances by device id or address. Each Redis key name is built only once. */
+export class AllowanceCache {
+  readonly #locate: (id: string) => AllowanceLocation;
+  readonly #allowances = new Map<string, Allowance>();
+
+  constructor(locate: (id: string) => AllowanceLocation) {
+    this.#locate = locate;
+  }
+
+  get size(): number {
+    return this.#allowances.size;
+  }
+
+  find(id: string, policies: readonly LimitPolicy[]): Allowance {
+    const cached = this.#allowances.get(id);
+    if (cached?.policies === policies) return cached;
+    forgetOldest(this.#allowances, MAX_ALLOWANCES);
+    const { key, slot } = this.#locate(id);
+    const allowance = new Allowance(key, slot, policies);
+    this.#allowances.set(id, allowance);
+    return allowance;
+  }
+
+  /** Evicts the allowances that have fully refilled, except those for which `isNeeded` is true. */
+  evictFull(nowUs: number, isNeeded: (allowance: Allowance) => boolean): void {
+    for (const [id, allowance] of this.#allowances) {
+      if (allowance.isWhole(nowUs) && !isNeeded(allowance)) this.#allowances.delete(id);
+    }
+  }
+}
