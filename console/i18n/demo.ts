@@ -17,7 +17,7 @@ const en = {
     edited: (id: string) => `Rule ${id}, because it was edited. Check that it covers your own devices.`,
     'in-use': (id: string) => `Rule ${id}, because one of your rules uses it. Check that it covers your own devices.`,
   },
-  keptAlerts: (count: number) => `${count} ${count === 1 ? 'alert' : 'alerts'} with votes from other devices`,
+  keptAlerts: (count: number) => `${count} ${count === 1 ? 'alert' : 'alerts'} that other devices also triggered`,
 };
 
 const es: typeof en = {
@@ -36,7 +36,7 @@ const es: typeof en = {
     edited: (id) => `La regla ${id}, porque se editó. Compruebe que cubra sus dispositivos.`,
     'in-use': (id) => `La regla ${id}, porque la usa una de sus reglas. Compruebe que cubra sus dispositivos.`,
   },
-  keptAlerts: (count) => `${count} ${count === 1 ? 'alerta' : 'alertas'} con votos de otros dispositivos`,
+  keptAlerts: (count) => `${count} ${count === 1 ? 'alerta' : 'alertas'} con activaciones de otros dispositivos`,
 };
 
 export const demoTexts = computed(() => ({ en, es })[language.value]);

@@ -5,17 +5,18 @@ const en = {
   status: {
     ok: 'Operational',
     warning: 'Degraded',
-    setup: 'Set-up incomplete',
+    setup: 'Setup incomplete',
     unknown: 'Status unknown',
     problem: 'Needs attention',
   },
-  groups: { problem: 'Problems', unknown: 'Not checked', setup: 'Set-up steps', warning: 'Warnings' },
+  groups: { problem: 'Problems', unknown: 'Not checked', setup: 'Setup steps', warning: 'Warnings' },
   checked: (time: string) => `, checked ${time} ago`,
   verified: 'Alerts would be raised and delivered',
-  verifiedHint: 'A test reading passed the pipeline, and every rule for real alerts can fire and has a destination.',
+  verifiedHint:
+    'A test reading passed through the pipeline, and every rule for real alerts can fire and has a destination.',
   fix: 'Fix',
-  more: (count: number) => `${count} more findings are not listed.`,
-  links: { rule: 'Open the rule', rules: 'Open rules', channels: 'Open channels and routes', devices: 'Open devices' },
+  more: (count: number) => `${count} more not shown.`,
+  links: { rule: 'View rule', rules: 'View rules', channels: 'View channels and routes', devices: 'View devices' },
 };
 
 const es: typeof en = {
@@ -32,12 +33,12 @@ const es: typeof en = {
   verifiedHint:
     'Una lectura de prueba recorrió el sistema, y cada regla de alertas reales puede activarse y tiene destino.',
   fix: 'Solución',
-  more: (count) => `Hay ${count} avisos más que no se muestran.`,
+  more: (count) => `${count} más sin mostrar.`,
   links: {
-    rule: 'Abrir la regla',
-    rules: 'Abrir las reglas',
-    channels: 'Abrir canales y rutas',
-    devices: 'Abrir los dispositivos',
+    rule: 'Ver regla',
+    rules: 'Ver reglas',
+    channels: 'Ver canales y rutas',
+    devices: 'Ver dispositivos',
   },
 };
 

@@ -8,24 +8,24 @@ export type { Texts };
 const LANGUAGES = { en, es } as const satisfies Record<string, Texts>;
 export type Language = keyof typeof LANGUAGES;
 
-const KEPT = 'telltale-language';
+const STORAGE_KEY = 'telltale-language';
 
 function isLanguage(name: string | null | undefined): name is Language {
   return name !== null && name !== undefined && name in LANGUAGES;
 }
 
-function firstLanguage(): Language {
-  const kept = localStorage.getItem(KEPT);
-  const wanted = [kept, ...navigator.languages.map((tag) => tag.slice(0, 2))];
+function initialLanguage(): Language {
+  const saved = localStorage.getItem(STORAGE_KEY);
+  const wanted = [saved, ...navigator.languages.map((tag) => tag.slice(0, 2))];
   return wanted.find(isLanguage) ?? 'en';
 }
 
-export const language = signal<Language>(firstLanguage());
+export const language = signal<Language>(initialLanguage());
 export const languages = Object.entries(LANGUAGES).map(([id, { language: name }]) => ({ id: id as Language, name }));
 
 export const texts = computed<Texts>(() => LANGUAGES[language.value]);
 
-/** How numbers and times are written: as in the reader's region, where it speaks this language. */
+/** Locale and time zone for formatting. Uses the browser's regional variant of the language if it has one. */
 export const reader = computed<Reader>(() => ({
   locale: navigator.languages.find((tag) => tag.startsWith(`${language.value}-`)) ?? DEFAULT_REGION[language.value],
   timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
@@ -36,5 +36,5 @@ const DEFAULT_REGION: Readonly<Record<Language, string>> = { en: 'en-GB', es: 'e
 export function speak(chosen: string): void {
   if (!isLanguage(chosen)) return;
   language.value = chosen;
-  localStorage.setItem(KEPT, chosen);
+  localStorage.setItem(STORAGE_KEY, chosen);
 }

@@ -138,8 +138,8 @@ test('whoever opens the console on a phone makes it a device by a tap', async ()
   }, 16)`);
   await page.click('::-p-text(This phone)');
   await page.click('::-p-text(Measure with this phone)');
-  await says(page, 'It measures as my-sensor');
-  await says(page, 'Its first reading is here');
+  await says(page, 'Sending readings as my-sensor');
+  await says(page, 'First reading received');
   await page.click('::-p-text(Stop measuring)');
 });
 

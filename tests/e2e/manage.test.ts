@@ -34,7 +34,7 @@ before(async () => {
   await symlink(resolve('examples'), join(platform.folder, 'examples'));
   browser = await openConsoleBrowser(platform.consoleUrl);
   ana = await browser.open(await platform.createWelcomeLink());
-  await says(ana, 'No device yet');
+  await says(ana, 'No devices yet');
 });
 after(async () => {
   await browser[Symbol.asyncDispose]();
@@ -71,14 +71,14 @@ async function choose(page: Page, name: string, content: string): Promise<void> 
 
 test('a newcomer adds a device, and sees its first reading', async () => {
   await browser.go(ana, '/devices#add');
-  await type(ana, 'Name', OWN);
+  await type(ana, 'Device ID', OWN);
   await press(ana, 'QR code');
-  await press(ana, 'Add it');
+  await press(ana, 'Create enrolment token');
   await ana.waitForSelector('.labels svg.qr');
   const commands = await textOf(ana, '.add .command code');
   assert.ok(commands.includes(await textOf(ana, '.labels code')), 'the command has the token of the QR code');
   apiKeys.set(OWN, (await runInShell(`${commands}\necho "$API_KEY"`)).split('\n').at(-1) ?? '');
-  await says(ana, 'Its first reading is here');
+  await says(ana, 'First reading received');
   await assertForEverybody(ana);
 });
 
@@ -86,14 +86,14 @@ test('a rule made by dragging a limit shows what it would have told, is switched
   await measure(OWN, 4, 5, 6, 5, 4);
   await browser.go(ana, '/rules#add');
   await press(ana, 'Cold chain');
-  await says(ana, 'Off: nobody is told');
+  await says(ana, 'Disabled: raises no alerts');
   await browser.go(ana, '/rules/too-warm');
   await type(ana, 'For', '0');
   await says(ana, 'No alerts in 24');
   await dragLimitBelow(6);
   await says(ana, '1 alert in 24');
-  await press(ana, 'Switch on');
-  await says(ana, 'Version 2 is in force');
+  await press(ana, 'Enable');
+  await says(ana, 'Version 2 is active');
 
   await browser.go(ana, '/');
   await eventually(async () => {
@@ -133,7 +133,7 @@ test('a zone is drawn on the map, and another one comes from a file', async () =
   }
   await ana.waitForFunction(`document.querySelector('textarea').value.trim().split('\\n').length === 4`);
   await press(ana, 'Save');
-  await says(ana, 'Kitchen is saved');
+  await says(ana, 'Kitchen saved');
 
   const ring = [10, 12, 12, 10, 10].map((lon, index) => [lon, index === 0 || index === 1 || index === 4 ? 50 : 52]);
   const geometry = { type: 'Polygon', coordinates: [ring] };
@@ -149,7 +149,7 @@ test('a zone is drawn on the map, and another one comes from a file', async () =
 test('a table of devices says which line is wrong, and once it is mended each device has a code to print', async () => {
   await browser.go(ana, '/devices');
   await choose(ana, 'devices.csv', `id;lat;lon\n${OTHER};51;east\nnorth-2;51;11,5\n`);
-  await says(ana, 'Nothing was registered: 1 mistake');
+  await says(ana, 'Nothing was imported: 1 error');
   assert.deepEqual((await textsOf(ana, 'tbody td')).slice(0, 2), ['2', 'lon']);
   await assertForEverybody(ana);
   await browser.go(ana, '/devices');
@@ -220,7 +220,7 @@ async function listenTo(page: Page): Promise<readonly string[]> {
 
 test('the audit says who changed what, from what to what', async () => {
   await browser.go(ana, '/security/audit');
-  const subject = await ana.waitForSelector('input[aria-label^="What"]');
+  const subject = await ana.waitForSelector('input[aria-label^="Resource"]');
   await subject?.type('rule:too-warm\n');
   await eventually(async () => assert.match(await textOf(ana, '.entry'), /admin.*rule\.change.*rule:too-warm.*limit/s));
   assert.ok(!(await textOf(ana, 'ol')).includes('zone.add'));
@@ -230,9 +230,9 @@ test('the audit says who changed what, from what to what', async () => {
 test('blind spots are where the devices that are online cannot agree', async () => {
   await browser.go(ana, '/rules#add');
   await press(ana, 'Earthquake');
-  await says(ana, 'Off: nobody is told');
-  await press(ana, 'Switch on');
-  await says(ana, 'Version 2 is in force');
+  await says(ana, 'Disabled: raises no alerts');
+  await press(ana, 'Enable');
+  await says(ana, 'Version 2 is active');
   await browser.go(ana, '/devices/blind-spots');
   await says(ana, 'Earthquake: no coverage');
   await says(ana, 'The quorum requires 3 independent stations within 300');

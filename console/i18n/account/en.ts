@@ -1,4 +1,4 @@
-/** Sign-in, password reset and joining. */
+/** Strings for sign-in, password reset and accepting an invitation. */
 export const signIn = {
   title: 'Sign in',
   login: 'Username or email',
@@ -6,7 +6,7 @@ export const signIn = {
   password: 'Password',
   submit: 'Sign in',
   withProvider: (provider: string) => `Sign in with ${provider}`,
-  always: 'Alerts go out whether or not anybody is signed in.',
+  always: 'Notifications are sent even when no one is signed in.',
   wrong: 'Wrong username, email or password.',
   tooMany: (seconds: number) => `Too many attempts. Try again in ${seconds} s.`,
   linkUsed: 'This link has been used or has expired. Use “Forgot password?” to get a new one.',
@@ -28,7 +28,7 @@ export const signIn = {
   codeTitle: 'Two-factor authentication',
   codeHint: 'From your authenticator app, or a recovery code. If you have lost both, ask an admin.',
   codeWrong: 'Wrong or already used code. Wait for the next one, and check the clock of your phone.',
-  codeExpired: 'This took too long. Go back and sign in again, or request a new link.',
+  codeExpired: 'Sign-in timed out. Sign in again, or request a new link.',
 
   joinTitle: 'Create your account',
   invitationGrant: (role: string, zones: string) => `Role: ${role}. Zones: ${zones}.`,
@@ -53,7 +53,7 @@ export const signIn = {
   },
 };
 
-/** The signed-in user's own account. */
+/** Strings for the signed-in user's profile page. */
 export const profile = {
   title: 'Profile',
   signInAgain:

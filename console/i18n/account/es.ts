@@ -7,7 +7,7 @@ export const signIn: typeof english.signIn = {
   password: 'Contraseña',
   submit: 'Iniciar sesión',
   withProvider: (provider) => `Iniciar sesión con ${provider}`,
-  always: 'Las alertas salen aunque nadie haya iniciado sesión.',
+  always: 'Las notificaciones se envían aunque nadie haya iniciado sesión.',
   wrong: 'Usuario, correo o contraseña incorrectos.',
   tooMany: (seconds) => `Demasiados intentos. Vuelva a intentarlo en ${seconds} s.`,
   linkUsed: 'Este enlace ya se usó o ha caducado. Use «¿Olvidó su contraseña?» para obtener otro.',
@@ -30,7 +30,7 @@ export const signIn: typeof english.signIn = {
   codeHint:
     'De su aplicación de autenticación, o un código de recuperación. Si ha perdido ambos, consulte a un administrador.',
   codeWrong: 'Código incorrecto o ya usado. Espere al siguiente y compruebe la hora de su teléfono.',
-  codeExpired: 'Ha pasado demasiado tiempo. Vuelva a iniciar sesión o solicite otro enlace.',
+  codeExpired: 'El inicio de sesión caducó. Vuelva a iniciar sesión o solicite otro enlace.',
 
   joinTitle: 'Cree su cuenta',
   invitationGrant: (role, zones) => `Rol: ${role}. Zonas: ${zones}.`,

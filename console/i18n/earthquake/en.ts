@@ -1,6 +1,6 @@
 import { JOINED } from '../../format/measures.ts';
 
-/** By intensity class, from I. */
+/** Shaking descriptions for MMI classes I to X. */
 const CLASSES = [
   'Not felt',
   'Very weak',
@@ -43,14 +43,13 @@ export const earthquake = {
   intensity: 'Intensity',
   warningTime: 'Warning time',
   noWarning: 'none',
-  warningHint:
-    'From the first version of the alert that warned the place to its S wave. Delivery time is not included.',
+  warningHint: 'Time from the first warning for the place to the S-wave arrival, excluding delivery time.',
   hadWarning: (place: string, time: string) => `${place} had ${time} of warning.`,
-  firstExpected: (intensityClass: number) => `${className(intensityClass).toLowerCase()} shaking expected then`,
+  firstExpected: (intensityClass: number) => `initial estimate: ${className(intensityClass).toLowerCase()} shaking`,
   hadWarningOf: (place: string, time: string, intensityClass: number) =>
-    `${place} had ${time} of warning, at first of ${className(intensityClass).toLowerCase()} shaking.`,
+    `${place} had ${time} of warning (initial estimate: ${className(intensityClass).toLowerCase()} shaking).`,
   raisedAt: 'Raised',
-  beganAt: 'Began',
+  beganAt: 'Started',
   hadNoWarning: (place: string) => `The S wave reached ${place} before the warning.`,
   sWaveReaches: (place: string) => `S wave reaches ${place}`,
   located: 'Epicentre located',
@@ -104,12 +103,12 @@ export const coverage = {
   noPlaces: 'Name a place to see how much warning it would get.',
   managePlaces: 'Places',
   range: (from: string, to: string, unit: string) => `${from} to ${to}${JOINED}${unit}`,
-  repairs: 'Best repairs',
+  repairs: 'Repair priorities',
   gain: 'coverage gained',
   gainInZones: 'gained in your zones',
-  sooner: (area: string) => `${area} sooner`,
+  sooner: (area: string) => `${area} detected earlier`,
   noRepairInZones: 'No single repair improves coverage in your zones.',
   noRepair: 'No single repair improves coverage.',
   newStation: 'Best site for a new station',
-  mapLabel: 'Coverage map. The list beside it has the same figures.',
+  mapLabel: 'Coverage map. The adjacent list contains the same information.',
 };

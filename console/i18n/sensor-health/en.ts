@@ -3,7 +3,7 @@ import type { SkipReason } from '../../../core/sensor-health/skipped-readings.ts
 
 interface ProblemTexts {
   readonly label: string;
-  /** Both numbers are formatted and have no sign. */
+  /** Describes the problem. `value` and `limit` are formatted absolute values. */
   readonly cause: (value: string, limit: string, isNegative: boolean, metric: string) => string;
   readonly fix: string;
 }
@@ -78,13 +78,13 @@ const skips: Readonly<Record<SkipReason, readonly [cause: string, fix: string]>>
 
 export const sensorHealth = {
   title: 'Sensor health',
-  healthy: 'No problem found',
+  healthy: 'No problems found',
   problems,
   skips,
   skipping: 'Readings skipped',
   skipped: (cause: string) => `Readings skipped: ${cause.toLowerCase()}`,
   skippedBy: (metric: string) => `${metric}, rule`,
-  noLonger: 'Not a current problem.',
+  noLonger: 'No longer occurring.',
   noise: 'Noise',
   rate: 'Sample rate',
   atRest: 'At rest',
@@ -95,7 +95,8 @@ export const sensorHealth = {
   intervalField: 'Reporting interval (seconds)',
   intervalHint: 'The device is offline after three intervals. If empty, it is learned from its messages.',
   pastAlert: 'Past alert',
-  pastAlertBegan: (severity: string) => `Alert condition met; ${severity} at its worst`,
+  pastAlertBegan: (severity: string) => `Alert condition met; peak severity: ${severity}`,
   pastAlertFound: 'Found in late readings',
-  pastAlertHint: 'The readings arrived after it was over. It was not sent to alert streams, CAP or machine webhooks.',
+  pastAlertHint:
+    'The readings arrived after the condition had ended. The alert was not sent to alert streams, CAP or machine webhooks.',
 };

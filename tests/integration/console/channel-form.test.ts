@@ -46,12 +46,15 @@ async function remove(name: string, isMachine = false): Promise<void> {
   await press(page, name);
   await says(page, 'Delete channel');
   assert.equal(
-    (await textOf(page, 'dialog')).includes('gets the end only once the channel is enabled again'),
+    (await textOf(page, 'dialog')).includes('The resolution is sent once the channel is enabled again'),
     isMachine,
   );
   await press(page, 'Delete channel');
   await says(page, `Delete ${name}?`);
-  assert.equal((await textOf(page, 'dialog')).includes('will never get its end'), isMachine);
+  assert.equal(
+    (await textOf(page, 'dialog')).includes('will not be notified when its active alerts resolve'),
+    isMachine,
+  );
   await press(page, 'Delete channel');
   await says(page, 'No channels yet');
 }
@@ -75,7 +78,7 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'home-assista
     const isUnconfirmed = name === 'twilio' || name === 'home-assistant';
     await says(
       page,
-      isUnconfirmed ? `${name} accepted the test but does not confirm delivery` : `The test by ${name} has arrived`,
+      isUnconfirmed ? `${name} accepted the test but does not confirm delivery` : `Test delivered via ${name}`,
     );
     await remove(name, name === 'pagerduty' || name === 'home-assistant');
   });

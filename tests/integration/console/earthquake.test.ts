@@ -72,12 +72,12 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   const revisions = (await textsOf('.line span')).flatMap((text) => /Estimated at (\S+)/.exec(text)?.[1] ?? []);
   assert.deepEqual(revisions, ['M5.5', 'M6.0', 'M6.5', 'M7.0', 'M7.2']);
   assert.match(await textOf(page, '.band time'), /^Raised \d/);
-  assert.match(await textOf(page, '.expected'), /CholulaIV Light\d+\ssweak shaking expected then/);
+  assert.match(await textOf(page, '.expected'), /CholulaIV Light\d+\ssinitial estimate: weak shaking/);
 
   await platform.tell('cancelled', { ...quake, evidence: { ...unlocated, origin, shaking } });
   await browser.load(page, '/public');
   await says(page, 'Earthquake alert cancelled');
-  await says(page, 'no alerts warned this area');
+  await says(page, 'No alerts for this area');
 });
 
 test('the rule form edits the earthquake options and keeps the others', async () => {

@@ -68,21 +68,21 @@ test('a limit is dragged over what the devices have measured, and shows what it 
   assert.ok((await limitOf(ana)) > 59);
   await says(ana, 'No alerts in 24');
   await says(ana, '1 fewer than version 1');
-  await says(ana, 'No longer told');
+  await says(ana, 'No longer raised');
 });
 
 test('the second of two people who change one rule is told what changed, and loses nothing typed', async () => {
   const typed = await limitOf(ana);
   await type(ben, 'Alert title', 'The tower shakes');
   await press(ben, 'Save as version 2');
-  await says(ben, 'Version 2 is in force');
+  await says(ben, 'Version 2 is active');
 
   await press(ana, 'Save as version 2');
-  await says(ana, 'somebody else has saved version 2 meanwhile');
+  await says(ana, 'another user has saved version 2');
   await says(ana, 'The tower shakes');
   assert.equal(await limitOf(ana), typed);
   await press(ana, 'Save as version 3');
-  await says(ana, 'Version 3 is in force');
+  await says(ana, 'Version 3 is active');
   const token = await api.signInAs({ handle: 'cleo' });
   const { definition } = (await api.ask('GET', '/v1/rules/shaking', { token })).body as { definition: object };
   const { headline, limit } = definition as { headline: string; limit: number };
@@ -92,9 +92,9 @@ test('the second of two people who change one rule is told what changed, and los
 test('a rule from a template is off until somebody switches it on', async () => {
   await browser.go(ana, '/rules#add');
   await press(ana, 'Cold chain');
-  await says(ana, 'Off: nobody is told');
-  await press(ana, 'Switch on');
-  await says(ana, 'Version 2 is in force');
+  await says(ana, 'Disabled: raises no alerts');
+  await press(ana, 'Enable');
+  await says(ana, 'Version 2 is active');
 });
 
 test('rules and zones are for everybody', async () => {

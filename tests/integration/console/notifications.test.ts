@@ -84,8 +84,8 @@ test('the acknowledge link asks first; messages that are not due are not missing
 
   await page.goto(origin + link);
   await says(page, 'Acknowledge “Too warm at Freezer”?');
-  await says(page, '1 of 1 message arrived');
-  await says(page, '1 message is scheduled for later.');
+  await says(page, '1 of 1 notification delivered');
+  await says(page, '1 notification is scheduled for later.');
   assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: null }]);
   await page.locator('dialog button.main').click();
   await eventually(async () => {
@@ -96,7 +96,7 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await platform.tell('cleared', reading(-20));
   await eventually(async () => assert.deepEqual(await query('SELECT state FROM alerts'), [{ state: 'cleared' }]));
   await browser.go(page, '/alerts');
-  await page.waitForFunction(`/measured 12.25.°C at its peak severity, and .20.°C when/.test(document.body.innerText)`);
+  await page.waitForFunction(`/peak severity: 12.25.°C. When resolved: .20.°C/.test(document.body.innerText)`);
 });
 
 test('the push permission is requested within the click, before any request', async () => {

@@ -14,13 +14,13 @@ test('an admin from elsewhere is led to a password and a second factor, and from
   await using browser = await openConsoleBrowser(origin);
 
   const page = await browser.open(`/#welcome=${await api.createLink('ana')}`);
-  await says(page, 'needs a password here');
+  await says(page, 'admins must set a password');
   await assertForEverybody(page);
   await type(page, 'New password', 'a long walk by the sea');
   await press(page, 'Set password');
   await press(page, 'Continue');
 
-  await says(page, 'needs a second factor here');
+  await says(page, 'admins must enable two-factor authentication');
   await press(page, 'Add an authenticator');
   await page.waitForSelector('svg.qr');
   const secret = await textOf(page, '.form code');

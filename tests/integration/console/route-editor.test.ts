@@ -61,13 +61,13 @@ const SENTENCES = `[...document.querySelectorAll('.route .sentence')].map((sente
   .map((node) => node.nodeName !== 'SELECT' ? node.textContent : node.matches('.compact') ? '' : node.selectedOptions[0].text)
   .join('').replaceAll(/\\s+/g, ' ').trim())`;
 
-const ANY = 'Every alert in all zones, at any hour,';
+const ANY = 'Every alert in all zones, at any time,';
 const ANA = { people: ['ana'] };
 const CASES: readonly (readonly [route: object, sentence: string])[] = [
   [{ name: 'Town siren', channels: ['siren'] }, `${ANY} by Siren. No escalation.`],
   [
     { min_severity: 'Severe', rules: ['river', 'quake'], to: ANA, channels: ['mail', 'desk'], remind_every_s: 600 },
-    'Severe and above from rule river or quake in all zones, at any hour, to Ana Ruiz by Mail, then Desk if that fails. ' +
+    'Severe and above from rule river or quake in all zones, at any time, to Ana Ruiz by Mail, then Desk if that fails. ' +
       'No escalation. Reminders every 10 min until acknowledged. Messages by Desk go to the channel’s own recipients.',
   ],
   [

@@ -61,36 +61,36 @@ async function press(name: string): Promise<void> {
 }
 
 test('the page says who tried to get in, and that they are refused', async () => {
-  await says(page, '2 visitors tried things today. All of them are refused.');
-  await says(page, `${GUESSES} wrong passwords for luis`);
-  await says(page, 'A stranger looked for weak spots');
+  await says(page, 'Suspicious activity from 2 addresses today. All are blocked.');
+  await says(page, `${GUESSES} failed sign-ins for luis`);
+  await says(page, 'Vulnerability scan');
   await says(page, 'such as /.env and /wp-login.php');
   await says(page, 'Frankfurt, Germany');
-  await says(page, 'Tried luis');
-  await says(page, 'entries is missing or altered');
+  await says(page, 'Attempted sign-in as luis');
+  await says(page, 'no missing or altered entries');
   await assertForEverybody(page);
 });
 
 test('somebody is let in again, and somebody else refused, where that is read', async () => {
   await press('Unblock');
-  await says(page, 'is let in again');
+  await says(page, ' unblocked');
   await press('Block an address');
   const whom = await page.waitForSelector('input[name=whom]');
   await whom?.type('the neighbours');
-  await press('Refuse it');
+  await press('Block');
   // Where one can read it, and with what was typed.
   await page.waitForSelector('dialog[open] [role=alert]');
   await whom?.click({ count: 3 });
   await whom?.type('192.0.2.200');
-  await press('Refuse it');
-  await says(page, '192.0.2.200 is refused');
+  await press('Block');
+  await says(page, '192.0.2.200 blocked');
   const { rows } = await api.running.stores.database.query('SELECT FROM api_blocks WHERE ended_at IS NULL');
   assert.equal(rows.length, 2);
 });
 
 test('requests are searched by what stands in the address, and everybody who is signed in is seen', async () => {
   await browser.go(page, `/security/requests?address=${PROBER}`);
-  await says(page, 'No page of ours');
+  await says(page, 'Unknown path');
   await assertForEverybody(page);
   await browser.go(page, '/security/sessions');
   await says(page, 'daniel');

@@ -83,8 +83,8 @@ test('of three people in a drill two answer, and the report says who, how fast a
   const people = await console.waitForSelector('input[name=people]');
   await people?.type('marta luis rosa');
   await console.locator('input[name=at_night]').click();
-  await press(console, 'Send the exercise');
-  await says(console, '0 of 3 people answered');
+  await press(console, 'Start drill');
+  await says(console, '0 of 3 people responded');
 
   for (const name of ['marta', 'luis']) {
     const phone = await browser.open(linkIn(await mailTo(name), /https:\S+#got=\S+/));
@@ -92,8 +92,8 @@ test('of three people in a drill two answer, and the report says who, how fast a
     await says(phone, `Thank you, ${name}`);
     await phone.close();
   }
-  await says(console, '2 of 3 people answered');
-  await says(console, 'rosa was reached and did not answer');
+  await says(console, '2 of 3 people responded');
+  await says(console, 'rosa: delivered, no response');
   const rows = (await console.evaluate(
     `[...document.querySelectorAll('table.who tbody tr')].map((row) => [...row.cells].map((cell) => cell.innerText))`,
   )) as string[][];
@@ -115,14 +115,14 @@ test('the next drill is on the page of the last one, and can be called off', asy
   );
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const page = await browser.open(`/drills/${rows[0]?.id ?? ''}#welcome=${code}`);
-  await says(page, '2 people, by Mail.');
-  await page.locator('a::-p-text(Change it)').click();
-  await says(page, '2 people are asked');
-  await press(page, 'Call it off');
-  await says(page, 'Nobody gets it');
+  await says(page, '2 people, via Mail.');
+  await page.locator('[aria-labelledby=next] a::-p-text(View)').click();
+  await says(page, '2 participants');
+  await press(page, 'Cancel drill');
+  await says(page, 'No notifications will be sent');
   await (await page.waitForSelector('dialog button.main'))?.click();
-  await says(page, 'None is planned.');
-  await says(page, 'Called off');
+  await says(page, 'None scheduled');
+  await says(page, 'Cancelled');
   await page.close();
 });
 
@@ -184,7 +184,7 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
     `[...document.querySelectorAll('.area option')].find(({ text }) => text === 'Ometepec')?.value`,
   );
   await page.select('.area select', String(place));
-  await says(page, 'no alerts warned this area');
+  await says(page, 'No alerts for this area');
   const email = await page.waitForSelector('.area input[type=email]');
   await email?.type('eva@example.org');
   await page.select('.area [name=min_intensity]', '4');
@@ -209,15 +209,15 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
   const grip = await page.waitForSelector('.map .grip');
   await grip?.focus();
   await page.keyboard.press('ArrowDown');
-  await says(page, '1 alert warned this area.');
+  await says(page, '1 alert for this area in the last 30 days.');
   // Far out at sea nobody would have heard of it.
   for (let steps = 0; steps < 40; steps += 1) await page.keyboard.press('ArrowDown');
-  await says(page, 'no alerts warned this area');
-  assert.match(await chosenPlace(page), /^a place \d+ km from /);
+  await says(page, 'No alerts for this area');
+  assert.match(await chosenPlace(page), /^\d+ km from /);
 
   const leaving = await browser.open(linkIn(told, /https:\S+\/leave\/\S+/));
-  await press(leaving, 'Stop these mails');
-  await says(leaving, 'You get no more mails');
+  await press(leaving, 'Unsubscribe');
+  await says(leaving, 'You are unsubscribed');
   const { rows } = await platform.stores.database.query('SELECT FROM subscribers');
   assert.equal(rows.length, 0);
 });

@@ -13,17 +13,17 @@ const STRANGER: Anomaly = {
 test('an anomaly says who, what it means, and the one thing that helps', () => {
   assert.deepEqual(wordsOfAnomaly(STRANGER, en, 'en-GB'), {
     icon: 'search',
-    title: 'A stranger looked for weak spots',
-    means: '212 pages, such as /.env and /wp-login.php, from 198.51.100.23.',
-    link: { to: '/security/requests?address=198.51.100.23', text: 'See what was asked' },
+    title: 'Vulnerability scan',
+    means: '212 requests for paths such as /.env and /wp-login.php, from 198.51.100.23.',
+    link: { to: '/security/requests?address=198.51.100.23', text: 'View requests' },
     signOut: undefined,
   });
   const guessed = wordsOfAnomaly({ ...STRANGER, kind: 'wrong-passwords', count: 14, tried: ['luis'] }, en, 'en-GB');
-  assert.equal(guessed.title, '14 wrong passwords for luis');
+  assert.equal(guessed.title, '14 failed sign-ins for luis');
   const loop = { ...STRANGER, kind: 'refused-often', who: 'token:x1', name: 'scada-export', count: 1904 } as const;
   const { title, means, link } = wordsOfAnomaly(loop, en, 'en-GB');
-  assert.equal(title, 'scada-export asks too often, or for what it may not');
-  assert.match(means, /^1,904 requests refused in an hour/);
+  assert.equal(title, 'scada-export: many rate-limited or forbidden requests');
+  assert.match(means, /^1,904 requests rejected in an hour/);
   assert.equal(link?.to, '/settings/people');
 });
 
@@ -35,8 +35,8 @@ test('a sign-in from a new country offers to sign out everywhere, in each langua
   const english = wordsOfAnomaly(travel, en, 'en-GB');
   assert.deepEqual(
     [english.title, english.means],
-    ['ximena signed in from a new country', 'Guatemala. Always Mexico until now.'],
+    ['ximena signed in from a new country', 'Guatemala. Previously only Mexico.'],
   );
   assert.equal(english.signOut, 'ximena');
-  assert.equal(wordsOfAnomaly({ ...travel, country: 'DE' }, es, 'es').means, 'Alemania. Hasta ahora siempre México.');
+  assert.equal(wordsOfAnomaly({ ...travel, country: 'DE' }, es, 'es').means, 'Alemania. Antes solo México.');
 });
