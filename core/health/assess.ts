@@ -2,8 +2,8 @@ import { isEarthquakeRule } from '../alerts/earthquake.ts';
 import type { Rule } from '../detection/rules/rule.ts';
 import type { DeliveryCheck } from './delivery.ts';
 import type { DeviceStates } from './device-states.ts';
-import { LEVELS, type Finding, type Level } from './finding.ts';
-import { stoppedBy } from './pipeline.ts';
+import { FINDING_LEVELS, type Finding, type FindingLevel } from './finding.ts';
+import { capabilityStoppedBy } from './pipeline.ts';
 import type { RuleModel } from './rule-model.ts';
 
 export type YesNoUnknown = 'yes' | 'no' | 'unknown';
@@ -32,7 +32,7 @@ export interface RuleContext {
 /** Checks whether the rule can fire and whether anyone would be notified. */
 export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
   const { model, states, delivery, platform, isStreamOnly, nowMs } = context;
-  const stopped = new Set(platform.map(stoppedBy));
+  const stopped = new Set(platform.map(capabilityStoppedBy));
   const isUnprobed = platform.some(({ code }) => code === 'not-probed' || code === 'probe-partial');
   const detection = model.check(rule, states, nowMs);
   const isStopped = stopped.has('rules') || (rule.kind === 'quorum' && stopped.has('quorums'));
@@ -103,9 +103,9 @@ export function countOnlineStations({ model, states }: Pick<RuleContext, 'model'
 }
 
 /** The most severe level among the findings; `ok` if there are none. */
-export const overallHealthStatus = (findings: readonly Finding[]): Level | 'ok' =>
-  LEVELS.find((level) => findings.some((finding) => finding.level === level)) ?? 'ok';
+export const overallHealthStatus = (findings: readonly Finding[]): FindingLevel | 'ok' =>
+  FINDING_LEVELS.find((level) => findings.some((finding) => finding.level === level)) ?? 'ok';
 
 /** Sorts by severity. The sort is stable, so platform findings precede rule findings within a level. */
 export const sortFindingsBySeverity = (findings: readonly Finding[]): readonly Finding[] =>
-  findings.toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
+  findings.toSorted((a, b) => FINDING_LEVELS.indexOf(a.level) - FINDING_LEVELS.indexOf(b.level));

@@ -1,18 +1,24 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import { isOpen } from '../detection/rules/active-hours.ts';
 import type { Rule } from '../detection/rules/rule.ts';
-import { isAtLeast, passesFilters } from '../notifications/route-match.ts';
-import { accountIdOf, findChains, type Hop, type Routing, type RoutingRoute } from '../notifications/routing.ts';
+import { isSeverityAtLeast, passesRouteFilters } from '../notifications/route-match.ts';
+import {
+  accountIdOf,
+  findFallbackChains,
+  type ChannelRecipient,
+  type Routing,
+  type RoutingRoute,
+} from '../notifications/routing.ts';
 import { closestWord } from '../text/closest-word.ts';
 import type { Finding } from './finding.ts';
 
-/** Routing, and what only the senders find out otherwise. */
-export interface Recipients extends Routing {
+/** The routing, plus address availability, which is otherwise known only at send time. */
+export interface RoutingWithAddresses extends Routing {
   /** Whether the channel has an address for the account: an email address that is not rejected, or a push subscription. */
-  readonly hasAddress: (hop: Hop, account: string) => boolean;
+  readonly hasAddress: (hop: ChannelRecipient, account: string) => boolean;
 }
 
-/** Best first. */
+/** Delivery outcomes, from best to worst. */
 const OUTCOMES = [
   'delivered',
   'summary-only',
@@ -25,33 +31,36 @@ type Outcome = (typeof OUTCOMES)[number];
 
 type Reach = 'delivered' | 'channels-failing' | 'no-recipient';
 
-/** Where an alert of a rule can lie. */
-export type AlertPlace = ZonedAlert;
+/** A location (zones and shaking) that a rule's alerts can have. */
+export type AlertLocation = ZonedAlert;
 
-/** Follows hypothetical alerts through the notifier's route matching and recipient resolution. Valid for one routing. */
+/**
+ * Dry-runs hypothetical alerts through the notifier's route matching and recipient resolution. Caches results, so it is
+ * valid for one routing only.
+ */
 export class DeliveryCheck {
-  readonly #routing: Recipients;
+  readonly #routing: RoutingWithAddresses;
   readonly #routes: readonly RoutingRoute[];
   readonly #namedRules: ReadonlySet<string>;
   readonly #closed: ReadonlySet<RoutingRoute>;
-  readonly #outcomes = new Map<string, WeakMap<AlertPlace, Outcome>>();
-  readonly #reaches = new WeakMap<AlertPlace, Map<RoutingRoute, Reach>>();
+  readonly #outcomes = new Map<string, WeakMap<AlertLocation, Outcome>>();
+  readonly #reaches = new WeakMap<AlertLocation, Map<RoutingRoute, Reach>>();
 
-  constructor(routing: Recipients, closed: readonly RoutingRoute[]) {
+  constructor(routing: RoutingWithAddresses, closed: readonly RoutingRoute[]) {
     this.#routing = routing;
     this.#routes = routing.routes.filter(({ disabled }) => !disabled);
     this.#namedRules = new Set(this.#routes.flatMap(({ route }) => route.rules ?? []));
     this.#closed = new Set(closed);
   }
 
-  /** Why nobody would be notified of a rule's alerts in some of these places; undefined if somebody would in all. */
-  checkRule(rule: Rule, places: readonly AlertPlace[]): Finding | undefined {
+  /** Explains why the rule's alerts would notify nobody in some of these locations; undefined if all are covered. */
+  checkRule(rule: Rule, places: readonly AlertLocation[]): Finding | undefined {
     const severity = highestSeverity(rule);
     const key = JSON.stringify([this.#namedRules.has(rule.id) && rule.id, rule.kind, rule.status, severity]);
-    const known = this.#outcomes.get(key) ?? new WeakMap<AlertPlace, Outcome>();
+    const known = this.#outcomes.get(key) ?? new WeakMap<AlertLocation, Outcome>();
     this.#outcomes.set(key, known);
     const outcomes = places.map((place) => {
-      const outcome = known.get(place) ?? this.#follow(rule, severity, place);
+      const outcome = known.get(place) ?? this.#simulate(rule, severity, place);
       known.set(place, outcome);
       return outcome;
     });
@@ -62,11 +71,14 @@ export class DeliveryCheck {
     const affected = places.filter((_, index) => outcomes[index] === code);
     const zones = affected.length === places.length ? null : [...new Set(affected.flatMap((place) => place.zones))];
     if (code !== 'no-route') return { code, level: 'problem', facts: { zones } };
-    // Leaving minor alerts to the console is a common choice.
-    return { code, level: isAtLeast(severity, 'Moderate') ? 'problem' : 'warning', facts: { severity, zones } };
+    // Only a warning for minor alerts, which are often left unrouted on purpose.
+    return { code, level: isSeverityAtLeast(severity, 'Moderate') ? 'problem' : 'warning', facts: { severity, zones } };
   }
 
-  /** Why a route can notify nobody, whatever the alert. @param allZones ids of the zones that exist */
+  /**
+   * Findings that keep a route from notifying anyone, whatever the alert.
+   * @param allZones ids of all existing zones
+   */
   checkRoute(stored: RoutingRoute, rules: ReadonlySet<string>, allZones: readonly string[]): readonly Finding[] {
     const { route, reach } = stored;
     const unknown = (route.rules ?? []).filter((id) => !rules.has(id));
@@ -87,11 +99,11 @@ export class DeliveryCheck {
     return [...findings, { code, level: 'problem', facts: {} }];
   }
 
-  #follow(rule: Rule, severity: Rule['severity'], place: AlertPlace): Outcome {
+  #simulate(rule: Rule, severity: Rule['severity'], place: AlertLocation): Outcome {
     const alert = { ...place, rule: rule.id, rule_kind: rule.kind, status: rule.status, severity };
     const outcomes = new Set<Outcome>();
     for (const route of this.#routes) {
-      if (!passesFilters(route.route, route.reach, alert)) continue;
+      if (!passesRouteFilters(route.route, route.reach, alert)) continue;
       const reach = this.#reach(route, place);
       if (reach !== 'delivered') outcomes.add(reach);
       else if (route.route.summary_at !== undefined) outcomes.add('summary-only');
@@ -101,12 +113,12 @@ export class DeliveryCheck {
     return OUTCOMES.find((outcome) => outcomes.has(outcome)) ?? 'no-route';
   }
 
-  #reach(route: RoutingRoute, place: AlertPlace): Reach {
+  #reach(route: RoutingRoute, place: AlertLocation): Reach {
     const known = this.#reaches.get(place) ?? new Map<RoutingRoute, Reach>();
     this.#reaches.set(place, known);
     let reach = known.get(route);
     if (reach === undefined) {
-      const hops = findChains(this.#routing, route, route.route, place)
+      const hops = findFallbackChains(this.#routing, route, route.route, place)
         .flat()
         .filter((hop) => {
           const account = accountIdOf(hop.recipient);
@@ -128,11 +140,14 @@ export class DeliveryCheck {
 export const findClosedRoutes = ({ routes }: Routing, nowMs: number): readonly RoutingRoute[] =>
   routes.filter(({ route }) => route.schedule !== undefined && !isOpen(route.schedule, nowMs));
 
-/** A route for only the higher levels of a rule is a choice, not a fault. */
+/** The highest severity that the rule can raise. Routing only the higher levels of a rule is legitimate. */
 function highestSeverity(rule: Rule): Rule['severity'] {
   const levels = [
     ...('levels' in rule ? rule.levels : []),
     ...(rule.kind === 'quorum' ? (rule.intensity_levels ?? []) : []),
   ];
-  return levels.reduce((highest, { severity }) => (isAtLeast(severity, highest) ? severity : highest), rule.severity);
+  return levels.reduce(
+    (highest, { severity }) => (isSeverityAtLeast(severity, highest) ? severity : highest),
+    rule.severity,
+  );
 }

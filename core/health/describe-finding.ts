@@ -6,7 +6,7 @@ const CATALOGUES = { en, es };
 export type HealthLanguage = keyof typeof CATALOGUES;
 
 export interface FindingText {
-  /** The consequence. */
+  /** The finding's consequence, such as "nothing is detected". */
   readonly title: string;
   readonly cause: string;
   readonly fix: string;

@@ -3,19 +3,19 @@ import type { SkipReason } from '../sensor-health/skipped-readings.ts';
 
 /** The live state of devices, by id. */
 export interface DeviceStates {
-  /** `late`: it sends, but its readings are over a minute old. */
+  /** `late`: the device is sending, but its readings are over a minute old. */
   connection(device: string): 'online' | 'late' | 'offline';
-  /** Unix milliseconds; undefined if it has never sent anything. */
+  /** Unix milliseconds; undefined if the device has never sent anything. */
   lastSeenMs(device: string): number | undefined;
-  /** How far its clock is behind the platform's; undefined if that is not known. */
+  /** How far the device's clock is behind the platform's; undefined if not measured. */
   clockOffsetMs(device: string): number | undefined;
-  /** Its sensor cannot measure ground motion, for example because it is stuck. */
+  /** Whether the device's sensor cannot measure ground motion, for example because it is stuck. */
   isFaulty(device: string): boolean;
   isQuarantined(rule: QuorumRule, device: string): boolean;
-  /** By device: the metrics that have stopped while it sends others. */
+  /** By device: metrics that it has stopped sending while it still sends others. */
   readonly overdue: ReadonlyMap<string, readonly { readonly metric: string; readonly isPeriodic: boolean }[]>;
   /** By device: the metrics whose last value was a boolean. Read only for `RuleModel.possibleSwitches`. */
   readonly switches: ReadonlyMap<string, readonly string[]>;
-  /** By rule: the devices whose readings it keeps skipping. */
+  /** By rule: the devices whose readings it repeatedly skips. */
   readonly skipped: ReadonlyMap<string, readonly { readonly device: string; readonly reason: SkipReason }[]>;
 }

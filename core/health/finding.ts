@@ -3,11 +3,12 @@ import type { Position } from '../geo/position.ts';
 import type { SkipReason } from '../sensor-health/skipped-readings.ts';
 
 /**
- * Worst first. `problem`: an alert would be missed, late or lost. `unknown`: it cannot be checked. `setup`: a step that a new
- * installation has not taken yet. `warning`: alerts get through, with less coverage or reserve.
+ * Finding levels, most severe first. `problem`: an alert would be missed, late or lost. `unknown`: the check could not
+ * run. `setup`: a new installation has not completed this step. `warning`: alerts get through, with reduced coverage or
+ * redundancy.
  */
-export const LEVELS = ['problem', 'unknown', 'setup', 'warning'] as const;
-export type Level = (typeof LEVELS)[number];
+export const FINDING_LEVELS = ['problem', 'unknown', 'setup', 'warning'] as const;
+export type FindingLevel = (typeof FINDING_LEVELS)[number];
 
 export const PIPELINE_LINKS = ['ingest', 'worker', 'broadcaster', 'notifier'] as const;
 export type PipelineLink = (typeof PIPELINE_LINKS)[number];
@@ -15,18 +16,18 @@ export type PipelineLink = (typeof PIPELINE_LINKS)[number];
 export const WORKER_STREAMS = ['triggers', 'alerts', 'registry', 'security'] as const;
 export type WorkerStream = (typeof WORKER_STREAMS)[number];
 
-export interface Named {
+export interface NamedEntity {
   readonly id: string;
   readonly name: string;
 }
 
-/** Some of `total` devices, by name. */
+/** The names of the first few of `total` devices. */
 export interface DeviceSample {
   readonly names: readonly string[];
   readonly total: number;
 }
 
-export interface Votes {
+export interface QuorumCount {
   readonly votes: number;
   readonly needed: number;
 }
@@ -68,28 +69,28 @@ export interface DetectionFacts {
   'devices-disabled': DeviceSample;
   'limit-unreachable': DeviceSample & { readonly limit: number };
   'trigger-missing': { readonly triggers: readonly string[] };
-  'too-few-sensors': Votes & { readonly unplaced: number };
-  'shared-votes': Votes & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };
-  'too-far-apart': Votes & { readonly withinKm: number };
-  'voters-offline': Votes & DeviceSample;
-  'voters-faulty': Votes & DeviceSample;
-  'voters-quarantined': Votes & DeviceSample;
+  'too-few-sensors': QuorumCount & { readonly unplaced: number };
+  'shared-votes': QuorumCount & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };
+  'too-far-apart': QuorumCount & { readonly withinKm: number };
+  'voters-offline': QuorumCount & DeviceSample;
+  'voters-faulty': QuorumCount & DeviceSample;
+  'voters-quarantined': QuorumCount & DeviceSample;
   'voter-clocks': DeviceSample & { readonly toleranceS: number };
   'clocks-unknown': NoFacts;
-  /** Replaces the findings of a quorum for zone-limited users, as its voters are in all zones. */
+  /** Replaces a quorum rule's findings for zone-limited users, as its stations span all zones. */
   'quorum-impaired': NoFacts;
   'zone-offline': {
-    readonly zone: Named | null;
+    readonly zone: NamedEntity | null;
     /** Whether the installation has any zone. */
     readonly hasZones: boolean;
-    readonly devices: readonly Named[];
+    readonly devices: readonly NamedEntity[];
     readonly offline: number;
     readonly total: number;
     readonly delayS: number | null;
     readonly isUndetected: boolean;
   };
   'clocks-off': {
-    readonly devices: readonly (Named & { readonly behindMs: number })[];
+    readonly devices: readonly (NamedEntity & { readonly behindMs: number })[];
     readonly total: number;
     readonly isRejected: boolean;
   };
@@ -111,33 +112,36 @@ export interface DeliveryFacts {
   'channel-failing': { readonly name: string; readonly failure: string; readonly isDisabled: boolean };
 }
 
-export type Facts = PlatformFacts & DetectionFacts & DeliveryFacts;
-export type FindingCode = keyof Facts;
+export type FindingFacts = PlatformFacts & DetectionFacts & DeliveryFacts;
+export type FindingCode = keyof FindingFacts;
 
-export interface Subject {
+export interface FindingSubject {
   readonly type: 'rule' | 'route' | 'channel' | 'zone';
   readonly id: string;
 }
 
 export interface FindingOf<Code extends FindingCode> {
   readonly code: Code;
-  readonly level: Level;
-  readonly facts: Facts[Code];
-  /** Whether it keeps the rule from working at all, where `level` does not say so: for an exercise rule, or one device of many. */
+  readonly level: FindingLevel;
+  readonly facts: FindingFacts[Code];
+  /**
+   * Whether the rule cannot work at all. Set where `level` does not imply it: for an exercise rule, or one device of
+   * many.
+   */
   readonly isTotal?: boolean | undefined;
-  /** Absent if it concerns the whole installation. */
-  readonly subject?: Subject | undefined;
-  /** Unix milliseconds, where the start is known. */
+  /** Absent if the finding concerns the whole installation. */
+  readonly subject?: FindingSubject | undefined;
+  /** When the problem began, in Unix milliseconds, if known. */
   readonly sinceMs?: number | undefined;
 }
 
 export type Finding = { [Code in FindingCode]: FindingOf<Code> }[FindingCode];
 
 /** Identifies a finding across checks. */
-export const keyOf = ({ code, subject, facts }: Finding): string =>
+export const findingKey = ({ code, subject, facts }: Finding): string =>
   [code, subject?.id, 'link' in facts && facts.link, 'stream' in facts && facts.stream].filter(Boolean).join('|');
 
-/** A device, as the registry in Redis has it. */
+/** A device as stored in the Redis registry. */
 export interface FleetDevice {
   readonly id: string;
   readonly name?: string | undefined;
@@ -147,15 +151,15 @@ export interface FleetDevice {
   readonly zones: readonly string[];
   readonly tags: readonly string[];
   readonly status: CapStatus;
-  /** Metric name to its unit. */
+  /** Units by metric name. */
   readonly metrics: ReadonlyMap<string, string | null>;
   /** Metrics without a unit that are known to be numbers. */
   readonly numbers?: readonly string[] | undefined;
 }
 
-const NAMED_DEVICES = 3;
+const MAX_NAMED_DEVICES = 3;
 
-export const sampleOf = (devices: readonly FleetDevice[]): DeviceSample => ({
-  names: devices.slice(0, NAMED_DEVICES).map(({ id, name }) => name ?? id),
+export const sampleDevices = (devices: readonly FleetDevice[]): DeviceSample => ({
+  names: devices.slice(0, MAX_NAMED_DEVICES).map(({ id, name }) => name ?? id),
   total: devices.length,
 });

@@ -1,27 +1,27 @@
-/** When admins are notified of health problems. Durations are counted in checks, which are 10 s apart. */
-import { keyOf, type Finding, type FindingCode } from './finding.ts';
+/** Decides when admins are notified of health problems. Durations are counted in checks, which run every 10 s. */
+import { findingKey, type Finding, type FindingCode } from './finding.ts';
 
-/** A restart or a failover passes sooner. */
+/** Consecutive failed checks before notifying. A restart or failover takes less time. */
 export const CHECKS_TO_CONFIRM = 3;
 export const CHECKS_TO_RECOVER = 12;
-/** After a relapse, so that an intermittent fault is one incident. */
+/** Longer recovery period after a relapse, so that a flapping fault counts as one incident. */
 export const CHECKS_TO_RECOVER_AGAIN = 180;
-/** Before a reported kind of problem is reported again for another rule, route, channel or zone. */
+/** Minimum interval before the same kind of problem is reported for another rule, route, channel or zone. */
 export const CHECKS_BETWEEN_NOTICES = 30;
 const RELAPSE_WITHIN_CHECKS = 360;
 
 export interface NoticeState {
-  /** For each problem that has not been reported: in how many checks in a row it was found. */
+  /** Consecutive checks in which each unreported problem was found. */
   readonly pending: Readonly<Record<string, number>>;
   /** The problems reported in the open incident; empty if there is none. */
   readonly reported: readonly string[];
   readonly clearChecks: number;
-  /** Null before the first notice. */
+  /** Checks since the last notice; null before the first. */
   readonly checksSinceNotice: number | null;
   readonly isRelapse: boolean;
 }
 
-export const NO_NOTICES: NoticeState = {
+export const INITIAL_NOTICE_STATE: NoticeState = {
   pending: {},
   reported: [],
   clearChecks: 0,
@@ -31,7 +31,7 @@ export const NO_NOTICES: NoticeState = {
 
 export interface NoticeStep {
   readonly state: NoticeState;
-  /** Once it has reached somebody, its `state` replaces the other. Until then each check returns it again. */
+  /** The notice to send. Adopt its `state` once it is delivered; until then every check returns it again. */
   readonly notice?: { readonly kind: 'degraded' | 'recovered'; readonly state: NoticeState };
 }
 
@@ -42,8 +42,11 @@ function kindOf(key: string): string {
   return code === 'link-broken' || code === 'stream-unowned' ? key : code;
 }
 
-/** @param isCertain false if a part could not be checked, which is no recovery */
-export function stepNotices(before: NoticeState, problems: readonly string[], isCertain: boolean): NoticeStep {
+/**
+ * Advances the notice state by one health check.
+ * @param isCertain false if part of the check could not run, which does not count as recovery
+ */
+export function advanceNoticeState(before: NoticeState, problems: readonly string[], isCertain: boolean): NoticeStep {
   const reported = new Set(before.reported);
   const unreported = problems.filter((key) => !reported.has(key));
   const state: NoticeState = {
@@ -65,7 +68,7 @@ export function stepNotices(before: NoticeState, problems: readonly string[], is
     return { state, notice: { kind: 'degraded', state: sent } };
   }
   if (isOpen && state.clearChecks >= (state.isRelapse ? CHECKS_TO_RECOVER_AGAIN : CHECKS_TO_RECOVER)) {
-    return { state, notice: { kind: 'recovered', state: { ...NO_NOTICES, checksSinceNotice: 0 } } };
+    return { state, notice: { kind: 'recovered', state: { ...INITIAL_NOTICE_STATE, checksSinceNotice: 0 } } };
   }
   return { state };
 }
@@ -77,11 +80,14 @@ const BACKLOGS_CAUSED_BY: Partial<Record<FindingCode, readonly FindingCode[]>> =
   'no-worker': [...STORAGE_BACKLOGS, 'detection-behind'],
 };
 
-/** The problems for a notice, whose subject is the first: new ones lead, and a backlog is left out if its cause is known. */
+/**
+ * The problems to list in a notice. New ones come first, as the first becomes the subject line. Backlogs with a known
+ * cause are omitted.
+ */
 export function problemsToReport(findings: readonly Finding[], { reported }: NoticeState): readonly Finding[] {
   const explained = new Set(findings.flatMap(({ code }) => BACKLOGS_CAUSED_BY[code] ?? []));
   const known = new Set(reported);
   return findings
     .filter(({ code, level }) => level === 'problem' && !explained.has(code))
-    .sort((a, b) => Number(known.has(keyOf(a))) - Number(known.has(keyOf(b))));
+    .sort((a, b) => Number(known.has(findingKey(a))) - Number(known.has(findingKey(b))));
 }

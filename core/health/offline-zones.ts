@@ -7,13 +7,13 @@ import { centreOf, type Station } from './quorum-rule.ts';
 
 const MAX_ZONES = 20;
 const MAX_NAMED = 5;
-/** Per vote: the nearest stations usually decide how soon an event is detected. */
+/** Nearest stations to try first, per required vote. They usually determine the detection time. */
 const NEAREST_PER_VOTE = 4;
 const MAX_CACHED_PLACES = 100;
 
 export interface OfflineInput {
   readonly devices: readonly FleetDevice[];
-  /** The zones to report; null for all, and for devices outside any. */
+  /** The zones to report; null for all zones and for devices outside any zone. */
   readonly zones: readonly string[] | null;
   readonly hasZones: boolean;
   readonly nameOfZone: (zone: string) => string;
@@ -21,7 +21,7 @@ export interface OfflineInput {
   readonly states: DeviceStates;
 }
 
-/** Where devices are offline, and how much later an earthquake there is detected. Worst first. */
+/** Zones with offline devices, and how much later an earthquake there would be detected. Most affected first. */
 export function findOfflineZones({
   devices,
   zones,
@@ -58,7 +58,7 @@ export function findOfflineZones({
         delayS: times !== undefined && times.nowS < Infinity ? Math.max(0, times.nowS - times.withAllS) : null,
         isUndetected: times?.nowS === Infinity,
       };
-      // A place that was never covered has lost nothing.
+      // Coverage is lost only where it existed with all stations online.
       const isCoverageLost = facts.isUndetected && times?.withAllS !== Infinity;
       return {
         code: 'zone-offline' as const,
@@ -77,7 +77,7 @@ export function findOfflineZones({
 const weightOf = (facts: { isUndetected: boolean; delayS: number | null; offline: number; total: number }): number =>
   facts.isUndetected ? Number.MAX_SAFE_INTEGER : (facts.delayS ?? 0) + facts.offline / facts.total;
 
-/** Seconds until the first quorum, with all stations and with those that are online; Infinity for never. */
+/** Seconds until the first quorum is reached, with all stations and with only those online; Infinity if never. */
 function detectionTimes(
   place: Position,
   quorums: OfflineInput['quorums'],

@@ -1,6 +1,6 @@
 import type { Finding, PipelineLink, WorkerStream } from './finding.ts';
 
-/** A batch, or a worker that takes over, needs less. */
+/** Storage lag that raises a warning. A normal batch or a worker failover takes less. */
 const STORING_WARNING_S = 10;
 const STORING_PROBLEM_S = 30;
 const DETECTION_PROBLEM_S = 5;
@@ -8,18 +8,18 @@ const NOTIFIER_PROBLEM_S = 10;
 
 /** The latest result of the notifier's end-to-end probe. */
 export interface ProbeResult {
-  /** When the whole path last worked, Unix milliseconds. */
+  /** When the probe last passed end to end, in Unix milliseconds. */
   readonly passedMs: number | undefined;
-  /** In the order of the path. */
+  /** The failed links, in pipeline order. */
   readonly broken: readonly { readonly link: PipelineLink; readonly failure: string }[];
-  /** False if the notifier has no ingest to send its reading to. */
+  /** False if the notifier has no ingest URL to send its probe reading to. */
   readonly isEndToEnd: boolean;
-  /** Why PostgreSQL refused to store the result. */
+  /** PostgreSQL's error, if it could not store the result. */
   readonly writeFailure: string | undefined;
   readonly isStreamOnly: boolean;
 }
 
-/** What Redis says about the services. Ages are those of the oldest unprocessed entry, in seconds. */
+/** Service state as read from Redis. Ages are those of the oldest unprocessed entry, in seconds. */
 export interface PipelineState {
   readonly workers: number;
   readonly unownedShards: readonly number[];
@@ -97,8 +97,8 @@ function checkBacklogs(state: PipelineState, nowMs: number): readonly Finding[] 
   return findings;
 }
 
-/** What a platform finding keeps from working. Storage faults stop neither detection nor notifications. */
-export function stoppedBy(finding: Finding): 'rules' | 'quorums' | 'notifications' | 'streams' | undefined {
+/** What a platform finding stops from working. Storage faults stop neither detection nor notifications. */
+export function capabilityStoppedBy(finding: Finding): 'rules' | 'quorums' | 'notifications' | 'streams' | undefined {
   if (finding.code === 'link-broken') {
     const { link } = finding.facts;
     return link === 'notifier' ? 'notifications' : link === 'broadcaster' ? 'streams' : 'rules';

@@ -7,28 +7,32 @@ import type { DeviceRule, QuorumRule } from '../detection/rules/rule.ts';
 import type { Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
 import type { RuleCoverage } from './coverage.ts';
-import { canRaise } from './device-rule.ts';
+import { canRaiseAlert } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
-import { sampleOf, type Finding, type FleetDevice } from './finding.ts';
+import { sampleDevices, type Finding, type FleetDevice } from './finding.ts';
 
 const METRES_PER_DEGREE = 111_195;
-/** Offsets include network delay and up to a second of rounding, so smaller differences say nothing about the clocks. */
+/** Measured offsets include network delay and up to a second of rounding, so smaller differences are noise. */
 const CLOCK_RESOLUTION_MS = 600;
 
 export interface Station extends PossibleVoter {
   readonly record: FleetDevice;
 }
 
-/** What the registry alone says about a quorum. */
+/** A quorum rule's stations and configuration findings, derived from the registry alone. */
 export interface QuorumNetwork {
   /** Devices that can vote, including those that have not sent anything yet. */
   readonly stations: readonly Station[];
   readonly findings: readonly Finding[];
-  readonly canAgree: boolean;
+  readonly canReachQuorum: boolean;
 }
 
 /** @param isNewInstallation no device that could raise such an alert has sent anything yet */
-export function checkNetwork(rule: QuorumRule, coverage: RuleCoverage, isNewInstallation: boolean): QuorumNetwork {
+export function checkQuorumNetwork(
+  rule: QuorumRule,
+  coverage: RuleCoverage,
+  isNewInstallation: boolean,
+): QuorumNetwork {
   const triggers = rule.triggers
     .flatMap((id) => coverage.rules.get(id) ?? [])
     .filter((each): each is DeviceRule => each.kind !== 'quorum' && each.enabled && each.emits === 'trigger');
@@ -36,11 +40,11 @@ export function checkNetwork(rule: QuorumRule, coverage: RuleCoverage, isNewInst
   const level = triggers.length === 0 ? 'problem' : 'warning';
   const findings: Finding[] =
     missing.length === 0 ? [] : [{ code: 'trigger-missing', level, facts: { triggers: missing } }];
-  if (triggers.length === 0) return { stations: [], findings, canAgree: false };
+  if (triggers.length === 0) return { stations: [], findings, canReachQuorum: false };
   const inScope = new Set(
     triggers.flatMap((trigger) => [...coverage.devicesOf(trigger.id).usable, ...coverage.pendingDevicesOf(trigger)]),
   );
-  const eligible = [...inScope].filter((device) => canRaise(rule.status, device));
+  const eligible = [...inScope].filter((device) => canRaiseAlert(rule.status, device));
   const stations = eligible.flatMap((record) => {
     const { id: device, site, owner, position } = record;
     return position === null ? [] : [{ device, site, owner, position, record }];
@@ -52,7 +56,7 @@ export function checkNetwork(rule: QuorumRule, coverage: RuleCoverage, isNewInst
           level: isNewInstallation ? 'setup' : 'problem',
         })
       : explainLayout(rule, stations);
-  return { stations, findings: obstacle ? [obstacle, ...findings] : findings, canAgree: obstacle === undefined };
+  return { stations, findings: obstacle ? [obstacle, ...findings] : findings, canReachQuorum: obstacle === undefined };
 }
 
 interface Counts {
@@ -71,7 +75,11 @@ function explainTooFew(
   for (const trigger of triggers) {
     const { wrongUnit } = coverage.devicesOf(trigger.id);
     if (wrongUnit.length === 0) continue;
-    return { code: 'unit-mismatch', level: 'problem', facts: { ...sampleOf(wrongUnit), unit: unitOf(trigger) ?? '' } };
+    return {
+      code: 'unit-mismatch',
+      level: 'problem',
+      facts: { ...sampleDevices(wrongUnit), unit: unitOf(trigger) ?? '' },
+    };
   }
   if (eligible > 0)
     return { code: 'too-few-sensors', level, facts: { votes: placed, needed: k, unplaced: eligible - placed } };
@@ -93,12 +101,15 @@ function explainLayout(rule: QuorumRule, stations: readonly Station[]): Finding 
       facts: { votes: independent, needed, devices: stations.length, shared },
     };
   }
-  const votes = mostVotes(rule, stations);
+  const votes = maxVotes(rule, stations);
   if (votes >= needed) return undefined;
   return { code: 'too-far-apart', level: 'problem', facts: { votes, needed, withinKm: rule.within_m / 1000 } };
 }
 
-/** Why the stations of a sound network cannot agree right now: the first stage that leaves too few votes. */
+/**
+ * Explains why a correctly configured network cannot reach its quorum now: the first filter that leaves too few
+ * stations.
+ */
 export function checkStations(
   rule: QuorumRule,
   stations: readonly Station[],
@@ -115,7 +126,7 @@ export function checkStations(
     const lost = left.filter(isLost);
     if (lost.length === 0) continue;
     left = left.filter((station) => !isLost(station));
-    const votes = mostVotes(rule, left);
+    const votes = maxVotes(rule, left);
     if (votes < rule.k)
       return [{ code, level: 'problem', facts: { ...sampleOfStations(lost), votes, needed: rule.k } }];
   }
@@ -134,16 +145,22 @@ function areClocksAlike(stations: readonly Station[], states: DeviceStates): boo
   return highestMs - lowestMs <= 2 * CLOCK_RESOLUTION_MS;
 }
 
-/** An adaptive quorum asks for another vote only where it has stations to spare, so only its timing can become a fault. */
+/**
+ * An adaptive quorum requires an extra vote only where it has spare stations, so only its time window can cause a
+ * fault.
+ */
 function adaptTo(rule: QuorumRule, stations: readonly Station[]): QuorumRule {
   const around = stations[0]?.position;
   if (rule.adaptive !== true || around === undefined) return rule;
   return effectiveQuorum(rule, around, stations);
 }
 
-const sampleOfStations = (stations: readonly Station[]) => sampleOf(stations.map(({ record }) => record));
+const sampleOfStations = (stations: readonly Station[]) => sampleDevices(stations.map(({ record }) => record));
 
-/** Only differences between clocks matter. A station that is out of step cannot vote, and also counts against `fraction`. */
+/**
+ * Only differences between clocks matter. A station that is out of sync cannot vote, and also counts against
+ * `fraction`.
+ */
 function checkClocks(rule: QuorumRule, stations: readonly Station[], states: DeviceStates): readonly Finding[] {
   const toleranceMs = Math.max(CLOCK_RESOLUTION_MS, toleranceS(rule) * 1000);
   const measured = stations.flatMap((station) => {
@@ -154,26 +171,26 @@ function checkClocks(rule: QuorumRule, stations: readonly Station[], states: Dev
     measured.map(({ offsetMs }) => offsetMs),
     2 * toleranceMs,
   );
-  const isInStep = ({ offsetMs }: { readonly offsetMs: number }): boolean =>
+  const isInSync = ({ offsetMs }: { readonly offsetMs: number }): boolean =>
     Math.abs(offsetMs - referenceMs) <= toleranceMs;
-  const good = measured.filter(isInStep).map(({ station }) => station);
-  const bad = new Set(measured.filter((each) => !isInStep(each)).map(({ station }) => station));
+  const good = measured.filter(isInSync).map(({ station }) => station);
+  const bad = new Set(measured.filter((each) => !isInSync(each)).map(({ station }) => station));
   // The majority can be wrong, so the clocks to correct are those that differ from the platform's.
   const wrong = measured.filter(({ offsetMs }) => Math.abs(offsetMs) > toleranceMs).map(({ station }) => station);
   const facts = { ...sampleOfStations(wrong), toleranceS: toleranceS(rule) };
   if (bad.size > 0) {
     const others = stations.filter((station) => !bad.has(station));
     const share = votersAmong(others).length / votersAmong(stations).length;
-    if (share < rule.fraction || mostVotes(rule, others) < rule.k)
+    if (share < rule.fraction || maxVotes(rule, others) < rule.k)
       return [{ code: 'voter-clocks', level: 'problem', facts }];
   }
-  if (measured.length < stations.length && mostVotes(rule, good) < rule.k) {
+  if (measured.length < stations.length && maxVotes(rule, good) < rule.k) {
     return [{ code: 'clocks-unknown', level: 'unknown', facts: {} }];
   }
   return bad.size === 0 ? [] : [{ code: 'voter-clocks', level: 'warning', facts }];
 }
 
-/** The centre of the interval of this width that holds the most values. */
+/** Centre of the interval of the given width that contains the most values. */
 function densestCentre(values: readonly number[], width: number): number {
   const sorted = Float64Array.from(values).sort();
   let best = { count: 0, centre: 0 };
@@ -185,8 +202,8 @@ function densestCentre(values: readonly number[], width: number): number {
   return best.centre;
 }
 
-/** The most independent votes that one event can get anywhere, up to `k`. */
-function mostVotes(rule: QuorumRule, stations: readonly Station[]): number {
+/** The maximum number of independent votes that an event can get anywhere, capped at `k`. */
+function maxVotes(rule: QuorumRule, stations: readonly Station[]): number {
   const [first] = stations;
   if (first === undefined) return 0;
   // Fast path for large networks, where a few stations usually suffice.
@@ -218,7 +235,7 @@ export function centreOf(placed: readonly { readonly position: Position }[]): Po
   let [lat, east] = [0, 0];
   for (const { position } of placed) {
     lat += position.lat;
-    // Relative to the first, so that a network across 180° has its centre there.
+    // Average longitudes relative to the first position, so that networks across the antimeridian work.
     east += ((position.lon - origin.lon + 540) % 360) - 180;
   }
   return { lat: lat / placed.length, lon: ((origin.lon + east / placed.length + 540) % 360) - 180 };

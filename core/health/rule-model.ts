@@ -3,48 +3,51 @@ import { isEarthquakeRule } from '../alerts/earthquake.ts';
 import { mutesAt } from '../detection/rules/active-hours.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../detection/rules/rule.ts';
 import { RuleCoverage, type RuleDevices } from './coverage.ts';
-import type { AlertPlace } from './delivery.ts';
-import { canRaise, checkDeviceRule } from './device-rule.ts';
+import type { AlertLocation } from './delivery.ts';
+import { canRaiseAlert, checkDeviceRule } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import type { Finding, FleetDevice } from './finding.ts';
-import { checkNetwork, checkStations, type QuorumNetwork } from './quorum-rule.ts';
-import { shakingAround } from './strong-earthquake.ts';
-import { ignoresBooleans, type LeftOut } from './unwatched-devices.ts';
+import { checkQuorumNetwork, checkStations, type QuorumNetwork } from './quorum-rule.ts';
+import { strongEarthquakeShaking } from './strong-earthquake.ts';
+import { ignoresBooleans, type UnmonitoredDevices } from './unwatched-devices.ts';
 
-export interface Registry {
-  /** Including disabled ones. */
+export interface RegistrySnapshot {
+  /** All rules, including disabled ones. */
   readonly rules: readonly Rule[];
   /** Ids of enabled rules that this release cannot parse. */
   readonly unreadableRules: readonly string[];
-  /** The enabled ones. */
+  /** Enabled devices. */
   readonly devices: readonly FleetDevice[];
-  /** Without retired ones. */
+  /** Disabled devices, excluding retired ones. */
   readonly disabledDevices?: readonly FleetDevice[] | undefined;
   readonly zones: ReadonlyMap<string, { readonly name: string; readonly area: unknown }>;
 }
 
 interface Input {
   readonly eligible: readonly FleetDevice[];
-  readonly leftOut: LeftOut;
-  readonly places: readonly AlertPlace[];
+  readonly leftOut: UnmonitoredDevices;
+  readonly places: readonly AlertLocation[];
 }
 
 /** Bounds the sensor states that one check reads. */
 const MAX_POSSIBLE_SWITCHES = 250;
 
-/** Answers "can it fire?" and "where?" for the rules of one registry version. It caches what only the registry decides. */
+/**
+ * Determines whether and where each rule can fire, for one registry version. Caches results that depend only on the
+ * registry.
+ */
 export class RuleModel {
-  readonly registry: Registry;
+  readonly registry: RegistrySnapshot;
   /** The enabled rules that raise alerts, by id. Trigger rules are checked through their quorums. */
   readonly alerting: readonly Rule[];
   readonly #coverage: RuleCoverage;
   readonly #networks = new Map<QuorumRule, QuorumNetwork & Pick<Input, 'places'>>();
   readonly #inputs = new Map<RuleDevices, Input>();
-  readonly #places = new Map<string, AlertPlace>();
+  readonly #places = new Map<string, AlertLocation>();
   readonly #isNew = new Map<CapStatus, boolean>();
   #possibleSwitches: readonly string[] | undefined;
 
-  constructor(registry: Registry) {
+  constructor(registry: RegistrySnapshot) {
     this.registry = registry;
     this.#coverage = new RuleCoverage(registry.rules, registry.devices, registry.disabledDevices);
     this.alerting = registry.rules
@@ -61,18 +64,18 @@ export class RuleModel {
       : [...findings, { code: 'rule-muted', level: 'warning', facts: { until: mute.until } }];
   }
 
-  /** The distinct zone sets that its alerts can have. Empty while no device feeds the rule. */
-  placesOf(rule: Rule): readonly AlertPlace[] {
+  /** The distinct locations that the rule's alerts can have. Empty while no device feeds the rule. */
+  placesOf(rule: Rule): readonly AlertLocation[] {
     return (rule.kind === 'quorum' ? this.networkOf(rule) : this.#inputOf(rule)).places;
   }
 
-  /** Whether any device of this registry sends what the rule reads. */
+  /** Whether any registered device sends a metric that the rule reads. */
   hasDevices(rule: DeviceRule): boolean {
     const { usable, wrongUnit } = this.#coverage.devicesOf(rule.id);
     return usable.length + wrongUnit.length > 0;
   }
 
-  /** Ids of devices that may send booleans to a rule whose limit no boolean passes. */
+  /** Ids of devices that may send booleans to a rule whose threshold neither 0 nor 1 exceeds. */
   get possibleSwitches(): readonly string[] {
     if (this.#possibleSwitches !== undefined) return this.#possibleSwitches;
     const found = new Set<string>();
@@ -91,9 +94,11 @@ export class RuleModel {
   networkOf(rule: QuorumRule): QuorumNetwork & Pick<Input, 'places'> {
     let network = this.#networks.get(rule);
     if (network === undefined) {
-      const checked = checkNetwork(rule, this.#coverage, this.#isNewFor(rule.status));
+      const checked = checkQuorumNetwork(rule, this.#coverage, this.#isNewFor(rule.status));
       const zones = [...new Set(checked.stations.flatMap(({ record }) => record.zones))];
-      const shaking = isEarthquakeRule(rule) ? shakingAround(checked.stations, this.registry.zones) : undefined;
+      const shaking = isEarthquakeRule(rule)
+        ? strongEarthquakeShaking(checked.stations, this.registry.zones)
+        : undefined;
       network = { ...checked, places: checked.stations.length === 0 ? [] : [{ zones, shaking }] };
       this.#networks.set(rule, network);
     }
@@ -101,7 +106,7 @@ export class RuleModel {
   }
 
   #checkQuorum(rule: QuorumRule, states: DeviceStates | undefined): readonly Finding[] {
-    const { stations, findings, canAgree } = this.networkOf(rule);
+    const { stations, findings, canReachQuorum: canAgree } = this.networkOf(rule);
     if (!canAgree || states === undefined) return findings;
     const isNew = this.#isNewFor(rule.status);
     const live = checkStations(rule, stations, states).map((each): Finding =>
@@ -125,8 +130,8 @@ export class RuleModel {
     const devices = this.#coverage.devicesOf(rule.id);
     let input = this.#inputs.get(devices);
     if (input === undefined) {
-      const eligible = devices.usable.filter((device) => canRaise(rule.status, device));
-      // Simulated devices have the status Exercise, and are not missed.
+      const eligible = devices.usable.filter((device) => canRaiseAlert(rule.status, device));
+      // Simulated devices (status Exercise) are not reported as unmonitored.
       const isReal = ({ status }: FleetDevice): boolean => status === 'Actual';
       const leftOut = {
         lacking: devices.lacking.filter(isReal),
@@ -139,7 +144,7 @@ export class RuleModel {
     return input;
   }
 
-  #placeOf(zones: readonly string[]): AlertPlace {
+  #placeOf(zones: readonly string[]): AlertLocation {
     const key = zones.join();
     const place = this.#places.get(key) ?? { zones };
     this.#places.set(key, place);
@@ -149,7 +154,7 @@ export class RuleModel {
   #isNewFor(status: CapStatus): boolean {
     const isNew =
       this.#isNew.get(status) ??
-      !this.registry.devices.some((device) => device.metrics.size > 0 && canRaise(status, device));
+      !this.registry.devices.some((device) => device.metrics.size > 0 && canRaiseAlert(status, device));
     this.#isNew.set(status, isNew);
     return isNew;
   }

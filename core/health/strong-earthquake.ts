@@ -18,8 +18,11 @@ function outlineOf(zone: Zone): ZoneOutline | undefined {
   return outlines.get(zone);
 }
 
-/** The shaking of a strong earthquake anywhere in a network. Routes for zones without sensors match by it. */
-export function shakingAround(
+/**
+ * Expected shaking of a hypothetical M7 earthquake anywhere in the network. Used to check routes for zones without
+ * sensors.
+ */
+export function strongEarthquakeShaking(
   stations: readonly { readonly position: Position }[],
   zones: ReadonlyMap<string, Zone>,
 ): Shaking {

@@ -1,34 +1,37 @@
 import type { Position } from '../geo/position.ts';
 import { WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { shakingAt } from '../seismology/shaking.ts';
-import { destinationOf, isNews, isRepeat, type Delivery } from './delivery.ts';
+import { destinationOf, isStateUpdate, isResend, type Delivery } from './delivery.ts';
 import { quietUntilMs } from './quiet-hours.ts';
 import type { Routing } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
-/** Lower numbers go first. Machines and staff go before public subscribers. */
-export const PRIORITY = { urgent: 0, severe: 1, normal: 2, low: 3, public: 4, publicLow: 5 } as const;
-export type Priority = (typeof PRIORITY)[keyof typeof PRIORITY];
+/** Send priorities; lower numbers go first. Webhooks and staff go before public subscribers. */
+export const SEND_PRIORITY = { urgent: 0, severe: 1, normal: 2, low: 3, public: 4, publicLow: 5 } as const;
+export type SendPriority = (typeof SEND_PRIORITY)[keyof typeof SEND_PRIORITY];
 
-/** A message that can be sent now. */
-export interface Send {
+/** A delivery that is ready to be sent. */
+export interface ReadySend {
   readonly delivery: Delivery;
-  /** The version of the alert that it carries. */
+  /** The alert version to send. */
   readonly version: number;
-  /** Those of the delivery, unless it is a repeat for an alert that has since ended. */
+  /** `kind` and `reason` are the delivery's, except when resending for an alert that has since ended. */
   readonly kind: Delivery['kind'];
   readonly reason: Delivery['reason'];
-  readonly priority: Priority;
-  /** Of a warning to a subscriber: when the shaking reaches them, Unix milliseconds. */
+  readonly priority: SendPriority;
+  /** For a subscriber warning: when the S wave reaches the subscriber, in Unix milliseconds. */
   readonly deadlineMs?: number | undefined;
 }
 
 interface Choice {
-  readonly sends: readonly Send[];
+  readonly sends: readonly ReadySend[];
   readonly wakeMs: number;
 }
 
-/** Picks, for each destination with nothing in flight, the oldest message that is due. Summaries go together. */
+/**
+ * Picks the oldest due delivery for each destination that has none in flight. A route's summary items are picked
+ * together.
+ */
 export function chooseSends(
   deliveries: readonly Delivery[],
   alerts: readonly TrackedAlert[],
@@ -42,7 +45,7 @@ export function chooseSends(
     destinations.set(key, [...(destinations.get(key) ?? []), delivery]);
   }
   const homes = new Map(routing.subscribers.map(({ id, position }) => [`subscriber:${id}`, position]));
-  const sends: Send[] = [];
+  const sends: ReadySend[] = [];
   let wakeMs = Infinity;
   for (const all of destinations.values()) {
     const waiting = all.filter(({ state, channel }) => state === 'waiting' && routing.channels.has(channel));
@@ -62,7 +65,10 @@ export function chooseSends(
         return [{ index, ...toSend(delivery, alert, all, routing), deadlineMs }];
       })
       .sort(
-        (a, b) => a.index - b.index || a.version - b.version || Number(isNews(b.delivery)) - Number(isNews(a.delivery)),
+        (a, b) =>
+          a.index - b.index ||
+          a.version - b.version ||
+          Number(isStateUpdate(b.delivery)) - Number(isStateUpdate(a.delivery)),
       );
     const [first] = due;
     if (first === undefined) continue;
@@ -71,7 +77,7 @@ export function chooseSends(
       wakeMs = Math.min(wakeMs, readyMs);
       continue;
     }
-    // The first one blocks the others, so it inherits the highest priority among them.
+    // Priority inheritance: the first delivery blocks the others, so it takes their highest priority.
     const priority = due.reduce((highest, send) => (send.priority < highest ? send.priority : highest), first.priority);
     const isInGroup = ({ purpose, route }: Delivery): boolean =>
       first.delivery.purpose === 'summary' && purpose === 'summary' && route === first.delivery.route;
@@ -82,7 +88,9 @@ export function chooseSends(
   return { sends, wakeMs };
 }
 
-/** A receiver may have a single on/off state, so a late end waits until the alert that it got since is over too. */
+/**
+ * A receiver may have a single on/off state, so a late all-clear waits until any newer alert sent to it has ended too.
+ */
 function wouldEndLaterAlert(
   { alert, channel }: Delivery,
   all: readonly Delivery[],
@@ -95,7 +103,10 @@ function wouldEndLaterAlert(
   return all.some((each) => each.alert === last.id && each.sentVersion !== undefined);
 }
 
-/** Such a summary is sent early when a later alert of the same rule and device is due, to keep their order. */
+/**
+ * Whether only the storm limit delays this summary. It is then sent early if a later alert of the same rule and device
+ * is due, to preserve order.
+ */
 function isHeldOnlyByStorm(delivery: Delivery, alert: TrackedAlert, routing: Routing, nowMs: number): boolean {
   const route =
     delivery.purpose === 'summary' ? routing.routes.find(({ id }) => id === delivery.route)?.route : undefined;
@@ -103,7 +114,12 @@ function isHeldOnlyByStorm(delivery: Delivery, alert: TrackedAlert, routing: Rou
 }
 
 /** A retry waits for its backoff, unless the channel has recovered or a newer message is stuck behind it. */
-function readyAtMs(first: Delivery, due: readonly Send[], all: readonly Delivery[], { channels }: Routing): number {
+function readyAtMs(
+  first: Delivery,
+  due: readonly ReadySend[],
+  all: readonly Delivery[],
+  { channels }: Routing,
+): number {
   const retryFromMs = channels.get(first.channel)?.retryFromMs ?? 0;
   const isStale = ({ lastAttempt }: Delivery): boolean => (lastAttempt?.atMs ?? 0) < retryFromMs;
   const notBeforeMs = Math.max(0, ...all.map((each) => (isStale(each) ? 0 : (each.notBeforeMs ?? 0))));
@@ -111,19 +127,19 @@ function readyAtMs(first: Delivery, due: readonly Send[], all: readonly Delivery
   return Math.max(notBeforeMs, isStale(first) || isBlocking ? 0 : (first.retryMs ?? 0));
 }
 
-function toSend(delivery: Delivery, alert: TrackedAlert, all: readonly Delivery[], { channels }: Routing): Send {
+function toSend(delivery: Delivery, alert: TrackedAlert, all: readonly Delivery[], { channels }: Routing): ReadySend {
   const channel = channels.get(delivery.channel);
   const { latest, recent } = alert;
   const isReplay =
     channel?.isMachine === true &&
     latest.evidence.shaking === undefined &&
-    isNews(delivery) &&
-    !isRepeat(delivery) &&
+    isStateUpdate(delivery) &&
+    !isResend(delivery) &&
     recent.some(({ version }) => version === delivery.version);
   const mayBeOn =
     channel?.needsEnd === true && all.some((each) => each.alert === alert.id && each.arrived !== undefined);
   const priority = priorityOf(delivery, alert, mayBeOn);
-  const isOutdated = isRepeat(delivery) && alert.end !== null && delivery.kind !== latest.kind;
+  const isOutdated = isResend(delivery) && alert.end !== null && delivery.kind !== latest.kind;
   const { kind, reason } = isOutdated
     ? ({ kind: latest.kind, reason: latest.kind === 'cancelled' ? 'cancelled' : 'resolved' } as const)
     : delivery;
@@ -136,11 +152,11 @@ function deadlineOf({ intensity = 0 }: Delivery, alert: TrackedAlert, home: Posi
   return arrivalUs === undefined ? undefined : arrivalUs / 1000;
 }
 
-function priorityOf({ route, reason, purpose }: Delivery, alert: TrackedAlert, mayBeOn: boolean): Priority {
-  if (route === null) return reason === 'missed' ? PRIORITY.publicLow : PRIORITY.public;
-  if (purpose === 'summary' || ((reason === 'missed' || reason === 'resolved') && !mayBeOn)) return PRIORITY.low;
+function priorityOf({ route, reason, purpose }: Delivery, alert: TrackedAlert, mayBeOn: boolean): SendPriority {
+  if (route === null) return reason === 'missed' ? SEND_PRIORITY.publicLow : SEND_PRIORITY.public;
+  if (purpose === 'summary' || ((reason === 'missed' || reason === 'resolved') && !mayBeOn)) return SEND_PRIORITY.low;
   const { severity } = alert.end === null ? alert.latest : alert.peak;
-  if (alert.latest.status !== 'Actual') return PRIORITY.normal;
-  if (alert.ruleKind === 'quorum' || severity === 'Extreme') return PRIORITY.urgent;
-  return severity === 'Severe' ? PRIORITY.severe : PRIORITY.normal;
+  if (alert.latest.status !== 'Actual') return SEND_PRIORITY.normal;
+  if (alert.ruleKind === 'quorum' || severity === 'Extreme') return SEND_PRIORITY.urgent;
+  return severity === 'Severe' ? SEND_PRIORITY.severe : SEND_PRIORITY.normal;
 }

@@ -1,7 +1,7 @@
 import type { CapStatus, Severity, TransitionKind } from '../alerts/alert.ts';
 import { nextAttemptMs } from './retries.ts';
 
-/** Why a message is sent. `missed`: the alert ended before this recipient got its start. */
+/** Why a notification is sent. `missed`: the alert ended before this recipient was notified of its start. */
 export type SendReason =
   | 'raised'
   | 'worsened'
@@ -12,58 +12,61 @@ export type SendReason =
   | 'cancelled'
   | 'missed';
 
-/** One message about one alert to one destination. Times are Unix milliseconds. */
+/** One notification about one alert to one destination. Times are Unix milliseconds. */
 export interface Delivery {
   readonly id: string;
   readonly alert: string;
-  /** Null for a public subscriber. */
+  /** Route id; null for a public subscriber. */
   readonly route: string | null;
   readonly channel: string;
   readonly recipient: string;
   readonly purpose: 'alert' | 'summary' | 'escalation' | 'reminder';
-  /** The version that caused it; for an escalation or reminder, the one since which the alert is unacknowledged. */
+  /**
+   * The alert version that caused the delivery. For an escalation or reminder, the version since which the alert is
+   * unacknowledged.
+   */
   readonly version: number;
-  /** Counts a recipient's escalations, or reminders, since that version. */
+  /** Zero-based count of the recipient's escalations, or reminders, since `version`. */
   readonly step: number;
   readonly kind: TransitionKind;
   readonly severity: Severity;
   readonly status: CapStatus;
   readonly reason: SendReason;
-  /** Of an earthquake: the intensity class that it announces for the recipient's place. */
+  /** For an earthquake: the intensity class announced for the recipient's location. */
   readonly intensity?: number | undefined;
   /** Channels to try after this one. */
   readonly fallbacks: readonly string[];
-  /** The delivery on the preferred channel, if this one is its fallback. */
+  /** If this is a fallback: id of the delivery on the preferred channel. */
   readonly insteadOf: string | null;
   readonly state: 'waiting' | 'delivered' | 'failed' | 'skipped';
-  /** The last failure, or why it was skipped. */
+  /** The last error, or the reason for skipping the delivery. */
   readonly note: string | null;
   readonly dueMs: number;
   readonly attempts: number;
   readonly lastAttempt?: { readonly atMs: number; readonly tookMs: number } | undefined;
   readonly retryMs?: number | undefined;
-  /** The end of the receiver's `Retry-After`, which also binds newer messages to it. */
+  /** When the receiver's `Retry-After` ends. Also delays newer deliveries to that destination. */
   readonly notBeforeMs?: number | undefined;
   readonly inFlightSinceMs?: number | undefined;
   /** The newest version of the alert that an attempt has carried. */
   readonly sentVersion?: number | undefined;
-  /** `yes` once any of its addresses has accepted it; `maybe` after an attempt with an unknown outcome. */
+  /** `yes` once any address has accepted the notification; `maybe` after an attempt with an unknown outcome. */
   readonly arrived?: 'yes' | 'maybe' | undefined;
-  /** Skipped because a fallback channel delivered it. */
+  /** True if skipped because a fallback channel delivered the notification. */
   readonly isCovered?: boolean | undefined;
   /** For a destination with several addresses: those that need no further attempt. */
   readonly addresses?: AddressResults | undefined;
-  /** Id of the summary message that carries it. */
+  /** Id of the summary that includes this delivery. */
   readonly groupId?: string | undefined;
-  /** When an operator last asked to send it again. */
+  /** When an operator last requested a resend. */
   readonly repeatedMs?: number | undefined;
   readonly doneMs?: number | undefined;
 }
 
-/** Keys are opaque, so that the log holds no address. */
+/** Per-address results. Keys are opaque, so that the log contains no addresses. */
 export interface AddressResults {
   readonly accepted: readonly string[];
-  /** Key to the reason for its permanent refusal. */
+  /** Reasons for permanent rejection, by address key. */
   readonly refused: Readonly<Record<string, string>>;
 }
 
@@ -71,20 +74,20 @@ export interface AddressResults {
 export type Sent = { readonly ok: true } | ({ readonly ok: false } & SendFailure);
 
 export interface SendFailure {
-  /** A sentence without its full stop, shown to operators; never contains a secret. */
+  /** Error text shown to operators, without a full stop. Never contains a secret. */
   readonly failure: string;
-  /** `channel`: nothing gets through now. `recipient`: others may still be reached. */
+  /** Scope of the failure: the whole `channel`, or only this `recipient`. */
   readonly concerns: 'channel' | 'recipient';
-  /** A retry would change nothing. */
+  /** True for a permanent failure, which is not retried. */
   readonly isFinal?: boolean;
-  /** The receiver has asked for no more messages, which disables the channel. */
+  /** True if the receiver responded 410 Gone, which disables the channel. */
   readonly isGone?: boolean;
-  /** It failed while connecting or logging in, so a successful check shows that the failure is over. */
+  /** True if connecting or authenticating failed, so a successful connection check proves recovery. */
   readonly isAtConnect?: boolean;
-  /** The request was sent, but no reply came. */
+  /** True if the request was sent but no response arrived. */
   readonly mayHaveArrived?: boolean;
   readonly retryAfterS?: number;
-  /** Including those of earlier attempts. */
+  /** Per-address results, including those of earlier attempts. */
   readonly addresses?: AddressResults;
 }
 
@@ -94,7 +97,7 @@ export const startAttempt = (delivery: Delivery, version: number, nowMs: number)
   sentVersion: version,
 });
 
-/** For an attempt without a result: it never started, or its process died. It does not count as a retry. */
+/** Resets an attempt that has no result because it never started or its process died. Does not count as a retry. */
 export const abandonAttempt = (delivery: Delivery, wasStarted: boolean): Delivery => ({
   ...delivery,
   inFlightSinceMs: undefined,
@@ -111,8 +114,8 @@ export function finishAttempt(delivery: Delivery, sent: Sent, tookMs: number, no
   const { retryAfterS, addresses = delivery.addresses } = sent;
   const isOutage = sent.concerns === 'channel';
   const retryMs =
-    // A channel that is gone is disabled, and still owes the end of an alert.
-    sent.isFinal === true || (sent.isGone === true && !isEnd(delivery))
+    // After a 410 the channel is disabled, but an alert's end stays queued until it is enabled again.
+    sent.isFinal === true || (sent.isGone === true && !endsAlert(delivery))
       ? undefined
       : nextAttemptMs({ attempts, firstDueMs: delivery.dueMs, nowMs, retryAfterS, isOutage });
   const isAccepted = (addresses?.accepted.length ?? 0) > 0;
@@ -128,29 +131,30 @@ export function finishAttempt(delivery: Delivery, sent: Sent, tookMs: number, no
   };
 }
 
-/** Sends it again with the same id, and with the alert's current state. */
-export const repeat = (delivery: Delivery, askedMs: number, nowMs: number): Delivery => ({
+/** Requeues a delivery with the same id. It is sent with the alert's current state. */
+export const requeueDelivery = (delivery: Delivery, requestedMs: number, nowMs: number): Delivery => ({
   ...delivery,
   state: 'waiting',
   note: null,
   dueMs: nowMs,
-  repeatedMs: askedMs,
+  repeatedMs: requestedMs,
   retryMs: undefined,
   notBeforeMs: undefined,
   addresses: undefined,
   doneMs: undefined,
 });
 
-export const isRepeat = ({ state, repeatedMs }: Delivery): boolean => state === 'waiting' && repeatedMs !== undefined;
+export const isResend = ({ state, repeatedMs }: Delivery): boolean => state === 'waiting' && repeatedMs !== undefined;
 
-/** The recipient needs this message no more. */
-export const isSettled = (delivery: Delivery): boolean =>
-  delivery.state === 'delivered' || delivery.isCovered === true || isRepeat(delivery);
+/** Whether the delivery needs no further planning: it was delivered, covered by a fallback, or is being resent. */
+export const isDeliverySettled = (delivery: Delivery): boolean =>
+  delivery.state === 'delivered' || delivery.isCovered === true || isResend(delivery);
 
-export const isEnd = ({ kind }: Pick<Delivery, 'kind'>): boolean => kind === 'cleared' || kind === 'cancelled';
+export const endsAlert = ({ kind }: Pick<Delivery, 'kind'>): boolean => kind === 'cleared' || kind === 'cancelled';
 
-/** A state message, as opposed to a request for an acknowledgement. */
-export const isNews = ({ purpose }: Pick<Delivery, 'purpose'>): boolean => purpose === 'alert' || purpose === 'summary';
+/** Whether the delivery reports the alert's state, as opposed to an escalation or reminder. */
+export const isStateUpdate = ({ purpose }: Pick<Delivery, 'purpose'>): boolean =>
+  purpose === 'alert' || purpose === 'summary';
 
 export const destinationOf = ({ channel, recipient }: Pick<Delivery, 'channel' | 'recipient'>): string =>
   `${channel}|${recipient}`;

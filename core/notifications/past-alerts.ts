@@ -1,7 +1,10 @@
-/** Past alerts were over when their readings arrived. They go to people only, in summaries, and never count towards a storm. */
+/**
+ * Past alerts had already ended when their readings arrived. They go to people only, in summaries, and never count
+ * towards the storm limit.
+ */
 import type { RoutePolicy, Routing } from './routing.ts';
 
-/** The route without the channels of machines, which would switch something for a condition that is over. */
-export function forPeopleOnly({ channels }: Routing, route: RoutePolicy): RoutePolicy {
+/** Removes machine channels from a route: they would actuate something for a condition that has ended. */
+export function withoutMachineChannels({ channels }: Routing, route: RoutePolicy): RoutePolicy {
   return { ...route, channels: route.channels.filter((id) => channels.get(id)?.isMachine === false) };
 }

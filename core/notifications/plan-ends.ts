@@ -1,14 +1,14 @@
-import { destinationOf, isNews, type Delivery } from './delivery.ts';
-import { machineNeed, mayKnow, personNeed } from './needs.ts';
+import { destinationOf, isStateUpdate, type Delivery } from './delivery.ts';
+import { nextForMachine, mayHaveBeenNotified, nextForPerson } from './next-notification.ts';
 import { MAX_HOLD_MS, type PlanContext } from './plan-route.ts';
-import { maySee, type RoutingChannel } from './routing.ts';
-import { toZoned, type TrackedAlert } from './tracked-alert.ts';
+import { mayReceiveAlert, type RoutingChannel } from './routing.ts';
+import { toZonedAlert, type TrackedAlert } from './tracked-alert.ts';
 
 /**
- * Plans the ends that no mute, schedule or route change may suppress: every end for a receiver that keeps state and may
- * have got the start, and a cancellation for everyone who was notified.
+ * Plans the notifications that no mute, schedule or route change may suppress: the end of an alert for stateful
+ * receivers that may have received its start, and a cancellation for everyone who was notified.
  */
-export function planOwedEnds(context: PlanContext, alert: TrackedAlert): void {
+export function planMandatoryEnds(context: PlanContext, alert: TrackedAlert): void {
   const { plan, routing, sentVersions, nowMs } = context;
   const { latest } = alert;
   const seen = new Set<string>();
@@ -19,15 +19,18 @@ export function planOwedEnds(context: PlanContext, alert: TrackedAlert): void {
     if (delivery.alert !== alert.id || route === null || channel === undefined || seen.has(key)) continue;
     const mayBeOn = channel.needsEnd && delivery.sentVersion !== undefined;
     const hop = { channel, recipient };
-    if (!(mayBeOn || (latest.kind === 'cancelled' && mayKnow([delivery]))) || !maySee(routing, hop, toZoned(latest)))
+    if (
+      !(mayBeOn || (latest.kind === 'cancelled' && mayHaveBeenNotified([delivery]))) ||
+      !mayReceiveAlert(routing, hop, toZonedAlert(latest))
+    )
       continue;
     seen.add(key);
     const everyChannel = routing.routes.find(({ id }) => id === route)?.route.every_channel ?? false;
     const scope = { alert, route, everyChannel };
     const history = plan.historyOf(scope, hop);
-    // The route has planned it already, with its fallbacks or the transitions before it.
+    // Skip if the route has already planned the end, with its fallbacks or earlier transitions.
     const isPlanned = (each: Delivery): boolean =>
-      isNews(each) && each.state === 'waiting' && plan.isWanted(each) && each.dueMs <= nowMs;
+      isStateUpdate(each) && each.state === 'waiting' && plan.isWanted(each) && each.dueMs <= nowMs;
     if (
       history.some(isPlanned) ||
       (!mayBeOn && history.some((each) => each.kind === 'cancelled' && plan.isWanted(each)))
@@ -36,13 +39,13 @@ export function planOwedEnds(context: PlanContext, alert: TrackedAlert): void {
     const own = history.filter(({ isCovered }) => isCovered !== true);
     const first = Math.max(latest.version, sentVersions.get(`${alert.id}|${destinationOf(delivery)}`) ?? 0);
     const need = channel.isMachine
-      ? machineNeed(alert, own, first, nowMs)
-      : personNeed(alert, mayBeOn ? own : history, first, true);
+      ? nextForMachine(alert, own, first, nowMs)
+      : nextForPerson(alert, mayBeOn ? own : history, first, true);
     plan.want(scope, [hop], () => need);
   }
 }
 
-/** The disabled channel of a delivery that may have switched its receiver on. */
+/** The delivery's channel, if it is disabled and its stateful receiver may still show the alert as active. */
 function findDisabled(
   { plan, routing, nowMs }: PlanContext,
   alert: TrackedAlert,

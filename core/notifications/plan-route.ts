@@ -1,38 +1,52 @@
-import type { DeliveryPlan, Need, Scope } from './delivery-plan.ts';
-import { destinationOf, isSettled, type Delivery } from './delivery.ts';
-import { earthquakeMachineNeed, earthquakePersonNeed, exposureOfZones, type Exposure } from './earthquake-needs.ts';
-import { askNeed, machineNeed, personNeed } from './needs.ts';
-import type { RouteProgress } from './notification-log.ts';
-import { forPeopleOnly } from './past-alerts.ts';
-import { quietUntilMs } from './quiet-hours.ts';
-import { overlapsZones, passesFilters } from './route-match.ts';
+import type { DeliveryPlan, RequiredNotification, DeliveryScope } from './delivery-plan.ts';
+import { destinationOf, isDeliverySettled, type Delivery } from './delivery.ts';
 import {
-  findChains,
-  placeZones,
-  rightsOf,
+  nextEarthquakeUpdateForMachine,
+  nextEarthquakeWarningForPerson,
+  exposureOfZones,
+  type ShakingExposure,
+} from './earthquake-notifications.ts';
+import { nextEscalationOrReminder, nextForMachine, nextForPerson } from './next-notification.ts';
+import type { RouteProgress } from './notification-log.ts';
+import { withoutMachineChannels } from './past-alerts.ts';
+import { quietUntilMs } from './quiet-hours.ts';
+import { overlapsZones, passesRouteFilters } from './route-match.ts';
+import {
+  findFallbackChains,
+  locationZonesOf,
+  accessibleZonesOf,
   type FallbackChain,
-  type Hop,
+  type ChannelRecipient,
   type Routing,
   type RoutingRoute,
 } from './routing.ts';
-import { countMessage } from './storm.ts';
-import { isWaveWarning, MAX_LAG_MS, snapshotAt, toZoned, type Snapshot, type TrackedAlert } from './tracked-alert.ts';
+import { applyStormLimit } from './storm.ts';
+import {
+  isWaveWarning,
+  MAX_LAG_MS,
+  snapshotAt,
+  toZonedAlert,
+  type AlertSnapshot,
+  type TrackedAlert,
+} from './tracked-alert.ts';
 
 export interface PlanContext {
   readonly plan: DeliveryPlan;
   readonly routing: Routing;
-  readonly storms: Parameters<typeof countMessage>[0];
+  readonly storms: Parameters<typeof applyStormLimit>[0];
   readonly nowMs: number;
   /** The newest version that any route has sent to a destination, by alert and destination. */
   readonly sentVersions: ReadonlyMap<string, number>;
 }
 
-/** An earthquake message that is this overdue waits for the alert's end, and then reports it as over. */
-export const LIVE_EARTHQUAKE_MS = 10 * 60_000;
-/** The end of an alert waits no longer than this for a mute, a schedule or a disabled channel. */
+/**
+ * An earthquake warning delayed by more than this is dropped; the earthquake is reported as past once the alert ends.
+ */
+export const MAX_WARNING_AGE_MS = 10 * 60_000;
+/** Maximum time that an end notification waits for a mute, a schedule or a disabled channel. */
 export const MAX_HOLD_MS = 7 * 86_400_000;
 
-/** Plans what one route sends about one alert. Returns its progress; undefined while it has never matched. */
+/** Plans one route's notifications for one alert. Returns the route's progress; undefined if it has never matched. */
 export function planRoute(
   context: PlanContext,
   alert: TrackedAlert,
@@ -53,16 +67,16 @@ export function planRoute(
   return new RoutePlanner(context, alert, route, progress).run();
 }
 
-const passes = ({ route, reach }: RoutingRoute, alert: TrackedAlert, snapshot: Snapshot): boolean =>
-  passesFilters(route, reach, {
+const passes = ({ route, reach }: RoutingRoute, alert: TrackedAlert, snapshot: AlertSnapshot): boolean =>
+  passesRouteFilters(route, reach, {
     rule: alert.rule,
     rule_kind: alert.ruleKind,
     severity: snapshot.severity,
     status: snapshot.status,
-    ...toZoned(snapshot),
+    ...toZonedAlert(snapshot),
   });
 
-/** A route matches the current state, or a peak that came and went between two reconciliations. */
+/** A route matches the alert's current state, or a peak that occurred between two reconciliations. */
 function match(
   { plan, routing, nowMs }: PlanContext,
   alert: TrackedAlert,
@@ -86,7 +100,7 @@ class RoutePlanner {
   readonly #context: PlanContext;
   readonly #alert: TrackedAlert;
   readonly #route: RoutingRoute;
-  readonly #scope: Scope;
+  readonly #scope: DeliveryScope;
   readonly #quietUntilMs: number;
   #progress: RouteProgress;
 
@@ -101,22 +115,24 @@ class RoutePlanner {
 
   run(): RouteProgress {
     const { routing, plan } = this.#context;
-    const route = this.#alert.isPast === true ? forPeopleOnly(routing, this.#route.route) : this.#route.route;
-    const zoned = toZoned(this.#alert.latest);
-    const first = findChains(routing, this.#route, route, zoned);
+    const route = this.#alert.isPast === true ? withoutMachineChannels(routing, this.#route.route) : this.#route.route;
+    const zoned = toZonedAlert(this.#alert.latest);
+    const first = findFallbackChains(routing, this.#route, route, zoned);
     const steps = route.escalation.map(({ to, channels = route.channels }) =>
-      findChains(routing, this.#route, { to, channels }, zoned),
+      findFallbackChains(routing, this.#route, { to, channels }, zoned),
     );
     const isEscalated = (chain: FallbackChain): boolean =>
-      chain.some((hop) => this.#historyOf(hop).some((each) => each.purpose === 'escalation' && isSettled(each)));
+      chain.some((hop) =>
+        this.#historyOf(hop).some((each) => each.purpose === 'escalation' && isDeliverySettled(each)),
+      );
     const notified = distinct([...first, ...steps.flat().filter(isEscalated)], this.#scope);
     for (const chain of notified) {
-      plan.want(this.#scope, chain, (hop, position) => this.#newsFor(hop, position));
+      plan.want(this.#scope, chain, (hop, position) => this.#stateUpdateFor(hop, position));
     }
     const { unacknowledged, end } = this.#alert;
     if (end === null && unacknowledged !== null && route.summary_at === undefined) {
       const version = Math.max(unacknowledged.version, this.#progress.version);
-      // Nobody can acknowledge an alert that still waits for a summary.
+      // Escalation starts after the summary is sent: nobody can acknowledge the alert before that.
       const { grouping } = this.#progress;
       const heldMs = grouping?.version === this.#progress.version ? (grouping.untilMs ?? 0) : 0;
       const sinceMs = Math.max(unacknowledged.sinceMs, this.#progress.sinceMs, heldMs);
@@ -126,27 +142,35 @@ class RoutePlanner {
     return this.#progress;
   }
 
-  #historyOf(hop: Hop): readonly Delivery[] {
+  #historyOf(hop: ChannelRecipient): readonly Delivery[] {
     return this.#context.plan.historyOf(this.#scope, hop);
   }
 
-  /** Undefined unless it is an active earthquake with an estimate. */
-  #exposureOf(hop: Hop): Exposure | undefined {
+  /** The recipient's expected shaking; undefined unless the alert is an active earthquake with an estimate. */
+  #exposureOf(hop: ChannelRecipient): ShakingExposure | undefined {
     const { shaking } = this.#alert.latest.evidence;
     if (shaking === undefined || this.#alert.end !== null) return undefined;
     const { route, reach } = this.#route;
-    return exposureOfZones(shaking, placeZones(rightsOf(this.#context.routing, hop, reach), route.zones ?? reach));
+    return exposureOfZones(
+      shaking,
+      locationZonesOf(accessibleZonesOf(this.#context.routing, hop, reach), route.zones ?? reach),
+    );
   }
 
-  /** Somebody who is only in the warned area cannot acknowledge the alert, and is not asked to. */
-  #askFor(hop: Hop, ask: Parameters<typeof askNeed>[2]): Need | undefined {
-    if (!overlapsZones(rightsOf(this.#context.routing, hop, this.#route.reach), this.#alert.latest.zones))
+  /**
+   * Recipients who are only in the warned area cannot acknowledge the alert, so they get no escalations or reminders.
+   */
+  #escalationFor(
+    hop: ChannelRecipient,
+    request: Parameters<typeof nextEscalationOrReminder>[2],
+  ): RequiredNotification | undefined {
+    if (!overlapsZones(accessibleZonesOf(this.#context.routing, hop, this.#route.reach), this.#alert.latest.zones))
       return undefined;
-    const need = askNeed(this.#alert, this.#historyOf(hop), ask);
-    return this.#hold(need && { ...need, intensity: this.#exposureOf(hop)?.intensity });
+    const need = nextEscalationOrReminder(this.#alert, this.#historyOf(hop), request);
+    return this.#applyQuietHours(need && { ...need, intensity: this.#exposureOf(hop)?.intensity });
   }
 
-  #newsFor(hop: Hop, position: number): Need | undefined {
+  #stateUpdateFor(hop: ChannelRecipient, position: number): RequiredNotification | undefined {
     const { sentVersions, nowMs } = this.#context;
     const alert = this.#alert;
     const { channel, recipient } = hop;
@@ -157,41 +181,50 @@ class RoutePlanner {
     if (!channel.isMachine) {
       const need =
         exposure === undefined
-          ? personNeed(alert, history, this.#progress.version, isEndOwed || this.#route.route.all_clear)
-          : earthquakePersonNeed(alert, history, Math.max(this.#progress.version, alert.levelVersion), exposure);
-      return need === undefined || isEndOwed || need.reason === 'cancelled' ? need : this.#hold(this.#group(need));
+          ? nextForPerson(alert, history, this.#progress.version, isEndOwed || this.#route.route.all_clear)
+          : nextEarthquakeWarningForPerson(
+              alert,
+              history,
+              Math.max(this.#progress.version, alert.levelVersion),
+              exposure,
+            );
+      return need === undefined || isEndOwed || need.reason === 'cancelled'
+        ? need
+        : this.#applyQuietHours(this.#applyStormLimit(need));
     }
-    if (exposure !== undefined) return this.#hold(earthquakeMachineNeed(alert, history, exposure));
+    if (exposure !== undefined) return this.#applyQuietHours(nextEarthquakeUpdateForMachine(alert, history, exposure));
     const sent = sentVersions.get(`${alert.id}|${destinationOf({ channel: channel.id, recipient })}`) ?? 0;
     const isLatestOnly = position > 0 || this.#quietUntilMs > nowMs || alert.latest.evidence.shaking !== undefined;
     const firstVersion = isLatestOnly ? alert.latest.version : Math.max(this.#progress.version, sent);
-    const need = machineNeed(alert, history, firstVersion, nowMs);
-    // If it waits that long for its channel, the latest version takes its place.
+    const need = nextForMachine(alert, history, firstVersion, nowMs);
+    // Replan when this version becomes too old, so that the latest version replaces it.
     if (need !== undefined && need.version < alert.latest.version) {
       this.#context.plan.wakeAt(snapshotAt(alert, need.version).decidedMs + MAX_LAG_MS + 1);
     }
-    return isEndOwed ? need : this.#hold(need);
+    return isEndOwed ? need : this.#applyQuietHours(need);
   }
 
-  /** Each version is counted once for the whole route, however many people get it. */
-  #group(need: Need): Need {
+  /** Applies the storm limit. Each version counts once per route, regardless of the number of recipients. */
+  #applyStormLimit(need: RequiredNotification): RequiredNotification {
     const { storms, nowMs } = this.#context;
     let { grouping } = this.#progress;
     if (grouping === undefined || grouping.version < need.version) {
       const isInSummary = this.#alert.end !== null && (grouping?.untilMs ?? 0) > nowMs;
-      const untilMs = isInSummary ? (grouping?.untilMs ?? null) : countMessage(storms, this.#route, this.#alert, nowMs);
+      const untilMs = isInSummary
+        ? (grouping?.untilMs ?? null)
+        : applyStormLimit(storms, this.#route, this.#alert, nowMs);
       grouping = { version: need.version, untilMs };
       this.#progress = { ...this.#progress, grouping };
     }
     return grouping.untilMs === null ? need : { ...need, purpose: 'summary', dueMs: grouping.untilMs };
   }
 
-  /** Applies mutes and the schedule. The daily summary has its own time. */
-  #hold(need: Need | undefined): Need | undefined {
+  /** Delays the notification for mutes and the route's schedule. Daily summaries are exempt. */
+  #applyQuietHours(need: RequiredNotification | undefined): RequiredNotification | undefined {
     if (need === undefined) return undefined;
     if (need.purpose === 'summary' && this.#route.route.summary_at !== undefined) return need;
     const alert = this.#alert;
-    const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + LIVE_EARTHQUAKE_MS;
+    const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + MAX_WARNING_AGE_MS;
     if (alert.end === null && isWaveWarning(alert)) this.#context.plan.wakeAt(liveUntilMs + 1);
     const isStale =
       alert.end === null
@@ -200,7 +233,7 @@ class RoutePlanner {
     return isStale ? undefined : { ...need, dueMs: Math.max(need.dueMs ?? 0, this.#quietUntilMs) };
   }
 
-  /** Steps are counted for each recipient, so that inserting or moving a step sends nobody a second escalation. */
+  /** Steps are numbered per recipient, so that inserting or moving a step causes no duplicate escalation. */
   #escalate(steps: readonly (readonly FallbackChain[])[], version: number, sinceMs: number): void {
     const counts = new Map<string, number>();
     const inOrder = this.#route.route.escalation
@@ -211,39 +244,39 @@ class RoutePlanner {
         const key = keyOf(chain, this.#scope);
         const step = counts.get(key) ?? 0;
         counts.set(key, step + 1);
-        const ask = { purpose: 'escalation', version, step, stepIndex, dueMs } as const;
-        this.#context.plan.want(this.#scope, chain, (hop) => this.#askFor(hop, ask));
+        const request = { purpose: 'escalation', version, step, stepIndex, dueMs } as const;
+        this.#context.plan.want(this.#scope, chain, (hop) => this.#escalationFor(hop, request));
       }
     }
   }
 
-  /** Counts from the recipient's last message, so that reminders held by a mute do not pile up. */
+  /** The interval counts from the recipient's last notification, so that reminders do not pile up during a mute. */
   #remind(chain: FallbackChain, version: number, sinceMs: number, isExpiry: boolean): void {
     const people = chain.filter(({ channel }) => !channel.isMachine);
     const [preferred] = people;
     if (preferred === undefined) return;
-    const done = this.#historyOf(preferred).filter((each) => isSettled(each) || each.state === 'failed');
+    const done = this.#historyOf(preferred).filter((each) => isDeliverySettled(each) || each.state === 'failed');
     const reminders = done.filter((each) => each.purpose === 'reminder' && each.version === version);
-    // A failed reminder keeps its place until its fallbacks have had their turn.
-    const isOver = (each: Delivery): boolean => isSettled(each) || people.length === 1;
+    // A failed reminder stays current until its fallback channels have been tried.
+    const isOver = (each: Delivery): boolean => isDeliverySettled(each) || people.length === 1;
     const step = Math.max(-1, ...reminders.filter(isOver).map((each) => each.step)) + 1;
     const everyS = this.#route.route.remind_every_s;
     const lastMs = Math.max(sinceMs, ...done.filter(isOver).map(({ doneMs = 0 }) => doneMs));
-    const isAskedAgain = isExpiry && step === 0 && lastMs === sinceMs;
-    const dueMs = isAskedAgain ? sinceMs : everyS === undefined ? undefined : lastMs + everyS * 1000;
+    const isAcknowledgementExpired = isExpiry && step === 0 && lastMs === sinceMs;
+    const dueMs = isAcknowledgementExpired ? sinceMs : everyS === undefined ? undefined : lastMs + everyS * 1000;
     if (dueMs === undefined || done.length === 0) return;
-    const ask = { purpose: 'reminder', version, step, dueMs } as const;
-    this.#context.plan.want(this.#scope, people, (hop) => this.#askFor(hop, ask));
+    const request = { purpose: 'reminder', version, step, dueMs } as const;
+    this.#context.plan.want(this.#scope, people, (hop) => this.#escalationFor(hop, request));
   }
 }
 
-/** Identifies whom a chain reaches: its person, or else its first channel. */
-function keyOf(chain: FallbackChain, { everyChannel }: Scope): string {
+/** Identifies a chain's recipient: its person, or else its first channel. */
+function keyOf(chain: FallbackChain, { everyChannel }: DeliveryScope): string {
   const person = chain.find(({ channel }) => !channel.hasRecipients)?.recipient;
   return person === undefined || everyChannel ? `${person}|${chain[0]?.channel.id}` : person;
 }
 
-function distinct(chains: readonly FallbackChain[], scope: Scope): readonly FallbackChain[] {
+function distinct(chains: readonly FallbackChain[], scope: DeliveryScope): readonly FallbackChain[] {
   const byKey = new Map<string, FallbackChain>();
   for (const chain of chains) if (!byKey.has(keyOf(chain, scope))) byKey.set(keyOf(chain, scope), chain);
   return [...byKey.values()];

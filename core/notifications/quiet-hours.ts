@@ -4,7 +4,10 @@ import type { TrackedAlert } from './tracked-alert.ts';
 
 const MINUTE_MS = 60_000;
 
-/** The earliest time at which the rule's mutes and the route's schedule may let a message out; `atMs` if they do now. */
+/**
+ * The earliest time at which the rule's mutes and the route's schedule may allow a notification; `atMs` if they already
+ * do.
+ */
 export function quietUntilMs({ mutes }: Routing, { schedule }: RoutePolicy, alert: TrackedAlert, atMs: number): number {
   const device = alert.ruleKind === 'quorum' ? undefined : alert.subject;
   const ends = mutesAt(mutes.get(alert.rule) ?? [], device, atMs).map(({ until }) => Date.parse(until));

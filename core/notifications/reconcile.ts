@@ -1,13 +1,13 @@
-import { chooseSends, type Send } from './choose-sends.ts';
-import { DeliveryPlan, type IdOf } from './delivery-plan.ts';
+import { chooseSends, type ReadySend } from './choose-sends.ts';
+import { DeliveryPlan, type DeliveryIdFactory } from './delivery-plan.ts';
 import { destinationOf, type Delivery } from './delivery.ts';
 import type { AlertProgress, NotificationLog } from './notification-log.ts';
-import { planOwedEnds } from './plan-ends.ts';
+import { planMandatoryEnds } from './plan-ends.ts';
 import { planRoute, type PlanContext } from './plan-route.ts';
 import { planSubscribers } from './plan-subscribers.ts';
 import { nextQuietEdgeMs } from './quiet-hours.ts';
 import type { Routing } from './routing.ts';
-import { settle } from './settle.ts';
+import { settleDeliveries } from './settle.ts';
 import type { StormWindow, StormWindows } from './storm.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -19,28 +19,28 @@ export interface ReconcileInput {
   readonly storms: StormWindows;
   /** Unix milliseconds. */
   readonly nowMs: number;
-  readonly idOf: IdOf;
+  readonly idOf: DeliveryIdFactory;
 }
 
-export interface Reconciled {
-  /** Entries that did not change keep their object identity. */
+export interface ReconcileResult {
+  /** The updated log. Unchanged entries keep their object identity. */
   readonly log: NotificationLog;
-  /** What to send now; at most one message for each destination. Each delivery names its reason. */
-  readonly sends: readonly Send[];
+  /** What to send now: at most one message per destination. */
+  readonly sends: readonly ReadySend[];
   /** When to reconcile again if nothing else happens; Infinity for never. */
   readonly wakeMs: number;
   /** The storm windows that changed. */
   readonly storms: StormWindows;
 }
 
-/** While a receiver is down, it is owed reports of at most this many alerts of one rule and device: the newest. */
+/** While a receiver is down, only this many of the newest alerts per rule and device stay queued for it. */
 const MAX_BACKLOG = 100;
 
 /**
- * Compares what each recipient should know of an alert with what they have been sent. Pure: run it after every transition,
- * configuration change, delivery result and timer.
+ * Compares the notifications that each recipient should have with those already sent. A pure function: run it after
+ * every transition, configuration change, delivery result and timer.
  */
-export function reconcile({ alerts, routing, log, storms, nowMs, idOf }: ReconcileInput): Reconciled {
+export function reconcileNotifications({ alerts, routing, log, storms, nowMs, idOf }: ReconcileInput): ReconcileResult {
   const plan = new DeliveryPlan(log.deliveries, idOf, nowMs);
   const changedStorms = new Map<string, StormWindow>();
   const context: PlanContext = {
@@ -57,10 +57,10 @@ export function reconcile({ alerts, routing, log, storms, nowMs, idOf }: Reconci
   const open = alerts.filter(({ id, end }) => end === null || progress[id]?.isClosed !== true);
   for (const [index, alert] of open.entries()) {
     if (index >= open.length - MAX_BACKLOG) progress[alert.id] = planRoutes(context, alert, progress[alert.id]);
-    if (alert.end !== null) planOwedEnds(context, alert);
+    if (alert.end !== null) planMandatoryEnds(context, alert);
     planSubscribers(context, alert);
   }
-  const deliveries = settle({ plan, alerts, routing, nowMs });
+  const deliveries = settleDeliveries({ plan, alerts, routing, nowMs });
   const waiting = new Set(deliveries.flatMap(({ alert, state }) => (state === 'waiting' ? [alert] : [])));
   for (const { id, end, latest } of open) {
     if (end !== null && !waiting.has(id))
@@ -68,7 +68,7 @@ export function reconcile({ alerts, routing, log, storms, nowMs, idOf }: Reconci
   }
   const { sends, wakeMs } = chooseSends(deliveries, alerts, routing, nowMs);
   const last = alerts.at(-1);
-  // A message can wait for its channel, and must be withdrawn if a mute begins or the schedule closes meanwhile.
+  // A queued notification must be withdrawn if a mute begins or the schedule closes before it is sent.
   if (sends.length > 0 && last !== undefined) plan.wakeAt(nextQuietEdgeMs(routing, last, nowMs));
   return { log: { deliveries, progress }, sends, wakeMs: Math.min(wakeMs, plan.wakeMs), storms: changedStorms };
 }

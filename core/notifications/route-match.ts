@@ -3,7 +3,7 @@ import { matchZones, peakWarnedIntensity, type ZonedAlert } from '../alerts/warn
 import { isOpen, type Schedule } from '../detection/rules/active-hours.ts';
 
 /** The filters of a route. */
-export interface AlertChoice {
+export interface RouteFilters {
   readonly min_severity?: Severity | undefined;
   readonly min_intensity?: number | undefined;
   readonly zones?: readonly string[] | undefined;
@@ -22,8 +22,8 @@ export interface RoutedAlert extends ZonedAlert {
 
 const SEVERITIES = severitySchema.options;
 
-export const isAtLeast = (severity: Severity, least: Severity): boolean =>
-  SEVERITIES.indexOf(severity) <= SEVERITIES.indexOf(least);
+export const isSeverityAtLeast = (severity: Severity, minimum: Severity): boolean =>
+  SEVERITIES.indexOf(severity) <= SEVERITIES.indexOf(minimum);
 
 /** @param zones null for all zones */
 export const overlapsZones = (zones: readonly string[] | null, others: readonly string[]): boolean =>
@@ -43,15 +43,15 @@ export function concernsZones(zones: readonly string[] | null, alert: ZonedAlert
 }
 
 /**
- * Whether an alert passes a route's filters, whatever the time.
+ * Whether an alert passes a route's filters, ignoring its schedule.
  *
  * @param reach zones of the route's author; null for all
  */
-export function passesFilters(route: AlertChoice, reach: readonly string[] | null, alert: RoutedAlert): boolean {
-  const { min_severity: least, min_intensity: minIntensity, zones, rules, kinds, status } = route;
+export function passesRouteFilters(route: RouteFilters, reach: readonly string[] | null, alert: RoutedAlert): boolean {
+  const { min_severity: minimum, min_intensity: minIntensity, zones, rules, kinds, status } = route;
   return (
     status.includes(alert.status) &&
-    (least === undefined || isAtLeast(alert.severity, least)) &&
+    (minimum === undefined || isSeverityAtLeast(alert.severity, minimum)) &&
     (rules === undefined || rules.includes(alert.rule)) &&
     (kinds === undefined || kinds.includes(alert.rule_kind)) &&
     concernsZones(zones ?? null, alert, minIntensity) &&
@@ -61,8 +61,8 @@ export function passesFilters(route: AlertChoice, reach: readonly string[] | nul
 
 /** Whether an alert passes a route's filters and its schedule is open. */
 export const isRouted = (
-  route: AlertChoice,
+  route: RouteFilters,
   reach: readonly string[] | null,
   alert: RoutedAlert,
   atMs: number,
-): boolean => passesFilters(route, reach, alert) && (route.schedule === undefined || isOpen(route.schedule, atMs));
+): boolean => passesRouteFilters(route, reach, alert) && (route.schedule === undefined || isOpen(route.schedule, atMs));

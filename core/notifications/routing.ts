@@ -2,17 +2,17 @@ import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Mute } from '../detection/rules/active-hours.ts';
 import type { Position } from '../geo/position.ts';
 import { ROLES, type Role } from '../roles.ts';
-import { concernsZones, overlapsZones, type AlertChoice } from './route-match.ts';
+import { concernsZones, overlapsZones, type RouteFilters } from './route-match.ts';
 
 type Zones = readonly string[] | null;
 
-export interface Audience {
+export interface RouteAudience {
   readonly people: readonly string[];
   readonly roles: readonly Role[];
 }
 
-export interface RoutePolicy extends AlertChoice {
-  readonly to: Audience;
+export interface RoutePolicy extends RouteFilters {
+  readonly to: RouteAudience;
   readonly channels: readonly string[];
   readonly every_channel: boolean;
   readonly all_clear: boolean;
@@ -22,7 +22,7 @@ export interface RoutePolicy extends AlertChoice {
   readonly remind_every_s?: number | undefined;
   readonly escalation: readonly {
     readonly after_s: number;
-    readonly to: Audience;
+    readonly to: RouteAudience;
     readonly channels?: readonly string[] | undefined;
   }[];
 }
@@ -36,7 +36,7 @@ export interface RoutingRoute {
 }
 
 /** An enabled account. */
-export interface Person {
+export interface RoutingAccount {
   readonly id: string;
   readonly handle: string;
   readonly role: Role;
@@ -46,15 +46,15 @@ export interface Person {
 export interface RoutingChannel {
   readonly id: string;
   readonly zones: Zones;
-  /** Machines get every transition; people get the start, a higher severity and the end. */
+  /** True for a machine receiver, which gets every transition. People get the start, severity increases and the end. */
   readonly isMachine: boolean;
-  /** It has a fixed destination instead of sending to accounts. */
+  /** True if the channel has a fixed destination instead of sending to accounts. */
   readonly hasRecipients: boolean;
-  /** Its receiver keeps state, so it gets the end of every alert that it got the start of. */
+  /** True if the receiver is stateful and must get the end of every alert whose start it got. */
   readonly needsEnd: boolean;
   readonly isMail: boolean;
   readonly isFailing: boolean;
-  /** When it recovered or was edited: deliveries that failed earlier are retried at once. */
+  /** When the channel last recovered or was edited. Deliveries that failed before then are retried immediately. */
   readonly retryFromMs: number;
 }
 
@@ -62,47 +62,47 @@ export interface Subscriber {
   readonly id: string;
   readonly position: Position;
   readonly radiusM: number;
-  /** Required at `position`. Null or absent: intensity III anywhere within the radius. */
+  /** Minimum intensity at `position`. Null or absent: intensity III anywhere within the radius. */
   readonly minIntensity?: number | null | undefined;
   readonly confirmedMs: number;
 }
 
 export interface Routing {
   readonly routes: readonly RoutingRoute[];
-  /** By account id. */
-  readonly people: ReadonlyMap<string, Person>;
-  /** The enabled ones. */
+  /** Enabled accounts by id. */
+  readonly people: ReadonlyMap<string, RoutingAccount>;
+  /** Enabled channels by id. */
   readonly channels: ReadonlyMap<string, RoutingChannel>;
-  /** They keep the ends that they owe until they are enabled again. */
+  /** Disabled channels by id. Their pending end notifications wait until they are enabled again. */
   readonly disabledChannels: ReadonlyMap<string, RoutingChannel>;
   /** `<route>|<account>` of each account that has unsubscribed from a route's emails. */
   readonly stoppedMails: ReadonlySet<string>;
-  /** By rule id. */
+  /** Mutes by rule id. */
   readonly mutes: ReadonlyMap<string, readonly Mute[]>;
   readonly subscribers: readonly Subscriber[];
   /** Mail servers for subscribers, in order of preference. */
   readonly subscriberChannels: readonly string[];
 }
 
-/** The recipient of a channel with a fixed destination. Others are `account:<id>` and `subscriber:<id>`. */
-export const OWN_RECIPIENT = 'channel';
+/** Recipient key for a channel's fixed destination. The other keys are `account:<id>` and `subscriber:<id>`. */
+export const FIXED_RECIPIENT = 'channel';
 
-export interface Hop {
+export interface ChannelRecipient {
   readonly channel: RoutingChannel;
   readonly recipient: string;
 }
 
 /** The ways to reach one recipient, in order of preference. Never empty. */
-export type FallbackChain = readonly Hop[];
+export type FallbackChain = readonly ChannelRecipient[];
 
 export const accountIdOf = (recipient: string): string | undefined =>
   recipient.startsWith('account:') ? recipient.slice('account:'.length) : undefined;
 
-/** One chain for each recipient in the audience whose zones the alert concerns. */
-export function findChains(
+/** Builds a fallback chain for each recipient in the audience whose zones the alert affects. */
+export function findFallbackChains(
   routing: Routing,
   route: RoutingRoute,
-  { to, channels: channelIds }: { readonly to: Audience; readonly channels: readonly string[] },
+  { to, channels: channelIds }: { readonly to: RouteAudience; readonly channels: readonly string[] },
   alert: ZonedAlert,
 ): readonly FallbackChain[] {
   const channels = channelIds
@@ -112,52 +112,62 @@ export function findChains(
   const people = own.length === channels.length ? [] : findPeople(routing, route, to, alert);
   const personal = people
     .map((person) => channels.flatMap((channel) => hopTo(routing, route.id, person, channel)))
-    .filter((chain) => chain.some(({ recipient }) => recipient !== OWN_RECIPIENT));
+    .filter((chain) => chain.some(({ recipient }) => recipient !== FIXED_RECIPIENT));
   if (route.route.every_channel) {
-    return [...own, ...personal.flat().filter(({ recipient }) => recipient !== OWN_RECIPIENT)].map((hop) => [hop]);
+    return [...own, ...personal.flat().filter(({ recipient }) => recipient !== FIXED_RECIPIENT)].map((hop) => [hop]);
   }
   return personal.length > 0 ? personal : own.length > 0 ? [own] : [];
 }
 
-/** Whether the recipient still exists and may be sent the alert through this channel, if only its public view. */
-export function maySee(routing: Routing, hop: Hop, alert: ZonedAlert): boolean {
-  return concernsZones(rightsOf(routing, hop, null), alert);
+/** Whether the recipient still exists and may receive at least the alert's public view through this channel. */
+export function mayReceiveAlert(routing: Routing, hop: ChannelRecipient, alert: ZonedAlert): boolean {
+  return concernsZones(accessibleZonesOf(routing, hop, null), alert);
 }
 
 /**
  * The zones whose alerts a destination may see in full.
  *
- * @param reach of the route's author, whose rights a fixed destination has
+ * @param reach zones of the route's author, which a fixed destination inherits
  */
-export function rightsOf({ people }: Routing, { channel, recipient }: Hop, reach: Zones): Zones {
+export function accessibleZonesOf({ people }: Routing, { channel, recipient }: ChannelRecipient, reach: Zones): Zones {
   const accountId = accountIdOf(recipient);
   if (accountId === undefined) return sharedZones(reach, channel.zones);
   const person = people.get(accountId);
   return person === undefined ? [] : sharedZones(person.zones, channel.zones);
 }
 
-/** A recipient's own place: those of their zones that the route names, or else all of them. Null if they have none. */
-export function placeZones(rights: Zones, routeZones: Zones): Zones {
+/**
+ * The zones that count as a recipient's location: those that the route also names, or else all of the recipient's. Null
+ * for a global recipient.
+ */
+export function locationZonesOf(rights: Zones, routeZones: Zones): Zones {
   const shared = sharedZones(routeZones, rights);
   return shared?.length === 0 ? rights : shared;
 }
 
-const toOwnHop = (channel: RoutingChannel): Hop => ({ channel, recipient: OWN_RECIPIENT });
+const toOwnHop = (channel: RoutingChannel): ChannelRecipient => ({ channel, recipient: FIXED_RECIPIENT });
 
-function hopTo({ stoppedMails }: Routing, routeId: string, person: Person, channel: RoutingChannel): readonly Hop[] {
+function hopTo(
+  { stoppedMails }: Routing,
+  routeId: string,
+  person: RoutingAccount,
+  channel: RoutingChannel,
+): readonly ChannelRecipient[] {
   if (channel.hasRecipients) return [toOwnHop(channel)];
   return channel.isMail && stoppedMails.has(`${routeId}|${person.id}`)
     ? []
     : [{ channel, recipient: `account:${person.id}` }];
 }
 
-/** A zone admin's route reaches only accounts of that admin's zones, and global ones. */
+/**
+ * Resolves an audience to accounts. A zone admin's route reaches only global accounts and those of the admin's zones.
+ */
 function findPeople(
   routing: Routing,
   { reach, route }: RoutingRoute,
-  { people, roles }: Audience,
+  { people, roles }: RouteAudience,
   alert: ZonedAlert,
-): readonly Person[] {
+): readonly RoutingAccount[] {
   const lowestRole = Math.min(...roles.map((role) => ROLES.indexOf(role)));
   const handles = new Set(people);
   return [...routing.people.values()].filter(

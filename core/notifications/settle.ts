@@ -1,7 +1,7 @@
 import type { DeliveryPlan } from './delivery-plan.ts';
-import { destinationOf, isEnd, isNews, isRepeat, isSettled, type Delivery } from './delivery.ts';
-import { maySee, OWN_RECIPIENT, type Routing } from './routing.ts';
-import { isWorse, toZoned, type TrackedAlert } from './tracked-alert.ts';
+import { destinationOf, endsAlert, isStateUpdate, isResend, isDeliverySettled, type Delivery } from './delivery.ts';
+import { mayReceiveAlert, FIXED_RECIPIENT, type Routing } from './routing.ts';
+import { isMoreSevere, toZonedAlert, type TrackedAlert } from './tracked-alert.ts';
 
 const COVERED = 'another channel delivered it';
 
@@ -13,8 +13,8 @@ interface SettleInput {
   readonly nowMs: number;
 }
 
-/** Skips the waiting deliveries that are no longer wanted, and drops finished ones that no decision depends on. */
-export function settle({ plan, alerts, routing, nowMs }: SettleInput): readonly Delivery[] {
+/** Skips waiting deliveries that are no longer required, and prunes finished ones that no decision depends on. */
+export function settleDeliveries({ plan, alerts, routing, nowMs }: SettleInput): readonly Delivery[] {
   const all = plan.deliveries;
   const order = new Map(alerts.map(({ id }, index) => [id, index]));
   const newestSent = new Map<string, number>();
@@ -34,7 +34,7 @@ export function settle({ plan, alerts, routing, nowMs }: SettleInput): readonly 
     if (delivery.state !== 'waiting')
       return plan.isWanted(delivery) || !isObsolete(delivery, siblings) ? [delivery] : [];
     if (delivery.inFlightSinceMs !== undefined) return [delivery];
-    if (routing.disabledChannels.has(delivery.channel) && plan.isWanted(delivery) && !isRepeat(delivery)) {
+    if (routing.disabledChannels.has(delivery.channel) && plan.isWanted(delivery) && !isResend(delivery)) {
       return [delivery.note === null ? { ...delivery, note: 'waits until the channel is enabled' } : delivery];
     }
     const isOvertaken =
@@ -52,12 +52,12 @@ export function settle({ plan, alerts, routing, nowMs }: SettleInput): readonly 
   });
 }
 
-/** A daily summary and an end that is owed are sent even after a later alert. */
+/** Daily summaries and mandatory end notifications are sent even after a later alert. */
 function mayArriveLate(delivery: Delivery, siblings: readonly Delivery[], { routes, channels }: Routing): boolean {
   if (delivery.purpose === 'summary')
     return routes.find(({ id }) => id === delivery.route)?.route.summary_at !== undefined;
   const isOwed = delivery.kind === 'cancelled' || channels.get(delivery.channel)?.needsEnd === true;
-  return isEnd(delivery) && isOwed && !isRepeat(delivery) && siblings.some(({ arrived }) => arrived !== undefined);
+  return endsAlert(delivery) && isOwed && !isResend(delivery) && siblings.some(({ arrived }) => arrived !== undefined);
 }
 
 function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: Routing): string | undefined {
@@ -65,10 +65,11 @@ function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: Ro
   if (channel === undefined) return 'the channel is disabled';
   const { recipient } = delivery;
   if (recipient.startsWith('subscriber:')) {
-    const isGone = isRepeat(delivery) && !routing.subscribers.some(({ id }) => recipient === `subscriber:${id}`);
-    return isGone ? 'the recipient has unsubscribed' : undefined;
+    const hasUnsubscribed =
+      isResend(delivery) && !routing.subscribers.some(({ id }) => recipient === `subscriber:${id}`);
+    return hasUnsubscribed ? 'the recipient has unsubscribed' : undefined;
   }
-  return maySee(routing, { channel, recipient }, toZoned(alert.latest))
+  return mayReceiveAlert(routing, { channel, recipient }, toZonedAlert(alert.latest))
     ? undefined
     : 'the account is disabled or may not see the alert';
 }
@@ -80,35 +81,36 @@ function explainUnwanted(
   { routes }: Routing,
 ): string {
   const isSame = (other: Delivery): boolean =>
-    delivery.recipient === OWN_RECIPIENT
+    delivery.recipient === FIXED_RECIPIENT
       ? (other.insteadOf ?? other.id) === (delivery.insteadOf ?? delivery.id)
       : other.version === delivery.version && other.step === delivery.step && other.reason === delivery.reason;
   if (siblings.some((other) => other.state === 'delivered' && isSame(other))) return COVERED;
   const route = routes.find(({ id }) => id === delivery.route);
   if (delivery.route !== null && route === undefined) return 'the route was removed';
   if (route?.disabled === true) return 'the route is disabled';
-  if (isNews(delivery) && siblings.some((other) => isNews(other) && other.version > delivery.version)) {
+  if (isStateUpdate(delivery) && siblings.some((other) => isStateUpdate(other) && other.version > delivery.version)) {
     return 'superseded by a newer state of the alert';
   }
   if (end !== null) return 'the alert had ended';
-  if (!isNews(delivery) && latest.acknowledged !== null) return `acknowledged by ${latest.acknowledged.by}`;
-  if (!isNews(delivery) && (unacknowledged?.version ?? 0) > delivery.version) return 'the escalation was restarted';
+  if (!isStateUpdate(delivery) && latest.acknowledged !== null) return `acknowledged by ${latest.acknowledged.by}`;
+  if (!isStateUpdate(delivery) && (unacknowledged?.version ?? 0) > delivery.version)
+    return 'the escalation was restarted';
   return 'no longer needed';
 }
 
-/** Bounds the log of a long alert: PostgreSQL keeps the history. */
+/** Whether a finished delivery can be pruned. This bounds the log of a long alert; PostgreSQL has the full history. */
 function isObsolete(delivery: Delivery, siblings: readonly Delivery[]): boolean {
-  const isProof = isSettled(delivery) || delivery.arrived !== undefined;
-  if (!isProof && delivery.sentVersion === undefined) return delivery.route !== null || siblings[0] !== delivery;
+  const mayHaveArrived = isDeliverySettled(delivery) || delivery.arrived !== undefined;
+  if (!mayHaveArrived && delivery.sentVersion === undefined) return delivery.route !== null || siblings[0] !== delivery;
   return siblings.some((other) => {
-    if (other.channel !== delivery.channel || isNews(other) !== isNews(delivery)) return false;
-    if (!isNews(delivery) && other.purpose !== delivery.purpose) return false;
+    if (other.channel !== delivery.channel || isStateUpdate(other) !== isStateUpdate(delivery)) return false;
+    if (!isStateUpdate(delivery) && other.purpose !== delivery.purpose) return false;
     const isLater =
       other.version > delivery.version ||
       (delivery.purpose === 'reminder' && other.version === delivery.version && other.step > delivery.step);
     if (!isLater || (other.sentVersion ?? 0) < (delivery.sentVersion ?? 0)) return false;
     // An end has no intensity, and supersedes every class.
-    const isWeaker = isWorse(delivery, other) || (other.intensity ?? Infinity) < (delivery.intensity ?? 0);
-    return !isProof || (other.state === 'delivered' && !isWeaker);
+    const isWeaker = isMoreSevere(delivery, other) || (other.intensity ?? Infinity) < (delivery.intensity ?? 0);
+    return !mayHaveArrived || (other.state === 'delivered' && !isWeaker);
   });
 }

@@ -2,21 +2,24 @@ import { nextTimeOfDay } from '../time/next-time-of-day.ts';
 import type { RoutingRoute } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
-/** Messages to people that a route has counted since a time, in Unix milliseconds. */
+/** Number of notifications to people that a route has sent since `fromMs` (Unix milliseconds). */
 export interface StormWindow {
   readonly fromMs: number;
   readonly count: number;
 }
 
-/** By route and severity. */
+/** Storm windows by route and severity. */
 export type StormWindows = ReadonlyMap<string, StormWindow>;
 
-/** The rest of an upload arrives within this time. */
+/** Time to wait for the rest of a backfill upload before summarising its past alerts. */
 const PAST_GATHER_MS = 5000;
 const PAST_SPACING_MS = 60_000;
 
-/** Counts one message. Returns when its summary is due, or null to send it at once. */
-export function countMessage(
+/**
+ * Counts a notification against the route's storm limit. Returns when its summary is due, or null to send it
+ * immediately.
+ */
+export function applyStormLimit(
   windows: { get(key: string): StormWindow | undefined; set(key: string, window: StormWindow): void },
   routing: RoutingRoute,
   { ruleKind, latest, peak, end, isPast }: TrackedAlert,
@@ -26,7 +29,7 @@ export function countMessage(
   if (route.summary_at !== undefined) return nextTimeOfDay(nowMs, route.summary_at, route.time_zone);
   if (isPast === true) return nextPastSummaryMs(windows, routing, nowMs);
   if (ruleKind === 'quorum' || (end === null ? latest : peak).severity === 'Extreme') return null;
-  // Ends have a window of their own, so that all-clears never delay a new alert.
+  // Ends use a separate window, so that all-clears never delay a new alert.
   const key = `${id}|${end === null ? latest.severity : 'ended'}`;
   const lengthMs = route.storm.within_s * 1000;
   const known = windows.get(key);
@@ -38,7 +41,7 @@ export function countMessage(
 
 /** When the next summary of a route's past alerts is due: soon after the first, then once per storm window at most. */
 function nextPastSummaryMs(
-  windows: Parameters<typeof countMessage>[0],
+  windows: Parameters<typeof applyStormLimit>[0],
   { id, route }: RoutingRoute,
   nowMs: number,
 ): number {

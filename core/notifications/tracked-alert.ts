@@ -1,7 +1,7 @@
 import type { CapStatus, Evidence, Severity, TransitionKind } from '../alerts/alert.ts';
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Position } from '../geo/position.ts';
-import { isAtLeast } from './route-match.ts';
+import { isSeverityAtLeast } from './route-match.ts';
 
 /** The fields of a transition that notifications depend on. */
 export interface AlertChange {
@@ -23,12 +23,12 @@ export interface AlertChange {
   readonly position: Position | null;
   readonly zones: readonly string[];
   readonly evidence: Evidence;
-  /** Of an alert that was over when its readings arrived. */
+  /** True if the alert had already ended when its readings arrived. */
   readonly past?: boolean | undefined;
 }
 
 /** An alert at one version. Times are Unix milliseconds. */
-export interface Snapshot {
+export interface AlertSnapshot {
   readonly version: number;
   readonly kind: TransitionKind;
   readonly severity: Severity;
@@ -48,7 +48,7 @@ export interface Snapshot {
 /** `unwatched`: its rule or device was removed or changed. `lost`: the alert log lost it, so its true end is unknown. */
 export type EndCause = 'resolved' | 'false-alarm' | 'unwatched' | 'lost';
 
-/** What the notifier remembers of one alert, from its transitions alone. */
+/** The notifier's state of one alert, built only from its transitions. */
 export interface TrackedAlert {
   readonly id: string;
   readonly rule: string;
@@ -58,40 +58,43 @@ export interface TrackedAlert {
   readonly position: Position | null;
   readonly beganMs: number;
   readonly raisedMs: number;
-  /** Its place among the alerts of its rule and subject: `raisedMs`, unless the clock had gone back. */
+  /** Sort key among the alerts of one rule and subject: `raisedMs`, unless the clock went backwards. */
   readonly order: number;
-  /** When detection last reported on it. */
+  /** Time of the latest transition made by detection rather than an operator. */
   readonly detectedMs: number;
-  readonly latest: Snapshot;
+  readonly latest: AlertSnapshot;
   /** Recent earlier versions, oldest first, for machines that get every transition. */
-  readonly recent: readonly Snapshot[];
-  /** The first version with the worst severity. */
-  readonly peak: Snapshot;
+  readonly recent: readonly AlertSnapshot[];
+  /** The first version with the highest severity. */
+  readonly peak: AlertSnapshot;
   /** The version since which severity and status have not changed. */
   readonly levelVersion: number;
-  /** Since when it needs an acknowledgement (a future time while one runs out); null if acknowledged until its end. */
+  /**
+   * Since when the alert is unacknowledged (in the future for an acknowledgement that will expire); null if
+   * acknowledged until it ends.
+   */
   readonly unacknowledged: { readonly version: number; readonly sinceMs: number; readonly isExpiry: boolean } | null;
   readonly end: EndCause | null;
-  /** See past-alerts.ts. */
+  /** True if the alert had already ended when its readings arrived. */
   readonly isPast?: boolean | undefined;
-  /** A real earthquake that was seen while it was active: subscribers are notified of it. */
+  /** True for an actual earthquake that was seen while active. Public subscribers are notified of it. */
   readonly isPublic?: boolean | undefined;
 }
 
 /** A receiver that lags further behind than this gets only the latest version. */
 export const MAX_LAG_MS = 10_000;
 const MAX_RECENT = 64;
-/** Cancels the alerts that are left when a rule or the demo is removed. */
+/** The actor that cancels the remaining alerts when a rule or the demo is removed. */
 const REMOVAL_ACTOR = 'operator:telltale';
 
-/** Folds a transition into the alert. Returns `before` itself for one that is already known. */
-export function trackChange(before: TrackedAlert | undefined, change: AlertChange): TrackedAlert {
+/** Applies a transition to the tracked alert. Returns `before` unchanged for a duplicate. */
+export function applyAlertChange(before: TrackedAlert | undefined, change: AlertChange): TrackedAlert {
   if (before === undefined) return startTracking(change);
   const previous = before.latest;
   const isNew = change.version > previous.version || change.decided_us / 1000 > previous.decidedMs;
   // Detection can raise a lost alert again, with the same id.
   if (!isNew || (before.end !== null && before.end !== 'lost')) return before;
-  // A restored alert log reuses version numbers; receivers must never see them go back.
+  // A restored alert log reuses version numbers, but receivers must see them increase.
   const latest = { ...toSnapshot(change, previous), version: Math.max(change.version, previous.version + 1) };
   const end = endCauseOf(change);
   const isSameLevel = latest.severity === previous.severity && latest.status === previous.status;
@@ -104,25 +107,25 @@ export function trackChange(before: TrackedAlert | undefined, change: AlertChang
     recent: [...before.recent, previous]
       .filter(({ decidedMs }) => decidedMs >= latest.decidedMs - MAX_LAG_MS)
       .slice(-MAX_RECENT),
-    peak: end === null && isWorse(latest, before.peak) ? latest : before.peak,
+    peak: end === null && isMoreSevere(latest, before.peak) ? latest : before.peak,
     levelVersion: isSameLevel ? before.levelVersion : latest.version,
     unacknowledged: isAcknowledgementChanged ? unacknowledgedOf(latest) : before.unacknowledged,
     end,
   };
 }
 
-/** For an alert that was first seen in the middle of its life: puts its earlier transitions before what is known. */
+/** Backfills the earlier transitions of an alert whose start the notifier missed. */
 export function withEarlierChanges(known: TrackedAlert, changes: readonly AlertChange[]): TrackedAlert {
   const earlier = changes.filter(({ decided_us: decidedUs }) => decidedUs / 1000 < known.raisedMs);
   if (earlier.length === 0) return known;
   const seen = [known.peak, ...known.recent, known.latest].sort((a, b) => a.version - b.version);
-  const all = [...earlier, ...seen.map((snapshot) => toChange(known, snapshot))];
-  const whole = all.reduce<TrackedAlert | undefined>(trackChange, undefined) ?? known;
-  const { beganMs, raisedMs, peak, levelVersion, unacknowledged } = whole;
+  const all = [...earlier, ...seen.map((snapshot) => toAlertChange(known, snapshot))];
+  const complete = all.reduce<TrackedAlert | undefined>(applyAlertChange, undefined) ?? known;
+  const { beganMs, raisedMs, peak, levelVersion, unacknowledged } = complete;
   return { ...known, beganMs, raisedMs, peak, levelVersion, unacknowledged };
 }
 
-export function toChange(alert: TrackedAlert, snapshot: Snapshot): AlertChange {
+export function toAlertChange(alert: TrackedAlert, snapshot: AlertSnapshot): AlertChange {
   const { version, kind, severity, status, actor, zones, evidence, acknowledged } = snapshot;
   return {
     ...{ alert_id: alert.id, rule: alert.rule, rule_kind: alert.ruleKind, subject: alert.subject },
@@ -147,19 +150,21 @@ export function endAsLost(alert: TrackedAlert, nowMs: number): TrackedAlert {
   };
 }
 
-type Level = Pick<Snapshot, 'severity' | 'status'>;
+type Level = Pick<AlertSnapshot, 'severity' | 'status'>;
 
-/** A higher severity, or an exercise that has become real. */
-export const isWorse = (level: Level, than: Level): boolean =>
-  !isAtLeast(than.severity, level.severity) || (level.status === 'Actual' && than.status !== 'Actual');
+/** Whether the severity is higher, or an exercise has become an actual alert. */
+export const isMoreSevere = (level: Level, than: Level): boolean =>
+  !isSeverityAtLeast(than.severity, level.severity) || (level.status === 'Actual' && than.status !== 'Actual');
 
-/** An earthquake or another located quorum: its warning is only true while the waves travel. */
+/**
+ * Whether this is an earthquake or another located quorum alert, whose warning is valid only while the waves travel.
+ */
 export const isWaveWarning = ({ ruleKind, latest: { evidence } }: TrackedAlert): boolean =>
   ruleKind === 'quorum' && (evidence.origin !== undefined || evidence.shaking !== undefined);
 
-export const toZoned = ({ zones, evidence }: Snapshot): ZonedAlert => ({ zones, shaking: evidence.shaking });
+export const toZonedAlert = ({ zones, evidence }: AlertSnapshot): ZonedAlert => ({ zones, shaking: evidence.shaking });
 
-export const snapshotAt = ({ recent, latest }: TrackedAlert, version: number): Snapshot =>
+export const snapshotAt = ({ recent, latest }: TrackedAlert, version: number): AlertSnapshot =>
   recent.find((snapshot) => snapshot.version === version) ?? latest;
 
 function startTracking(change: AlertChange): TrackedAlert {
@@ -185,7 +190,7 @@ function startTracking(change: AlertChange): TrackedAlert {
   };
 }
 
-function toSnapshot(change: AlertChange, previous: Snapshot | undefined): Snapshot {
+function toSnapshot(change: AlertChange, previous: AlertSnapshot | undefined): AlertSnapshot {
   const { acknowledged_by: by, acknowledged_until_us: untilUs, evidence } = change;
   const decidedMs = change.decided_us / 1000;
   const earlier = previous?.acknowledged;
@@ -211,19 +216,25 @@ function toSnapshot(change: AlertChange, previous: Snapshot | undefined): Snapsh
   };
 }
 
-/** A process of release 38b2dba drops `shaking` from the transitions that it writes, which must not unwarn anybody. */
+/**
+ * Release 38b2dba drops `shaking` from the transitions that it writes. Keep the earlier value, so that no warning is
+ * withdrawn.
+ */
 function mergeEvidence(before: Evidence, next: Evidence): Evidence {
   if (next.shaking !== undefined && next.readings.length === 0) return { ...next, readings: before.readings };
   if (next.readings.length === 0) return before;
   return next.shaking === undefined && before.shaking !== undefined ? { ...next, shaking: before.shaking } : next;
 }
 
-function unacknowledgedOf({ version, decidedMs, acknowledged }: Snapshot): TrackedAlert['unacknowledged'] {
+function unacknowledgedOf({ version, decidedMs, acknowledged }: AlertSnapshot): TrackedAlert['unacknowledged'] {
   if (acknowledged === null) return { version, sinceMs: decidedMs, isExpiry: false };
   return acknowledged.untilMs === null ? null : { version, sinceMs: acknowledged.untilMs, isExpiry: true };
 }
 
-/** Only a person, or a quorum that recounted its votes, finds an alert false. Detection also cancels when the set-up changes. */
+/**
+ * Only an operator or a quorum recount marks a false alarm. Detection also cancels alerts when the configuration
+ * changes.
+ */
 function endCauseOf({ kind, actor, rule_kind: ruleKind, evidence }: AlertChange): EndCause | null {
   if (kind !== 'cancelled') return kind === 'cleared' ? 'resolved' : null;
   if (actor !== 'detection') return actor === REMOVAL_ACTOR ? 'unwatched' : 'false-alarm';

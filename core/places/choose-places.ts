@@ -14,7 +14,7 @@ export interface ChosenPlace extends Place, LocalShaking {
 }
 
 export interface PlaceCandidates {
-  /** The recipient's own place. */
+  /** The recipient's location. */
   readonly own?: Place | undefined;
   readonly named: readonly Place[];
   /** In order of preference. */
@@ -22,7 +22,7 @@ export interface PlaceCandidates {
 }
 
 const SAME_PLACE_M = 5000;
-/** In a large earthquake, a town this close to the recipient's place or to a named one adds nothing. */
+/** In a large earthquake, towns this close to the recipient's location or a named place are omitted. */
 const SUBURB_M = 20_000;
 /** Towns are spread over the warned area, so that one city's suburbs do not fill the list. */
 const TOWN_SPACING = { shareOfRadius: 0.2, minM: 10_000, maxM: 80_000 };
@@ -64,7 +64,7 @@ export function choosePlaces(
   return [...first, ...chosenTowns.sort(byArrival)];
 }
 
-/** The position that names an earthquake. It is the same in every version, so that titles do not change. */
+/** The position after which an earthquake is named. It is the same in every version, so that titles do not change. */
 export function titlePosition({ anchor, warned }: Shaking): Position | undefined {
   return anchor ?? warned[0];
 }

@@ -8,11 +8,11 @@ export interface Place {
 
 /** A place that an operator has named. */
 export interface NamedPlace extends Place {
-  /** The zones that contain it. */
+  /** Ids of the zones that contain the place. */
   readonly zones: readonly string[];
 }
 
-/** @param zones of the reader; null for all zones, and for the public */
+/** @param zones the reader's zones; null for global users and the public */
 export function visiblePlaces(places: readonly NamedPlace[], zones: readonly string[] | null): readonly NamedPlace[] {
   return zones === null ? places : places.filter((place) => place.zones.some((zone) => zones.includes(zone)));
 }

@@ -1,12 +1,18 @@
 import { distanceM, type Position } from '../geo/position.ts';
 
-/** A possible epicentre, and how long after its origin time an earthquake there is detected; Infinity for never. */
+/**
+ * A possible epicentre, and the seconds from origin time to detection for an earthquake there; Infinity if
+ * undetectable.
+ */
 export interface PossibleSource {
   readonly position: Position;
   readonly detectedS: number;
 }
 
-/** Warning times at a place for the detectable epicentres in one band of distance. 0 means that the S wave comes first. */
+/**
+ * Range of warning times at a place for epicentres in one distance band. 0 means that the S wave arrives before the
+ * warning.
+ */
 export interface WarningBand {
   readonly from_km: number;
   readonly to_km: number;
@@ -14,11 +20,11 @@ export interface WarningBand {
   readonly max_s: number;
 }
 
-/** Assumed for a station to trigger after the P wave, and for the alert to be delivered. */
-export const LATENCY_S = 2;
+/** Assumed latency in seconds for a station to trigger after the P wave, plus alert delivery. */
+export const ASSUMED_LATENCY_S = 2;
 const BAND_LIMITS_KM = [0, 25, 50, 100, 200, 400];
 
-/** Bands without a detectable epicentre are left out. */
+/** Warning times at a place by distance band. Bands without a detectable epicentre are omitted. */
 export function warningBands(
   place: Position,
   sources: readonly PossibleSource[],
@@ -28,7 +34,7 @@ export function warningBands(
     .filter(({ detectedS }) => detectedS < Infinity)
     .map(({ position, detectedS }) => {
       const awayM = distanceM(place, position);
-      const seconds = Math.hypot(awayM, wave.depthM) / wave.slowMS - detectedS - LATENCY_S;
+      const seconds = Math.hypot(awayM, wave.depthM) / wave.slowMS - detectedS - ASSUMED_LATENCY_S;
       return { km: awayM / 1000, seconds: Math.max(0, Math.floor(seconds)) };
     });
   return BAND_LIMITS_KM.slice(1).flatMap((toKm, index) => {

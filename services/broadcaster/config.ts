@@ -19,7 +19,7 @@ const origins = z.string().transform((text, context) =>
     const origin = parseOrigin(part.trim());
     if (origin === undefined) {
       context.addIssue(
-        `"${part.trim()}" is no origin: name each one, such as https://alerts.example.org, or * alone for all`,
+        `"${part.trim()}" is not an origin: list each one, such as https://alerts.example.org, or * alone for all`,
       );
     }
     return origin ?? '';
@@ -30,8 +30,8 @@ export const broadcasterSettings = {
   ...logSettings,
   ...redisSettings,
   ...serviceTrustSettings,
-  TELLTALE_BROADCASTER_HOST: z.string().default('127.0.0.1').describe('address for subscribers'),
-  TELLTALE_BROADCASTER_PORT: port.default(SERVICES.broadcaster.port).describe('port of that address'),
+  TELLTALE_BROADCASTER_HOST: z.string().default('127.0.0.1').describe('listen address for subscribers'),
+  TELLTALE_BROADCASTER_PORT: port.default(SERVICES.broadcaster.port).describe('listen port for subscribers'),
   TELLTALE_BROADCASTER_SERVICE_PORT: port
     .optional()
     .describe(
@@ -66,24 +66,24 @@ export const broadcasterSettings = {
     .meta({ description: 'required `iss` of tokens', defaultText: 'any' }),
   TELLTALE_BROADCASTER_ORIGINS: origins
     .default([])
-    .describe('origins of other web pages that may listen, separated by commas; `*` for all'),
+    .describe('other browser origins that may subscribe, separated by commas; `*` for all'),
   TELLTALE_BROADCASTER_TRUSTED_PROXIES: networks
     .default([])
     .describe('addresses and networks of proxies whose `X-Forwarded-For` is trusted, separated by commas'),
   TELLTALE_BROADCASTER_MAX_CONNECTIONS: integer(1, 1_000_000)
     .default(50_000)
-    .describe('most connections of this process'),
+    .describe('maximum connections to this process'),
   TELLTALE_BROADCASTER_MAX_PER_ADDRESS: integer(1, 1_000_000)
     .default(1000)
-    .describe('most connections of one address; many phones share the address of their network'),
-  TELLTALE_BROADCASTER_MAX_PER_ACCOUNT: integer(1, 1_000_000).default(20).describe('most connections of one account'),
+    .describe('maximum connections per IP address; many phones share a carrier NAT address'),
+  TELLTALE_BROADCASTER_MAX_PER_ACCOUNT: integer(1, 1_000_000).default(20).describe('maximum connections per account'),
   TELLTALE_BROADCASTER_CONNECTS_PER_S: integer(1, 100_000)
     .default(500)
-    .describe('new connections a second; others wait for up to 8 s'),
+    .describe('new connections per second; the rest are queued for up to 8 s'),
   TELLTALE_BROADCASTER_WINDOW_COUNT: integer(1, 1_000_000)
     .default(10_000)
-    .describe('changes of alerts that are kept for subscribers that come back, about 3 KB of memory each'),
-  TELLTALE_BROADCASTER_WINDOW_S: integer(1, 2_592_000).default(86_400).describe('how long they are kept'),
+    .describe('alert transitions retained for resuming subscribers, about 3 KB of memory each'),
+  TELLTALE_BROADCASTER_WINDOW_S: integer(1, 2_592_000).default(86_400).describe('retention time of those transitions'),
   TELLTALE_BROADCASTER_HEARTBEAT_S: integer(1, 50)
     .default(15)
     .describe(
@@ -105,7 +105,7 @@ export const broadcasterSettings = {
     .min(1)
     .max(200)
     .default('Telltale')
-    .describe('name of that sender for people'),
+    .describe('display name of the CAP sender'),
   TELLTALE_BROADCASTER_PUBLIC_URL: z
     .url({ protocol: /^https?$/ })
     .optional()
@@ -130,7 +130,7 @@ export function loadBroadcasterConfig(environment: Environment): BroadcasterConf
   const { TELLTALE_BROADCASTER_PUBLIC: publicMode, TELLTALE_BROADCASTER_JWKS_PATH: jwksPath } = config;
   if (publicMode === false && jwksPath === undefined) {
     throw new ConfigError([
-      'nobody could listen: set TELLTALE_BROADCASTER_JWKS_PATH to the public keys of tokens (telltale token makes a pair), ' +
+      'no client could subscribe: set TELLTALE_BROADCASTER_JWKS_PATH to the public keys of tokens (telltale token makes a pair), ' +
         'or TELLTALE_BROADCASTER_PUBLIC=earthquakes to publish earthquakes without device data ' +
         '(TELLTALE_BROADCASTER_PUBLIC=true publishes every alert in full)',
     ]);

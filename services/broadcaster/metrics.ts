@@ -34,32 +34,35 @@ const DELIVERY_S = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 
 export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics {
   const metrics = new MetricSet(registry);
   return {
-    published: metrics.counter('ws_alerts_published_total', 'Changes of alerts sent to subscribers.'),
+    published: metrics.counter('ws_alerts_published_total', 'Alert transitions published to subscribers.'),
     caughtUp: metrics.counter(
       'ws_alerts_caught_up_total',
-      'Changes of alerts read from the stream because this broadcaster had missed them.',
+      'Alert transitions read from the Redis stream because their Pub/Sub message was missed.',
     ),
-    resets: metrics.counter('ws_stream_resets_total', 'How often Redis had lost alerts that subscribers had received.'),
+    resets: metrics.counter(
+      'ws_stream_resets_total',
+      'Stream resets after Redis lost alerts that subscribers had received.',
+    ),
     foreignMessages: metrics.counter(
       'ws_foreign_messages_total',
-      'Foreign messages in the alert channel or stream, which were ignored.',
+      'Unparseable messages in the alert channel or stream, which were ignored.',
     ),
     deliverySeconds: metrics.histogram(
       'alert_delivery_seconds',
-      'Time from the change of an alert to its delivery by this process.',
+      'Time from an alert transition to its delivery by this process.',
       DELIVERY_S,
     ),
     slowConsumersClosed: metrics.counter(
       'ws_slow_consumer_closed_total',
       'Subscribers disconnected because they read too slowly.',
     ),
-    refused: metrics.counter('ws_refused_total', 'Connections refused, by reason.', ['reason']),
+    refused: metrics.counter('ws_refused_total', 'Connections rejected, by reason.', ['reason']),
     authentications: metrics.counter(
       'ws_authentications_total',
       'Tokens checked, by outcome: `accepted` or the code.',
       ['outcome'],
     ),
-    messages: metrics.counter('ws_messages_total', 'Messages of subscribers, by type.', ['type']),
+    messages: metrics.counter('ws_messages_total', 'Messages received from subscribers, by type.', ['type']),
     errors: metrics.counter('ws_errors_total', 'Errors sent to subscribers, by code.', ['code']),
     closed: metrics.counter('ws_closed_total', 'WebSocket connections that ended, by close code (RFC 6455).', ['code']),
     resumes: metrics.counter('ws_resume_total', 'Subscribers that resumed: `complete`, or the reason for a gap.', [
@@ -74,21 +77,21 @@ export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics
   };
 }
 
-/** Read when scraped, not kept up to date. */
+/** Registers gauges that are computed at scrape time. */
 export function registerBroadcasterSizes(registry: Registry, sizes: BroadcasterSizes): void {
   const metrics = new MetricSet(registry);
   metrics.reading('ws_connections', 'WebSocket subscribers connected.', sizes.sockets);
   metrics.reading('sse_connections', 'Subscribers of server-sent events connected.', sizes.eventStreams);
-  metrics.reading('ws_waiting_connections', 'Connections that wait to be admitted.', sizes.waiting);
-  metrics.reading('ws_filter_sets', 'Different filter sets of subscribers.', sizes.filterSets);
-  metrics.reading('alert_window_transitions', 'Changes of alerts kept for subscribers that come back.', sizes.window);
+  metrics.reading('ws_waiting_connections', 'Connections queued for admission.', sizes.waiting);
+  metrics.reading('ws_filter_sets', 'Distinct filter sets in use.', sizes.filterSets);
+  metrics.reading('alert_window_transitions', 'Alert transitions retained for resuming subscribers.', sizes.window);
   metrics.reading('alerts_active', 'Alerts that are active.', sizes.active);
-  metrics.reading('alert_stream_up', '1 while this broadcaster can hear new alerts, else 0.', () =>
+  metrics.reading('alert_stream_up', '1 while this broadcaster is connected to the alert stream, else 0.', () =>
     sizes.isAlive() ? 1 : 0,
   );
 }
 
-/** Everything that the service measures, without values. docs/metrics.md is written from it. @public */
+/** Registers all of the service's metrics without values, to generate docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createBroadcasterMetrics(registry);
   registerBroadcasterSizes(registry, UNREAD);

@@ -24,7 +24,7 @@ import { HeardProofs } from './stream/heard-proofs.ts';
 import { addActiveRoute } from './http/active-route.ts';
 import { EventStreams } from './http/event-streams.ts';
 import { addPreflight } from './http/preflight.ts';
-import { addProofRoute } from './http/proof-route.ts';
+import { addProbeRoute } from './http/probe-route.ts';
 import { createBroadcasterMetrics, registerBroadcasterSizes } from './metrics.ts';
 import { AlertSockets } from './sockets/alert-sockets.ts';
 import { AlertStream } from './stream/alert-stream.ts';
@@ -33,13 +33,16 @@ import { startSubscriberLoops } from './subscriber-loops.ts';
 import { RegistryLookup } from './views/registry-lookup.ts';
 
 const REDIS_START_TIMEOUT_MS = 20_000;
-/** What a client waits for at least, and at most after many failures. */
+/** Reconnect backoff range that is announced to clients. */
 const RECONNECT = { min_ms: 1000, max_ms: 30_000 };
-/** Less than clients wait for a greeting. */
-const LONGEST_WAIT_S = 8;
-/** A small part of the time that it takes to tell all of them. */
-const GATHER_MS_PER_CONNECTION = 0.0005;
-/** After a restart others are let in for this much longer than the clients need, so that nobody is refused for long. */
+/** Maximum time in the connection queue; shorter than the client's `hello` timeout. */
+const MAX_QUEUE_WAIT_S = 8;
+/** Batching delay per open connection; a small fraction of the time that a fan-out takes. */
+const BATCH_MS_PER_CONNECTION = 0.0005;
+/**
+ * On restart, reconnects are spread over this multiple of the time needed to admit all clients, so that few are
+ * rejected.
+ */
 const SPREAD_MARGIN = 1.5;
 
 export async function startBroadcaster({ config, log, resources }: ServiceContext<BroadcasterConfig>): Promise<void> {
@@ -68,12 +71,12 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const sets = new FilterSets();
   const perS = config.TELLTALE_BROADCASTER_CONNECTS_PER_S;
   const limits = new ConnectionLimits({
-    most: config.TELLTALE_BROADCASTER_MAX_CONNECTIONS,
-    mostPerAddress: config.TELLTALE_BROADCASTER_MAX_PER_ADDRESS,
-    // Whoever needs no token is not refused for having one.
-    mostPerAccount: publicMode === true ? Infinity : config.TELLTALE_BROADCASTER_MAX_PER_ACCOUNT,
+    max: config.TELLTALE_BROADCASTER_MAX_CONNECTIONS,
+    maxPerAddress: config.TELLTALE_BROADCASTER_MAX_PER_ADDRESS,
+    // In public mode tokens are optional, so presenting one must not add a limit.
+    maxPerAccount: publicMode === true ? Infinity : config.TELLTALE_BROADCASTER_MAX_PER_ACCOUNT,
   });
-  const queue = new ConnectQueue({ perS, longestWaitS: LONGEST_WAIT_S });
+  const queue = new ConnectQueue({ perS, maxWaitS: MAX_QUEUE_WAIT_S });
   resources.defer('connections that wait', () => queue.close());
   const metrics = createBroadcasterMetrics(registry);
   const { keys, certificate } = openServiceTrust({ config, log, resources });
@@ -97,8 +100,8 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
       count: config.TELLTALE_BROADCASTER_WINDOW_COUNT,
       ageMs: config.TELLTALE_BROADCASTER_WINDOW_S * 1000,
     },
-    gatherMs: () => limits.open * GATHER_MS_PER_CONNECTION,
-    onEntry: (entry) => tell(entry),
+    gatherMs: () => limits.open * BATCH_MS_PER_CONNECTION,
+    onEntry: (entry) => publish(entry),
     onReset: () => {
       metrics.resets.inc();
       sockets.reset();
@@ -124,11 +127,11 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     waiting: () => queue.size,
     isAlive: () => stream.alive,
   });
-  const tell = fanOut(sets, [sockets, streams], metrics);
+  const publish = fanOut(sets, [sockets, streams], metrics);
   resources.defer('alert stream', () => stream.close());
   await stream.start();
-  const proofs = new HeardProofs();
-  await proofs.start(subscriber, log);
+  const probes = new HeardProofs();
+  await probes.start(subscriber, log);
 
   const exposure = { host, port, mode: publicMode, verifies_tokens: policy.tokens !== undefined };
   await reportExposure(redis, { service: 'broadcaster', ...exposure }, { log, resources });
@@ -152,7 +155,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   });
   addDocumentRoutes(app, documents, policy, log);
   addActiveRoute(app, stream, policy);
-  addProofRoute(app, proofs, policy);
+  addProbeRoute(app, probes, policy);
   addPreflight(app, policy);
   app.any('/*', (response) => {
     response
@@ -164,9 +167,9 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const listening = await listenExclusively(app, host, port, 'TELLTALE_BROADCASTER_PORT');
   const servicePort = config.TELLTALE_BROADCASTER_SERVICE_PORT;
   if (certificate !== undefined && servicePort !== undefined) {
-    const door = new ServiceDoor(certificate, { host, port });
-    resources.defer('services', () => door.close());
-    await door.listen({ host, port: servicePort, setting: 'TELLTALE_BROADCASTER_SERVICE_PORT' });
+    const serviceListener = new ServiceDoor(certificate, { host, port });
+    resources.defer('services', () => serviceListener.close());
+    await serviceListener.listen({ host, port: servicePort, setting: 'TELLTALE_BROADCASTER_SERVICE_PORT' });
   }
   const loops = startSubscriberLoops({ stream, sets, targets: [sockets, streams], policy, heartbeatS });
   resources.defer('subscribers', () => {

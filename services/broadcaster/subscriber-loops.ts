@@ -43,12 +43,12 @@ export function startSubscriberLoops({ stream, sets, targets, policy, heartbeatS
   const look = (): void => {
     for (const target of targets) target.look();
     // That no alert comes means nothing any more, or something again: nobody waits for the next beat.
-    if (stream.alive !== wasAlive) beat(sets.quietSince(Infinity));
+    if (stream.alive !== wasAlive) beat(sets.idleSince(Infinity));
     wasAlive = stream.alive;
   };
   const timers = [
     // An alert is a sign of life, too: nobody hears nothing for longer than one and a half of them.
-    setInterval(() => beat(sets.quietSince(performance.now() - (heartbeatS * 1000) / 2)), heartbeatS * 1000),
+    setInterval(() => beat(sets.idleSince(performance.now() - (heartbeatS * 1000) / 2)), heartbeatS * 1000),
     setInterval(look, LOOK_EVERY_MS),
     setInterval(() => policy.tokens?.reload(), RELOAD_EVERY_MS),
   ];

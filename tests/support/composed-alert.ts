@@ -4,7 +4,7 @@ import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { ZoneOutline } from '../../core/geo/zone-outline.ts';
 import type { Position } from '../../core/geo/position.ts';
 import type { SendReason } from '../../core/notifications/delivery.ts';
-import { trackChange, type AlertChange, type TrackedAlert } from '../../core/notifications/tracked-alert.ts';
+import { applyAlertChange, type AlertChange, type TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { NamedPlace } from '../../core/places/place.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { subscriberSealContext } from '../../control/notifications/subscribers/subscriptions.ts';
@@ -23,7 +23,7 @@ export function track(...changes: readonly (Partial<AlertChange> & { readonly ag
   let alert: TrackedAlert | undefined;
   for (const [index, change] of changes.entries()) {
     const atUs = nowUs - (change.agoS ?? 0) * 1e6;
-    alert = trackChange(alert, {
+    alert = applyAlertChange(alert, {
       ...{ alert_id: 'a1', rule: 'mains', rule_kind: 'threshold', subject: 'meter', headline: 'Low voltage' },
       ...{ severity: 'Minor', status: 'Actual', actor: 'detection', position: null, zones: ['south'] },
       evidence: { rule_version: 1, readings: [] },

@@ -6,9 +6,9 @@ import type { StoredRoute } from '../../control/notifications/routes/stored-rout
 import type { Severity } from '../../core/alerts/alert.ts';
 import type { Mute } from '../../core/detection/rules/active-hours.ts';
 import type { Sent } from '../../core/notifications/delivery.ts';
-import { isAtLeast } from '../../core/notifications/route-match.ts';
-import type { Person, Subscriber } from '../../core/notifications/routing.ts';
-import { snapshotAt, type AlertChange, type Snapshot } from '../../core/notifications/tracked-alert.ts';
+import { isSeverityAtLeast } from '../../core/notifications/route-match.ts';
+import type { RoutingAccount, Subscriber } from '../../core/notifications/routing.ts';
+import { snapshotAt, type AlertChange, type AlertSnapshot } from '../../core/notifications/tracked-alert.ts';
 import { partOfSubscriber } from '../../services/notifier/directory/parts.ts';
 import { Dispatcher, type DispatcherContext } from '../../services/notifier/dispatch/dispatcher.ts';
 import type { HistoryEntry } from '../../services/notifier/history/history-entry.ts';
@@ -41,7 +41,7 @@ const metrics = createNotifierMetrics(new Registry());
 
 /** One alert in one attempt. */
 export interface Attempted extends Omit<AlertMessage, 'items'>, JobItem {
-  readonly snapshot: Snapshot;
+  readonly snapshot: AlertSnapshot;
   readonly atMs: number;
   outcome: 'in flight' | 'delivered' | 'failed' | 'lost';
 }
@@ -63,7 +63,7 @@ export class NotificationWorld {
   /** The last transition of each alert, oldest alert first. */
   readonly alerts = new Map<string, AlertChange>();
   readonly routes = new Map<string, StoredRoute>();
-  readonly people = new Map<string, Person>();
+  readonly people = new Map<string, RoutingAccount>();
   readonly stoppedMails = new Set<string>();
   /** What each channel answers, and how many milliseconds that takes. */
   readonly replies = new Map<string, Sent | ((message: AlertMessage) => Sent)>();
@@ -106,7 +106,7 @@ export class NotificationWorld {
     this.#registry.mutes = new Map([['warm', mutes]]);
   }
 
-  addPerson(handle: string, more: Partial<Person> = {}): void {
+  addPerson(handle: string, more: Partial<RoutingAccount> = {}): void {
     this.people.set(handle, { id: handle, handle, role: 'operator', zones: null, ...more });
     this.#directory.revision += 1;
   }
@@ -154,7 +154,7 @@ export class NotificationWorld {
   report(severity: Severity, subject = 'dev-1', more: Partial<AlertChange> = {}): string {
     const before = this.activeAlert(subject);
     const readings = [{ device: subject, metric: 'temperature', time_us: this.nowMs * 1000, value: 20 }];
-    const isWorse = before !== undefined && !isAtLeast(before.severity, severity);
+    const isWorse = before !== undefined && !isSeverityAtLeast(before.severity, severity);
     const raised = {
       ...{
         alert_id: `alert-${this.alerts.size + 1}`,

@@ -1,5 +1,5 @@
 import type { BlindSpots } from '../../../contracts/api/blind-spots.ts';
-import { LATENCY_S, type WarningBand } from '../../../core/places/warning-times.ts';
+import { ASSUMED_LATENCY_S, type WarningBand } from '../../../core/places/warning-times.ts';
 import { texts } from '../../i18n/texts.ts';
 
 /** How much warning each named place would get. */
@@ -31,7 +31,8 @@ export function WarningTimes({ places }: { readonly places: NonNullable<BlindSpo
         </div>
       ))}
       <p class="nothing">
-        {places.length === 0 ? t.noPlaces : t.warningHint(LATENCY_S)} <a href="/settings/places">{t.managePlaces}</a>
+        {places.length === 0 ? t.noPlaces : t.warningHint(ASSUMED_LATENCY_S)}{' '}
+        <a href="/settings/places">{t.managePlaces}</a>
       </p>
     </>
   );

@@ -84,7 +84,7 @@ export async function changeChannel(
     if (!locked.ok) return locked;
     const before = locked.value;
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
-      const detail = `${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${before.version}`;
+      const detail = `${id} was changed by somebody else: expected version ${expectedVersion}, found ${before.version}`;
       return refuse('version-mismatch', detail);
     }
     const { configuration: old } = before;

@@ -55,7 +55,7 @@ export async function changeRoute(
     if (before === undefined) return noSuchRoute(id);
     if (!coversZones(actor.zones, zonesOfRoute(before))) return rejectSharedRoute(id);
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
-      const detail = `${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${before.version}`;
+      const detail = `${id} was changed by somebody else: expected version ${expectedVersion}, found ${before.version}`;
       return refuse('version-mismatch', detail);
     }
     const { route: fields = before.route, disabled = before.disabled } = change;

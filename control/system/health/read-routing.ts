@@ -2,8 +2,8 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import { channelHealthField } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Recipients } from '../../../core/health/delivery.ts';
-import type { Person, RoutingChannel } from '../../../core/notifications/routing.ts';
+import type { RoutingWithAddresses } from '../../../core/health/delivery.ts';
+import type { RoutingAccount, RoutingChannel } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { channelsUsedBy } from '../../notifications/routes/route-scope.ts';
 import {
@@ -26,7 +26,7 @@ interface ChannelRow {
   readonly settings: { readonly recipients?: number };
 }
 
-interface AccountRow extends Person {
+interface AccountRow extends RoutingAccount {
   /** Only its presence is used. */
   readonly email_sealed: string | null;
   readonly push: readonly unknown[];
@@ -122,7 +122,7 @@ export interface FailingChannel {
   readonly isDisabled: boolean;
 }
 
-export interface HealthRouting extends Recipients {
+export interface HealthRouting extends RoutingWithAddresses {
   readonly routes: readonly StoredRoute[];
   readonly unreadableRoutes: readonly string[];
   readonly bounces: readonly Bounce[];
@@ -169,7 +169,8 @@ export function toRouting({
 }
 
 /** The sender refuses to show a zone's server the address of an account with other zones. */
-const mayCarry = (channel: RoutingChannel, account: Person): boolean => coversZones(channel.zones, account.zones);
+const mayCarry = (channel: RoutingChannel, account: RoutingAccount): boolean =>
+  coversZones(channel.zones, account.zones);
 
 /** Every type but email and push is stored with the kind `webhook`, and has a fixed destination. */
 const toChannel = ({ id, kind, zones, settings, failing_since: since }: ChannelRow): RoutingChannel => ({

@@ -4,7 +4,7 @@ import {
   sortFindingsBySeverity,
   type RuleHealth,
 } from '../../../core/health/assess.ts';
-import type { Finding, Level } from '../../../core/health/finding.ts';
+import type { Finding, FindingLevel } from '../../../core/health/finding.ts';
 import { findOfflineZones } from '../../../core/health/offline-zones.ts';
 import { mayDo, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
@@ -15,7 +15,7 @@ import type { HealthStores, Snapshot } from './snapshot.ts';
 import { assessRules, modelOfZones } from './zone-view.ts';
 
 export interface HealthReport {
-  readonly status: Level | 'ok';
+  readonly status: FindingLevel | 'ok';
   /** The worst first. */
   readonly findings: readonly Finding[];
   /** Also those that only follow from a fault of the platform, which `/v1/troubles` and `/v1/proof` have always had. */

@@ -1,7 +1,12 @@
 import type { RuleContext } from '../../../core/health/assess.ts';
 import { DeliveryCheck, findClosedRoutes } from '../../../core/health/delivery.ts';
 import type { DeviceStates } from '../../../core/health/device-states.ts';
-import { checkPlatform, stoppedBy, type PipelineState, type ProbeResult } from '../../../core/health/pipeline.ts';
+import {
+  checkPlatform,
+  capabilityStoppedBy,
+  type PipelineState,
+  type ProbeResult,
+} from '../../../core/health/pipeline.ts';
 import { RuleModel } from '../../../core/health/rule-model.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -81,7 +86,7 @@ export class SnapshotReader {
     return {
       ...{ pipeline, probe, platform, model, routing, nowMs, clockOffsetsMs: this.#clockOffsetsMs, lastStates: states },
       // While readings do not reach the rules, every device looks offline.
-      states: platform.some((finding) => stoppedBy(finding) === 'rules') ? undefined : states,
+      states: platform.some((finding) => capabilityStoppedBy(finding) === 'rules') ? undefined : states,
       delivery: routing && this.#deliveryOf(routing, nowMs),
       hasChannels: (rows?.channels.length ?? 0) > 0,
       isStreamOnly: probe?.isStreamOnly ?? false,

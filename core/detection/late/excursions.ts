@@ -1,5 +1,5 @@
 /** Excursions found in late readings, and which stretches of time people already know about. */
-import { isAtLeast } from '../../notifications/route-match.ts';
+import { isSeverityAtLeast } from '../../notifications/route-match.ts';
 import type { HoldingRule, RuleState } from '../engine/evaluate.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import { inUnitOf } from '../rules/rule-unit.ts';
@@ -47,7 +47,7 @@ export function updateExcursion(excursion: Excursion, updated: RuleTransition): 
   return {
     ...excursion,
     current,
-    peak: isAtLeast(excursion.peak.severity, updated.severity) ? excursion.peak : current,
+    peak: isSeverityAtLeast(excursion.peak.severity, updated.severity) ? excursion.peak : current,
   };
 }
 

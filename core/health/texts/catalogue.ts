@@ -1,20 +1,22 @@
-import type { Facts, FindingCode, Subject } from '../finding.ts';
+import type { FindingFacts, FindingCode, FindingSubject } from '../finding.ts';
 
 /** Clauses without a capital letter or full stop, as `doctor` prints them. */
-export type Explanation = readonly [title: string, cause: string, fix: string];
+export type FindingExplanation = readonly [title: string, cause: string, fix: string];
 
-export interface TextContext {
-  readonly subject: Subject['id'];
-  /** The rule cannot fire at all, as opposed to being impaired. */
+export interface FindingTextContext {
+  readonly subject: FindingSubject['id'];
+  /** True if the rule cannot fire at all, false if it is only impaired. */
   readonly isTotal: boolean;
 }
 
-export type Catalogue = { readonly [Code in FindingCode]: (facts: Facts[Code], context: TextContext) => Explanation };
+export type FindingCatalogue = {
+  readonly [Code in FindingCode]: (facts: FindingFacts[Code], context: FindingTextContext) => FindingExplanation;
+};
 
 const MAX_LISTED = 5;
 
-/** @param total if `items` are only some of them */
-export function listOf(
+/** @param total the full count, if `items` is only a sample */
+export function truncatedList(
   items: readonly (string | number)[],
   more: (count: number) => string,
   total = items.length,

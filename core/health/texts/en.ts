@@ -1,26 +1,26 @@
 import { CLOCK_OFF_MS } from '../../telemetry/clock-offset.ts';
-import type { DeviceSample, Votes } from '../finding.ts';
-import { listOf, type Catalogue, type TextContext } from './catalogue.ts';
+import type { DeviceSample, QuorumCount } from '../finding.ts';
+import { truncatedList, type FindingCatalogue, type FindingTextContext } from './catalogue.ts';
 
 const list = (items: readonly (string | number)[], total?: number): string =>
-  listOf(items, (count) => `and ${count} more`, total);
+  truncatedList(items, (count) => `and ${count} more`, total);
 const names = ({ names: some, total }: DeviceSample): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
-const votesOf = ({ votes, needed }: Votes): string => `${count(votes, 'vote')} of the ${needed} needed`;
+const votesOf = ({ votes, needed }: QuorumCount): string => `${count(votes, 'vote')} of the ${needed} needed`;
 const where = (zones: readonly string[] | null): string =>
   zones === null ? '' : zones.length === 0 ? ' outside all zones' : ` in ${list(zones)}`;
 
-const fires = ({ subject, isTotal }: TextContext): string =>
+const fires = ({ subject, isTotal }: FindingTextContext): string =>
   `rule ${subject} ${isTotal ? 'cannot fire' : 'is impaired'}`;
-const agrees = ({ subject, isTotal }: TextContext): string =>
+const agrees = ({ subject, isTotal }: FindingTextContext): string =>
   `rule ${subject} ${isTotal ? 'cannot reach its quorum' : 'is impaired'}`;
-const notifies = ({ subject }: TextContext): string => `rule ${subject} would notify nobody`;
-/** A draft has no id. */
+const notifies = ({ subject }: FindingTextContext): string => `rule ${subject} would notify nobody`;
+/** An unsaved route has an empty id. */
 const routeOf = (id: string): string => (id === '' ? 'this route' : `route ${id}`);
-const reaches = ({ subject }: TextContext): string => `${routeOf(subject)} reaches nobody`;
+const reaches = ({ subject }: FindingTextContext): string => `${routeOf(subject)} reaches nobody`;
 
 const START_WORKER = 'start a worker: node dist/services/worker/main.js, or "npm start" for all of it';
-const SEE_WORKERS = `look at the logs of the workers, or ${START_WORKER}`;
+const SEE_WORKERS = `check the worker logs, or ${START_WORKER}`;
 const CHECK_DEVICES = 'check their power and network; the page of each device lists its rejected messages';
 
 const LINKS = {
@@ -49,15 +49,15 @@ const SKIPS = {
   missing_axis: 'one of its metrics is missing',
 } as const;
 
-export const en: Catalogue = {
+export const en: FindingCatalogue = {
   'redis-down': () => [
     'Redis is down',
-    'Redis does not answer: no reading is accepted and no alert is raised',
+    'Redis is not responding: no reading is accepted and no alert is raised',
     'start it, or correct REDIS_URL',
   ],
   'database-down': () => [
     'the database is down',
-    'PostgreSQL does not answer: alerts and notifications go on, and readings wait in Redis until it is full',
+    'PostgreSQL is not responding: alerts and notifications continue, and readings are buffered in Redis until it is full',
     'start it, or correct DATABASE_URL',
   ],
   'database-unwritable': ({ reason }) => [
@@ -104,7 +104,7 @@ export const en: Catalogue = {
   'storing-behind': ({ ageS, entries }) => [
     'storage is behind',
     `${count(entries, 'message is', 'messages are')} waiting to be stored, the oldest for ${Math.round(ageS)} s`,
-    'start a worker if none runs, and see in its log why the database does not take them; nothing is lost until Redis is',
+    'start a worker if none is running, and check its log for database errors; the messages are safe as long as Redis keeps its data',
   ],
   'alerts-unstored': ({ ageS }) => [
     'the alert history is behind',
@@ -186,7 +186,7 @@ export const en: Catalogue = {
   'devices-disabled': (facts, context) => [
     fires(context),
     `it does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} disabled`,
-    'run "telltale devices enable <device>", or "telltale devices retire <device>" if it is gone for good',
+    'run "telltale devices enable <device>", or "telltale devices retire <device>" if it is permanently out of service',
   ],
   'limit-unreachable': (facts, context) => [
     fires(context),
@@ -260,7 +260,7 @@ export const en: Catalogue = {
       ),
       total,
     )}`,
-    'set them by NTP, or by the server_time that ingest answers; "telltale devices clocks" has all of them',
+    'set them by NTP, or from the server_time that ingest returns; "telltale devices clocks" lists all offsets',
   ],
 
   'no-channel': () => [
@@ -285,7 +285,7 @@ export const en: Catalogue = {
   ],
   'routes-closed': (_, { subject }) => [
     `rule ${subject} would notify nobody right now`,
-    'its routes are outside their hours',
+    'its routes are outside their schedules',
     'add a route for the remaining hours, unless its alerts can wait',
   ],
   'summary-only': (_, { subject }) => [

@@ -1,23 +1,23 @@
 import { CLOCK_OFF_MS } from '../../telemetry/clock-offset.ts';
-import type { DeviceSample, Votes } from '../finding.ts';
-import { listOf, type Catalogue, type TextContext } from './catalogue.ts';
+import type { DeviceSample, QuorumCount } from '../finding.ts';
+import { truncatedList, type FindingCatalogue, type FindingTextContext } from './catalogue.ts';
 
 const list = (items: readonly (string | number)[], total?: number): string =>
-  listOf(items, (count) => `y ${count} más`, total);
+  truncatedList(items, (count) => `y ${count} más`, total);
 const names = ({ names: some, total }: DeviceSample): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
-const votesOf = ({ votes, needed }: Votes): string => `${count(votes, 'voto')} de los ${needed} necesarios`;
+const votesOf = ({ votes, needed }: QuorumCount): string => `${count(votes, 'voto')} de los ${needed} necesarios`;
 const where = (zones: readonly string[] | null): string =>
   zones === null ? '' : zones.length === 0 ? ' fuera de toda zona' : ` en ${list(zones)}`;
 
-const fires = ({ subject, isTotal }: TextContext): string =>
+const fires = ({ subject, isTotal }: FindingTextContext): string =>
   `la regla ${subject} ${isTotal ? 'no puede activarse' : 'está limitada'}`;
-const agrees = ({ subject, isTotal }: TextContext): string =>
+const agrees = ({ subject, isTotal }: FindingTextContext): string =>
   `la regla ${subject} ${isTotal ? 'no puede alcanzar su quórum' : 'está limitada'}`;
-const notifies = ({ subject }: TextContext): string => `la regla ${subject} no notificaría a nadie`;
-/** A draft has no id. */
+const notifies = ({ subject }: FindingTextContext): string => `la regla ${subject} no notificaría a nadie`;
+/** An unsaved route has an empty id. */
 const routeOf = (id: string): string => (id === '' ? 'esta ruta' : `la ruta ${id}`);
-const reaches = ({ subject }: TextContext): string => `${routeOf(subject)} no llega a nadie`;
+const reaches = ({ subject }: FindingTextContext): string => `${routeOf(subject)} no llega a nadie`;
 
 const START_WORKER = 'inicia un worker: node dist/services/worker/main.js, o "npm start" para todo';
 const SEE_WORKERS = `revisa los registros de los workers, o ${START_WORKER}`;
@@ -51,7 +51,7 @@ const SKIPS = {
   missing_axis: 'falta una de sus métricas',
 } as const;
 
-export const es: Catalogue = {
+export const es: FindingCatalogue = {
   'redis-down': () => [
     'Redis está caído',
     'Redis no responde: no se aceptan lecturas ni se emiten alertas',

@@ -14,7 +14,7 @@ import {
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
 import { retainWarnedArea } from '../../../core/alerts/warned-area.ts';
-import { isAtLeast } from '../../../core/notifications/route-match.ts';
+import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { channelIn } from '../channel-in.ts';
 import { defineScript, type Script } from '../script.ts';
 import type { Redis } from '../open-redis.ts';
@@ -172,15 +172,17 @@ export class AlertLog {
         state?.cancelled === true &&
         given.kind === 'updated' &&
         given.evidence.shaking !== undefined &&
-        !isAtLeast(record?.transition.severity ?? 'Extreme', given.severity);
+        !isSeverityAtLeast(record?.transition.severity ?? 'Extreme', given.severity);
       const transition = hasOutgrown ? { ...given, kind: 'raised' as const } : given;
       const next = decideTransition(transition, state, transition.kind, cause);
       const before = transition.kind === 'raised' ? undefined : record?.transition;
       // A higher severity needs a new acknowledgement.
-      const isWorse = transition.kind === 'updated' && !isAtLeast(before?.severity ?? 'Extreme', transition.severity);
+      const isWorse =
+        transition.kind === 'updated' && !isSeverityAtLeast(before?.severity ?? 'Extreme', transition.severity);
       const last = isWorse ? undefined : before;
       const evidence = retainWarnedArea(transition.evidence, before?.evidence);
-      const keepsSeverity = before?.evidence.shaking !== undefined && isAtLeast(before.severity, transition.severity);
+      const keepsSeverity =
+        before?.evidence.shaking !== undefined && isSeverityAtLeast(before.severity, transition.severity);
       const severity = keepsSeverity ? before.severity : transition.severity;
       const acknowledgement = takenOn(last?.acknowledged_by, last?.acknowledged_until_us);
       return next && { next, transition: { ...transition, severity, evidence, ...acknowledgement } };

@@ -1,117 +1,119 @@
-const TURN_MS = 20;
-/** Of the room: what one address may have waiting before others. Phones behind one address of their network are many. */
-const SHARE_OF_ADDRESS = 1 / 16;
+const TICK_MS = 20;
+/**
+ * Share of the queue that one address may fill at normal priority. Generous, as many phones share a carrier NAT
+ * address.
+ */
+const MAX_SHARE_PER_ADDRESS = 1 / 16;
 
 export interface ConnectQueueSettings {
-  /** Connections let in a second. */
+  /** Connections admitted per second. */
   readonly perS: number;
-  /** Nobody waits longer: a client that has waited in vain would be let in after it has gone. */
-  readonly longestWaitS: number;
+  /** Maximum time in the queue. Clients time out after it, so admitting them later is pointless. */
+  readonly maxWaitS: number;
 }
 
-/** One that may have to wait. */
-export interface Arrival {
+/** A connection waiting for admission. */
+export interface PendingConnection {
   readonly address: string;
   readonly proceed: () => void;
-  /** There is no room, or it has waited too long. */
-  readonly refuse: () => void;
+  /** Called if the queue is full or the wait timed out. */
+  readonly reject: () => void;
 }
 
-interface Waiting extends Arrival {
-  /** By the monotonic clock. */
+interface Waiting extends PendingConnection {
+  /** Monotonic time at which the connection was queued. */
   readonly sinceMs: number;
 }
 
 /**
- * Lets connections in at a steady rate, in the order in which they came: after a storm everybody's turn comes. Those of one
- * address beyond its share come after all others and give way to them, so that whoever opens connections by the thousand
- * keeps nobody else out.
+ * Rate-limits new connections with a FIFO queue, to absorb reconnect storms. Connections beyond an address's share get
+ * the lowest priority and are evicted first, so that one address cannot starve the others.
  */
 export class ConnectQueue {
   readonly #settings: ConnectQueueSettings;
-  readonly #mostWaiting: number;
+  readonly #capacity: number;
   readonly #share: number;
-  readonly #ordinary = new Set<Waiting>();
-  readonly #surplus = new Set<Waiting>();
-  readonly #ofAddress = new Map<string, number>();
-  #allowance: number;
-  #countedAtMs = performance.now();
+  readonly #normal = new Set<Waiting>();
+  readonly #overflow = new Set<Waiting>();
+  readonly #countByAddress = new Map<string, number>();
+  #tokens: number;
+  #refilledAtMs = performance.now();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(settings: ConnectQueueSettings) {
     this.#settings = settings;
-    this.#mostWaiting = settings.perS * settings.longestWaitS;
-    this.#share = Math.max(1, Math.floor(this.#mostWaiting * SHARE_OF_ADDRESS));
-    this.#allowance = settings.perS;
+    this.#capacity = settings.perS * settings.maxWaitS;
+    this.#share = Math.max(1, Math.floor(this.#capacity * MAX_SHARE_PER_ADDRESS));
+    this.#tokens = settings.perS;
   }
 
   get size(): number {
-    return this.#ordinary.size + this.#surplus.size;
+    return this.#normal.size + this.#overflow.size;
   }
 
   /**
-   * Calls one of the arrival's two, at once (then the answer is undefined) or later. The answer takes it out of the queue, and
-   * tells whether it was still in it.
+   * Admits or rejects the connection, immediately (returning undefined) or later. The returned function dequeues it and
+   * reports whether it was still queued.
    */
-  enter(arrival: Arrival): (() => boolean) | undefined {
-    this.#earn();
-    if (this.size === 0 && this.#allowance >= 1) {
-      this.#allowance -= 1;
-      arrival.proceed();
+  enter(connection: PendingConnection): (() => boolean) | undefined {
+    this.#refill();
+    if (this.size === 0 && this.#tokens >= 1) {
+      this.#tokens -= 1;
+      connection.proceed();
       return undefined;
     }
-    const count = this.#ofAddress.get(arrival.address) ?? 0;
-    const line = count < this.#share ? this.#ordinary : this.#surplus;
-    if (this.size >= this.#mostWaiting) {
-      const [displaced] = line === this.#ordinary ? this.#surplus : [];
+    const count = this.#countByAddress.get(connection.address) ?? 0;
+    const queue = count < this.#share ? this.#normal : this.#overflow;
+    if (this.size >= this.#capacity) {
+      const [displaced] = queue === this.#normal ? this.#overflow : [];
       if (displaced === undefined) {
-        arrival.refuse();
+        connection.reject();
         return undefined;
       }
       this.#remove(displaced);
-      displaced.refuse();
+      displaced.reject();
     }
-    const waiting = { ...arrival, sinceMs: performance.now() };
-    line.add(waiting);
-    this.#ofAddress.set(arrival.address, count + 1);
-    this.#timer ??= setInterval(() => this.#letIn(), TURN_MS);
+    const waiting = { ...connection, sinceMs: performance.now() };
+    queue.add(waiting);
+    this.#countByAddress.set(connection.address, count + 1);
+    this.#timer ??= setInterval(() => this.#drain(), TICK_MS);
     return () => this.#remove(waiting);
   }
 
   close(): void {
     clearInterval(this.#timer);
-    this.#ordinary.clear();
-    this.#surplus.clear();
-    this.#ofAddress.clear();
+    this.#normal.clear();
+    this.#overflow.clear();
+    this.#countByAddress.clear();
   }
 
   #remove(waiting: Waiting): boolean {
-    if (!this.#ordinary.delete(waiting) && !this.#surplus.delete(waiting)) return false;
+    if (!this.#normal.delete(waiting) && !this.#overflow.delete(waiting)) return false;
     const { address } = waiting;
-    const count = this.#ofAddress.get(address) ?? 0;
-    if (count <= 1) this.#ofAddress.delete(address);
-    else this.#ofAddress.set(address, count - 1);
+    const count = this.#countByAddress.get(address) ?? 0;
+    if (count <= 1) this.#countByAddress.delete(address);
+    else this.#countByAddress.set(address, count - 1);
     return true;
   }
 
-  #earn(): void {
+  #refill(): void {
     const nowMs = performance.now();
     const { perS } = this.#settings;
-    this.#allowance = Math.min(perS, this.#allowance + ((nowMs - this.#countedAtMs) / 1000) * perS);
-    this.#countedAtMs = nowMs;
+    this.#tokens = Math.min(perS, this.#tokens + ((nowMs - this.#refilledAtMs) / 1000) * perS);
+    this.#refilledAtMs = nowMs;
   }
 
-  #letIn(): void {
-    this.#earn();
-    const beganMs = performance.now() - this.#settings.longestWaitS * 1000;
-    for (const line of [this.#ordinary, this.#surplus]) {
-      for (const waiting of line) {
-        if (waiting.sinceMs < beganMs) {
+  #drain(): void {
+    this.#refill();
+    const cutoffMs = performance.now() - this.#settings.maxWaitS * 1000;
+    for (const queue of [this.#normal, this.#overflow]) {
+      for (const waiting of queue) {
+        if (waiting.sinceMs < cutoffMs) {
           this.#remove(waiting);
-          waiting.refuse();
+          waiting.reject();
         } else {
-          if (this.#allowance < 1) break;
-          this.#allowance -= 1;
+          if (this.#tokens < 1) break;
+          this.#tokens -= 1;
           this.#remove(waiting);
           waiting.proceed();
         }

@@ -1,17 +1,17 @@
 export interface ConnectionLimitSettings {
-  /** Of this process. */
-  readonly most: number;
-  readonly mostPerAddress: number;
-  readonly mostPerAccount: number;
+  /** Maximum number of connections to this process. */
+  readonly max: number;
+  readonly maxPerAddress: number;
+  readonly maxPerAccount: number;
 }
 
-export type ConnectionRefusal = 'too-many' | 'too-many-of-address';
+export type ConnectionLimitReason = 'too-many' | 'too-many-of-address';
 
-/** How many connections there are, of everybody, of an address and of an account. */
+/** Counts and limits open connections: in total, per address and per account. */
 export class ConnectionLimits {
   readonly #settings: ConnectionLimitSettings;
-  readonly #ofAddress = new Map<string, number>();
-  readonly #ofAccount = new Map<string, number>();
+  readonly #countByAddress = new Map<string, number>();
+  readonly #countByAccount = new Map<string, number>();
   #open = 0;
 
   constructor(settings: ConnectionLimitSettings) {
@@ -22,32 +22,32 @@ export class ConnectionLimits {
     return this.#open;
   }
 
-  /** Undefined when the connection is let in, and counts from now on. */
-  admit(address: string): ConnectionRefusal | undefined {
-    const { most, mostPerAddress } = this.#settings;
-    const ofAddress = this.#ofAddress.get(address) ?? 0;
-    if (this.#open >= most) return 'too-many';
-    if (ofAddress >= mostPerAddress) return 'too-many-of-address';
+  /** Counts a new connection, or returns why it is rejected. */
+  admit(address: string): ConnectionLimitReason | undefined {
+    const { max, maxPerAddress } = this.#settings;
+    const count = this.#countByAddress.get(address) ?? 0;
+    if (this.#open >= max) return 'too-many';
+    if (count >= maxPerAddress) return 'too-many-of-address';
     this.#open += 1;
-    this.#ofAddress.set(address, ofAddress + 1);
+    this.#countByAddress.set(address, count + 1);
     return undefined;
   }
 
   release(address: string): void {
     this.#open -= 1;
-    decrement(this.#ofAddress, address);
+    decrement(this.#countByAddress, address);
   }
 
-  /** Whether the account may have one more, which counts from now on. */
+  /** Counts a new connection of the account. Returns false if the account is at its limit. */
   admitAccount(account: string): boolean {
-    const count = this.#ofAccount.get(account) ?? 0;
-    if (count >= this.#settings.mostPerAccount) return false;
-    this.#ofAccount.set(account, count + 1);
+    const count = this.#countByAccount.get(account) ?? 0;
+    if (count >= this.#settings.maxPerAccount) return false;
+    this.#countByAccount.set(account, count + 1);
     return true;
   }
 
   releaseAccount(account: string): void {
-    decrement(this.#ofAccount, account);
+    decrement(this.#countByAccount, account);
   }
 }
 

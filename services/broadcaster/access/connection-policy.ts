@@ -4,50 +4,50 @@ import type { ClientAddress } from '../../../platform/http/client-address.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { Audience } from '../views/audience.ts';
 import type { ConnectQueue } from './connect-queue.ts';
-import type { ConnectionLimits, ConnectionRefusal } from './connection-limits.ts';
-import type { Account, TokenVerdict, TokenVerifier } from './token-verifier.ts';
+import type { ConnectionLimits, ConnectionLimitReason } from './connection-limits.ts';
+import type { TokenAccount, TokenVerdict, TokenVerifier } from './token-verifier.ts';
 
 export interface ConnectionPolicyOptions {
   /** What clients without a token get: everything, the public view of earthquakes, or nothing. */
   readonly publicMode: boolean | 'earthquakes';
-  /** Undefined where no token is looked at. */
+  /** Undefined if token authentication is not configured. */
   readonly tokens: TokenVerifier | undefined;
   readonly limits: ConnectionLimits;
   readonly queue: ConnectQueue;
   readonly clientAddress: ClientAddress;
-  /** What other services sign; undefined where they have no keys. */
+  /** Verifies requests signed by other Telltale services; undefined without service keys. */
   readonly services: Pick<ServiceRequests, 'verify'> | undefined;
-  /** Of pages that may listen in a browser, besides those of our own host; `*` for all. */
+  /** Browser origins allowed in addition to this host's; `*` allows all. */
   readonly origins: readonly string[];
-  /** Within which those who are refused come back, seconds. */
+  /** Rejected clients get a random `Retry-After` of up to this many seconds. */
   readonly spreadS: number;
   readonly metrics: BroadcasterMetrics;
 }
 
-type RefusalReason = ConnectionRefusal | 'too-many-of-account' | 'too-fast' | 'origin' | 'service';
+type RejectionReason = ConnectionLimitReason | 'too-many-of-account' | 'too-fast' | 'origin' | 'service';
 
-export interface Refusal {
+export interface ConnectionRejection {
   readonly status: string;
   readonly detail: string;
-  /** When to come back; undefined for never. */
+  /** `Retry-After` in seconds; undefined if the client should not retry. */
   readonly afterS: number | undefined;
 }
 
-/** Who wants a connection. */
-export interface Applicant {
-  /** Registers what happens when it does not wait. */
-  onGone(callback: () => void): void;
-  refuse(refusal: Refusal): void;
-  /** @param address under which the connection counts until it is released */
+/** Callbacks for a connection that is waiting for admission. */
+export interface AdmissionCallbacks {
+  /** Registers a callback for when the client disconnects while waiting. */
+  onAborted(callback: () => void): void;
+  reject(rejection: ConnectionRejection): void;
+  /** @param address the address that the connection counts against until it is released */
   proceed(address: string): void;
 }
 
-const REFUSALS: Readonly<Record<RefusalReason, Omit<Refusal, 'afterS'>>> = {
-  origin: { status: '403 Forbidden', detail: 'pages of this origin may not listen here' },
-  service: { status: '401 Unauthorized', detail: 'what the service says of itself is wrong, old or was said before' },
+const REJECTIONS: Readonly<Record<RejectionReason, Omit<ConnectionRejection, 'afterS'>>> = {
+  origin: { status: '403 Forbidden', detail: 'this origin is not allowed' },
+  service: { status: '401 Unauthorized', detail: 'the service signature is invalid, expired or replayed' },
   'too-many': {
     status: '503 Service Unavailable',
-    detail: 'this server has no room for more connections',
+    detail: 'this server has reached its connection limit',
   },
   'too-many-of-address': {
     status: '429 Too Many Requests',
@@ -57,10 +57,10 @@ const REFUSALS: Readonly<Record<RefusalReason, Omit<Refusal, 'afterS'>>> = {
   'too-fast': { status: '503 Service Unavailable', detail: 'too many clients are connecting at once' },
 };
 
-/** What is decided before a connection is one: where its page is from, and whether there is room. */
+/** Admission control for new connections: origin check, service signatures, connection limits and rate limiting. */
 export class ConnectionPolicy {
   readonly #options: ConnectionPolicyOptions;
-  /** A signature is good once, and several parts ask about one request. */
+  /** Verification results by request: a signature is single-use, but several callers check the same request. */
   readonly #signed = new WeakMap<HttpRequest, Promise<boolean>>();
 
   constructor(options: ConnectionPolicyOptions) {
@@ -84,8 +84,8 @@ export class ConnectionPolicy {
     return this.#options.tokens;
   }
 
-  /** @param account undefined for somebody without a token */
-  mayListen(account: Account | undefined): boolean {
+  /** @param account undefined for an anonymous client */
+  mayListen(account: TokenAccount | undefined): boolean {
     if (account === undefined) return this.allowsAnonymous;
     return this.isPublic || this.tokens?.check(account, Date.now()) === true;
   }
@@ -94,35 +94,35 @@ export class ConnectionPolicy {
     return this.#options.limits;
   }
 
-  /** The header field that lets a page of the request's origin read the reply; undefined when it may not. */
+  /** Value for `Access-Control-Allow-Origin`; undefined if the request's origin is not allowed. */
   allowedOrigin(request: HttpRequest): string | undefined {
     const origin = request.getHeader('origin');
-    return origin !== '' && this.#mayListen(origin, request.getHeader('host')) ? origin : undefined;
+    return origin !== '' && this.#isOriginAllowed(origin, request.getHeader('host')) ? origin : undefined;
   }
 
-  /** Refuses the applicant, or lets it in, now or when it is its turn. */
-  admit(response: HttpResponse, request: HttpRequest, applicant: Applicant): void {
+  /** Rejects the connection, or admits it immediately or after queueing. */
+  admit(response: HttpResponse, request: HttpRequest, callbacks: AdmissionCallbacks): void {
     const { clientAddress } = this.#options;
     const origin = request.getHeader('origin');
-    const isForeign = origin !== '' && !this.#mayListen(origin, request.getHeader('host'));
+    const isForeign = origin !== '' && !this.#isOriginAllowed(origin, request.getHeader('host'));
     const forwardedFor = request.getHeader('x-forwarded-for');
     const address = clientAddress.sourceOf(remoteAddressOf(response), forwardedFor) ?? '';
     const signed = this.verifyService(request);
     if (signed === undefined) {
-      this.#admitFrom(address, isForeign, applicant);
+      this.#admitFrom(address, isForeign, callbacks);
       return;
     }
-    let isGone = false;
-    applicant.onGone(() => (isGone = true));
-    void signed.then((isOurs) => {
-      if (isGone) return;
-      // Of whom the service asks for it says as well as a proxy.
-      if (isOurs) this.#admitFrom(clientAddress.sourceOf(forwardedFor, '') ?? address, isForeign, applicant);
-      else applicant.refuse(this.refusal('service'));
+    let isAborted = false;
+    callbacks.onAborted(() => (isAborted = true));
+    void signed.then((isValid) => {
+      if (isAborted) return;
+      // A verified service is trusted like a proxy for the client address that it forwards.
+      if (isValid) this.#admitFrom(clientAddress.sourceOf(forwardedFor, '') ?? address, isForeign, callbacks);
+      else callbacks.reject(this.rejection('service'));
     });
   }
 
-  /** Whether a service of ours asks; undefined when none says so. */
+  /** Whether the request's service signature is valid; undefined if it has none or no keys are configured. */
   verifyService(request: HttpRequest): Promise<boolean> | undefined {
     const { services } = this.#options;
     const known = this.#signed.get(request);
@@ -130,13 +130,13 @@ export class ConnectionPolicy {
     const signature = request.getHeader(SERVICE_FIELD);
     if (services === undefined || signature === '') return undefined;
     const query = request.getQuery();
-    const asked = {
+    const signedRequest = {
       method: request.getCaseSensitiveMethod(),
       path: `${request.getUrl()}${query ? `?${query}` : ''}`,
       forwardedFor: request.getHeader('x-forwarded-for'),
     };
-    // Without Redis nobody knows whether it was said before.
-    const signed = services.verify(signature, asked).then(
+    // Fail closed: replays cannot be detected without Redis.
+    const signed = services.verify(signature, signedRequest).then(
       ({ ok }) => ok,
       () => false,
     );
@@ -144,43 +144,43 @@ export class ConnectionPolicy {
     return signed;
   }
 
-  #admitFrom(address: string, isForeign: boolean, applicant: Applicant): void {
+  #admitFrom(address: string, isForeign: boolean, callbacks: AdmissionCallbacks): void {
     const { limits, queue } = this.#options;
     const reason = isForeign ? 'origin' : limits.admit(address);
     if (reason !== undefined) {
-      applicant.refuse(this.refusal(reason));
+      callbacks.reject(this.rejection(reason));
       return;
     }
-    const leave = queue.enter({
+    const dequeue = queue.enter({
       address,
-      proceed: () => applicant.proceed(address),
-      refuse: () => {
+      proceed: () => callbacks.proceed(address),
+      reject: () => {
         limits.release(address);
-        applicant.refuse(this.refusal('too-fast'));
+        callbacks.reject(this.rejection('too-fast'));
       },
     });
-    // Of a response that has been sent nothing may be asked any more.
-    if (leave === undefined) return;
-    applicant.onGone(() => {
-      if (leave()) limits.release(address);
+    // Already admitted or rejected: uWebSockets forbids touching a completed response.
+    if (dequeue === undefined) return;
+    callbacks.onAborted(() => {
+      if (dequeue()) limits.release(address);
     });
   }
 
-  /** Counts it. Those who are refused together do not come back together. */
-  refusal(reason: RefusalReason): Refusal {
+  /** Builds a rejection and counts it in the metrics. The retry delay is jittered. */
+  rejection(reason: RejectionReason): ConnectionRejection {
     const { metrics, spreadS } = this.#options;
     metrics.refused.inc({ reason });
     const afterS = 1 + Math.floor(Math.random() * spreadS);
-    return { ...REFUSALS[reason], afterS: reason === 'origin' ? undefined : afterS };
+    return { ...REJECTIONS[reason], afterS: reason === 'origin' ? undefined : afterS };
   }
 
-  /** @param verdict undefined where no token came */
+  /** @param verdict undefined if the client sent no token */
   observeToken(verdict: TokenVerdict | undefined): void {
     const { authentications } = this.#options.metrics;
     authentications.inc({ outcome: verdict?.ok === true ? 'accepted' : (verdict?.code ?? 'unauthorized') });
   }
 
-  #mayListen(origin: string, host: string): boolean {
+  #isOriginAllowed(origin: string, host: string): boolean {
     const { origins } = this.#options;
     if (origins.includes('*') || origins.includes(origin)) return true;
     try {

@@ -1,20 +1,20 @@
-const MOST = 20;
-const PER_S = 2;
+const BURST = 20;
+const REFILL_PER_S = 2;
 
-/** How much one client may say: a subscriber has little to say. */
+/** Token bucket that rate-limits the messages of one client. */
 export class MessageBudget {
-  #left = MOST;
-  #countedAtMs: number;
+  #tokens = BURST;
+  #refilledAtMs: number;
 
   constructor(nowMs: number) {
-    this.#countedAtMs = nowMs;
+    this.#refilledAtMs = nowMs;
   }
 
-  /** Whether it may still say something that costs this much. */
+  /** Takes `cost` tokens. Returns false if the limit is exceeded. */
   spend(cost: number, nowMs: number): boolean {
-    this.#left = Math.min(MOST, this.#left + ((nowMs - this.#countedAtMs) / 1000) * PER_S);
-    this.#countedAtMs = nowMs;
-    this.#left -= cost;
-    return this.#left >= 0;
+    this.#tokens = Math.min(BURST, this.#tokens + ((nowMs - this.#refilledAtMs) / 1000) * REFILL_PER_S);
+    this.#refilledAtMs = nowMs;
+    this.#tokens -= cost;
+    return this.#tokens >= 0;
   }
 }

@@ -3,12 +3,12 @@ import type { AlertEntry } from '../stream/alert-entry.ts';
 import type { MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { FilterSet, FilterSets } from './filter-sets.ts';
 
-/** Connections of one kind. */
+/** The connections of one transport: WebSocket or server-sent events. */
 export interface FanOutTarget {
   publish(set: FilterSet, entry: AlertEntry, matchChange: MatchChange): void;
 }
 
-/** Tells an entry to everybody to whom it is something. */
+/** Returns a function that publishes a stream entry to all matching subscribers. */
 export function fanOut(
   sets: FilterSets,
   targets: readonly FanOutTarget[],
@@ -18,8 +18,8 @@ export function fanOut(
     metrics.published.inc();
     metrics.deliverySeconds.observe(Date.now() / 1000 - entry.facts.decidedUs / 1e6);
     const nowMs = performance.now();
-    for (const [set, matchChange] of sets.concerned(entry)) {
-      set.toldAtMs = nowMs;
+    for (const [set, matchChange] of sets.matching(entry)) {
+      set.publishedAtMs = nowMs;
       for (const target of targets) target.publish(set, entry, matchChange);
     }
   };

@@ -16,15 +16,15 @@ import { audienceKey, limitToAudience, type Audience } from '../views/audience.t
 
 const KEY_LENGTH = 22;
 
-/** What one or more subscribers asked for; those who asked for the same share it. */
+/** A set of filters, shared by all subscribers with the same filters and audience. */
 export class FilterSet {
-  /** Hash of audience and filters: the topic of its subscribers. */
+  /** Hash of audience and filters, used as the pub/sub topic. */
   readonly key: string;
   readonly filters: AlertFilters;
   readonly audience: Audience;
   subscribers = 0;
-  /** When its subscribers were told something, by the clock of the process. */
-  toldAtMs = -Infinity;
+  /** Monotonic time at which the last alert was published to this set. */
+  publishedAtMs = -Infinity;
 
   constructor(key: string, filters: AlertFilters, audience: Audience) {
     this.key = key;
@@ -42,28 +42,28 @@ interface IndexedBox {
 }
 
 /**
- * The distinct filter sets that somebody has, found by where an alert is: what an alert costs does not grow with those who
- * asked for other places.
+ * All filter sets in use, indexed by area and zone, so that the cost of an alert does not grow with subscribers
+ * elsewhere.
  */
 export class FilterSets {
   readonly #sets = new Map<string, FilterSet>();
   readonly #boxes = new RBush<IndexedBox>();
   readonly #boxesOf = new Map<FilterSet, readonly IndexedBox[]>();
   readonly #byZone = new Map<string, Set<FilterSet>>();
-  /** Have a filter that asks for no place. */
+  /** Sets with a filter that has no area or zone restriction. */
   readonly #everywhere = new Set<FilterSet>();
 
   get size(): number {
     return this.#sets.size;
   }
 
-  /** Those whose subscribers have been told nothing since then. */
-  *quietSince(ms: number): Generator<FilterSet> {
-    for (const set of this.#sets.values()) if (set.toldAtMs < ms) yield set;
+  /** The sets to which no alert has been published since `ms`. */
+  *idleSince(ms: number): Generator<FilterSet> {
+    for (const set of this.#sets.values()) if (set.publishedAtMs < ms) yield set;
   }
 
-  acquire(wanted: AlertFilters, audience?: Audience): FilterSet {
-    const filters = limitToAudience(wanted, audience);
+  acquire(requested: AlertFilters, audience?: Audience): FilterSet {
+    const filters = limitToAudience(requested, audience);
     const key = createHash('sha256')
       .update(audienceKey(audience))
       .update(canonicalFilterKey(filters))
@@ -93,8 +93,8 @@ export class FilterSets {
     }
   }
 
-  /** The sets to which the entry is something. */
-  *concerned(entry: AlertEntry): Generator<readonly [FilterSet, MatchChange]> {
+  /** The sets that must receive the entry. */
+  *matching(entry: AlertEntry): Generator<readonly [FilterSet, MatchChange]> {
     const candidates = new Set(this.#everywhere);
     const { views, previous } = entry;
     const versions = previous === undefined ? [views] : [views, previous];
@@ -132,7 +132,7 @@ export class FilterSets {
   }
 }
 
-/** Of filters that nothing else tells the place of. */
+/** The zones under which a set is indexed: those of its filters without an area. */
 function zonesOf(set: FilterSet): ReadonlySet<string> {
   return new Set(
     set.filters.flatMap((filter) =>
@@ -141,7 +141,7 @@ function zonesOf(set: FilterSet): ReadonlySet<string> {
   );
 }
 
-/** In one of which an alert has to be for the filter. */
+/** The zones that an alert must affect to match the filter; undefined if unrestricted. */
 function indexedZones({ zones, ownZones }: AlertFilter): Iterable<string> | undefined {
   return zones ?? ownZones;
 }

@@ -7,79 +7,84 @@ import type { AlertWindow } from '../stream/alert-window.ts';
 import type { Audience } from '../views/audience.ts';
 import type { FilterSet, FilterSets } from './filter-sets.ts';
 
-/** The connection of one subscriber. */
-export interface Outlet {
-  /** False when the connection takes no more for now: the subscription goes on with `pump`. */
+/** The transport of one subscriber: a WebSocket or an event stream. */
+export interface SubscriberTransport {
+  /** Returns false on backpressure. Call `pump` once the connection has drained. */
   send(entry: AlertEntry, matchChange: MatchChange, audience: Audience): boolean;
-  /** From now on what the set is told goes to this connection, in the turn in which it happens. */
+  /** Adds the connection to the set's live fan-out. */
   join(set: FilterSet): void;
   leave(set: FilterSet): void;
   onSubscribed(at: Cursor): void;
-  /** Everything up to here has been sent. */
+  /** Called when the replay is complete up to `at`. */
   onLive(at: Cursor): void;
   onGap(reason: GapReason, at: Cursor): void;
-  /** The subscriber may know more than this process, which does not hear Redis: another one may serve it. */
+  /**
+   * Called if the subscriber may be ahead of this process, which cannot reach Redis. Another broadcaster may be able to
+   * serve it.
+   */
   onBehind(): void;
 }
 
-/** The stream as far as a subscription needs it. */
+/** The part of the alert stream that a subscription uses. */
 export interface SubscribedStream {
   readonly window: AlertWindow;
-  /** Whether it succeeded. */
+  /** Catches up with Redis. Resolves to false if that fails. */
   refresh(): Promise<boolean>;
 }
 
 export type SubscriptionMetrics = Pick<BroadcasterMetrics, 'resumes' | 'gaps'>;
 
-/** Entries of the window that one look goes through: others are waiting, too. */
-const ENTRIES_PER_TURN = 2000;
+/** Entries replayed per time slice, so that one subscriber cannot block the event loop. */
+const ENTRIES_PER_SLICE = 2000;
 
 interface Range {
-  /** Everything up to here has been dealt with. */
+  /** Entries up to this cursor have been processed. */
   after: Cursor;
-  /** The last one to deal with; undefined for as long as there are more, and then live. */
+  /** The last entry to process; undefined to continue to the end of the stream and then go live. */
   readonly until: Cursor | undefined;
 }
 
 /**
- * What one subscriber is told: every entry behind a place in the stream that its filters let through, each once.
+ * Delivers every matching entry after a stream position to one subscriber, exactly once.
  *
- *   waiting ── begin, resume ──▶ catching up ── nothing left in the window ──▶ live
- *                                     ▲  what was missed, from the window         │ native fan-out
- *                                     └────────── fall back, reset ───────────────┘
- *
- * Going live happens in the turn that finds nothing left, so that no entry is between the two or in both.
+ * A subscription first replays missed entries from the window, then joins the live fan-out. Backpressure returns it to
+ * replay. It goes live in the same tick that finds the window exhausted, so that no entry is lost or duplicated.
  */
 export class Subscription {
   readonly #stream: SubscribedStream;
   readonly #sets: FilterSets;
-  readonly #outlet: Outlet;
+  readonly #transport: SubscriberTransport;
   readonly #metrics: SubscriptionMetrics;
-  /** Where the stream was when the subscriber came. */
+  /** Start position: the end of the stream at connection time, or the resume position. */
   #from: Cursor;
   #window: AlertWindow;
   #set: FilterSet | undefined;
-  /** What is to be sent from the window, in this order. */
+  /** Ranges of the window that remain to be replayed, in order. */
   #ranges: Range[] = [];
   #hasBegun = false;
   #isLive = false;
   #isClosed = false;
   #resuming = 0;
-  /** What was asked for last, also while its place is not clear yet. */
-  #wanted: AlertFilters = DEFAULT_FILTERS;
+  /** The most recently requested filters, even while a resume is still pending. */
+  #filters: AlertFilters = DEFAULT_FILTERS;
   #audience: Audience;
-  #turn: NodeJS.Immediate | undefined;
+  #nextSlice: NodeJS.Immediate | undefined;
 
-  constructor(stream: SubscribedStream, sets: FilterSets, outlet: Outlet, metrics: SubscriptionMetrics) {
+  constructor(
+    stream: SubscribedStream,
+    sets: FilterSets,
+    transport: SubscriberTransport,
+    metrics: SubscriptionMetrics,
+  ) {
     this.#stream = stream;
     this.#sets = sets;
-    this.#outlet = outlet;
+    this.#transport = transport;
     this.#metrics = metrics;
     this.#window = stream.window;
     this.#from = stream.window.end;
   }
 
-  /** Whether nothing has been asked for yet. */
+  /** Whether the client has not subscribed yet. */
   get isWaiting(): boolean {
     return this.#set === undefined && this.#resuming === 0 && !this.#isClosed;
   }
@@ -89,17 +94,17 @@ export class Subscription {
     return this.#isLive && this.#ranges.length === 0;
   }
 
-  /** Where a subscriber begins that resumes nothing. */
+  /** The start position for a subscriber that does not resume. */
   get from(): Cursor {
     return this.#from;
   }
 
-  /** Sets the filters in place of those before. With a place, what came behind it is sent first. */
+  /** Replaces the filters. With `resume`, entries after that position are replayed first. */
   async subscribe(filters: AlertFilters, resume?: StreamPosition): Promise<void> {
-    this.#wanted = filters;
+    this.#filters = filters;
     if (resume === undefined) {
       this.#applyFilters();
-      this.#outlet.onSubscribed(this.#hasBegun ? this.#standing : this.#from);
+      this.#transport.onSubscribed(this.#hasBegun ? this.#position : this.#from);
       this.#begin();
       return;
     }
@@ -107,33 +112,33 @@ export class Subscription {
     await this.#resumeAt(resume);
   }
 
-  /** Takes effect at once. A client that is already subscribed gets `subscribed` again. */
+  /** Changes the audience immediately. A client that is already subscribed gets `subscribed` again. */
   limitTo(audience: Audience): void {
     this.#audience = audience;
     const before = this.#set;
     if (before === undefined || this.#isClosed) return;
     this.#applyFilters();
-    if (this.#set !== before) this.#outlet.onSubscribed(this.#standing);
+    if (this.#set !== before) this.#transport.onSubscribed(this.#position);
   }
 
-  /** With the filters that there are, or everything that is actual. */
-  async resume(place: StreamPosition): Promise<void> {
-    await this.#resumeAt(place);
+  /** Resumes with the current filters, or the default ones. */
+  async resume(position: StreamPosition): Promise<void> {
+    await this.#resumeAt(position);
   }
 
-  /** Sends on what is left to be sent. */
+  /** Continues the replay until it is complete, the connection is congested or the time slice ends. */
   pump(): void {
     if (this.#isClosed || this.#set === undefined) return;
-    for (let count = 0; count < ENTRIES_PER_TURN; count += 1) {
+    for (let count = 0; count < ENTRIES_PER_SLICE; count += 1) {
       const [range] = this.#ranges;
       if (range === undefined) return;
       const { floor } = this.#window;
       if (compareCursors(range.after, floor) < 0) {
         range.after = floor;
-        this.#tellGap('too-old', floor);
+        this.#reportGap('too-old', floor);
       }
       const entry = this.#window.after(range.after);
-      if (entry === undefined || isBehind(entry, range)) {
+      if (entry === undefined || isPastRange(entry, range)) {
         this.#ranges.shift();
         if (this.#ranges.length === 0) this.#goLive(this.#set);
         continue;
@@ -141,28 +146,28 @@ export class Subscription {
       range.after = entry.at;
       const { filters, audience } = this.#set;
       const matchChange = entry.match(filters, audience);
-      if (matchChange !== undefined && !this.#outlet.send(entry, matchChange, audience)) return;
+      if (matchChange !== undefined && !this.#transport.send(entry, matchChange, audience)) return;
     }
-    this.#turn ??= setImmediate(() => {
-      this.#turn = undefined;
+    this.#nextSlice ??= setImmediate(() => {
+      this.#nextSlice = undefined;
       this.pump();
     });
   }
 
-  /** A live connection takes no more: what comes behind this entry is sent when it does. */
+  /** Switches a congested live connection back to replay, starting after this entry. */
   fallBehind({ at }: AlertEntry): void {
     if (!this.#isLive || this.#set === undefined) return;
     this.#isLive = false;
-    this.#outlet.leave(this.#set);
+    this.#transport.leave(this.#set);
     this.#ranges.push({ after: at, until: undefined });
   }
 
-  /** The stream is another one. */
+  /** Restarts at the end of a replaced stream, and reports the gap. */
   reset(): void {
     this.#window = this.#stream.window;
     this.#from = this.#window.end;
     if (this.#set === undefined) return;
-    this.#tellGap('log-lost', this.#from);
+    this.#reportGap('log-lost', this.#from);
     this.#ranges = this.#isLive ? [] : [{ after: this.#from, until: undefined }];
     this.pump();
   }
@@ -170,18 +175,18 @@ export class Subscription {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    clearImmediate(this.#turn);
+    clearImmediate(this.#nextSlice);
     if (this.#set === undefined) return;
-    if (this.#isLive) this.#outlet.leave(this.#set);
+    if (this.#isLive) this.#transport.leave(this.#set);
     this.#sets.release(this.#set);
   }
 
-  #tellGap(reason: GapReason, at: Cursor): void {
+  #reportGap(reason: GapReason, at: Cursor): void {
     this.#metrics.gaps.inc({ reason });
-    this.#outlet.onGap(reason, at);
+    this.#transport.onGap(reason, at);
   }
 
-  /** Does nothing for one that has begun. */
+  /** Starts the replay. Idempotent. */
   #begin(): void {
     if (this.#hasBegun) return;
     this.#hasBegun = true;
@@ -193,73 +198,76 @@ export class Subscription {
     const cursor = parseCursor(text);
     this.#resuming += 1;
     let isKnown = true;
-    // Another process, which the subscriber comes from, may have heard more.
+    // The subscriber may come from another broadcaster that is further ahead.
     if (cursor === undefined || epoch !== this.#window.epoch || compareCursors(cursor, this.#window.end) > 0) {
       isKnown = await this.#stream.refresh();
     }
     this.#resuming -= 1;
     if (this.#isClosed) return;
     if (!isKnown) {
-      this.#outlet.onBehind();
+      this.#transport.onBehind();
       return;
     }
     if (this.#set === undefined) this.#applyFilters();
-    const reason = cursor === undefined ? 'other-epoch' : this.#whyGap(epoch, cursor);
+    const reason = cursor === undefined ? 'other-epoch' : this.#gapReason(epoch, cursor);
     this.#metrics.resumes.inc({ outcome: reason ?? 'complete' });
     if (cursor === undefined || reason !== undefined) {
-      const at = this.#hasBegun ? this.#standing : this.#from;
-      this.#outlet.onSubscribed(at);
-      if (reason !== undefined) this.#tellGap(reason, at);
+      const at = this.#hasBegun ? this.#position : this.#from;
+      this.#transport.onSubscribed(at);
+      if (reason !== undefined) this.#reportGap(reason, at);
     } else {
-      this.#outlet.onSubscribed(cursor);
+      this.#transport.onSubscribed(cursor);
       this.#startFrom(cursor);
     }
     if (this.#hasBegun) this.pump();
     else this.#begin();
   }
 
-  /** Up to where everything has been dealt with. */
-  get #standing(): Cursor {
+  /** The cursor up to which all entries have been processed. */
+  get #position(): Cursor {
     return this.#ranges[0]?.after ?? this.#window.end;
   }
 
-  /** Of a subscription that has begun already, what lies before its beginning comes first, and then what it has not been told. */
+  /**
+   * If the subscription has already begun, first replays the entries before its start position, then continues where it
+   * was.
+   */
   #startFrom(cursor: Cursor): void {
     if (compareCursors(cursor, this.#from) >= 0 && this.#hasBegun) return;
     if (this.#isLive && this.#set !== undefined) {
       this.#isLive = false;
-      this.#outlet.leave(this.#set);
+      this.#transport.leave(this.#set);
       this.#ranges.push({ after: this.#window.end, until: undefined });
     }
     if (this.#hasBegun) this.#ranges.unshift({ after: cursor, until: this.#from });
     this.#from = cursor;
   }
 
-  #whyGap(epoch: string, cursor: Cursor): GapReason | undefined {
+  #gapReason(epoch: string, cursor: Cursor): GapReason | undefined {
     if (epoch !== this.#window.epoch) return 'other-epoch';
     if (compareCursors(cursor, this.#window.end) > 0) return 'beyond-end';
     return compareCursors(cursor, this.#window.floor) < 0 ? 'too-old' : undefined;
   }
 
   #goLive(set: FilterSet): void {
-    if (!this.#isLive) this.#outlet.join(set);
+    if (!this.#isLive) this.#transport.join(set);
     this.#isLive = true;
-    this.#outlet.onLive(this.#window.end);
+    this.#transport.onLive(this.#window.end);
   }
 
   #applyFilters(): void {
     const before = this.#set;
-    const set = this.#sets.acquire(this.#wanted, this.#audience);
+    const set = this.#sets.acquire(this.#filters, this.#audience);
     this.#set = set;
     if (before === undefined) return;
     if (this.#isLive && before !== set) {
-      this.#outlet.leave(before);
-      this.#outlet.join(set);
+      this.#transport.leave(before);
+      this.#transport.join(set);
     }
     this.#sets.release(before);
   }
 }
 
-function isBehind(entry: AlertEntry, { until }: Range): boolean {
+function isPastRange(entry: AlertEntry, { until }: Range): boolean {
   return until !== undefined && compareCursors(entry.at, until) > 0;
 }

@@ -10,38 +10,38 @@ import { audienceKey, type Audience } from '../views/audience.ts';
 import { QuorumViews } from '../views/quorum-views.ts';
 import { isQuorum, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
 
-/** Documents of one moment serve all who ask within this time. */
-const FRESH_FOR_MS = 1000;
-/** Of a feed: whoever needs all of more is a subscriber. */
-const MOST_ENTRIES = 1000;
+/** How long a snapshot of the alerts is cached. */
+const SNAPSHOT_TTL_MS = 1000;
+/** Maximum entries in the Atom feed. Clients that need more should subscribe to the stream. */
+const MAX_FEED_ENTRIES = 1000;
 
 export interface DocumentOptions {
   readonly redis: Redis;
   readonly lookup: RegistryLookup;
-  /** Of CAP messages. */
+  /** Sender id for CAP messages. */
   readonly sender: string;
   readonly senderName: string;
-  /** Where the documents are found, without a slash at the end. */
+  /** Base URL of the documents, without a trailing slash. */
   readonly publicUrl: string;
 }
 
 interface Snapshot {
   readonly records: readonly AlertRecord[];
   readonly registry: RegistryExcerpt;
-  /** By audience. */
+  /** Rendered feeds by audience. */
   readonly feeds: Map<string, Buffer>;
 }
 
-/** Alerts as documents for those who collect them: a CAP message of each, and an Atom feed of those that are active. */
+/** Renders alerts for aggregators: a CAP message per alert, and an Atom feed of the active ones. */
 export class AlertDocuments {
   readonly #options: DocumentOptions;
-  readonly #snapshot = new Recent<Snapshot>(FRESH_FOR_MS);
+  readonly #snapshot = new Recent<Snapshot>(SNAPSHOT_TTL_MS);
 
   constructor(options: DocumentOptions) {
     this.#options = options;
   }
 
-  /** The newest first. */
+  /** The Atom feed of active alerts, newest first. */
   async feed(audience: Audience): Promise<Buffer> {
     const { records, registry, feeds } = await this.#read();
     const key = audienceKey(audience);
@@ -57,7 +57,7 @@ export class AlertDocuments {
     const newestFirst = records
       .filter((record) => !hasAlertEnded(record))
       .sort((a, b) => b.transition.decided_us - a.transition.decided_us)
-      .slice(0, MOST_ENTRIES);
+      .slice(0, MAX_FEED_ENTRIES);
     return writeAtom({
       url: `${publicUrl}/v1/alerts/feed.atom`,
       title: 'Active alerts',
@@ -75,7 +75,10 @@ export class AlertDocuments {
     });
   }
 
-  /** The message of the last transition; undefined if the alert is unknown, ended long ago, or hidden from the audience. */
+  /**
+   * The CAP message for the alert's latest transition; undefined if the alert is unknown, expired or hidden from the
+   * audience.
+   */
   async cap(alertId: string, audience: Audience): Promise<string | undefined> {
     const { records, registry } = await this.#read();
     const record = records.find(({ transition }) => transition.alert_id === alertId);

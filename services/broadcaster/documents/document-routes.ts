@@ -1,7 +1,7 @@
 import type { HttpRequest, HttpResponse, TemplatedApp } from '../../../platform/http/uws.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
-import { Exchange } from '../http/exchange.ts';
+import { HttpExchange } from '../http/exchange.ts';
 import type { Audience } from '../views/audience.ts';
 import type { AlertDocuments } from './alert-documents.ts';
 
@@ -20,8 +20,8 @@ export function addDocumentRoutes(
 ): void {
   const serve = (type: string, read: ReadDocument) => {
     return (response: HttpResponse, request: HttpRequest): void => {
-      const exchange = new Exchange(response, request, policy);
-      void answer(exchange, type, read, log);
+      const exchange = new HttpExchange(response, request, policy);
+      void respond(exchange, type, read, log);
     };
   };
   app.get(
@@ -34,15 +34,15 @@ export function addDocumentRoutes(
   );
 }
 
-async function answer(exchange: Exchange, type: string, read: ReadDocument, log: Logger): Promise<void> {
-  const listener = await exchange.authorize();
-  if (listener === undefined) return;
+async function respond(exchange: HttpExchange, type: string, read: ReadDocument, log: Logger): Promise<void> {
+  const access = await exchange.authorize();
+  if (access === undefined) return;
   try {
-    const body = await read(listener.audience, exchange.parameter);
-    if (body === undefined) exchange.refuse('404 Not Found', 'no alert has this id, or it ended more than an hour ago');
+    const body = await read(access.audience, exchange.parameter);
+    if (body === undefined) exchange.reject('404 Not Found', 'no alert has this id, or it ended more than an hour ago');
     else exchange.end('200 OK', type, body);
   } catch (error) {
     log.warn({ err: error }, 'the alerts cannot be read');
-    exchange.refuse('503 Service Unavailable', 'the alerts cannot be read; try again');
+    exchange.reject('503 Service Unavailable', 'the alerts cannot be read; try again');
   }
 }

@@ -3,9 +3,9 @@ import type { Cursor } from '../../../contracts/alerts/cursor.ts';
 import type { AlertFilters, MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { HttpResponse } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
-import type { Account } from '../access/token-verifier.ts';
+import type { TokenAccount } from '../access/token-verifier.ts';
 import type { FilterSet, FilterSets } from '../delivery/filter-sets.ts';
-import { Subscription, type Outlet, type SubscriptionMetrics } from '../delivery/subscription.ts';
+import { Subscription, type SubscriberTransport, type SubscriptionMetrics } from '../delivery/subscription.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
 import type { Audience } from '../views/audience.ts';
@@ -14,25 +14,27 @@ export interface EventStreamOptions {
   readonly response: HttpResponse;
   readonly stream: Pick<AlertStream, 'window' | 'refresh' | 'alive'>;
   readonly sets: FilterSets;
-  readonly account: Account | undefined;
+  readonly account: TokenAccount | undefined;
   readonly audience: Audience;
   readonly policy: Pick<ConnectionPolicy, 'mayListen'>;
   readonly metrics: SubscriptionMetrics;
   readonly join: (set: FilterSet, stream: EventStream) => void;
   readonly leave: (set: FilterSet, stream: EventStream) => void;
-  /** It has ended while it did not take what there was. */
+  /** Called if the connection closed while it was congested. */
   readonly onSlow: () => void;
   readonly onClosed: () => void;
 }
 
-/** Of taking nothing, after which a connection is given up; uWebSockets would do it a little later, without telling why. */
+/**
+ * A connection that is congested for this long is closed. uWebSockets would close it slightly later, without a reason.
+ */
 const STUCK_AFTER_MS = 8000;
 
 /** One connection of `/alerts/stream` (server-sent events, HTML Standard section 9.2). */
-export class EventStream implements Outlet {
+export class EventStream implements SubscriberTransport {
   readonly #options: EventStreamOptions;
   readonly #subscription: Subscription;
-  /** When the connection stopped taking more. */
+  /** Monotonic time at which the connection became congested. */
   #stuckAtMs: number | undefined;
   #isClosed = false;
 
@@ -44,7 +46,7 @@ export class EventStream implements Outlet {
       if (this.#isClosed) return true;
       this.#stuckAtMs = undefined;
       this.#subscription.pump();
-      // What uWebSockets still has goes out with the next write only.
+      // Write an empty comment: uWebSockets flushes its buffer only on the next write.
       if (!this.#isStuck()) this.#write(':\n\n');
       return true;
     });
@@ -54,7 +56,7 @@ export class EventStream implements Outlet {
     await this.#subscription.subscribe(filters, resume);
   }
 
-  /** An entry as it happens. */
+  /** Sends a live entry, and falls back to replay on backpressure. */
   publish(entry: AlertEntry, matchChange: MatchChange): void {
     if (!this.send(entry, matchChange)) this.#subscription.fallBehind(entry);
   }
@@ -74,12 +76,12 @@ export class EventStream implements Outlet {
   }
 
   onSubscribed(at: Cursor): void {
-    this.#tell({ type: 'subscribed', ...this.#place(at) });
+    this.#sendMessage({ type: 'subscribed', ...this.#position(at) });
   }
 
   onLive(at: Cursor): void {
-    this.#tell({ type: 'live', ...this.#place(at) });
-    if (!this.#options.stream.alive) this.#tell({ type: 'heartbeat', ...this.#place(at), live: false });
+    this.#sendMessage({ type: 'live', ...this.#position(at) });
+    if (!this.#options.stream.alive) this.#sendMessage({ type: 'heartbeat', ...this.#position(at), live: false });
   }
 
   onBehind(): void {
@@ -87,10 +89,10 @@ export class EventStream implements Outlet {
   }
 
   onGap(reason: GapReason, at: Cursor): void {
-    this.#tell({ type: 'gap', reason, ...this.#place(at) });
+    this.#sendMessage({ type: 'gap', reason, ...this.#position(at) });
   }
 
-  /** To one that is behind nothing is told: the place of a heartbeat is where the client goes on from. */
+  /** Skipped during replay: the client would resume from the heartbeat's position and miss entries. */
   heartbeat(text: string): void {
     const { end } = this.#options.stream.window;
     if (this.#subscription.isLive) this.#write(`id: ${this.#eventId(end)}\nevent: heartbeat\ndata: ${text}\n\n`);
@@ -101,7 +103,11 @@ export class EventStream implements Outlet {
     if (this.#stuckAtMs !== undefined && nowMs - this.#stuckAtMs > STUCK_AFTER_MS) {
       this.#options.response.close();
     } else if (!policy.mayListen(account)) {
-      this.#tell({ type: 'error', code: 'token-expired', detail: 'the token has expired, or its key was removed' });
+      this.#sendMessage({
+        type: 'error',
+        code: 'token-expired',
+        detail: 'the token has expired, or its key was removed',
+      });
       this.end();
     }
   }
@@ -111,7 +117,7 @@ export class EventStream implements Outlet {
   }
 
   restart(afterMs: number): void {
-    // EventSource waits so long before it connects again.
+    // `retry` sets the reconnect delay of `EventSource`.
     this.#write(`retry: ${afterMs}\n\n`);
     this.end();
   }
@@ -122,7 +128,7 @@ export class EventStream implements Outlet {
     this.#options.response.cork(() => this.#options.response.end());
   }
 
-  /** The connection has ended. */
+  /** Cleans up after the connection has closed. */
   closed(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -131,30 +137,30 @@ export class EventStream implements Outlet {
     this.#options.onClosed();
   }
 
-  /** A method, for it changes while entries are sent. */
+  /** A method rather than a comparison, because sending changes the value and TypeScript would narrow it. */
   #isStuck(): boolean {
     return this.#stuckAtMs !== undefined;
   }
 
-  #tell(message: ServerMessage): void {
-    // Only an event with an id moves what the client resumes from.
+  #sendMessage(message: ServerMessage): void {
+    // Only events with an id advance the client's resume position.
     const id = 'cursor' in message ? `id: ${message.epoch}/${message.cursor}\n` : '';
     this.#write(`${id}event: ${message.type}\ndata: ${JSON.stringify(message)}\n\n`);
   }
 
   #write(text: string): boolean {
     if (this.#isClosed) return false;
-    // Within a cork the answer would come before anything is sent.
-    const takesMore = this.#options.response.write(text);
-    if (!takesMore) this.#stuckAtMs ??= performance.now();
-    return takesMore;
+    // Not corked: inside a cork, `write` would return before backpressure is known.
+    const isWritable = this.#options.response.write(text);
+    if (!isWritable) this.#stuckAtMs ??= performance.now();
+    return isWritable;
   }
 
   #eventId({ ms, seq }: Cursor): string {
     return `${this.#options.stream.window.epoch}/${ms}-${seq}`;
   }
 
-  #place({ ms, seq }: Cursor): { epoch: string; cursor: string } {
+  #position({ ms, seq }: Cursor): { epoch: string; cursor: string } {
     return { epoch: this.#options.stream.window.epoch, cursor: `${ms}-${seq}` };
   }
 }

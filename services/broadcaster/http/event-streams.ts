@@ -3,14 +3,14 @@ import { parseCursor } from '../../../contracts/alerts/cursor.ts';
 import type { MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
-import type { ConnectionPolicy, Refusal } from '../access/connection-policy.ts';
+import type { ConnectionPolicy, ConnectionRejection } from '../access/connection-policy.ts';
 import type { FanOutTarget } from '../delivery/fan-out.ts';
 import type { FilterSet, FilterSets } from '../delivery/filter-sets.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
 import { EventStream } from './event-stream.ts';
-import { Exchange } from './exchange.ts';
+import { HttpExchange } from './exchange.ts';
 import { parseFilterQuery } from './filter-query.ts';
 
 const PATH = '/alerts/stream';
@@ -25,7 +25,7 @@ export interface EventStreamsOptions {
   readonly log: Logger;
 }
 
-/** `/alerts/stream`: the same alerts for those who cannot speak WebSocket. */
+/** Serves `/alerts/stream`: the alert stream as server-sent events, for clients without WebSocket. */
 export class EventStreams implements FanOutTarget {
   readonly #options: EventStreamsOptions;
   readonly #open = new Set<EventStream>();
@@ -34,14 +34,14 @@ export class EventStreams implements FanOutTarget {
   constructor(options: EventStreamsOptions) {
     this.#options = options;
     options.app.get(PATH, (response, request) => {
-      const exchange = new Exchange(response, request, options.policy);
+      const exchange = new HttpExchange(response, request, options.policy);
       options.policy.admit(response, request, {
-        onGone: (callback) => exchange.onGone(callback),
-        refuse: (refusal) => putOff(exchange, refusal),
+        onAborted: (callback) => exchange.onAborted(callback),
+        reject: (rejection) => rejectWithRetry(exchange, rejection),
         proceed: (address) => {
           this.#handle(exchange, address).catch((error: unknown) => {
-            options.log.error({ err: error }, 'a subscriber cannot be served');
-            if (!exchange.isGone) response.close();
+            options.log.error({ err: error }, 'failed to serve a subscriber');
+            if (!exchange.isFinished) response.close();
           });
         },
       });
@@ -73,24 +73,24 @@ export class EventStreams implements FanOutTarget {
     for (const stream of this.#open) stream.restart(Math.round(Math.random() * spreadMs));
   }
 
-  async #handle(exchange: Exchange, address: string): Promise<void> {
+  async #handle(exchange: HttpExchange, address: string): Promise<void> {
     const { policy } = this.#options;
     const { response } = exchange;
     const release = once(() => policy.limits.release(address));
-    exchange.onGone(release);
+    exchange.onAborted(release);
     const { filters, lastEventId } = readQuery(exchange);
     const query = parseFilterQuery(filters);
     const resume = parseEventId(lastEventId);
-    const listener = query.ok ? await exchange.authorize() : undefined;
-    if (exchange.isGone) return release();
+    const access = query.ok ? await exchange.authorize() : undefined;
+    if (exchange.isFinished) return release();
     if (!query.ok) {
-      exchange.refuse('400 Bad Request', query.detail);
+      exchange.reject('400 Bad Request', query.detail);
       return release();
     }
-    if (listener === undefined) return release();
-    const { account, audience } = listener;
+    if (access === undefined) return release();
+    const { account, audience } = access;
     if (account !== undefined && !policy.limits.admitAccount(account.name)) {
-      putOff(exchange, policy.refusal('too-many-of-account'));
+      rejectWithRetry(exchange, policy.rejection('too-many-of-account'));
       return release();
     }
     const stream = new EventStream({
@@ -111,9 +111,9 @@ export class EventStreams implements FanOutTarget {
       },
     });
     this.#open.add(stream);
-    exchange.onGone(() => stream.closed());
+    exchange.onAborted(() => stream.closed());
     response.cork(() => {
-      // Proxies would hold events back.
+      // Disables proxy buffering, which would delay events.
       exchange.begin('text/event-stream', { 'x-accel-buffering': 'no' });
       response.write(`retry: ${Math.round(this.#options.reconnect.min_ms + Math.random() * 1000)}\n\n`);
     });
@@ -133,24 +133,26 @@ export class EventStreams implements FanOutTarget {
   }
 }
 
-/** `EventSource` never comes back after a refusal: it is let in, told when to come back, and let out. */
-function putOff(exchange: Exchange, { status, detail, afterS }: Refusal): void {
-  if (afterS === undefined) exchange.refuse(status, detail);
+/**
+ * `EventSource` never reconnects after an HTTP error, so a temporary rejection is sent as a 200 with a `retry` delay.
+ */
+function rejectWithRetry(exchange: HttpExchange, { status, detail, afterS }: ConnectionRejection): void {
+  if (afterS === undefined) exchange.reject(status, detail);
   else exchange.end('200 OK', 'text/event-stream', `retry: ${afterS * 1000}\n: ${detail}\n\n`);
 }
 
 /**
- * An `EventSource` that has given up leaves its place to a new one, which can tell it in the address alone. What it has heard since then
- * comes in the field.
+ * A new `EventSource` can pass its resume position only in the URL. On later reconnects, its `Last-Event-ID` header
+ * takes precedence.
  */
-function readQuery({ query, lastEventId }: Exchange): { readonly filters: string; readonly lastEventId: string } {
+function readQuery({ query, lastEventId }: HttpExchange): { readonly filters: string; readonly lastEventId: string } {
   const params = new URLSearchParams(query);
   const named = params.get('last_event_id') ?? '';
   params.delete('last_event_id');
   return { filters: params.toString(), lastEventId: lastEventId === '' ? named : lastEventId };
 }
 
-/** `<epoch>/<cursor>`; what is no such text is a place that nobody has been at. */
+/** Parses `<epoch>/<cursor>`. An invalid id yields a position that causes a gap. */
 function parseEventId(id: string): StreamPosition | undefined {
   if (id === '') return undefined;
   const [epoch = '', cursor = ''] = id.split('/', 2);

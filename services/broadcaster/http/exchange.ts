@@ -1,30 +1,33 @@
 import { pathParameterOf, queryOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
-import type { Account } from '../access/token-verifier.ts';
+import type { TokenAccount } from '../access/token-verifier.ts';
 import type { Audience } from '../views/audience.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 
-/** Who may listen. */
-export interface Listener {
-  /** Undefined for somebody without a token, who needs none. */
-  readonly account: Account | undefined;
+/** What an authorised client may receive. */
+export interface ClientAccess {
+  /** Undefined for an anonymous client or a Telltale service. */
+  readonly account: TokenAccount | undefined;
   readonly audience: Audience;
 }
 
-/** A request and its reply; what is of the request is read at once, for it is gone after the first wait. */
-export class Exchange {
+/**
+ * An HTTP request and its response. Copies the request fields up front, as uWebSockets invalidates the request after
+ * the first `await`.
+ */
+export class HttpExchange {
   readonly response: HttpResponse;
   readonly query: string | undefined;
   readonly lastEventId: string;
-  /** Of the path. */
+  /** The route's path parameter. */
   readonly parameter: string;
   readonly #policy: ConnectionPolicy;
   readonly #allowedOrigin: string | undefined;
   readonly #authorization: string;
   readonly #isService: Promise<boolean> | undefined;
-  readonly #onGone = new Set<() => void>();
-  #isGone = false;
+  readonly #abortCallbacks = new Set<() => void>();
+  #isFinished = false;
 
   constructor(response: HttpResponse, request: HttpRequest, policy: ConnectionPolicy) {
     this.response = response;
@@ -36,22 +39,22 @@ export class Exchange {
     this.#authorization = request.getHeader('authorization');
     this.#isService = policy.verifyService(request);
     response.onAborted(() => {
-      this.#isGone = true;
-      for (const callback of this.#onGone) callback();
+      this.#isFinished = true;
+      for (const callback of this.#abortCallbacks) callback();
     });
   }
 
-  get isGone(): boolean {
-    return this.#isGone;
+  get isFinished(): boolean {
+    return this.#isFinished;
   }
 
-  onGone(callback: () => void): void {
-    this.#onGone.add(callback);
+  onAborted(callback: () => void): void {
+    this.#abortCallbacks.add(callback);
   }
 
-  /** Undefined when the request has been refused. */
-  async authorize(): Promise<Listener | undefined> {
-    // A service of ours hears everything.
+  /** Authorises the client. Returns undefined after sending a rejection. */
+  async authorize(): Promise<ClientAccess | undefined> {
+    // Telltale's own services may receive all alerts.
     if (this.#isService !== undefined)
       return (await this.acceptsService()) ? { account: undefined, audience: undefined } : undefined;
     const { tokens, isPublic, allowsAnonymous, anonymousAudience } = this.#policy;
@@ -68,37 +71,37 @@ export class Exchange {
     return undefined;
   }
 
-  /** False when the request has been refused, because what a service says of itself does not hold. Others may ask without. */
+  /** Returns false after rejecting a request with an invalid service signature. Unsigned requests pass. */
   async acceptsService(): Promise<boolean> {
     if (this.#isService === undefined || (await this.#isService)) return true;
-    const { status, detail } = this.#policy.refusal('service');
-    this.refuse(status, detail);
+    const { status, detail } = this.#policy.rejection('service');
+    this.reject(status, detail);
     return false;
   }
 
-  refuse(status: string, detail: string): void {
+  reject(status: string, detail: string): void {
     this.end(status, TEXT, `${detail}\n`);
   }
 
-  end(status: string, type: string, body: string | Buffer, fields: Readonly<Record<string, string>> = {}): void {
-    if (this.#isGone) return;
-    this.#isGone = true;
+  end(status: string, type: string, body: string | Buffer, headers: Readonly<Record<string, string>> = {}): void {
+    if (this.#isFinished) return;
+    this.#isFinished = true;
     this.response.cork(() => {
-      this.#writeHead(status, type, fields);
+      this.#writeHead(status, type, headers);
       this.response.end(body);
     });
   }
 
-  /** Of a reply that goes on. */
-  begin(type: string, fields: Readonly<Record<string, string>> = {}): void {
-    this.#writeHead('200 OK', type, fields);
+  /** Writes the headers of a streaming response. */
+  begin(type: string, headers: Readonly<Record<string, string>> = {}): void {
+    this.#writeHead('200 OK', type, headers);
   }
 
-  #writeHead(status: string, type: string, fields: Readonly<Record<string, string>>): void {
+  #writeHead(status: string, type: string, headers: Readonly<Record<string, string>>): void {
     this.response.writeStatus(status).writeHeader('content-type', type).writeHeader('cache-control', 'no-cache');
     if (this.#allowedOrigin !== undefined) {
       this.response.writeHeader('access-control-allow-origin', this.#allowedOrigin).writeHeader('vary', 'Origin');
     }
-    for (const [name, value] of Object.entries(fields)) this.response.writeHeader(name, value);
+    for (const [name, value] of Object.entries(headers)) this.response.writeHeader(name, value);
   }
 }

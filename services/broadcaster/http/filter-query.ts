@@ -4,7 +4,7 @@ import { alertFiltersSchema, type AlertFilters } from '../../../core/alerts/aler
 const list = z.string().transform((text) => text.split(',').map((part) => part.trim()));
 const numbers = list.transform((parts) => parts.map((part) => (part === '' ? NaN : Number(part))));
 
-/** One filter as parameters: lists with commas between. */
+/** A single filter as query parameters, with comma-separated lists. */
 const querySchema = z
   .strictObject({
     zones: list.optional(),
@@ -21,7 +21,7 @@ const querySchema = z
   .transform((filter) => [filter])
   .pipe(alertFiltersSchema);
 
-/** The whole set, as in `subscribe`. */
+/** A JSON array of filters, as in the `subscribe` message. */
 const setSchema = z
   .strictObject({
     filters: z
@@ -42,17 +42,17 @@ export type FilterQuery =
   | { readonly ok: true; readonly filters: AlertFilters }
   | { readonly ok: false; readonly detail: string };
 
-/** The filters that a query string asks for: `filters` with all of them in JSON, or the members of one. */
+/** Parses filters from a query string: either `filters` as JSON, or the fields of a single filter. */
 export function parseFilterQuery(query: string | undefined): FilterQuery {
   const params = new URLSearchParams(query ?? '');
   const names = [...params.keys()];
   const twice = names.find((name, index) => names.indexOf(name) !== index);
   if (twice !== undefined) return { ok: false, detail: `${twice} appears twice` };
   if (params.has('token') || params.has('access_token')) {
-    return { ok: false, detail: 'send the token in the field Authorization, never in the address' };
+    return { ok: false, detail: 'send the token in the Authorization header, never in the URL' };
   }
-  const members = Object.fromEntries(params);
-  const parsed = params.has('filters') ? setSchema.safeParse(members) : querySchema.safeParse(members);
+  const fields = Object.fromEntries(params);
+  const parsed = params.has('filters') ? setSchema.safeParse(fields) : querySchema.safeParse(fields);
   if (parsed.success) return { ok: true, filters: parsed.data };
   const [issue] = parsed.error.issues;
   const path = issue?.path.filter((part) => part !== 0).join('.') ?? '';

@@ -2,9 +2,9 @@ import type { TemplatedApp } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
 
 const PATHS = ['/v1/alerts/*', '/alerts/stream'];
-const KNOWN_FOR_S = 600;
+const MAX_AGE_S = 600;
 
-/** Browsers ask before they send a token to another origin (Fetch Standard, CORS preflight). */
+/** Responds to CORS preflight requests, which browsers send before a cross-origin request with a token. */
 export function addPreflight(app: TemplatedApp, policy: ConnectionPolicy): void {
   for (const path of PATHS) {
     app.options(path, (response, request) => {
@@ -15,7 +15,7 @@ export function addPreflight(app: TemplatedApp, policy: ConnectionPolicy): void 
           .writeHeader('access-control-allow-origin', origin)
           .writeHeader('access-control-allow-methods', 'GET')
           .writeHeader('access-control-allow-headers', 'authorization, last-event-id')
-          .writeHeader('access-control-max-age', String(KNOWN_FOR_S))
+          .writeHeader('access-control-max-age', String(MAX_AGE_S))
           .writeHeader('vary', 'Origin');
       }
       response.endWithoutBody(0, false);

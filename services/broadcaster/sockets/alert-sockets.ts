@@ -15,27 +15,30 @@ import type { MatchChange } from '../../../core/alerts/alert-filter.ts';
 import { SocketSession, type SessionContext, type SocketData } from './socket-session.ts';
 
 const PATH = '/ws/alerts';
-/** A subscriber that is this far behind is closed: it comes back and is told what it missed, where memory would only grow. */
+/** A subscriber with this much unsent data is disconnected, to bound memory. It can reconnect and resume. */
 const MAX_BACKPRESSURE_BYTES = 64 * 1024;
-/** Beyond it uWebSockets ends the connection without a word: our own limit, which has a close code, is far below. */
+/** Hard limit at which uWebSockets drops the connection without a close code. The session's own limit is much lower. */
 const MAX_MESSAGE_BYTES = 64 * 1024;
 const IDLE_TIMEOUT_S = 60;
 
 export interface AlertSocketsOptions {
   readonly app: TemplatedApp;
   readonly session: SessionContext;
-  /** By permessage-deflate, for clients that offer it. */
+  /** Enables permessage-deflate for clients that offer it. */
   readonly isCompressed: boolean;
   readonly metrics: BroadcasterMetrics;
 }
 
-/** The sockets of `/ws/alerts`. The fan-out is native: one topic and one publish for each filter set. */
+/** Serves `/ws/alerts`. Fan-out uses uWebSockets' native pub/sub, with one topic per filter set. */
 export class AlertSockets {
   readonly #options: AlertSocketsOptions;
   readonly #sockets = new Set<WebSocket<SocketData>>();
-  /** Those with whom time alone does something. */
-  readonly #looked = new Set<SocketSession>();
-  /** Beyond the limit and about to be closed: until then every further message is reported as dropped. */
+  /** Sessions that still need periodic timeout checks. */
+  readonly #timedSessions = new Set<SocketSession>();
+  /**
+   * Sockets over the backpressure limit. Tracked so that each counts once, although every further message is reported
+   * as dropped.
+   */
   readonly #slow = new WeakSet<WebSocket<SocketData>>();
   readonly #opener = new SocketOpener<SocketData>((socket) => this.#open(socket));
 
@@ -46,7 +49,7 @@ export class AlertSockets {
       compression: compressionOf(options.isCompressed),
       maxPayloadLength: MAX_MESSAGE_BYTES,
       maxBackpressure: MAX_BACKPRESSURE_BYTES,
-      // Without this the messages beyond the limit would be skipped in silence.
+      // Otherwise messages over the limit would be dropped silently.
       closeOnBackpressureLimit: 1,
       idleTimeout: IDLE_TIMEOUT_S,
       sendPingsAutomatically: true,
@@ -55,7 +58,7 @@ export class AlertSockets {
       message: (socket, message, isBinary) => socket.getUserData().session?.receive(message, isBinary),
       ping: (socket) => socket.getUserData().session?.pinged(),
       drain: (socket) => socket.getUserData().session?.drained(),
-      // Nothing may be ended or closed in here: that is a bus error. The limit closes the socket by itself.
+      // Never close the socket in this callback: that crashes with SIGBUS. The backpressure limit closes it.
       dropped: (socket) => {
         if (this.#slow.has(socket)) return;
         this.#slow.add(socket);
@@ -66,7 +69,7 @@ export class AlertSockets {
         const { session, address } = socket.getUserData();
         this.#opener.forget(socket);
         this.#sockets.delete(socket);
-        if (session !== undefined) this.#looked.delete(session);
+        if (session !== undefined) this.#timedSessions.delete(session);
         session?.closed();
         context.policy.limits.release(address);
       },
@@ -82,21 +85,21 @@ export class AlertSockets {
     app.publish(set.key, entry.message(matchChange, set.audience), false, isCompressed);
   }
 
-  /** To those who are live: whoever is not hears something anyway, or is ended. */
+  /** Sends a heartbeat to the set's live sockets. Sockets in replay are receiving data anyway. */
   heartbeat(set: FilterSet, text: string): void {
     this.#options.app.publish(set.key, text, false, false);
   }
 
   look(): void {
     const nowMs = performance.now();
-    for (const session of this.#looked) if (!session.look(nowMs)) this.#looked.delete(session);
+    for (const session of this.#timedSessions) if (!session.look(nowMs)) this.#timedSessions.delete(session);
   }
 
   reset(): void {
     for (const socket of this.#sockets) socket.getUserData().session?.reset();
   }
 
-  /** @param spreadMs over which the clients come back */
+  /** @param spreadMs period over which the clients' reconnects are spread */
   close(spreadMs: number): void {
     for (const socket of [...this.#sockets]) {
       socket.getUserData().session?.restart(Math.round(Math.random() * spreadMs));
@@ -109,24 +112,24 @@ export class AlertSockets {
     data.session = new SocketSession(socket, this.#options.session);
     const { token } = data;
     data.token = undefined;
-    this.#looked.add(data.session);
-    data.session.open(token, data.isOfOurProtocol);
+    this.#timedSessions.add(data.session);
+    data.session.open(token, data.hasSubprotocol);
   }
 
   #upgrade(response: HttpResponse, request: HttpRequest, context: Parameters<HttpResponse['upgrade']>[4]): void {
-    // The request is gone once the connection has to wait.
+    // Read the headers now: the request object is invalid once the connection is queued.
     const offered = request
       .getHeader('sec-websocket-protocol')
       .split(',')
       .map((each) => each.trim());
     const token = offered.find((each) => each.startsWith(BEARER_SUBPROTOCOL_PREFIX));
-    const isOfOurProtocol = offered.includes(SUBPROTOCOL);
+    const hasSubprotocol = offered.includes(SUBPROTOCOL);
     const wantsAuth = new URLSearchParams(queryOf(request)).get('auth') === 'required';
     const key = request.getHeader('sec-websocket-key');
     const extensions = request.getHeader('sec-websocket-extensions');
     this.#options.session.policy.admit(response, request, {
-      onGone: (callback) => void response.onAborted(callback),
-      refuse: ({ status, detail, afterS }) => {
+      onAborted: (callback) => void response.onAborted(callback),
+      reject: ({ status, detail, afterS }) => {
         response.cork(() => {
           response.writeStatus(status).writeHeader('content-type', 'text/plain; charset=utf-8');
           if (afterS !== undefined) response.writeHeader('retry-after', String(afterS));
@@ -137,19 +140,19 @@ export class AlertSockets {
         const data: SocketData = {
           address,
           token: token?.slice(BEARER_SUBPROTOCOL_PREFIX.length),
-          isOfOurProtocol,
+          hasSubprotocol,
           wantsAuth,
           session: undefined,
         };
-        // A token is never told back.
-        const protocol = isOfOurProtocol ? SUBPROTOCOL : '';
+        // Never echo the subprotocol that carries the token.
+        const protocol = hasSubprotocol ? SUBPROTOCOL : '';
         this.#opener.upgrade(response, data, key, protocol, extensions, context);
       },
     });
   }
 }
 
-/** Close codes of RFC 6455; a client may end a connection with any number. */
+/** Bounds label cardinality to the RFC 6455 codes, as a client may close with any number. */
 function labelOf(code: number): string {
   return code >= 1000 && code <= 1015 ? String(code) : 'other';
 }

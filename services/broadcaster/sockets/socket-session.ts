@@ -13,22 +13,22 @@ import type { WebSocket } from '../../../platform/http/uws.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
 import { MessageBudget } from '../access/message-budget.ts';
-import type { Account } from '../access/token-verifier.ts';
+import type { TokenAccount } from '../access/token-verifier.ts';
 import type { FilterSet, FilterSets } from '../delivery/filter-sets.ts';
-import { Subscription, type Outlet } from '../delivery/subscription.ts';
+import { Subscription, type SubscriberTransport } from '../delivery/subscription.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
 import type { Audience } from '../views/audience.ts';
 
-/** What uWebSockets keeps with a socket. */
+/** Per-socket user data in uWebSockets. */
 export interface SocketData {
-  /** Under which the connection counts. */
+  /** The client address that the connection counts against. */
   readonly address: string;
-  /** That came with the request. */
+  /** The token from the handshake, if any. */
   token: string | undefined;
-  readonly isOfOurProtocol: boolean;
-  /** The URL has `auth=required`: the client wants to be asked for its token, and never the public view. */
+  readonly hasSubprotocol: boolean;
+  /** True if the URL has `auth=required`: the client must authenticate and never gets the public view. */
   readonly wantsAuth: boolean;
   session: SocketSession | undefined;
 }
@@ -43,32 +43,32 @@ export interface SessionContext {
   readonly reconnect: { readonly min_ms: number; readonly max_ms: number };
 }
 
-/** Bytes that a client may be behind while it is told what it missed; less than what ends a connection. */
-const HOLD_AT_BYTES = 16 * 1024;
-/** Of text of ours, which most messages are far below. */
-const LONGEST_MESSAGE_BYTES = 16 * 1024;
-const AUTHENTICATE_WITHIN_MS = 5000;
-/** A client that does not speak our protocol and says nothing wants everything. */
-const SILENT_FOR_MS = 1000;
+/** Replay pauses at this much buffered data, well below the limit that closes the connection. */
+const PAUSE_REPLAY_BYTES = 16 * 1024;
+/** Maximum size of a client message; typical ones are far smaller. */
+const MAX_MESSAGE_BYTES = 16 * 1024;
+const AUTH_TIMEOUT_MS = 5000;
+/** A client without the subprotocol that sends nothing for this long gets the default subscription. */
+const AUTO_SUBSCRIBE_AFTER_MS = 1000;
 const MESSAGE_COST = 1;
 const BAD_MESSAGE_COST = 5;
 const PING_COST = 0.2;
-/** What `send` answers when the client is too far behind; the socket is about to be closed. */
+/** Result of uWebSockets' `send` when the backpressure limit is exceeded; the socket is about to close. */
 const DROPPED = 2;
 
-/** One socket of `/ws/alerts`: what it may, what it asked for and what it is told. */
-export class SocketSession implements Outlet {
+/** One `/ws/alerts` connection: authentication, rate limiting and its subscription. */
+export class SocketSession implements SubscriberTransport {
   readonly #socket: WebSocket<SocketData>;
   readonly #context: SessionContext;
   readonly #subscription: Subscription;
   readonly #budget: MessageBudget;
   readonly #openedAtMs: number;
-  /** Said while a token is being checked; no more than the budget lets through. */
-  readonly #held: ClientMessage[] = [];
+  /** Messages received during token verification. Bounded by the message rate limit. */
+  readonly #queued: ClientMessage[] = [];
   readonly #needsToken: boolean;
-  #account: Account | undefined;
-  #isChecking = false;
-  #mayBeSilent = false;
+  #account: TokenAccount | undefined;
+  #isVerifying = false;
+  #mayAutoSubscribe = false;
   #quietSinceMs: number;
   #isClosed = false;
 
@@ -85,15 +85,15 @@ export class SocketSession implements Outlet {
   }
 
   /**
-   * @param token that came with the request for the connection
-   * @param isOfOurProtocol that the client has offered it: then it says itself what it wants
+   * @param token the token from the handshake, if any
+   * @param hasSubprotocol whether the client offered `telltale.v1`, in which case it subscribes explicitly
    */
-  open(token: string | undefined, isOfOurProtocol: boolean): void {
-    this.#mayBeSilent = !isOfOurProtocol;
+  open(token: string | undefined, hasSubprotocol: boolean): void {
+    this.#mayAutoSubscribe = !hasSubprotocol;
     const { heartbeatS, reconnect, policy } = this.#context;
-    this.#tell({
+    this.#sendMessage({
       type: 'hello',
-      ...this.#place(this.#subscription.from),
+      ...this.#position(this.#subscription.from),
       heartbeat_s: heartbeatS,
       reconnect,
       token_required: this.#needsToken,
@@ -105,73 +105,73 @@ export class SocketSession implements Outlet {
     if (this.#isClosed) return;
     const nowMs = performance.now();
     if (isBinary) return this.fail('not-text', 'messages are text frames with JSON', closeCodes.policyViolation);
-    if (message.byteLength > LONGEST_MESSAGE_BYTES) {
-      return this.fail('message-too-large', `a message has at most ${LONGEST_MESSAGE_BYTES} bytes`, closeCodes.tooBig);
+    if (message.byteLength > MAX_MESSAGE_BYTES) {
+      return this.fail('message-too-large', `a message has at most ${MAX_MESSAGE_BYTES} bytes`, closeCodes.tooBig);
     }
     if (!this.#budget.spend(MESSAGE_COST, nowMs)) return this.#failForFlood();
     let value: unknown;
     try {
       value = JSON.parse(Buffer.from(message).toString('utf8'));
     } catch {
-      return this.fail('not-json', 'the message is no JSON text', closeCodes.invalidPayload);
+      return this.fail('not-json', 'the message is not valid JSON', closeCodes.invalidPayload);
     }
     const parsed = clientMessageSchema.safeParse(value);
     if (parsed.success) {
       this.#context.metrics.messages.inc({ type: parsed.data.type });
-      return this.#handleInTurn(parsed.data);
+      return this.#handleOrQueue(parsed.data);
     }
     if (!this.#budget.spend(BAD_MESSAGE_COST - MESSAGE_COST, nowMs)) return this.#failForFlood();
     const type: unknown = typeof value === 'object' && value !== null ? Reflect.get(value, 'type') : undefined;
     if (typeof type === 'string' && !CLIENT_MESSAGE_TYPES.includes(type)) {
-      this.#tellError('unknown-type', `the types are ${CLIENT_MESSAGE_TYPES.join(', ')}`);
+      this.#sendError('unknown-type', `the types are ${CLIENT_MESSAGE_TYPES.join(', ')}`);
     } else {
       const [issue] = parsed.error.issues;
-      this.#tellError('invalid-message', `${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`.slice(0, 500));
+      this.#sendError('invalid-message', `${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`.slice(0, 500));
     }
   }
 
-  /** The reply is uWebSockets' own. */
+  /** Rate-limits pings. uWebSockets sends the pong itself. */
   pinged(): void {
     if (!this.#isClosed && !this.#budget.spend(PING_COST, performance.now())) this.#failForFlood();
   }
 
-  /** What time brings, called now and then. Answers whether it may bring more. */
+  /** Enforces token expiry and timeouts; called periodically. Returns whether further checks are needed. */
   look(nowMs: number): boolean {
     if (this.#isClosed) return false;
     const { policy } = this.#context;
     if (!this.#isAuthorized()) {
       if (this.#account !== undefined) {
         this.fail('token-expired', 'the token has expired, or its key was removed', closeCodes.policyViolation);
-      } else if (nowMs - this.#openedAtMs > AUTHENTICATE_WITHIN_MS) {
-        const detail = `no token came within ${AUTHENTICATE_WITHIN_MS / 1000} s`;
+      } else if (nowMs - this.#openedAtMs > AUTH_TIMEOUT_MS) {
+        const detail = `no token received within ${AUTH_TIMEOUT_MS / 1000} s`;
         this.fail('unauthorized', detail, closeCodes.policyViolation);
       }
       return true;
     }
-    const isSilent = this.#mayBeSilent && this.#subscription.isWaiting;
-    if (isSilent && !this.#isChecking && nowMs - this.#quietSinceMs > SILENT_FOR_MS) {
+    const needsSubscription = this.#mayAutoSubscribe && this.#subscription.isWaiting;
+    if (needsSubscription && !this.#isVerifying && nowMs - this.#quietSinceMs > AUTO_SUBSCRIBE_AFTER_MS) {
       this.#handle({ type: 'subscribe', filters: [...DEFAULT_FILTERS] });
     }
-    return !policy.isPublic || (this.#mayBeSilent && this.#subscription.isWaiting);
+    return !policy.isPublic || (this.#mayAutoSubscribe && this.#subscription.isWaiting);
   }
 
-  /** The connection takes more again. */
+  /** Continues the replay once backpressure has eased. */
   drained(): void {
-    if (!this.#isClosed && this.#socket.getBufferedAmount() < HOLD_AT_BYTES) this.#subscription.pump();
+    if (!this.#isClosed && this.#socket.getBufferedAmount() < PAUSE_REPLAY_BYTES) this.#subscription.pump();
   }
 
   reset(): void {
     if (!this.#isClosed) this.#subscription.reset();
   }
 
-  /** The server stops: the client comes back after a time that is its own. */
+  /** Closes the socket for a server restart, telling the client how long to wait before reconnecting. */
   restart(afterMs: number): void {
     if (this.#isClosed) return;
-    this.#tell({ type: 'reconnect', after_ms: afterMs });
+    this.#sendMessage({ type: 'reconnect', after_ms: afterMs });
     this.#socket.end(closeCodes.serviceRestart, 'service restart');
   }
 
-  /** The connection has ended. */
+  /** Cleans up after the connection has closed. */
   closed(): void {
     this.#isClosed = true;
     this.#subscription.close();
@@ -180,14 +180,14 @@ export class SocketSession implements Outlet {
 
   fail(code: ErrorCode, detail: string, closeCode: number): void {
     if (this.#isClosed) return;
-    this.#tellError(code, detail);
+    this.#sendError(code, detail);
     this.#socket.end(closeCode, code);
   }
 
   send(entry: AlertEntry, matchChange: MatchChange, audience: Audience): boolean {
     if (this.#isClosed) return false;
     if (this.#socket.send(entry.message(matchChange, audience), false, false) === DROPPED) return false;
-    return this.#socket.getBufferedAmount() < HOLD_AT_BYTES;
+    return this.#socket.getBufferedAmount() < PAUSE_REPLAY_BYTES;
   }
 
   join(set: FilterSet): void {
@@ -199,32 +199,32 @@ export class SocketSession implements Outlet {
   }
 
   onSubscribed(at: Cursor): void {
-    this.#tell({ type: 'subscribed', ...this.#place(at) });
+    this.#sendMessage({ type: 'subscribed', ...this.#position(at) });
   }
 
   onLive(at: Cursor): void {
-    this.#tell({ type: 'live', ...this.#place(at) });
-    // Nobody is to believe until the next beat that all is well.
-    if (!this.#context.stream.alive) this.#tell({ type: 'heartbeat', ...this.#place(at), live: false });
+    this.#sendMessage({ type: 'live', ...this.#position(at) });
+    // Report a disconnected alert stream now rather than at the next heartbeat.
+    if (!this.#context.stream.alive) this.#sendMessage({ type: 'heartbeat', ...this.#position(at), live: false });
   }
 
   onGap(reason: GapReason, at: Cursor): void {
-    this.#tell({ type: 'gap', reason, ...this.#place(at) });
+    this.#sendMessage({ type: 'gap', reason, ...this.#position(at) });
   }
 
   onBehind(): void {
-    if (!this.#isClosed) this.#socket.end(closeCodes.tryAgainLater, 'this server does not hear Redis');
+    if (!this.#isClosed) this.#socket.end(closeCodes.tryAgainLater, 'this server cannot reach Redis');
   }
 
   #isAuthorized(): boolean {
     return this.#account === undefined ? !this.#needsToken : this.#context.policy.mayListen(this.#account);
   }
 
-  /** What comes while a token is being checked waits for the outcome. */
-  #handleInTurn(message: ClientMessage): void {
-    // The default would take the place of what the client is about to ask for.
-    if (message.type !== 'authenticate') this.#mayBeSilent = false;
-    if (this.#isChecking) this.#held.push(message);
+  /** Handles a message, or queues it while a token is being verified. */
+  #handleOrQueue(message: ClientMessage): void {
+    // The client subscribes explicitly, so the default subscription must not override it.
+    if (message.type !== 'authenticate') this.#mayAutoSubscribe = false;
+    if (this.#isVerifying) this.#queued.push(message);
     else this.#handle(message);
   }
 
@@ -234,7 +234,7 @@ export class SocketSession implements Outlet {
       return;
     }
     if (!this.#isAuthorized()) {
-      this.fail('unauthorized', 'a token has to come first: authenticate', closeCodes.policyViolation);
+      this.fail('unauthorized', 'a token is required: send authenticate first', closeCodes.policyViolation);
       return;
     }
     const { type } = message;
@@ -242,39 +242,39 @@ export class SocketSession implements Outlet {
     else this.#run(this.#subscription.resume(message));
   }
 
-  /** A defect in what is done for one client ends that client's connection and no other. */
+  /** Isolates errors: a failure while serving one client closes only that connection. */
   #run(work: Promise<void>): void {
     work.catch((error: unknown) => {
-      this.#context.log.error({ err: error }, 'a subscriber cannot be served');
-      this.fail('internal-error', 'the server has made a mistake', closeCodes.internalError);
+      this.#context.log.error({ err: error }, 'failed to serve a subscriber');
+      this.fail('internal-error', 'internal server error', closeCodes.internalError);
     });
   }
 
   async #authenticate(token: string): Promise<void> {
     const { policy } = this.#context;
     if (policy.tokens === undefined) {
-      // Clients recognise this detail by its text.
-      if (policy.isPublic) this.#tellError('invalid-message', 'no token is needed here');
-      else this.#tellError('unauthorized', 'this server has no keys to verify tokens, and sends only earthquakes');
+      // Clients match on this exact text: do not change it.
+      if (policy.isPublic) this.#sendError('invalid-message', 'no token is needed here');
+      else this.#sendError('unauthorized', 'this server has no keys to verify tokens, and sends only earthquakes');
       return;
     }
-    this.#isChecking = true;
+    this.#isVerifying = true;
     const verdict = await policy.tokens.verify(token);
-    this.#isChecking = false;
+    this.#isVerifying = false;
     policy.observeToken(verdict);
     if (this.#isClosed) return;
-    if (verdict.ok) this.#takeAccount(verdict.account);
+    if (verdict.ok) this.#setAccount(verdict.account);
     else if (policy.isPublic)
-      this.#tellError(verdict.code, `${verdict.detail}; it is passed over, for everybody may listen here`);
+      this.#sendError(verdict.code, `${verdict.detail}; it is ignored because this server is public`);
     else this.fail(verdict.code, verdict.detail, closeCodes.policyViolation);
-    while (this.#maySayMore()) {
-      const next = this.#held.shift();
+    while (this.#canHandleMessages()) {
+      const next = this.#queued.shift();
       if (next === undefined) return;
       this.#handle(next);
     }
   }
 
-  #takeAccount(account: Account): void {
+  #setAccount(account: TokenAccount): void {
     const { limits } = this.#context.policy;
     if (this.#account?.name !== account.name) {
       if (!limits.admitAccount(account.name)) {
@@ -284,7 +284,7 @@ export class SocketSession implements Outlet {
     }
     this.#account = account;
     this.#quietSinceMs = performance.now();
-    this.#tell({
+    this.#sendMessage({
       type: 'authenticated',
       account: account.name,
       expires_at: new Date(account.expiresAtMs).toISOString(),
@@ -293,25 +293,27 @@ export class SocketSession implements Outlet {
     this.#subscription.limitTo(account.zones);
   }
 
-  /** A method, for it changes while messages are handled. */
-  #maySayMore(): boolean {
-    return !this.#isClosed && !this.#isChecking;
+  /**
+   * A method rather than a comparison, because handling a message changes the fields and TypeScript would narrow them.
+   */
+  #canHandleMessages(): boolean {
+    return !this.#isClosed && !this.#isVerifying;
   }
 
   #failForFlood(): void {
-    this.fail('too-many-messages', 'a subscriber has less to say', closeCodes.policyViolation);
+    this.fail('too-many-messages', 'message rate limit exceeded', closeCodes.policyViolation);
   }
 
-  #tellError(code: ErrorCode, detail: string): void {
+  #sendError(code: ErrorCode, detail: string): void {
     this.#context.metrics.errors.inc({ code });
-    this.#tell({ type: 'error', code, detail });
+    this.#sendMessage({ type: 'error', code, detail });
   }
 
-  #tell(message: ServerMessage): void {
+  #sendMessage(message: ServerMessage): void {
     if (!this.#isClosed) this.#socket.send(JSON.stringify(message), false, false);
   }
 
-  #place({ ms, seq }: Cursor): { epoch: string; cursor: string } {
+  #position({ ms, seq }: Cursor): { epoch: string; cursor: string } {
     return { epoch: this.#context.stream.window.epoch, cursor: `${ms}-${seq}` };
   }
 }

@@ -4,23 +4,23 @@ import type { AlertFacts } from '../views/alert-facts.ts';
 import type { AlertViews } from '../views/alert-views.ts';
 import { limitToAudience, type Audience } from '../views/audience.ts';
 
-/** The alerts that are active, each with its last transition. */
+/** The latest transition of every active alert. */
 export class ActiveAlerts {
-  /** By `<rule>|<subject>`. */
+  /** Keyed by `<rule>|<subject>`. */
   readonly #alerts = new Map<string, AlertViews>();
 
   get size(): number {
     return this.#alerts.size;
   }
 
-  /** How the alert was before this transition. */
+  /** The alert's directly preceding version, if known. */
   before({ field, alertId, version }: AlertFacts): AlertViews | undefined {
     const views = this.#alerts.get(field);
     const facts = views?.full.facts;
     return facts?.alertId === alertId && facts.version === version - 1 ? views : undefined;
   }
 
-  /** Leaves what is newer as it is. */
+  /** Applies a transition, unless a newer one is already known. */
   apply(views: AlertViews): void {
     const { facts } = views.full;
     const known = this.#alerts.get(facts.field)?.full.facts;
@@ -29,9 +29,9 @@ export class ActiveAlerts {
     else this.#alerts.set(facts.field, views);
   }
 
-  /** The last transition of each matching alert as the audience sees it, JSON objects. */
-  bodies(wanted: AlertFilters, audience: Audience): readonly string[] {
-    const filters = limitToAudience(wanted, audience);
+  /** The latest transition of each matching alert, as JSON for this audience. */
+  bodies(requested: AlertFilters, audience: Audience): readonly string[] {
+    const filters = limitToAudience(requested, audience);
     return [...this.#alerts.values()].flatMap((views) => {
       const view = views.for(audience);
       return view !== undefined && matchesFilters(filters, view.facts) ? [view.body] : [];

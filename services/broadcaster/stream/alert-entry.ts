@@ -5,7 +5,7 @@ import type { AlertFacts } from '../views/alert-facts.ts';
 import type { AlertView, AlertViews } from '../views/alert-views.ts';
 import type { Audience } from '../views/audience.ts';
 
-/** A transition of the stream as it goes to subscribers. */
+/** An alert stream entry, with its serialised messages for subscribers. */
 export class AlertEntry {
   readonly at: Cursor;
   readonly views: AlertViews;
@@ -34,7 +34,7 @@ export class AlertEntry {
     return `${this.at.ms}-${this.at.seq}`;
   }
 
-  /** An event of its place in the stream, for server-sent events. */
+  /** The server-sent event id: `<epoch>/<cursor>`. */
   get eventId(): string {
     return `${this.#epoch}/${this.cursor}`;
   }
@@ -56,23 +56,23 @@ export class AlertEntry {
     if (known !== undefined) return known;
     const filter = matchChange === 'within' ? '' : `"filter":"${matchChange === 'vanish' ? 'leave' : matchChange}",`;
     const head = `{"type":"alert","epoch":"${this.#epoch}","cursor":"${this.cursor}",${filter}`;
-    const body = matchChange === 'vanish' ? withoutNews(view.body, shown.facts) : view.body;
+    const body = matchChange === 'vanish' ? redactTransition(view.body, shown.facts) : view.body;
     const message = `${head}${body.slice(1)}`;
     if (this.#isRecent) this.#messages.set(shown, { ...messages, [matchChange]: message });
     return message;
   }
 
-  /** Those who come later are few. */
-  forgetMessages(): void {
+  /** Drops the message cache of an older entry, which few subscribers will replay. */
+  dropMessageCache(): void {
     this.#isRecent = false;
     this.#messages.clear();
   }
 }
 
-/** A transition for those who may not hear how the alert is now: that it is gone, and nothing that they did not know. */
-function withoutNews(body: string, { severity, status, subject }: AlertFacts): string {
+/** A redacted transition for subscribers who lost access to the alert. It contains only what they already knew. */
+function redactTransition(body: string, { severity, status, subject }: AlertFacts): string {
   const transition = parseTransition(body);
-  if (transition === undefined) throw new Error('an entry of the stream has a transition');
+  if (transition === undefined) throw new Error('a stream entry must contain a valid transition');
   const { alert_id, rule, rule_kind, version, headline, at_us, decided_us, evidence } = transition;
   return JSON.stringify({
     ...{ alert_id, rule, rule_kind, subject, version, kind: 'updated', severity, status, headline, at_us, decided_us },

@@ -44,7 +44,7 @@ export class AlertWindow {
   append(entry: AlertEntry): void {
     this.#entries.push(entry);
     this.#end = entry.at;
-    this.#entries.at(-1 - CUT_AT)?.forgetMessages();
+    this.#entries.at(-1 - CUT_AT)?.dropMessageCache();
     while (this.size > this.#limits.count) this.#dropFirst();
   }
 

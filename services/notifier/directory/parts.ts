@@ -2,12 +2,12 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { CHANNEL_COLUMNS, type ChannelRow } from '../../../control/notifications/channels/stored-channel.ts';
 import { MAX_PUSH_TARGETS } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { ROUTE_COLUMNS, type RouteRow } from '../../../control/notifications/routes/stored-route.ts';
-import type { Person, Subscriber } from '../../../core/notifications/routing.ts';
+import type { RoutingAccount, Subscriber } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 
 /** The directory is what the notifier needs from PostgreSQL, projected into Redis as JSON rows. Secrets stay sealed. */
 
-export interface AccountEntry extends Person {
+export interface AccountEntry extends RoutingAccount {
   readonly language: Language | null;
   readonly email_sealed: string | null;
   readonly push: readonly { readonly id: string; readonly sealed: string }[];

@@ -1,6 +1,6 @@
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 import type { AlertProgress } from '../../../core/notifications/notification-log.ts';
-import { OWN_RECIPIENT } from '../../../core/notifications/routing.ts';
+import { FIXED_RECIPIENT } from '../../../core/notifications/routing.ts';
 import { endAsLost, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import { partOfSubscriber } from '../directory/parts.ts';
 import { logFields } from '../store/notifier-store.ts';
@@ -64,7 +64,7 @@ export class AlertLogs {
   /** Whether the recipient of this delivery has got, or is about to get, a message about one of these alerts. */
   isNotifiedOfAny(alerts: readonly TrackedAlert[], { recipient, channel }: Delivery): boolean {
     const isTheirs = (each: Delivery): boolean =>
-      each.recipient === recipient && (recipient !== OWN_RECIPIENT || each.channel === channel);
+      each.recipient === recipient && (recipient !== FIXED_RECIPIENT || each.channel === channel);
     return alerts.some(({ id }) =>
       [...(this.partitionOf({ alert: id, recipient })?.deliveries.values() ?? [])].some(
         (each) => each.alert === id && each.state !== 'skipped' && isTheirs(each),

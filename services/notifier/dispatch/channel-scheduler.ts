@@ -1,11 +1,11 @@
-import { PRIORITY, type Priority } from '../../../core/notifications/choose-sends.ts';
+import { SEND_PRIORITY, type SendPriority } from '../../../core/notifications/choose-sends.ts';
 import type { ChannelLimits } from '../channels/channel-type.ts';
 import { DeadlineQueue, type Queued } from './deadline-queue.ts';
 
 /** A message that waits for its channel. */
 export interface Ready extends Queued {
   readonly channel: string;
-  readonly priority: Priority;
+  readonly priority: SendPriority;
   readonly isRetry: boolean;
   /** Messages with the same key are sent as one. */
   readonly group?: string | undefined;
@@ -90,7 +90,7 @@ export class ChannelScheduler<T extends Ready> {
 
   #laneOf(channel: string): Lane<T> {
     const lane = this.#lanes.get(channel) ?? {
-      queues: Object.values(PRIORITY).map(() => new DeadlineQueue<T>()),
+      queues: Object.values(SEND_PRIORITY).map(() => new DeadlineQueue<T>()),
       inFlight: 0,
       starts: [],
     };
@@ -103,19 +103,20 @@ export class ChannelScheduler<T extends Ready> {
 function openAtMs(
   { inFlight, starts }: Lane<Ready>,
   { concurrency, isFailing, rate }: ChannelState,
-  priority: Priority,
+  priority: SendPriority,
 ): number {
-  const slots = priority === PRIORITY.urgent ? concurrency : isFailing ? 1 : Math.max(1, concurrency - 1);
+  const slots = priority === SEND_PRIORITY.urgent ? concurrency : isFailing ? 1 : Math.max(1, concurrency - 1);
   if (inFlight >= slots) return Infinity;
   if (rate === undefined) return 0;
-  const share = priority === PRIORITY.urgent ? 1 : priority < PRIORITY.public ? RATE_SHARE.staff : RATE_SHARE.public;
+  const share =
+    priority === SEND_PRIORITY.urgent ? 1 : priority < SEND_PRIORITY.public ? RATE_SHARE.staff : RATE_SHARE.public;
   const allowed = Math.max(1, Math.floor(rate.count * share));
   const blocking = starts.at(-allowed);
   return blocking === undefined ? 0 : blocking + rate.seconds * 1000;
 }
 
 const heldUntilMs = ({ retryNotBeforeMs, pausedUntilMs }: ChannelState, { priority, isRetry }: Ready): number =>
-  isRetry ? Math.max(retryNotBeforeMs, pausedUntilMs) : priority === PRIORITY.urgent ? 0 : pausedUntilMs;
+  isRetry ? Math.max(retryNotBeforeMs, pausedUntilMs) : priority === SEND_PRIORITY.urgent ? 0 : pausedUntilMs;
 
 const othersOfGroup = <T extends Ready>({ queues }: Lane<T>, { id, group }: T, nowMs: number): readonly T[] =>
   group === undefined

@@ -1,9 +1,9 @@
-import { PRIORITY } from '../../../core/notifications/choose-sends.ts';
-import { repeat, type Delivery } from '../../../core/notifications/delivery.ts';
-import { isAtLeast } from '../../../core/notifications/route-match.ts';
+import { SEND_PRIORITY } from '../../../core/notifications/choose-sends.ts';
+import { requeueDelivery, type Delivery } from '../../../core/notifications/delivery.ts';
+import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import {
   endAsLost,
-  trackChange,
+  applyAlertChange,
   withEarlierChanges,
   type AlertChange,
   type TrackedAlert,
@@ -98,7 +98,7 @@ export class Dispatcher {
   /** Applies a transition from the stream. A real alert also ends drills. */
   receive(classified: ClassifiedChange, nowMs: number): void {
     const { alert_id: id, rule, subject, kind, status, severity, decided_us: decidedUs } = classified.change;
-    if (kind === 'raised' && status === 'Actual' && isAtLeast(severity, 'Moderate')) {
+    if (kind === 'raised' && status === 'Actual' && isSeverityAtLeast(severity, 'Moderate')) {
       this.changes.realAlerts.push({ id, atMs: decidedUs / 1000 });
     }
     const known = this.logs.findAlert(id);
@@ -140,7 +140,13 @@ export class Dispatcher {
 
   offerOutbox({ id, channel, isPublic, attempts, dueMs }: OutboxEntry): void {
     if (this.outbox.has(id)) return;
-    const ready = { id, channel, dueMs, priority: isPublic ? PRIORITY.public : PRIORITY.normal, isRetry: attempts > 0 };
+    const ready = {
+      id,
+      channel,
+      dueMs,
+      priority: isPublic ? SEND_PRIORITY.public : SEND_PRIORITY.normal,
+      isRetry: attempts > 0,
+    };
     this.outbox.set(id, ready);
     this.#scheduler.put(ready);
   }
@@ -170,7 +176,10 @@ export class Dispatcher {
     const first = take();
     const sinceYieldMs = Math.abs(nowMs - this.#yieldUntilMs);
     // At most half of the time, so that a stream of urgent messages cannot starve subscribers.
-    if (sinceYieldMs > YIELD_TO_URGENT_MS && first.messages.some(([{ priority }]) => priority === PRIORITY.urgent)) {
+    if (
+      sinceYieldMs > YIELD_TO_URGENT_MS &&
+      first.messages.some(([{ priority }]) => priority === SEND_PRIORITY.urgent)
+    ) {
       this.#yieldUntilMs = nowMs + YIELD_TO_URGENT_MS;
     }
     const isYielding = nowMs < this.#yieldUntilMs && this.#yieldUntilMs - nowMs <= YIELD_TO_URGENT_MS;
@@ -192,7 +201,7 @@ export class Dispatcher {
 }
 
 function fold(before: TrackedAlert | undefined, { change, isPublic }: ClassifiedChange): TrackedAlert {
-  const after = trackChange(before, change);
+  const after = applyAlertChange(before, change);
   return after === before || isPublic !== true ? after : { ...after, isPublic };
 }
 
@@ -202,5 +211,7 @@ function mergeDelivery(own: Delivery, stored: Delivery, nowMs: number): Delivery
   if (repeatedMs < (own.repeatedMs ?? 0)) return own;
   if (stored.state === 'delivered') return own.state === 'delivered' ? own : stored;
   const isAskedAgain = stored.state === 'waiting' && repeatedMs > (own.repeatedMs ?? 0);
-  return isAskedAgain ? repeat({ ...own, attempts: Math.max(own.attempts, stored.attempts) }, repeatedMs, nowMs) : own;
+  return isAskedAgain
+    ? requeueDelivery({ ...own, attempts: Math.max(own.attempts, stored.attempts) }, repeatedMs, nowMs)
+    : own;
 }

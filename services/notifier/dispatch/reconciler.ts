@@ -1,5 +1,5 @@
-import type { Send } from '../../../core/notifications/choose-sends.ts';
-import { reconcile } from '../../../core/notifications/reconcile.ts';
+import type { ReadySend } from '../../../core/notifications/choose-sends.ts';
+import { reconcileNotifications } from '../../../core/notifications/reconcile.ts';
 import type { StormWindow } from '../../../core/notifications/storm.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -11,7 +11,7 @@ import { ROUTES, type LiveRouting } from './live-routing.ts';
 
 export interface ReadyAlert extends Ready {
   readonly partition: Partition;
-  readonly send: Send;
+  readonly send: ReadySend;
 }
 
 export interface ReconcilerContext {
@@ -123,7 +123,7 @@ export class Reconciler {
   #reconcile(partition: Partition, nowMs: number): void {
     const before = this.#offered.get(partition) ?? [];
     this.forget(partition);
-    let sends: readonly Send[] = [];
+    let sends: readonly ReadySend[] = [];
     try {
       sends = this.#apply(partition, nowMs);
     } catch (error) {
@@ -138,10 +138,10 @@ export class Reconciler {
     if (offered.length > 0) this.#offered.set(partition, offered);
   }
 
-  #apply(partition: Partition, nowMs: number): readonly Send[] {
+  #apply(partition: Partition, nowMs: number): readonly ReadySend[] {
     const { logs, routing, metrics } = this.#context;
     const { series, name, deliveries, progress } = partition;
-    const { log, sends, wakeMs, storms } = reconcile({
+    const { log, sends, wakeMs, storms } = reconcileNotifications({
       alerts: series.alerts,
       routing: routing.of(name),
       log: { deliveries: [...deliveries.values()], progress },
@@ -164,7 +164,7 @@ export class Reconciler {
   }
 }
 
-function toReady(partition: Partition, send: Send): ReadyAlert {
+function toReady(partition: Partition, send: ReadySend): ReadyAlert {
   const { id, channel, attempts, purpose, route, recipient, addresses } = send.delivery;
   const group = purpose === 'summary' ? JSON.stringify([route, recipient, addresses]) : undefined;
   const { priority, deadlineMs, reason } = send;

@@ -1,8 +1,13 @@
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
-import { keyOf } from '../../../core/health/finding.ts';
-import { NO_NOTICES, problemsToReport, stepNotices, type NoticeState } from '../../../core/health/notices.ts';
+import { findingKey } from '../../../core/health/finding.ts';
+import {
+  INITIAL_NOTICE_STATE,
+  problemsToReport,
+  advanceNoticeState,
+  type NoticeState,
+} from '../../../core/health/notices.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { sendToAdmins, type AdminSenderContext } from './admin-sender.ts';
@@ -44,15 +49,16 @@ export class AdminNotices {
     }
     if (isRedisUp)
       this.#state ??=
-        stateSchema.safeParse(JSON.parse((await redis.get(redisKeys.healthNotices)) ?? 'null')).data ?? NO_NOTICES;
+        stateSchema.safeParse(JSON.parse((await redis.get(redisKeys.healthNotices)) ?? 'null')).data ??
+        INITIAL_NOTICE_STATE;
     if (this.#state === undefined) return;
     const problems = problemsToReport(findings, this.#state);
     const isCertain = !findings.some(({ level, code }) => level === 'unknown' && code !== 'probe-partial');
-    const { state, notice } = stepNotices(this.#state, problems.map(keyOf), isCertain);
+    const { state, notice } = advanceNoticeState(this.#state, problems.map(findingKey), isCertain);
     const isSent = notice !== undefined && (await sendToAdmins(this.#context, problems));
-    if (isSent) log.info({ problems: problems.map(keyOf) }, `admins were notified: health has ${notice.kind}`);
+    if (isSent) log.info({ problems: problems.map(findingKey) }, `admins were notified: health has ${notice.kind}`);
     else if (notice !== undefined && !this.#isUnreachable)
-      log.warn({ problems: problems.map(keyOf) }, 'no admin can be notified about health');
+      log.warn({ problems: problems.map(findingKey) }, 'no admin can be notified about health');
     this.#isUnreachable = notice !== undefined && !isSent;
     this.#state = isSent ? notice.state : state;
     if (isRedisUp) await this.#save(this.#state);

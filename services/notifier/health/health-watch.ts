@@ -1,6 +1,6 @@
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
-import { LEVELS } from '../../../core/health/finding.ts';
+import { FINDING_LEVELS } from '../../../core/health/finding.ts';
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
 import type { HealthReadings } from '../metrics.ts';
 import type { AdminNotices } from './admin-notices.ts';
@@ -27,7 +27,7 @@ export class HealthWatch implements HealthReadings {
 
   readonly status = (): Samples<'status'> => {
     const current = this.#report?.status ?? 'unknown';
-    return [...LEVELS, 'ok'].map((status) => [{ status }, Number(status === current)]);
+    return [...FINDING_LEVELS, 'ok'].map((status) => [{ status }, Number(status === current)]);
   };
 
   readonly findings = (): Samples<'code' | 'level'> => {

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { msOf } from '../../../control/alerting/alerts/stored-alert.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
-import { isNews, isRepeat, type Delivery } from '../../../core/notifications/delivery.ts';
+import { isStateUpdate, isResend, type Delivery } from '../../../core/notifications/delivery.ts';
 import type { AlertProgress, RouteProgress } from '../../../core/notifications/notification-log.ts';
 import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import type { DeliveryDetails } from './history-entry.ts';
@@ -106,7 +106,7 @@ function toHistory(
   const progress = new Map<string, RouteProgress>();
   const deliveries = rows.map((row) => {
     const key = JSON.stringify([row.route, row.channel, row.recipient, row.purpose, row.version]);
-    steps.set(key, isNews(row) ? 0 : (steps.get(key) ?? -1) + 1);
+    steps.set(key, isStateUpdate(row) ? 0 : (steps.get(key) ?? -1) + 1);
     const delivery = toDelivery(row, steps.get(key) ?? 0, last?.status ?? 'Actual');
     const { route, version, purpose, state, dueMs } = delivery;
     if (route === null) return delivery;
@@ -116,14 +116,19 @@ function toHistory(
       reach: routes.has(route) ? (routes.get(route)?.reach ?? null) : [],
     };
     const isHeld = purpose === 'summary' && state === 'waiting';
-    progress.set(route, isNews(row) ? { ...known, grouping: { version, untilMs: isHeld ? dueMs : null } } : known);
+    progress.set(
+      route,
+      isStateUpdate(row) ? { ...known, grouping: { version, untilMs: isHeld ? dueMs : null } } : known,
+    );
     return delivery;
   });
   // A route that has finished with an ended alert must not start again, for example because one message is repeated.
   const isOpen = (route: string): boolean =>
     last === undefined ||
     isActive ||
-    deliveries.some((each) => each.route === route && each.state === 'waiting' && isNews(each) && !isRepeat(each));
+    deliveries.some(
+      (each) => each.route === route && each.state === 'waiting' && isStateUpdate(each) && !isResend(each),
+    );
   const open = Object.fromEntries([...progress].filter(([route]) => isOpen(route)));
   return { alert, changes, isActive, deliveries, progress: { evaluated: last?.version ?? 0, routes: open } };
 }

@@ -4,7 +4,7 @@ import { findNearestTown } from '../../../control/alerting/places/gazetteer.ts';
 import type { Zones } from '../../../control/zone-scope.ts';
 import { warnedIntensityInZones, warnedRadiusM } from '../../../core/alerts/warned-area.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import type { Snapshot } from '../../../core/notifications/tracked-alert.ts';
+import type { AlertSnapshot } from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { expectedFootprints, intensityBy, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
@@ -25,7 +25,7 @@ const MAX_OWN_ZONES = 2;
 const IN_PLACE_M = 6000;
 
 /** Of a recipient's zones, those that a message names: the most strongly shaken that the earthquake concerns. */
-export function chooseOwnZones({ zones, evidence: { shaking } }: Snapshot, own: Zones): readonly string[] {
+export function chooseOwnZones({ zones, evidence: { shaking } }: AlertSnapshot, own: Zones): readonly string[] {
   if (own === null || shaking === undefined) return [];
   return own
     .map((id) => ({ id, intensity: warnedIntensityInZones(shaking, [id]) }))

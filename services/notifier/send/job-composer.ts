@@ -10,7 +10,7 @@ import { intersectZones, type Zones } from '../../../control/zone-scope.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import { accountIdOf, placeZones } from '../../../core/notifications/routing.ts';
+import { accountIdOf, locationZonesOf } from '../../../core/notifications/routing.ts';
 import { snapshotAt } from '../../../core/notifications/tracked-alert.ts';
 import { visiblePlaces } from '../../../core/places/place.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
@@ -189,7 +189,7 @@ function zonesOf(
   const account = accounts.get(accountIdOf(message.recipient) ?? '');
   const rights = intersectZones(account === undefined ? reach : account.zones, channel.zones);
   const routeZones = routes.get(message.route ?? '')?.route.zones ?? reach;
-  return { rights, ownZones: chooseOwnZones(snapshotAt(alert, version), placeZones(rights, routeZones)) };
+  return { rights, ownZones: chooseOwnZones(snapshotAt(alert, version), locationZonesOf(rights, routeZones)) };
 }
 
 /** Zero if it is on time. Summaries, escalations and reminders are meant to follow their transition later. */

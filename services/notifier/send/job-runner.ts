@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { coversZones } from '../../../control/zone-scope.ts';
-import { accountIdOf, OWN_RECIPIENT } from '../../../core/notifications/routing.ts';
+import { accountIdOf, FIXED_RECIPIENT } from '../../../core/notifications/routing.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
@@ -104,7 +104,7 @@ export class JobRunner {
     }
     const account = accounts.get(accountIdOf(message.recipient) ?? '');
     const subscriber = directory.findSubscriber(message.recipient.replace('subscriber:', ''));
-    if (message.recipient !== OWN_RECIPIENT && account === undefined && subscriber === undefined) {
+    if (message.recipient !== FIXED_RECIPIENT && account === undefined && subscriber === undefined) {
       const sent = failed('the recipient was disabled or has unsubscribed', 'recipient', { isFinal: true });
       return { sent, tookMs: 0, channelVersion: 0 };
     }

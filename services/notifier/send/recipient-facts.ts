@@ -1,7 +1,7 @@
 import type { Zones } from '../../../control/zone-scope.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import type { Snapshot, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import type { AlertSnapshot, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEnd, AlertFacts, Measurement } from '../messages/alert-facts.ts';
 import { toZoneView, type AlertSurroundings } from './recipient-view.ts';
 
@@ -12,7 +12,7 @@ interface Sources extends AlertSurroundings {
 
 export function findFacts(
   alert: TrackedAlert,
-  snapshot: Snapshot,
+  snapshot: AlertSnapshot,
   sources: Sources,
   zones: Zones | 'public',
 ): Omit<AlertFacts, 'earthquake'> {
@@ -46,7 +46,7 @@ function findChange({ subject }: TrackedAlert, { rule, parsedRule, devices }: So
 
 function findMeasurement(
   alert: TrackedAlert,
-  snapshot: Snapshot,
+  snapshot: AlertSnapshot,
   sources: Sources,
   zones: Zones,
 ): Measurement | undefined {

@@ -7,7 +7,7 @@ import { toPublicAlert } from '../../../control/notifications/subscribers/public
 import type { Zones } from '../../../control/zone-scope.ts';
 import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import { toChange, type Snapshot, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import { toAlertChange, type AlertSnapshot, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { Vote } from '../map/map-request.ts';
 
@@ -28,7 +28,12 @@ export const devicesOf = ({ subject, latest, recent, peak }: TrackedAlert): read
 ];
 
 /** The alert as the API would show it to an account of these zones. */
-export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings, zones: Zones): Alert {
+export function toZoneView(
+  alert: TrackedAlert,
+  snapshot: AlertSnapshot,
+  around: AlertSurroundings,
+  zones: Zones,
+): Alert {
   const { kind, evidence, acknowledged } = snapshot;
   const visible = [...around.devices.values()].filter((device) => overlapsZones(zones, device.zones));
   const seen: SeenDevices = new Map(
@@ -91,7 +96,7 @@ export function toZoneView(alert: TrackedAlert, snapshot: Snapshot, around: Aler
 }
 
 /** The public view in the shape of a full alert, so that a webhook that is only in the warned area gets every field. */
-export function toWarnedView(alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings): Alert {
+export function toWarnedView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertSurroundings): Alert {
   const { position, evidence, subject } = publicViewOf(alert, snapshot);
   const view = toZoneView(
     { ...alert, position, subject },
@@ -102,14 +107,18 @@ export function toWarnedView(alert: TrackedAlert, snapshot: Snapshot, around: Al
   return { ...view, warned_only: true };
 }
 
-export const publicViewOf = (alert: TrackedAlert, snapshot: Snapshot): PublicView =>
-  toPublicView({ ...toChange(alert, snapshot), zones: [] });
+export const publicViewOf = (alert: TrackedAlert, snapshot: AlertSnapshot): PublicView =>
+  toPublicView({ ...toAlertChange(alert, snapshot), zones: [] });
 
-export const toSubscriberView = (alert: TrackedAlert, snapshot: Snapshot, around: AlertSurroundings): PublicAlert =>
-  toPublicAlert({ ...toChange(alert, snapshot), zones: [...snapshot.zones] }, around.rule, around.named);
+export const toSubscriberView = (
+  alert: TrackedAlert,
+  snapshot: AlertSnapshot,
+  around: AlertSurroundings,
+): PublicAlert =>
+  toPublicAlert({ ...toAlertChange(alert, snapshot), zones: [...snapshot.zones] }, around.rule, around.named);
 
 /** The triggered stations in these zones, numbered in the order of their triggers. */
-export function findVotes({ evidence }: Snapshot, { devices }: AlertSurroundings, zones: Zones): readonly Vote[] {
+export function findVotes({ evidence }: AlertSnapshot, { devices }: AlertSurroundings, zones: Zones): readonly Vote[] {
   return [...evidence.readings]
     .sort((a, b) => a.time_us - b.time_us)
     .flatMap(({ device: id }, index) => {

@@ -21,7 +21,7 @@ function arriving(queue: ConnectQueue): Outcome & {
       queue.enter({
         address,
         proceed: () => letIn.push(`${address}${index}`),
-        refuse: () => refused.push(`${address}${index}`),
+        reject: () => refused.push(`${address}${index}`),
       }),
     );
   return { letIn, refused, arrive };
@@ -29,7 +29,7 @@ function arriving(queue: ConnectQueue): Outcome & {
 
 test('those of a second come in at once, the others in their order and at a steady rate, and no more than can wait', () => {
   using clock = new ManualClock('performance.now', 'setInterval');
-  const queue = new ConnectQueue({ perS: 50, longestWaitS: 1.5 });
+  const queue = new ConnectQueue({ perS: 50, maxWaitS: 1.5 });
   const { letIn, refused, arrive } = arriving(queue);
   const addresses = Array.from({ length: 130 }, (_, index) => `address-${index}-`);
   const answers = addresses.flatMap((address) => arrive(address, 1));
@@ -50,7 +50,7 @@ test('those of a second come in at once, the others in their order and at a stea
 
 test('what an address has beyond its share comes after all others, and gives way when there is no more room', () => {
   using clock = new ManualClock('performance.now', 'setInterval');
-  const queue = new ConnectQueue({ perS: 80, longestWaitS: 1 });
+  const queue = new ConnectQueue({ perS: 80, maxWaitS: 1 });
   const { letIn, refused, arrive } = arriving(queue);
   arrive('many', 170);
   // Five are the share; the others wait as well while nobody else does.
@@ -71,7 +71,7 @@ test('what an address has beyond its share comes after all others, and gives way
 
 test('phones behind one address are not kept out by many addresses, and nobody waits longer than is of use', () => {
   using clock = new ManualClock('performance.now', 'setInterval');
-  const queue = new ConnectQueue({ perS: 200, longestWaitS: 1 });
+  const queue = new ConnectQueue({ perS: 200, maxWaitS: 1 });
   const waitedMs: number[] = [];
   const refused: string[] = [];
   const arrive = (address: string): void => {
@@ -80,7 +80,7 @@ test('phones behind one address are not kept out by many addresses, and nobody w
     queue.enter({
       address,
       proceed: note,
-      refuse: () => {
+      reject: () => {
         note();
         refused.push(address);
       },
@@ -105,7 +105,7 @@ test('phones behind one address are not kept out by many addresses, and nobody w
 
 test('one address that comes and goes as fast as it can keeps nobody out', () => {
   using clock = new ManualClock('performance.now', 'setInterval');
-  const queue = new ConnectQueue({ perS: 100, longestWaitS: 2 });
+  const queue = new ConnectQueue({ perS: 100, maxWaitS: 2 });
   const { letIn, refused, arrive } = arriving(queue);
   const flood = setInterval(() => arrive('flood', 50), 10);
   try {
@@ -130,7 +130,7 @@ test('however lines grow and are left, everyone is let in, refused, gone or wait
   );
   fc.assert(
     fc.property(storm, (rounds) => {
-      const queue = new ConnectQueue({ perS: 20, longestWaitS: 2 });
+      const queue = new ConnectQueue({ perS: 20, maxWaitS: 2 });
       const { letIn, refused, arrive } = arriving(queue);
       let [arrived, gone] = [0, 0];
       for (const [round, { address, count, leaves }] of rounds.entries()) {
@@ -147,7 +147,7 @@ test('however lines grow and are left, everyone is let in, refused, gone or wait
 });
 
 test('connections are counted for all, for an address and for an account, and are forgotten when they end', () => {
-  const limits = new ConnectionLimits({ most: 3, mostPerAddress: 2, mostPerAccount: 1 });
+  const limits = new ConnectionLimits({ max: 3, maxPerAddress: 2, maxPerAccount: 1 });
   assert.deepEqual(
     ['a', 'a', 'a', 'b', 'c'].map((address) => limits.admit(address)),
     [undefined, undefined, 'too-many-of-address', undefined, 'too-many'],

@@ -30,7 +30,7 @@ test('the index finds exactly the sets that a look at each of them finds, while 
       const distinct = new Map<string, AlertFilters>(held.map(({ filters }) => [canonicalFilterKey(filters), filters]));
       assert.equal(sets.size, distinct.size);
       for (const entry of entries) {
-        const found = [...sets.concerned(entry)].map(
+        const found = [...sets.matching(entry)].map(
           ([{ filters }, matchChange]) => `${canonicalFilterKey(filters)} ${matchChange}`,
         );
         const expected = [...distinct].flatMap(([text, filters]) => {
@@ -50,9 +50,9 @@ test('those who ask for the same share a set, and have no part in it after they 
   assert.equal(sets.acquire([{ zones: ['b', 'a'], status: ['Actual'] }]), one);
   sets.release(one);
   const stream = new EntryStream();
-  assert.equal([...sets.concerned(stream.append({ zones: ['a'] }))].length, 1);
+  assert.equal([...sets.matching(stream.append({ zones: ['a'] }))].length, 1);
   sets.release(one);
-  assert.equal([...sets.concerned(stream.append({ zones: ['a'], subject: 'dev-2' }))].length, 0);
+  assert.equal([...sets.matching(stream.append({ zones: ['a'], subject: 'dev-2' }))].length, 0);
   assert.equal(sets.size, 0);
 });
 
@@ -69,6 +69,6 @@ test('of a thousand sets for other places, and as many of those who may hear of 
   const entry = new EntryStream().append({ position });
   // Whoever looks at the filters of a set asks for the status of the alert.
   Object.defineProperty(entry.facts, 'status', { get: () => ((looked += 1), 'Actual') });
-  assert.equal([...sets.concerned(entry)].length, 0);
+  assert.equal([...sets.matching(entry)].length, 0);
   assert.equal(looked, 0);
 });

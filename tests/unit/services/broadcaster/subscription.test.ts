@@ -7,13 +7,13 @@ import type { GapReason } from '../../../../contracts/alerts/alert-stream.ts';
 import type { Cursor } from '../../../../contracts/alerts/cursor.ts';
 import { alertFiltersSchema, DEFAULT_FILTERS, matchesFilters } from '../../../../core/alerts/alert-filter.ts';
 import { FilterSets, type FilterSet } from '../../../../services/broadcaster/delivery/filter-sets.ts';
-import { Subscription, type Outlet } from '../../../../services/broadcaster/delivery/subscription.ts';
+import { Subscription, type SubscriberTransport } from '../../../../services/broadcaster/delivery/subscription.ts';
 import { createBroadcasterMetrics } from '../../../../services/broadcaster/metrics.ts';
 import type { AlertEntry } from '../../../../services/broadcaster/stream/alert-entry.ts';
 import { EntryStream } from '../../../support/stream-entries.ts';
 
 /** A connection that takes so many entries and then no more, until it is drained. */
-class FakeOutlet implements Outlet {
+class FakeOutlet implements SubscriberTransport {
   readonly got: AlertEntry[] = [];
   readonly told: string[] = [];
   readonly joined = new Set<FilterSet>();
@@ -70,7 +70,7 @@ class World {
   /** As it happens: those who are live get it at once. */
   append(severity: 'Severe' | 'Minor' = 'Severe', zones: readonly string[] = ['budapest']): void {
     const entry = this.stream.append({ subject: `dev-${this.stream.all.length}`, severity, zones });
-    for (const [set] of this.sets.concerned(entry)) if (this.outlet.joined.has(set)) this.outlet.got.push(entry);
+    for (const [set] of this.sets.matching(entry)) if (this.outlet.joined.has(set)) this.outlet.got.push(entry);
   }
 
   place(ms: number, epoch = 'epoch-1'): { epoch: string; cursor: string } {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { isOpen, mutesAt, scheduleSchema } from '../../../../core/detection/rules/active-hours.ts';
-import { isAtLeast } from '../../../../core/notifications/route-match.ts';
+import { isSeverityAtLeast } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
 import { NotificationWorld, ORIGIN, OUTAGE, type Attempted } from '../../../support/notification-world.ts';
 import { shakingOfMagnitude } from '../../../support/shaking.ts';
@@ -166,7 +166,7 @@ function assertEverybodyKnows(world: NotificationWorld, alert: AlertChange): voi
     return;
   }
   for (const { id, route: policy, disabled } of world.routes.values()) {
-    if (disabled || !isAtLeast(alert.severity, policy.min_severity ?? 'Minor')) continue;
+    if (disabled || !isSeverityAtLeast(alert.severity, policy.min_severity ?? 'Minor')) continue;
     const own = delivered.filter((each) => each.route === id);
     if (MACHINES.includes(policy.channels[0] ?? '')) {
       const reached = policy.channels.filter((each) => own.some((sent) => sent.channel === each && isLatest(sent)));
@@ -178,7 +178,7 @@ function assertEverybodyKnows(world: NotificationWorld, alert: AlertChange): voi
       for (const handle of policy.to.people.filter((each) => each !== 'eva' || alert.zones.includes('south'))) {
         const got = own.filter(({ recipient }) => recipient === `account:${handle}`);
         assert.ok(
-          got.some(({ snapshot }) => isAtLeast(snapshot.severity, alert.severity)),
+          got.some(({ snapshot }) => isSeverityAtLeast(snapshot.severity, alert.severity)),
           `${handle} lacks the severity`,
         );
       }

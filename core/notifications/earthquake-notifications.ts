@@ -1,0 +1,119 @@
+/**
+ * Decides which notifications are required while an earthquake is active and its estimate changes about once a second.
+ */
+import { peakWarnedIntensity, warnedIntensityInZones } from '../alerts/warned-area.ts';
+import { intensityClass, WARNING_INTENSITY } from '../seismology/intensity.ts';
+import type { Shaking } from '../seismology/shaking.ts';
+import type { RequiredNotification } from './delivery-plan.ts';
+import { isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
+import { stateNotification, deliveriesSinceLastEnd } from './next-notification.ts';
+import { isMoreSevere, snapshotAt, type AlertSnapshot, type TrackedAlert } from './tracked-alert.ts';
+
+/** Minimum interval between routine estimate updates to a machine receiver. */
+const COALESCE_MS = 5000;
+/** A magnitude increase of this size extends the warned radius by about a third, so it is sent without coalescing. */
+const MAGNITUDE_STEP = 0.3;
+/** All intensities below III map to this class, so that changes among them trigger no notification. */
+const UNWARNED = WARNING_INTENSITY - 1;
+
+/** The shaking expected for one recipient. */
+export interface ShakingExposure {
+  /** Modified Mercalli intensity class. */
+  readonly intensity: number;
+  /** False if the recipient has no location, or the intensity there is unknown. */
+  readonly hasPlace: boolean;
+}
+
+export const toExposure = (intensity: number, hasPlace: boolean): ShakingExposure => ({
+  intensity: Math.max(UNWARNED, intensityClass(intensity)),
+  hasPlace,
+});
+
+/** @param zones the recipient's zones; null for none, in which case the peak intensity anywhere applies */
+export function exposureOfZones(shaking: Shaking, zones: readonly string[] | null): ShakingExposure {
+  if (zones === null) return toExposure(peakWarnedIntensity(shaking), false);
+  return toExposure(warnedIntensityInZones(shaking, zones), shaking.warned_zones !== undefined);
+}
+
+/**
+ * A person gets the first warning, then one for each higher intensity class. Without a location, a higher severity also
+ * counts.
+ *
+ * @param firstVersion the version that identifies the first warning
+ */
+export function nextEarthquakeWarningForPerson(
+  alert: TrackedAlert,
+  history: readonly Delivery[],
+  firstVersion: number,
+  { intensity, hasPlace }: ShakingExposure,
+): RequiredNotification | undefined {
+  const { latest } = alert;
+  const isWorseThan = (delivery: Delivery): boolean =>
+    intensity > (delivery.intensity ?? UNWARNED) ||
+    isMoreSevere(hasPlace ? { ...latest, severity: delivery.severity } : latest, delivery);
+  const informed = deliveriesSinceLastEnd(alert, history).filter(isDeliverySettled);
+  if (!informed.every(isWorseThan)) return undefined;
+  // Receivers may deduplicate by id, so a higher intensity must not reuse a delivery that may have arrived.
+  const pending = findPending(
+    history,
+    (each) => (each.arrived === undefined && each.state === 'waiting') || !isWorseThan(each),
+  );
+  const version = pending?.version ?? (history.some(isStateUpdate) ? latest.version : firstVersion);
+  const snapshot = { ...latest, version };
+  const need =
+    informed.length === 0
+      ? stateNotification(snapshot, 'raised', 'raised')
+      : stateNotification(snapshot, 'updated', 'worsened');
+  return { ...need, intensity };
+}
+
+/** A machine receiver always gets the latest version: immediately for a significant change, otherwise coalesced. */
+export function nextEarthquakeUpdateForMachine(
+  alert: TrackedAlert,
+  history: readonly Delivery[],
+  { intensity }: ShakingExposure,
+): RequiredNotification | undefined {
+  const { latest } = alert;
+  const versionOf = ({ version, sentVersion = version }: Delivery): number => sentVersion;
+  const current = deliveriesSinceLastEnd(alert, history);
+  const [last] = current.filter(isDeliverySettled).sort((a, b) => versionOf(b) - versionOf(a));
+  if (last !== undefined && versionOf(last) >= latest.version) return undefined;
+  // A delivery id must never be sent with two different versions as its body.
+  const pending = findPending(history, ({ sentVersion = latest.version }) => sentVersion === latest.version);
+  const snapshot = { ...latest, version: pending?.version ?? latest.version };
+  if (last === undefined || !current.some(({ arrived }) => arrived === 'yes')) {
+    return { ...stateNotification(snapshot, 'raised', 'raised'), intensity };
+  }
+  const isHigher = isMoreSevere(latest, last);
+  const isUrgent =
+    isHigher ||
+    intensity > (last.intensity ?? UNWARNED) ||
+    hasSignificantChange(alert, snapshotAt(alert, versionOf(last)));
+  const dueMs = isUrgent ? 0 : (last.doneMs ?? 0) + COALESCE_MS;
+  return { ...stateNotification(snapshot, 'updated', isHigher ? 'worsened' : 'updated'), intensity, dueMs };
+}
+
+/** Whether, since `sent`, an operator acted, the earthquake was located or its magnitude rose significantly. */
+function hasSignificantChange({ recent, latest }: TrackedAlert, sent: AlertSnapshot): boolean {
+  const magnitudeOf = ({ evidence }: AlertSnapshot): number => evidence.shaking?.magnitude ?? 0;
+  return (
+    [...recent, latest].some(({ version, actor }) => version > sent.version && actor !== 'detection') ||
+    (sent.evidence.origin === undefined && latest.evidence.origin !== undefined) ||
+    Math.round((magnitudeOf(latest) - magnitudeOf(sent)) * 10) / 10 >= MAGNITUDE_STEP
+  );
+}
+
+/**
+ * The pending delivery that will carry the latest version. Replacing it on every version would move it to the back of
+ * its queue and restart the fallback timer.
+ */
+function findPending(history: readonly Delivery[], isReusable: (delivery: Delivery) => boolean): Delivery | undefined {
+  const updates = history.filter(isStateUpdate);
+  const settledUpTo = Math.max(0, ...updates.filter(isDeliverySettled).map(({ version }) => version));
+  return updates.findLast(
+    (each) =>
+      each.version > settledUpTo &&
+      each.state !== 'skipped' &&
+      (each.inFlightSinceMs !== undefined || isReusable(each)),
+  );
+}

@@ -1,0 +1,128 @@
+import type { RequiredNotification } from './delivery-plan.ts';
+import { endsAlert, isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
+import { isMoreSevere, MAX_LAG_MS, type AlertSnapshot, type TrackedAlert } from './tracked-alert.ts';
+
+/** A machine receiver gets every transition only while the backlog delays the latest one by at most this long. */
+const MAX_BACKLOG_MS = 1000;
+
+/** Whether the delivery is settled or in flight. */
+const isUnderWay = (delivery: Delivery): boolean =>
+  isDeliverySettled(delivery) || delivery.inFlightSinceMs !== undefined;
+
+/** Whether any of these deliveries reached the recipient, or may have. */
+export const mayHaveBeenNotified = (history: readonly Delivery[]): boolean =>
+  history.some((delivery) => isDeliverySettled(delivery) || delivery.arrived !== undefined);
+
+/**
+ * The next transition for a machine receiver: the next in sequence while it keeps up, otherwise the latest.
+ *
+ * @param firstVersion the earliest version to send
+ */
+export function nextForMachine(
+  alert: TrackedAlert,
+  history: readonly Delivery[],
+  firstVersion: number,
+  nowMs: number,
+): RequiredNotification | undefined {
+  const { latest, recent } = alert;
+  const updates = history.filter((delivery) => isStateUpdate(delivery) && isDeliverySettled(delivery));
+  const known = Math.max(
+    0,
+    ...(updates.length > 0
+      ? updates.map(({ version }) => version)
+      : history.filter(isDeliverySettled).map(({ sentVersion = 0 }) => sentVersion)),
+  );
+  if (known >= latest.version) return undefined;
+  const inFlight = history.find((delivery) => isStateUpdate(delivery) && delivery.inFlightSinceMs !== undefined);
+  const after = Math.max(known, firstVersion - 1, Math.min(inFlight?.version ?? 0, latest.version - 1));
+  const backlog = recent.filter(({ version }) => version > after);
+  const tookMs = history.findLast(({ lastAttempt }) => lastAttempt !== undefined)?.lastAttempt?.tookMs ?? 0;
+  const [oldest = latest] = backlog;
+  const keepsUp =
+    backlog.length * tookMs <= MAX_BACKLOG_MS &&
+    nowMs - oldest.decidedMs <= MAX_LAG_MS &&
+    !history.some(({ version, attempts, state }) => version > known && attempts > 0 && state !== 'delivered');
+  const next = keepsUp ? oldest : latest;
+  const isStarted = deliveriesSinceLastEnd(alert, history).some(
+    (delivery) => delivery.arrived === 'yes' || (delivery === inFlight && delivery.version < next.version),
+  );
+  if (endsAlert(next)) return endNotification(alert, isStarted);
+  const isHigher = history.every((delivery) => !isUnderWay(delivery) || isMoreSevere(next, delivery));
+  return isStarted
+    ? stateNotification(next, 'updated', isHigher ? 'worsened' : 'updated')
+    : stateNotification(next, 'raised', 'raised');
+}
+
+/**
+ * The next notification for a person: the start, a higher severity, a cancellation, or an all-clear if the route sends
+ * them.
+ *
+ * @param firstVersion the first version that the route matched
+ */
+export function nextForPerson(
+  alert: TrackedAlert,
+  history: readonly Delivery[],
+  firstVersion: number,
+  wantsAllClear: boolean,
+): RequiredNotification | undefined {
+  const { latest, levelVersion } = alert;
+  const informed = deliveriesSinceLastEnd(alert, history).filter(isDeliverySettled);
+  if (alert.end === null) {
+    if (!informed.every((delivery) => isMoreSevere(latest, delivery))) return undefined;
+    const snapshot = { ...latest, version: Math.max(firstVersion, levelVersion) };
+    return informed.length === 0
+      ? stateNotification(snapshot, 'raised', 'raised')
+      : stateNotification(snapshot, 'updated', 'worsened');
+  }
+  if (informed.some((delivery) => endsAlert(delivery) && delivery.version >= latest.version)) return undefined;
+  if (latest.kind === 'cancelled') return mayHaveBeenNotified(history) ? endNotification(alert, true) : undefined;
+  const isStarted = informed.length > 0 || history.some(({ arrived }) => arrived === 'yes');
+  return !isStarted || wantsAllClear ? endNotification(alert, isStarted) : undefined;
+}
+
+/** The nth escalation or reminder since a version; undefined if it was already delivered. */
+export function nextEscalationOrReminder(
+  { latest }: TrackedAlert,
+  history: readonly Delivery[],
+  request: Pick<RequiredNotification, 'version' | 'dueMs' | 'stepIndex'> & {
+    purpose: 'escalation' | 'reminder';
+    step: number;
+  },
+): RequiredNotification | undefined {
+  const { purpose, version, step } = request;
+  const isSent = history.some(
+    (each) => each.purpose === purpose && each.version === version && each.step === step && isDeliverySettled(each),
+  );
+  const kind = version === 1 || !history.some(({ arrived }) => arrived === 'yes') ? 'raised' : 'updated';
+  return isSent ? undefined : { ...request, kind, severity: latest.severity, status: latest.status, reason: purpose };
+}
+
+function endNotification({ latest, peak }: TrackedAlert, isStarted: boolean): RequiredNotification {
+  if (latest.kind === 'cancelled') return stateNotification(latest, 'cancelled', 'cancelled');
+  return isStarted
+    ? stateNotification(latest, 'cleared', 'resolved')
+    : stateNotification({ ...latest, severity: peak.severity }, 'cleared', 'missed');
+}
+
+export const stateNotification = (
+  { version, severity, status }: AlertSnapshot,
+  kind: RequiredNotification['kind'],
+  reason: RequiredNotification['reason'],
+): RequiredNotification => ({
+  purpose: 'alert',
+  version,
+  kind,
+  severity,
+  status,
+  reason,
+});
+
+/**
+ * The deliveries since the last end that was sent. A lost alert that is raised again counts as new for those
+ * recipients.
+ */
+export function deliveriesSinceLastEnd({ latest }: TrackedAlert, history: readonly Delivery[]): readonly Delivery[] {
+  const ends = history.filter((each) => endsAlert(each) && isDeliverySettled(each) && each.version < latest.version);
+  const endedAt = Math.max(0, ...ends.map(({ version }) => version));
+  return history.filter(({ version, sentVersion = version }) => sentVersion > endedAt);
+}

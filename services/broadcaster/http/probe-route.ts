@@ -1,0 +1,20 @@
+import { proofPath } from '../../../contracts/redis/probe-device.ts';
+import type { TemplatedApp } from '../../../platform/http/uws.ts';
+import type { ConnectionPolicy } from '../access/connection-policy.ts';
+import type { HeardProofs } from '../stream/heard-proofs.ts';
+import { HttpExchange } from './exchange.ts';
+
+/**
+ * `GET /v1/proofs/{nonce}`: lets the health probe check whether its nonce reached this broadcaster. Reveals nothing
+ * else.
+ */
+export function addProbeRoute(app: TemplatedApp, probes: Pick<HeardProofs, 'has'>, policy: ConnectionPolicy): void {
+  app.get(proofPath(':nonce'), (response, request) => {
+    const exchange = new HttpExchange(response, request, policy);
+    void exchange.acceptsService().then((isAccepted) => {
+      if (!isAccepted) return;
+      if (probes.has(exchange.parameter)) exchange.end('200 OK', 'text/plain; charset=utf-8', 'heard\n');
+      else exchange.reject('404 Not Found', 'this probe has not been received');
+    });
+  });
+}
