@@ -8,11 +8,11 @@ import { findAlertAccess, type AlertAccess } from './settings/alert-access.ts';
 import { AlertListener } from './terminal/alert-listener.ts';
 import { startDemoFleet, type DemoFleet } from './demo/demo-fleet.ts';
 import { prepareDemo, type DemoChoice, type DemoPlan } from './demo/prepare-demo.ts';
-import type { Stores } from './settings/environment.ts';
+import type { StackConnections } from './settings/environment.ts';
 import { writeRunFile } from '../platform/config/run-file.ts';
 import { readValues } from '../platform/config/read-values.ts';
 import { digestSettingsFile } from '../platform/config/settings-file.ts';
-import type { Stack } from './stack.ts';
+import type { PlatformStack } from './stack.ts';
 import { listenUrl } from './settings/urls.ts';
 
 export interface PlatformRunOptions {
@@ -21,12 +21,12 @@ export interface PlatformRunOptions {
   readonly counted: boolean;
 }
 
-/** The stack with its demo: a fleet that sends, and a subscriber that listens. */
+/** One run of `npm start`: the stack, the demo fleet and an alert subscriber. */
 export class PlatformRun {
-  readonly #stack: Stack;
+  readonly #stack: PlatformStack;
   readonly #options: PlatformRunOptions;
 
-  constructor(stack: Stack, options: PlatformRunOptions) {
+  constructor(stack: PlatformStack, options: PlatformRunOptions) {
     this.#stack = stack;
     this.#options = options;
   }
@@ -87,7 +87,7 @@ export class PlatformRun {
     return listener;
   }
 
-  /** Stops the fleet, waits for the database and counts. */
+  /** Stops the fleet, waits until its readings are stored and returns the run's totals. */
   async finish(run: StartedRun): Promise<RunSummary> {
     const { lost, ...readings } = (await run.fleet?.stop()) ?? { ...NO_READINGS, rejected: 0 };
     return {
@@ -110,10 +110,10 @@ function resolvePathSettings(env: NodeJS.ProcessEnv): Record<string, string> {
 }
 
 export interface StartedRun {
-  readonly stores: Stores;
+  readonly stores: StackConnections;
   readonly ingestUrl: string;
   readonly alertsUrl: string;
-  /** Signs the first admin in to the console, once. */
+  /** One-time sign-in link for the first admin. */
   readonly welcome: string;
   readonly consoleReadyS: number;
   readonly access: AlertAccess;

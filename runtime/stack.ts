@@ -6,14 +6,19 @@ import { tellBroker } from '../cli/fleet/broker-logins/tell-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { openSigningKeys } from '../platform/crypto/signing-keys.ts';
 import { describeExit } from './process/exit-status.ts';
-import { openGuard, type Guard } from './process/guard.ts';
+import { openProcessGuard, type ProcessGuard } from './process/guard.ts';
 import { runProcess, type RunningProcess } from './process/running-process.ts';
-import { standBack } from './process/stand-back.ts';
+import { lowerPriority } from './process/lower-priority.ts';
 import { hasSavedLogins, startBroker } from './servers/broker.ts';
 import { requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgram } from './settings/compiled.ts';
 import { findDatabaseOutage } from './database/database-outage.ts';
-import { plainEnvironment, serviceEnvironment, type IngestBroker, type Stores } from './settings/environment.ts';
+import {
+  withoutTelltaleSettings,
+  serviceEnvironment,
+  type IngestBroker,
+  type StackConnections,
+} from './settings/environment.ts';
 import { ALL_INTERFACES } from './settings/lan-access.ts';
 import { lockFolder } from './settings/lock-folder.ts';
 import { LoginsFollower } from '../cli/fleet/broker-logins/logins-follower.ts';
@@ -24,29 +29,29 @@ import { startPglite } from './database/start-pglite.ts';
 import { startRedis } from './servers/start-redis.ts';
 import { startsBroker } from './servers/starts-broker.ts';
 import { startService, type StartedService } from './servers/start-service.ts';
-import { withoutLogin } from './settings/urls.ts';
+import { withoutCredentials } from './settings/urls.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 const DATABASE_RETRY_MS = 1000;
-/** Alerts do not wait for somebody who looks at pages or has a report made. */
-const STAND_BACK: readonly ServiceName[] = ['api', 'jobs'];
+/** These services run at lower CPU priority, so that page views and reports cannot delay alerts. */
+const LOW_PRIORITY_SERVICES: readonly ServiceName[] = ['api', 'jobs'];
 
-/** The whole platform, each service a process of its own, as in production. */
-export class Stack {
+/** Supervises the entire platform, with each service in its own process as in production. */
+export class PlatformStack {
   readonly settings: StackSettings;
-  readonly #tell: (line: string) => void;
+  readonly #print: (line: string) => void;
   readonly #closers: (() => Promise<void>)[] = [];
   readonly #uncleanStops: string[] = [];
-  #guard: Guard | undefined;
+  #guard: ProcessGuard | undefined;
   #mqttUrl: string | undefined;
   #closing = false;
   #fail: (failure: CommandFailure) => void = () => undefined;
-  /** Fulfilled when a process ends that nobody asked to end. */
+  /** Resolves when a supervised process exits unexpectedly. */
   readonly failed: Promise<CommandFailure>;
 
-  constructor(settings: StackSettings, tell: (line: string) => void) {
+  constructor(settings: StackSettings, print: (line: string) => void) {
     this.settings = settings;
-    this.#tell = tell;
+    this.#print = print;
     this.failed = new Promise((resolve) => (this.#fail = resolve));
   }
 
@@ -54,12 +59,12 @@ export class Stack {
     return join(this.settings.TELLTALE_DEV_DIR, 'logs', `${name}.log`);
   }
 
-  async start(): Promise<Stores> {
+  async start(): Promise<StackConnections> {
     const folder = this.settings.TELLTALE_DEV_DIR;
     await mkdir(join(folder, 'logs'), { recursive: true, mode: 0o700 });
     await requireFreePorts(this.settings);
     this.onClose(await lockFolder(folder));
-    this.#guard = openGuard();
+    this.#guard = openProcessGuard();
     this.onClose(this.#guard);
     const redisUrl = this.settings.REDIS_URL ?? (await this.#startRedis());
     const databaseUrl = this.settings.DATABASE_URL ?? (await this.#startDatabase());
@@ -69,7 +74,7 @@ export class Stack {
       tokensFolder: join(folder, 'tokens'),
       hasOwnDatabase: this.settings.DATABASE_URL !== undefined,
     };
-    // The broadcaster reads the public keys when it starts.
+    // Create the signing keys first: the broadcaster reads the public keys at startup.
     await openSigningKeys(people.tokensFolder, false);
     const broker = await this.#findBroker(redisUrl, databaseUrl, isMigrationDeferred);
     const stores = { redisUrl, databaseUrl, people, broker };
@@ -77,29 +82,33 @@ export class Stack {
     return stores;
   }
 
-  /** Where devices publish, once it is started; undefined without a broker. */
+  /** The broker URL for devices; undefined before `start` or without a broker. */
   get mqttUrl(): string | undefined {
     return this.#mqttUrl;
   }
 
-  /** Runs a program of ours to its end. */
-  async run(name: string, [program = '', ...args]: readonly string[], stores: Stores): Promise<RunningProcess> {
+  /** Runs one of Telltale's programs to completion. */
+  async run(
+    name: string,
+    [program = '', ...args]: readonly string[],
+    stores: StackConnections,
+  ): Promise<RunningProcess> {
     return runProcess(
       {
         name,
         command: process.execPath,
         args: ['--enable-source-maps', compiledProgram(program), ...args],
-        env: { ...plainEnvironment(process.env), DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.redisUrl },
+        env: { ...withoutTelltaleSettings(process.env), DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.redisUrl },
         logPath: this.logPath(name),
       },
       this.#openGuard(),
     );
   }
 
-  /** A process that has to live as long as the stack. */
-  async keep(start: (guard: Guard) => Promise<RunningProcess>): Promise<RunningProcess> {
+  /** Starts a process that must run for the stack's lifetime. */
+  async startSupervised(start: (guard: ProcessGuard) => Promise<RunningProcess>): Promise<RunningProcess> {
     const running = await start(this.#openGuard());
-    this.#keepRunning(running);
+    this.#supervise(running);
     return running;
   }
 
@@ -107,7 +116,7 @@ export class Stack {
     this.#closers.push(async () => resource[Symbol.asyncDispose]());
   }
 
-  /** Answers what did not stop as it should have. */
+  /** Stops everything in reverse start order. Returns a message for each process that exited uncleanly. */
   async close(): Promise<readonly string[]> {
     this.#closing = true;
     for (const close of this.#closers.splice(0).reverse()) await close();
@@ -115,31 +124,31 @@ export class Stack {
   }
 
   /** Returns true if the database is down and the services start first: alerts and notifications do not need it. */
-  async #migrateOrDefer(stores: Stores): Promise<boolean> {
+  async #migrateOrDefer(stores: StackConnections): Promise<boolean> {
     const { DATABASE_URL: url, TELLTALE_DEV_DIR: folder } = this.settings;
     const outage = url === undefined ? undefined : await findDatabaseOutage(url);
     if (outage === undefined) {
       await this.run('migrate', ['scripts/migrate.js'], stores);
       return false;
     }
-    const warning = `The database at DATABASE_URL does not answer (${outage}).`;
+    const warning = `The database at DATABASE_URL is unreachable (${outage}).`;
     // On a first start, the broker has no login files to fall back on.
     if (startsBroker(this.settings) && !hasSavedLogins(folder)) {
-      this.#tell(`${warning} Waiting for it, because the first start needs it.`);
+      this.#print(`${warning} Waiting for it, because the first start needs it.`);
       await this.#migrateWhenReachable(stores);
       return false;
     }
-    this.#tell(`${warning} Starting without it: alerts and notifications run, the console waits for the database.`);
+    this.#print(`${warning} Starting without it: alerts and notifications run, the console waits for the database.`);
     return true;
   }
 
-  async #migrateWhenReachable(stores: Stores): Promise<void> {
+  async #migrateWhenReachable(stores: StackConnections): Promise<void> {
     const isDown = async (): Promise<boolean> => (await findDatabaseOutage(stores.databaseUrl)) !== undefined;
     for (;;) {
       while (!this.#closing && (await isDown())) await delay(DATABASE_RETRY_MS);
       try {
         await this.run('migrate', ['scripts/migrate.js'], stores);
-        this.#tell('The database is available and migrated.');
+        this.#print('The database is available and migrated.');
         return;
       } catch (error) {
         // A second outage during the migration must not stop the running services.
@@ -159,12 +168,12 @@ export class Stack {
       },
       this.#openGuard(),
     );
-    this.#keepRunning(redis.process);
+    this.#supervise(redis.process);
     return redis.url;
   }
 
   async #startDatabase(): Promise<string> {
-    this.#tell('Opening the embedded database...');
+    this.#print('Opening the embedded database...');
     const pglite = await startPglite(
       {
         port: this.settings.TELLTALE_DEV_POSTGRES_PORT,
@@ -173,15 +182,15 @@ export class Stack {
       },
       this.#openGuard(),
     );
-    this.#keepRunning(pglite.process);
+    this.#supervise(pglite.process);
     return pglite.url;
   }
 
-  /** The one that the user named, else one of our own; undefined where Mosquitto is not installed. */
+  /** Uses MQTT_URL if set, or else starts a local broker. Undefined if Mosquitto is not installed. */
   async #findBroker(redisUrl: string, databaseUrl: string, useSavedLogins: boolean): Promise<IngestBroker | undefined> {
     const { MQTT_URL: url } = this.settings;
     if (url !== undefined) {
-      this.#mqttUrl = withoutLogin(url);
+      this.#mqttUrl = withoutCredentials(url);
       return { url };
     }
     if (!startsBroker(this.settings)) return undefined;
@@ -189,44 +198,45 @@ export class Stack {
     const logPath = this.logPath('mosquitto');
     const host = this.settings.TELLTALE_DEV_LAN_HOST === undefined ? undefined : ALL_INTERFACES;
     const broker = await startBroker({ host, port, devDir, databaseUrl, logPath, useSavedLogins }, this.#openGuard());
-    this.#keepRunning(broker.process);
+    this.#supervise(broker.process);
     const { process: running, logins: target } = broker;
     const reload = () => !running.hasExited && tellBroker(running.pid);
-    this.onClose(new LoginsFollower({ target, reload, redisUrl, tell: this.#tell }));
+    this.onClose(new LoginsFollower({ target, reload, redisUrl, tell: this.#print }));
     this.#mqttUrl = broker.url;
     return broker.ingest;
   }
 
-  async #startServices(stores: Stores, isMigrationDeferred: boolean): Promise<void> {
-    this.#tell('Starting the services...');
+  async #startServices(stores: StackConnections, isMigrationDeferred: boolean): Promise<void> {
+    this.#print('Starting the services...');
     const guard = this.#openGuard();
     const started: (StartedService & { readonly service: ServiceName })[] = [];
-    // Stopped in the reverse order: nothing new comes in while what has come in is dealt with.
+    // Start downstream services first, so that shutdown (in reverse) stops intake before the rest drains.
     for (const service of [...SERVICE_NAMES].reverse()) {
       const env = serviceEnvironment(service, process.env, stores);
       const logPath = this.logPath(service);
       const each = await startService({ service, env, logPath, onLine: showImportantLines(service) }, guard);
-      this.#keepRunning(each.running);
+      this.#supervise(each.running);
       started.push({ ...each, service });
     }
     if (isMigrationDeferred) await this.#migrateWhenReachable(stores);
     for (const { untilReady } of started) await untilReady();
-    for (const { service, running } of started) if (STAND_BACK.includes(service)) await standBack(running.pid);
+    for (const { service, running } of started)
+      if (LOW_PRIORITY_SERVICES.includes(service)) await lowerPriority(running.pid);
   }
 
-  #keepRunning(running: RunningProcess): void {
+  #supervise(running: RunningProcess): void {
     void running.exited.then((status) => {
-      if (!running.isStopping) this.#fail(running.explain(`ended by itself (${describeExit(status)})`));
+      if (!running.isStopping) this.#fail(running.failure(`exited unexpectedly (${describeExit(status)})`));
     });
     this.onClose({
       [Symbol.asyncDispose]: async () => {
         const status = await running.stop(STOP_DEADLINE_MS);
-        if (status.code !== 0) this.#uncleanStops.push(`${running.name} ended with ${describeExit(status)}`);
+        if (status.code !== 0) this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
       },
     });
   }
 
-  #openGuard(): Guard {
+  #openGuard(): ProcessGuard {
     if (this.#guard === undefined || this.#closing) throw new Error('the stack is not running');
     return this.#guard;
   }

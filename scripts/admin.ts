@@ -1,4 +1,4 @@
 import { createAdminProgram } from './operate/admin-program.ts';
-import { runOlderProgram } from './operate/older-program.ts';
+import { runLegacyProgram } from './operate/legacy-program.ts';
 
-process.exitCode = await runOlderProgram(createAdminProgram(), process.argv.slice(2));
+process.exitCode = await runLegacyProgram(createAdminProgram(), process.argv.slice(2));

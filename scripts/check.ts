@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { dumpSchema, SCHEMA_DUMP_MAJOR } from './postgres/dump-schema.ts';
 import { waitForExit } from '../runtime/process/exit-status.ts';
 import { runMain } from '../runtime/process/failure.ts';
-import { openGuard } from '../runtime/process/guard.ts';
+import { openProcessGuard } from '../runtime/process/guard.ts';
 
 const CODE = [
   'core',
@@ -23,40 +23,40 @@ const CODE = [
   'tests',
 ];
 
-/** Takes a fifth of the time of the version that the build and other tools use as a library. */
+/** TypeScript 7 is five times faster than the version that the build and other tools use as a library. */
 const TSC = join('..', 'typescript-7', 'bin', 'tsc');
 
 interface Step {
   readonly name: string;
-  /** Whether it passes; what it has to say is written when it has ended, because others run beside it. */
-  readonly passes: (say: (text: string) => void) => Promise<boolean>;
+  /** Returns whether the step passes. Its output is buffered, because steps run concurrently. */
+  readonly passes: (write: (text: string) => void) => Promise<boolean>;
 }
 
 function tool(name: string, program: string, ...args: string[]): Step {
   return {
     name,
-    passes: async (say) => {
+    passes: async (write) => {
       const child = spawn(join('node_modules', '.bin', program), args, { stdio: ['ignore', 'pipe', 'pipe'] });
-      for (const output of [child.stdout, child.stderr]) output.setEncoding('utf8').on('data', say);
+      for (const output of [child.stdout, child.stderr]) output.setEncoding('utf8').on('data', write);
       return (await waitForExit(child)).code === 0;
     },
   };
 }
 
-async function schemaIsCurrent(say: (text: string) => void): Promise<boolean> {
-  await using guard = openGuard();
+async function schemaIsCurrent(write: (text: string) => void): Promise<boolean> {
+  await using guard = openProcessGuard();
   const dumped = await dumpSchema(guard);
   if (dumped === undefined) {
-    say(`The schema is compared with PostgreSQL ${SCHEMA_DUMP_MAJOR} and PostGIS, which is not installed.\n`);
-    // A contributor's machine may have only a newer version; the build server may not skip anything.
+    write(`The schema is compared with PostgreSQL ${SCHEMA_DUMP_MAJOR} and PostGIS, which is not installed.\n`);
+    // A contributor may only have a newer PostgreSQL, but CI must not skip this check.
     return process.env.CI === undefined;
   }
   if (dumped === (await readFile('sql/schema.sql', 'utf8'))) return true;
-  say('sql/schema.sql differs from what the migrations make: run "npm run schema:dump" and read its diff.\n');
+  write('sql/schema.sql differs from what the migrations make: run "npm run schema:dump" and read its diff.\n');
   return false;
 }
 
-/** The longest first: the others run beside it. */
+/** Slowest step first, so that the others run concurrently with it. */
 const STEPS: readonly Step[] = [
   tool('lint', 'oxlint', '.'),
   tool('types', TSC, '-p', '.'),
@@ -67,13 +67,13 @@ const STEPS: readonly Step[] = [
   { name: 'schema', passes: schemaIsCurrent },
 ];
 
-/** Answers whether it passes. */
+/** Runs a step, prints its output and returns whether it passed. */
 async function run({ name, passes }: Step): Promise<boolean> {
   const startedAt = performance.now();
-  const said: string[] = [];
-  const passed = await passes((text) => said.push(text));
+  const output: string[] = [];
+  const passed = await passes((text) => output.push(text));
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-  process.stderr.write(said.join(''));
+  process.stderr.write(output.join(''));
   console.log(`${passed ? 'ok    ' : 'FAILED'} ${name} (${seconds} s)`);
   return passed;
 }
@@ -81,10 +81,10 @@ async function run({ name, passes }: Step): Promise<boolean> {
 await runMain(async () => {
   const waiting = STEPS.values();
   const failed: string[] = [];
-  const runInTurn = async (): Promise<void> => {
+  const runWorker = async (): Promise<void> => {
     for (const step of waiting) if (!(await run(step))) failed.push(step.name);
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, runInTurn));
+  await Promise.all(Array.from({ length: availableParallelism() }, runWorker));
   if (failed.length > 0) console.error(`Failed: ${failed.join(', ')}`);
   return failed.length === 0 ? 0 : 1;
 });

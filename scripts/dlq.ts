@@ -1,4 +1,4 @@
 import { createDeadLetterProgram } from './operate/dlq-program.ts';
-import { runOlderProgram } from './operate/older-program.ts';
+import { runLegacyProgram } from './operate/legacy-program.ts';
 
-process.exitCode = await runOlderProgram(createDeadLetterProgram(), process.argv.slice(2));
+process.exitCode = await runLegacyProgram(createDeadLetterProgram(), process.argv.slice(2));

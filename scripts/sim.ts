@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import pg from 'pg';
 import { compiledProgram } from '../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../runtime/settings/environment.ts';
 import { loadRunFile } from '../platform/config/run-file.ts';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
 import { parseStackSettings } from '../runtime/settings/settings.ts';
@@ -19,7 +19,7 @@ interface SimArguments {
   readonly url: string | undefined;
   readonly fleetFolder: string | undefined;
   readonly manifestArgs: readonly string[];
-  /** Everything but --url and --fleet, as it was given. */
+  /** The original arguments, without --url and --fleet. */
   readonly runArgs: readonly string[];
 }
 
@@ -54,7 +54,7 @@ async function hasEnabledRule(databaseUrl: string): Promise<boolean> {
 /** Registers a fleet with the running platform, then runs it. */
 await runMain(async () => {
   const simulator = compiledProgram('firmware-sim/main.js');
-  const env = plainEnvironment(process.env);
+  const env = withoutTelltaleSettings(process.env);
   const stop = createStopRequest();
   if (process.argv.includes('--help')) return runAttached(process.execPath, [simulator, 'run', '--help'], env, stop);
 
@@ -92,6 +92,6 @@ await runMain(async () => {
   }
   const mqttUrl = running?.mqtt_url ?? settings.MQTT_URL;
   const broker = mqttUrl === undefined ? [] : ['--mqtt-url', mqttUrl];
-  // The last of an option that is given twice counts.
+  // The user's arguments come last, because the last occurrence of an option wins.
   return simulate('run', '--url', url, '--fleet', fleetFolder, ...broker, ...args.runArgs);
 });

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { judgeRun, type RunSummary } from '../runtime/audit/run-summary.ts';
 import { withLanDefaults } from '../runtime/settings/lan-access.ts';
-import { refuseMovedData } from '../runtime/settings/moved-marker.ts';
+import { assertDataNotMoved } from '../runtime/settings/moved-marker.ts';
 import { PlatformRun, type StartedRun } from '../runtime/platform-run.ts';
 import { formatReadyMessage } from '../runtime/terminal/ready-message.ts';
 import { parseStackSettings } from '../runtime/settings/settings.ts';
-import { Stack } from '../runtime/stack.ts';
+import { PlatformStack } from '../runtime/stack.ts';
 import { parseStartOptions, type StartOptions } from '../runtime/settings/start-options.ts';
 import { StatusLine } from '../runtime/terminal/status-line.ts';
 import { runMain } from '../runtime/process/failure.ts';
@@ -37,8 +37,8 @@ async function countRun(
   return { summary, exitCode: problems.length === 0 ? 0 : 1 };
 }
 
-async function runPlatform(options: StartOptions, stack: Stack, stop: AbortSignal): Promise<Outcome> {
-  const say = options.json ? console.error : console.log;
+async function runPlatform(options: StartOptions, stack: PlatformStack, stop: AbortSignal): Promise<Outcome> {
+  const print = options.json ? console.error : console.log;
   const isCounted = options.json || options.exitAfter !== undefined;
   const demo = options.demo ? 'on' : options.sim ? 'auto' : 'off';
   const platform = new PlatformRun(stack, { demo, counted: isCounted });
@@ -47,16 +47,16 @@ async function runPlatform(options: StartOptions, stack: Stack, stop: AbortSigna
 
   const run = await Promise.race([platform.start(), failed, stopped.then(() => undefined)]);
   if (run === undefined) return { exitCode: 130 };
-  say(formatReadyMessage(stack.settings, run, stack.mqttUrl));
+  print(formatReadyMessage(stack.settings, run, stack.mqttUrl));
   const status = new StatusLine(stack.settings, run.alerts, options.json ? process.stderr : process.stdout);
   stack.onClose(status);
   status.start();
 
-  const enough = options.exitAfter === undefined ? [] : [delay(options.exitAfter * 1000, undefined, { ref: false })];
-  await Promise.race([stopped, failed, ...enough]);
+  const exitTimer = options.exitAfter === undefined ? [] : [delay(options.exitAfter * 1000, undefined, { ref: false })];
+  await Promise.race([stopped, failed, ...exitTimer]);
   const ranMs = performance.now() - run.readyAtMs;
   await status[Symbol.asyncDispose]();
-  say('Stopping...');
+  print('Stopping...');
   return isCounted ? countRun(platform, run, options, ranMs) : { exitCode: 0 };
 }
 
@@ -64,9 +64,9 @@ await runMain(async () => {
   const options = parseStartOptions(process.argv);
   Object.assign(process.env, withLanDefaults(withSettingsFile(process.env)));
   const settings = parseStackSettings(process.env);
-  refuseMovedData(settings);
+  assertDataNotMoved(settings);
   const stop = createStopRequest();
-  const stack = new Stack(settings, options.json ? console.error : console.log);
+  const stack = new PlatformStack(settings, options.json ? console.error : console.log);
   for (const note of [explainUnreadFile(), describeFault(loadBinding())]) {
     if (note !== undefined) console.error(`Note: ${note}.`);
   }

@@ -6,13 +6,16 @@ import { BootstrapFailure } from './bootstrap/failure.mjs';
 import { explainUnsupportedNode } from './bootstrap/node-version.mjs';
 import { programIn } from './bootstrap/sources.mjs';
 
-/** The command line, in the folder where it was called: installed as a package, which is built, or from a clone, which builds itself. */
+/**
+ * Entry point of the `telltale` command. An installed package is prebuilt; a clone builds on demand. Does not change
+ * the working directory.
+ */
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
 const isClone = existsSync(join(root, 'package-lock.json'));
 const [command, ...args] = process.argv.slice(2);
 
-/** Says nothing where nothing is missing. */
+/** Installs dependencies and builds if needed; silent if everything is up to date. */
 async function prepareClone() {
   const { installModules } = await import('./bootstrap/install-modules.mjs');
   await installModules(root);
@@ -26,7 +29,7 @@ async function requireRedisServer() {
   await requireSystemPackages([systemPackages.redis]);
 }
 
-/** Has its own entry point, because it opens the embedded stores. */
+/** `telltale move` has its own entry point, because it opens the embedded stores. */
 async function moveInstallation() {
   if (existsSync(join(process.env.TELLTALE_DEV_DIR || '.telltale', 'redis'))) await requireRedisServer();
   await import(pathToFileURL(programIn(dist, 'scripts/move.js')).href);

@@ -6,8 +6,8 @@ import { runMain } from '../runtime/process/failure.ts';
 /** `npm run token`: the same as `telltale token`. */
 await runMain(async () => {
   const command = new Command('npm run token --')
-    .description('Mints a token for subscribers of alerts, and makes the keys for it the first time.')
-    .option('--json', 'one JSON object', false)
+    .description('Issues a token for alert subscribers, creating the signing key on first use.')
+    .option('--json', 'print the result as JSON', false)
     .addHelpText('after', '\nExample: npm run token -- --ttl 1h --account app');
   await mintToken(addTokenOptions(command).parse().opts<TokenOptions>());
   return 0;

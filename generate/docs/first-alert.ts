@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { SERVICE_PORTS } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import { openGuard } from '../../runtime/process/guard.ts';
+import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { readTerminals } from './readme-terminals.ts';
 import { stabilize } from './stable-text.ts';
 import { openTerminal } from './terminal.ts';
@@ -36,7 +36,7 @@ export async function writeFirstAlert(
   const desk = join(folder, 'desk');
   await mkdir(desk);
   await symlink(resolve('examples'), join(desk, 'examples'));
-  await using guard = openGuard();
+  await using guard = openProcessGuard();
   try {
     const { environment, ports } = await choosePorts(join(folder, 'platform'));
     const open = (name: string, commands: readonly string[], cwd: string, more: NodeJS.ProcessEnv = {}) =>

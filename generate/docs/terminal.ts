@@ -1,6 +1,6 @@
-import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
-import type { Guard } from '../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../runtime/process/guard.ts';
 import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 
@@ -34,7 +34,7 @@ export class Terminal {
   /** Until its last command has ended, which must be a success. */
   async ended(): Promise<void> {
     const { code } = await this.#running.exited;
-    if (code !== 0) throw this.#running.explain(`ended with ${code ?? 'a signal'}`);
+    if (code !== 0) throw this.#running.failure(`ended with ${code ?? 'a signal'}`);
   }
 
   /** Ctrl-C: everything that runs in it is told. */
@@ -59,7 +59,7 @@ export class Terminal {
 
 export async function openTerminal(
   { name, commands, cwd, environment }: TerminalOptions,
-  guard: Guard,
+  guard: ProcessGuard,
 ): Promise<Terminal> {
   const lines: string[] = [];
   const script = ['set -e', 'exec 2>&1', ...commands.map((command) => `echo '${BORDER}'\n${command}`)].join('\n');
@@ -69,7 +69,7 @@ export async function openTerminal(
       command: 'bash',
       args: ['-c', script],
       cwd,
-      env: { ...plainEnvironment(process.env), npm_config_loglevel: 'error', ...environment },
+      env: { ...withoutTelltaleSettings(process.env), npm_config_loglevel: 'error', ...environment },
       onLine: (line) => lines.push(line),
     },
     guard,

@@ -5,10 +5,10 @@ import { loadRunFile } from '../../platform/config/run-file.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { compiledProgram } from '../../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../scripts/postgres/private-cluster.ts';
-import type { Guard } from '../../runtime/process/guard.ts';
+import { openTemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
+import type { ProcessGuard } from '../../runtime/process/guard.ts';
 import { runProcess, startProcess } from '../../runtime/process/running-process.ts';
 import { findPlatformPorts } from '../../tests/support/platform-ports.ts';
 import { registerNetwork } from './recorded-network.ts';
@@ -30,14 +30,14 @@ export async function replayOnPlatform(
   recording: string,
   skipS: number,
   folder: string,
-  guard: Guard,
+  guard: ProcessGuard,
 ): Promise<ReplayedPlatform> {
   const resources = new ResourceStack(createLogger('screenshots', 'silent'));
   try {
-    const cluster = await openPrivateCluster(choosePostgres(), guard);
+    const cluster = await openTemporaryPostgres(choosePostgres(), guard);
     resources.defer('cluster', async () => await cluster[Symbol.asyncDispose]());
     const env = {
-      ...plainEnvironment(process.env),
+      ...withoutTelltaleSettings(process.env),
       ...(await findPlatformPorts()),
       TELLTALE_DEV_DIR: folder,
       TELLTALE_API_PUBLIC_PAGE: 'true',
@@ -55,13 +55,13 @@ export async function replayOnPlatform(
         resources.defer('start', async () => {
           await running.stop(STOP_DEADLINE_MS);
         });
-        void running.exited.then(() => reject(running.explain('ended by itself')));
+        void running.exited.then(() => reject(running.failure('ended by itself')));
       }, reject);
     });
     const run = await loadRunFile(folder);
     if (run === undefined) throw new Error('the platform does not say where it is');
     const [fleet, manifest] = [join(folder, 'fleet'), join(folder, 'manifest.json')];
-    const simulator = { ...program, env: plainEnvironment(process.env), name: 'firmware-sim' };
+    const simulator = { ...program, env: withoutTelltaleSettings(process.env), name: 'firmware-sim' };
     const main = compiledProgram('firmware-sim/main.js');
     await runProcess(
       { ...simulator, args: [main, 'manifest', '--replay', recording, '--fleet', fleet, '--out', manifest] },

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
-import { openGuard } from '../../runtime/process/guard.ts';
+import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { openConsoleBrowser } from '../../tests/support/console-browser.ts';
 import { replayOnPlatform } from './replayed-platform.ts';
 import { takePictures } from './take-pictures.ts';
@@ -22,7 +22,7 @@ await runMain(async () => {
   if (replay === undefined) throw new CommandFailure(USAGE);
   const folder = await mkdtemp(join(tmpdir(), 'telltale-screenshots-'));
   const out = values.out ?? join(folder, 'pictures');
-  await using guard = openGuard();
+  await using guard = openProcessGuard();
   try {
     await using platform = await replayOnPlatform(replay, Number(skip), folder, guard);
     const { origin } = new URL(platform.link);

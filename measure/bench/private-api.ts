@@ -7,8 +7,8 @@ import type { Outcome } from '../../control/outcome.ts';
 import { addToken } from '../../control/identity/tokens/change-tokens.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { Stores } from '../../runtime/settings/environment.ts';
-import type { Guard } from '../../runtime/process/guard.ts';
+import type { StackConnections } from '../../runtime/settings/environment.ts';
+import type { ProcessGuard } from '../../runtime/process/guard.ts';
 import { startPrivateService } from './private-service.ts';
 
 export interface PrivateApi extends AsyncDisposable {
@@ -22,10 +22,10 @@ export interface PrivateApi extends AsyncDisposable {
 
 /** Starts only the API service, waits until it is ready and creates a read token. */
 export async function startPrivateApi(
-  { databaseUrl, redisUrl }: Stores,
+  { databaseUrl, redisUrl }: StackConnections,
   database: Pool,
   folder: string,
-  guard: Guard,
+  guard: ProcessGuard,
 ): Promise<PrivateApi> {
   const ring = KeyRing.createKey('bench');
   const people = { keyRing: ring, tokensFolder: join(folder, 'tokens'), hasOwnDatabase: true };

@@ -1,7 +1,7 @@
 import pg from 'pg';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster, type PrivateCluster } from '../../scripts/postgres/private-cluster.ts';
+import { openTemporaryPostgres, type TemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from './bench.ts';
 
 const DURABLE = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
@@ -13,22 +13,22 @@ const DURABLE = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' 
 export function openBenchCluster(
   { guard, durable = false }: Pick<BenchContext, 'guard' | 'durable'>,
   settings: Readonly<Record<string, string>> = {},
-): Promise<PrivateCluster> {
-  return openPrivateCluster(choosePostgres(), guard, { ...(durable && DURABLE), ...settings });
+): Promise<TemporaryPostgres> {
+  return openTemporaryPostgres(choosePostgres(), guard, { ...(durable && DURABLE), ...settings });
 }
 
 /** Creates a migrated, empty database and returns its URL. */
-export async function createBenchDatabase(cluster: PrivateCluster, name: string): Promise<string> {
+export async function createBenchDatabase(cluster: TemporaryPostgres, name: string): Promise<string> {
   await administer(cluster, `CREATE DATABASE ${name}`);
   await migrate(cluster.url(name), () => undefined);
   return cluster.url(name);
 }
 
-export async function dropBenchDatabase(cluster: PrivateCluster, name: string): Promise<void> {
+export async function dropBenchDatabase(cluster: TemporaryPostgres, name: string): Promise<void> {
   await administer(cluster, `DROP DATABASE ${name} WITH (FORCE)`);
 }
 
-async function administer(cluster: PrivateCluster, sql: string): Promise<void> {
+async function administer(cluster: TemporaryPostgres, sql: string): Promise<void> {
   const admin = new pg.Client({ connectionString: cluster.url('postgres') });
   await admin.connect();
   try {

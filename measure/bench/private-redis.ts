@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { startRedis } from '../../runtime/servers/start-redis.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { Guard } from '../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../runtime/process/guard.ts';
 
 export type Fsync = 'always' | 'everysec';
 
@@ -18,7 +18,7 @@ const LATENCY_THRESHOLD_MS = 10;
 const STOP_DEADLINE_MS = 10_000;
 
 /** Starts an empty redis-server with the development stack's settings and the given `appendfsync` policy. */
-export async function openPrivateRedis(folder: string, fsync: Fsync, guard: Guard): Promise<PrivateRedis> {
+export async function openPrivateRedis(folder: string, fsync: Fsync, guard: ProcessGuard): Promise<PrivateRedis> {
   const password = randomBytes(18).toString('base64url');
   const server = await startRedis({ port: await findFreePort(), password, folder }, guard);
   const client = new Redis(server.url);

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
-import { serviceEnvironment, type Stores } from '../../runtime/settings/environment.ts';
+import { serviceEnvironment, type StackConnections } from '../../runtime/settings/environment.ts';
 import { startService } from '../../runtime/servers/start-service.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { Guard } from '../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../runtime/process/guard.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 
@@ -15,10 +15,10 @@ export interface PrivateService extends AsyncDisposable {
 
 export interface PrivateServiceOptions {
   readonly name: ServiceName;
-  readonly stores: Stores;
+  readonly stores: StackConnections;
   /** Folder for the service's log file. */
   readonly folder: string;
-  readonly guard: Guard;
+  readonly guard: ProcessGuard;
   /** Public port for devices or subscribers. */
   readonly port?: number | undefined;
   /** Extra environment variables. */
@@ -50,7 +50,7 @@ export async function startPrivateService(options: PrivateServiceOptions): Promi
     untilReady,
     [Symbol.asyncDispose]: async () => {
       const { code } = await running.stop(STOP_DEADLINE_MS);
-      if (code !== 0) console.error(running.explain('did not exit cleanly').message);
+      if (code !== 0) console.error(running.failure('did not exit cleanly').message);
     },
   };
 }

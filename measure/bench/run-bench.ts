@@ -4,7 +4,7 @@ import { BENCHES, findBench } from './benches.ts';
 import { flushDiskCache } from './settle-disk.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
-import { openGuard } from '../../runtime/process/guard.ts';
+import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 
 /** Runs one benchmark and checks its targets. Only the result goes to stdout. */
@@ -13,7 +13,7 @@ await runMain(async () => {
   const bench = findBench(options.bench);
   const settings = parseStackSettings(process.env);
   const stop = createStopRequest();
-  await using guard = openGuard();
+  await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   await flushDiskCache();
   try {

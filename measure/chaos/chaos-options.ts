@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import { FSYNCS } from '../../runtime/servers/start-redis.ts';
+import { FSYNC_POLICIES } from '../../runtime/servers/start-redis.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 import { FAULTS } from './faults/faults.ts';
 import { PEOPLE_FAULTS } from './people/people-faults.ts';
@@ -27,7 +27,7 @@ const optionsSchema = z.object({
   quick: z.boolean().default(false),
   embedded: z.boolean().default(false),
   cluster: z.boolean().default(false),
-  powerCut: z.enum(FSYNCS).optional(),
+  powerCut: z.enum(FSYNC_POLICIES).optional(),
   failover: z.enum(WAIT_REPLICAS).transform(Number).optional(),
   json: z.boolean().default(false),
 });
@@ -43,7 +43,9 @@ export function parseChaosOptions(argv: readonly string[]): ChaosOptions {
     .option('--embedded', 'the database of npm start in place of PostgreSQL; kills alone')
     .option('--cluster', 'a Redis Cluster of three masters and three replicas in place of one Redis')
     .addOption(
-      new Option('--power-cut <fsync>', 'no faults: what a power cut takes from a Redis that syncs so').choices(FSYNCS),
+      new Option('--power-cut <fsync>', 'no faults: what a power cut takes from a Redis that syncs so').choices(
+        FSYNC_POLICIES,
+      ),
     )
     .addOption(
       new Option(

@@ -1,7 +1,7 @@
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
-import { openGuard } from '../../runtime/process/guard.ts';
+import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { uniformAt } from '../../firmware-sim/random.ts';
 import { parseChaosOptions } from './chaos-options.ts';
@@ -23,7 +23,7 @@ await runMain(async () => {
   const stop = createStopRequest();
   let drawn = 0;
   const random = () => uniformAt(options.seed, (drawn += 1));
-  await using guard = openGuard();
+  await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   const durations = options.quick ? QUICK_DURATIONS : DURATIONS;
   const context = { guard, folder: folder.path, stop, say: console.error };

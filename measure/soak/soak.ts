@@ -4,7 +4,7 @@ import { DATA_PLANE } from '../../contracts/services.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
-import { openGuard } from '../../runtime/process/guard.ts';
+import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { countBacklog } from '../chaos/audit/backlog.ts';
 import type { MemberName } from '../chaos/stack/chaos-stack.ts';
@@ -39,7 +39,7 @@ await runMain(async () => {
   const { minutes, json } = parseOptions(process.argv);
   const settings = parseStackSettings(process.env);
   const stop = createStopRequest();
-  await using guard = openGuard();
+  await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   const context = { guard, folder: folder.path, stop, say: console.error };
   await using matrix = await Matrix.open(

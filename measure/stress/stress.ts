@@ -1,6 +1,6 @@
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
-import { openGuard } from '../../runtime/process/guard.ts';
+import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import type { BenchContext } from '../bench/bench.ts';
@@ -31,7 +31,7 @@ await runMain(async () => {
   const options = parseStressOptions(process.argv);
   const settings = parseStackSettings(process.env);
   const stop = createStopRequest();
-  await using guard = openGuard();
+  await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   try {
     const context = { guard, folder: folder.path, stop, say: console.error };

@@ -13,8 +13,8 @@ const DUE_TABLES = `
   WHERE tables.vacuum OR tables.analyze`;
 
 /**
- * Does the work of PostgreSQL's checkpointer and autovacuum, which PGlite lacks because it is a single process. It goes through an
- * ordinary connection, so that no command lands inside another client's transaction.
+ * Does the work of PostgreSQL's checkpointer and autovacuum, which single-process PGlite lacks. Uses an ordinary
+ * connection, so that no command lands inside another client's transaction.
  */
 export async function maintainDatabase(database: Pool, signal: AbortSignal): Promise<void> {
   const due = await database.query<{ name: string; vacuum: boolean; analyze: boolean }>(DUE_TABLES);

@@ -7,18 +7,18 @@ import { brotliDecompress } from 'node:zlib';
 import { PGlite, type ExecProtocolOptionsStream, type PGliteOptions } from '@electric-sql/pglite';
 import { PostgisOnDemand } from './postgis-on-demand.ts';
 
-// By default V8 optimizes functions that have hardly run, which takes a third of the processor time of each start.
+// By default V8 optimises WebAssembly functions that have barely run, which costs a third of the startup CPU time.
 setFlagsFromString('--wasm-tiering-budget=18000000');
 
 /** Frontend messages that begin or continue an extended query: Parse, Bind, Describe, Execute, Close, Flush. */
 const EXTENDED_QUERY = new Set(Array.from('PBDECH', (type) => type.charCodeAt(0)));
-/** Frontend messages that end it: Sync, and Query, which comes alone. */
+/** Frontend messages that end a query: Sync, and the self-contained simple Query. */
 const END_OF_QUERY = new Set(Array.from('SQ', (type) => type.charCodeAt(0)));
 
 /**
- * PGlite behind its socket server. The server lets the other connections in between two messages unless a transaction
- * is open, and the unnamed statement is one for all connections: a Bind that arrives in several chunks would be bound to
- * the statement of another connection. An extended query therefore counts as a transaction until its Sync.
+ * PGlite for use behind its socket server. The server interleaves connections between messages unless a transaction is
+ * open, and all connections share the unnamed statement, so a Bind that arrives in several chunks could bind another
+ * connection's statement. An extended query is therefore reported as a transaction until its Sync.
  */
 export class EmbeddedDatabase extends PGlite {
   #queryIsOpen = false;
@@ -31,15 +31,18 @@ export class EmbeddedDatabase extends PGlite {
   }
 
   override isInTransaction(): boolean {
-    // A connection may end after the database: the server still asks.
+    // The socket server still calls this when a connection ends after the database has closed.
     if (this.closed) return false;
     return this.#queryIsOpen || super.isInTransaction();
   }
 }
 
-/** The last file that is written into a data folder: without it, the folder is empty, or was only begun. */
-export const LAST_FILE = 'PG_VERSION';
-/** An empty database with PostGIS, which takes twelve seconds of a processor to make: `npm run database:dump`. */
+/** The last file written during initialisation; without it, the data folder is empty or incomplete. */
+export const INITIALISED_MARKER_FILE = 'PG_VERSION';
+/**
+ * Prebuilt empty PostGIS database, which saves 12 s of CPU time on first start. Regenerate with `npm run
+ * database:dump`.
+ */
 const EMPTY_DATABASE = new URL('empty-database.tar.br', import.meta.url);
 
 export async function openWithPostgis(options: PGliteOptions): Promise<EmbeddedDatabase> {
@@ -58,9 +61,10 @@ const START_PARAMS = [
   ...['-c', 'default_statistics_target=10'],
 ];
 
-/** The database in a folder, which is made where there is none. */
+/** Opens the database in `dataDir`, initialising the folder if needed. */
 export async function openDataFolder(dataDir: string): Promise<EmbeddedDatabase> {
-  if (existsSync(join(dataDir, LAST_FILE))) return openWithPostgis({ dataDir, startParams: START_PARAMS });
+  if (existsSync(join(dataDir, INITIALISED_MARKER_FILE)))
+    return openWithPostgis({ dataDir, startParams: START_PARAMS });
   const empty = await promisify(brotliDecompress)(await readFile(EMPTY_DATABASE));
   return openWithPostgis({ dataDir, startParams: START_PARAMS, loadDataDir: new Blob([empty]) });
 }

@@ -7,7 +7,7 @@ import { CommandFailure, runMain } from '../process/failure.ts';
 import { maintainDatabase } from './database-maintenance.ts';
 import { openDataFolder } from './embedded-database.ts';
 
-/** Several pools of several processes; each connection is cheap, the database behind them does one thing at a time. */
+/** Room for all services' pools. Connections are cheap, because PGlite runs one statement at a time. */
 const MAX_CONNECTIONS = 100;
 const MAINTENANCE_INTERVAL_MS = 10_000;
 /** The first vacuum of a large table can take minutes. */

@@ -2,7 +2,7 @@ import type { Extension } from '@electric-sql/pglite';
 import { postgis } from '@electric-sql/pglite-postgis';
 import { readBundledFiles, type BundledFile } from '../settings/bundled-files.ts';
 
-/** What PGlite calls the folder of PostgreSQL. */
+/** PostgreSQL's installation prefix in PGlite's virtual file system. */
 const INSTALLATION = '/pglite';
 
 export interface FileTarget {
@@ -10,13 +10,13 @@ export interface FileTarget {
 }
 
 /**
- * PostGIS, whose library is compiled when a query first needs it. PGlite compiles all three libraries of the package at each start,
- * of which two are for rasters and topologies: three seconds of a processor.
+ * Loads PostGIS so that its library is compiled on first use. By default PGlite compiles all three of the package's
+ * libraries at every start, including raster and topology, which costs 3 s of CPU time.
  */
 export class PostgisOnDemand {
   #files: Promise<readonly BundledFile[]> = Promise.resolve([]);
 
-  /** For the options of PGlite. */
+  /** The extension to pass in PGlite's options. */
   readonly extension: Extension = {
     name: postgis.name,
     setup: async (db, settings) => {
@@ -26,7 +26,7 @@ export class PostgisOnDemand {
     },
   };
 
-  /** Before the first query. */
+  /** Copies the extension's files into the database. Must run before the first query. */
   async installInto(target: FileTarget): Promise<void> {
     for (const { name, content } of await this.#files) target.copyToFS(`${INSTALLATION}/${name}`, content);
   }

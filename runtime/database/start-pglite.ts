@@ -1,13 +1,13 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { canConnect } from './can-connect.ts';
-import type { Guard } from '../process/guard.ts';
+import type { ProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgram } from '../settings/compiled.ts';
-import { plainEnvironment } from '../settings/environment.ts';
+import { withoutTelltaleSettings } from '../settings/environment.ts';
 
-/** Three seconds of a processor, which it may have to share. */
+/** Startup needs about 3 s of CPU time; the deadline allows for a heavily loaded machine. */
 const READY_DEADLINE_MS = 120_000;
 /** Crash recovery replays a 16 MB segment in about 0.25 s, and a database that was never checkpointed has thousands. */
 const RECOVERY_MS_PER_SEGMENT = 2000;
@@ -20,7 +20,7 @@ export interface PgliteOptions {
 
 export async function startPglite(
   options: PgliteOptions,
-  guard: Guard,
+  guard: ProcessGuard,
 ): Promise<{ process: RunningProcess; url: string }> {
   await mkdir(dirname(options.folder), { recursive: true, mode: 0o700 });
   const segments = await readdir(join(options.folder, 'pg_wal')).catch(() => []);
@@ -29,7 +29,7 @@ export async function startPglite(
       name: 'pglite',
       command: process.execPath,
       args: [compiledProgram('runtime/database/pglite-server.js'), options.folder, String(options.port)],
-      env: plainEnvironment(process.env),
+      env: withoutTelltaleSettings(process.env),
       logPath: options.logPath,
     },
     guard,

@@ -4,18 +4,18 @@ import { createLogger } from '../../platform/log/logger.ts';
 import { channelIn } from '../../platform/redis/channel-in.ts';
 import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../../platform/redis/open-redis.ts';
 
-const SAY_EVERY_MS = (DEMO_EXPIRES_S * 1000) / 3;
+const HEARTBEAT_INTERVAL_MS = (DEMO_EXPIRES_S * 1000) / 3;
 
 interface Simulator {
   readonly shake: () => void;
   readonly stop: () => Promise<unknown>;
 }
 
-/** Announces the running simulator in Redis, and passes requests on to it. */
+/** Advertises the running simulator in Redis and forwards demo commands (quake, stop) to it. */
 export class DemoControls implements AsyncDisposable {
   readonly #redis: Redis;
   readonly #subscriber: RedisConnection;
-  readonly #saying: NodeJS.Timeout;
+  readonly #heartbeatTimer: NodeJS.Timeout;
 
   constructor(redisUrl: string, demo: Demo, simulator: Simulator) {
     const log = createLogger('demo', 'silent');
@@ -26,17 +26,17 @@ export class DemoControls implements AsyncDisposable {
       const close = (): Promise<void> => this[Symbol.asyncDispose]();
       if (message === STOP_DEMO) void simulator.stop().then(close, close);
     });
-    // It subscribes again by itself when the connection comes back.
+    // The client resubscribes automatically after a reconnect.
     this.#subscriber.subscribe(channelIn(this.#subscriber, redisChannels.demo)).catch(() => undefined);
-    const say = (): void => {
+    const heartbeat = (): void => {
       this.#redis.set(redisKeys.demo, JSON.stringify(demo), 'EX', DEMO_EXPIRES_S).catch(() => undefined);
     };
-    say();
-    this.#saying = setInterval(say, SAY_EVERY_MS);
+    heartbeat();
+    this.#heartbeatTimer = setInterval(heartbeat, HEARTBEAT_INTERVAL_MS);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    clearInterval(this.#saying);
+    clearInterval(this.#heartbeatTimer);
     await this.#redis.del(redisKeys.demo).catch(() => undefined);
     this.#subscriber.disconnect();
     this.#redis.disconnect();

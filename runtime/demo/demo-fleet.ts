@@ -3,21 +3,21 @@ import { NO_READINGS, RollingAudit, type ReadingCounts } from '../audit/rolling-
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { DemoControls } from './demo-controls.ts';
 import { compiledProgram } from '../settings/compiled.ts';
-import { plainEnvironment, type Stores } from '../settings/environment.ts';
-import type { Stack } from '../stack.ts';
+import { withoutTelltaleSettings, type StackConnections } from '../settings/environment.ts';
+import type { PlatformStack } from '../stack.ts';
 
 const DEMO_DEVICES = 50;
 /** Simulator options that select the demo's stations. */
 export const DEMO_FLEET_ARGS = ['--devices', String(DEMO_DEVICES), '--scenario', 'demo'];
 const FIRST_QUAKE_S = 15;
-/** The alert of the largest earthquake stays active for up to 170 s, and has to end before the next. */
-const QUAKE_EVERY_S = 180;
+/** The largest earthquake's alert stays active for up to 170 s and must clear before the next quake. */
+const QUAKE_INTERVAL_S = 180;
 const DRAIN_DEADLINE_MS = 30_000;
 
 export interface DemoFleetOptions {
   readonly fleetFolder: string;
   readonly ingestUrl: string;
-  readonly stores: Stores;
+  readonly stores: StackConnections;
   /** Whether to check that every acknowledged reading is stored. */
   readonly counted: boolean;
 }
@@ -50,15 +50,15 @@ export class DemoFleet {
     try {
       return { ...counts, ...simSummarySchema.parse(JSON.parse(this.#running.result)) };
     } catch {
-      throw this.#running.explain('ended without its summary');
+      throw this.#running.failure('ended without its summary');
     }
   }
 }
 
-export async function startDemoFleet(stack: Stack, options: DemoFleetOptions): Promise<DemoFleet> {
+export async function startDemoFleet(stack: PlatformStack, options: DemoFleetOptions): Promise<DemoFleet> {
   const audit = options.counted ? new RollingAudit(options.stores.databaseUrl) : undefined;
   if (audit !== undefined) stack.onClose(audit);
-  const running = await stack.keep((guard) =>
+  const running = await stack.startSupervised((guard) =>
     startProcess(
       {
         name: 'firmware-sim',
@@ -67,10 +67,10 @@ export async function startDemoFleet(stack: Stack, options: DemoFleetOptions): P
           compiledProgram('firmware-sim/main.js'),
           ...['run', '--json', '--url', options.ingestUrl, '--fleet', options.fleetFolder],
           ...[...DEMO_FLEET_ARGS, '--rate', '1', '--duration', '0'],
-          ...['--quake-after', String(FIRST_QUAKE_S), '--quake-every', String(QUAKE_EVERY_S)],
+          ...['--quake-after', String(FIRST_QUAKE_S), '--quake-every', String(QUAKE_INTERVAL_S)],
           ...(audit === undefined ? [] : ['--ledger', '/dev/fd/3']),
         ],
-        env: plainEnvironment(process.env),
+        env: withoutTelltaleSettings(process.env),
         logPath: stack.logPath('firmware-sim'),
         ...(audit !== undefined && { onDataLine: (line: string) => audit.add(line) }),
       },
@@ -81,7 +81,7 @@ export async function startDemoFleet(stack: Stack, options: DemoFleetOptions): P
   const demo = {
     devices: DEMO_DEVICES,
     first_quake_ms: Date.now() + FIRST_QUAKE_S * 1000,
-    quake_every_ms: QUAKE_EVERY_S * 1000,
+    quake_every_ms: QUAKE_INTERVAL_S * 1000,
   };
   const simulator = { shake: () => running.signal('SIGUSR2'), stop: () => fleet.stop() };
   stack.onClose(new DemoControls(options.stores.redisUrl, demo, simulator));

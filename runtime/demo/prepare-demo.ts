@@ -14,9 +14,9 @@ import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { projectFile } from '../settings/compiled.ts';
 import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
-import { endEarlierDemo } from './earlier-demo.ts';
-import type { Stores } from '../settings/environment.ts';
-import type { Stack } from '../stack.ts';
+import { removeLegacyDemoRule } from './legacy-demo.ts';
+import type { StackConnections } from '../settings/environment.ts';
+import type { PlatformStack } from '../stack.ts';
 
 /** `auto` runs the demo where it is installed, and installs it only in an empty installation. */
 export type DemoChoice = 'auto' | 'on' | 'off';
@@ -26,13 +26,17 @@ export type DemoPlan = { readonly fleetFolder: string } | { readonly skippedBeca
 const ACTOR = createLocalOperator('start', 'localhost');
 
 /** Decides whether the demo runs, and registers it if so. */
-export async function prepareDemo(stack: Stack, stores: Stores, choice: DemoChoice): Promise<DemoPlan> {
+export async function prepareDemo(
+  stack: PlatformStack,
+  stores: StackConnections,
+  choice: DemoChoice,
+): Promise<DemoPlan> {
   const fleetFolder = join(stack.settings.TELLTALE_DEV_DIR, 'fleets', 'demo');
   const manifestPath = join(fleetFolder, 'manifest.json');
   const log = createLogger('start', 'silent');
   const database = openPostgres({ url: stores.databaseUrl, name: 'start', maxConnections: 1 }, log);
   try {
-    await withRedis(stores.redisUrl, (redis) => endEarlierDemo({ database, redis }, ACTOR));
+    await withRedis(stores.redisUrl, (redis) => removeLegacyDemoRule({ database, redis }, ACTOR));
     const adopted = takeOutcome(await adoptDemo({ database }, ACTOR, readManifest(manifestPath)));
     await untilProjected(stores.redisUrl, adopted.registryVersion);
     const skippedBecause = await findReasonToSkipDemo({ database }, choice);

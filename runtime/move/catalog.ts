@@ -1,4 +1,4 @@
-/** What `pg` and PGlite have in common. */
+/** The query interface shared by `pg` and PGlite. */
 export interface Queryable {
   query(sql: string): Promise<{ readonly rows: readonly unknown[] }>;
 }
@@ -6,7 +6,7 @@ export interface Queryable {
 /** A table, partitioned table or partition. All identifiers are quoted for SQL. */
 export interface Table {
   readonly name: string;
-  /** Comma-separated, without generated columns. */
+  /** Comma-separated column names, excluding generated columns. */
   readonly columns: string;
   /** A partitioned table has no rows of its own. */
   readonly isPartitioned: boolean;
@@ -14,17 +14,17 @@ export interface Table {
   /** Storage parameters, such as `fillfactor=90`. */
   readonly options: string | null;
   readonly pages: number;
-  /** Including TOAST, without indexes. */
+  /** Table size including TOAST but not indexes. */
   readonly bytes: number;
 }
 
-export async function select<Row>(database: Queryable, sql: string): Promise<readonly Row[]> {
+export async function selectRows<Row>(database: Queryable, sql: string): Promise<readonly Row[]> {
   return (await database.query(sql)).rows as readonly Row[];
 }
 
 /** Lists the tables of the current schema, except those of extensions such as PostGIS. */
 export function listTables(database: Queryable): Promise<readonly Table[]> {
-  return select<Table>(
+  return selectRows<Table>(
     database,
     `SELECT quote_ident(c.relname) AS name, c.relkind = 'p' AS "isPartitioned",
        (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) FROM pg_attribute
@@ -42,6 +42,6 @@ export function listTables(database: Queryable): Promise<readonly Table[]> {
 }
 
 export async function countRows(database: Queryable, { name }: Table): Promise<number> {
-  const [row] = await select<{ count: number }>(database, `SELECT count(*)::float8 AS count FROM ${name}`);
+  const [row] = await selectRows<{ count: number }>(database, `SELECT count(*)::float8 AS count FROM ${name}`);
   return row?.count ?? 0;
 }

@@ -4,7 +4,7 @@ import type { Client } from 'pg';
 import { from } from 'pg-copy-streams';
 import { openProgress } from '../../cli/output/progress.ts';
 import { CommandFailure } from '../process/failure.ts';
-import { countRows, listTables, select, type Table } from './catalog.ts';
+import { countRows, listTables, selectRows, type Table } from './catalog.ts';
 import { createSchema } from './create-schema.ts';
 
 /** PGlite returns the output of a COPY in one piece, so tables are read in page ranges of about this size. */
@@ -61,7 +61,7 @@ async function verifyCount(source: PGlite, target: Client, table: Table): Promis
  * which validates the keys. Unlike `session_replication_role`, this needs no superuser.
  */
 async function suspendConstraints(target: Client): Promise<() => Promise<void>> {
-  const statements = await select<{ suspend: string; restore: string }>(
+  const statements = await selectRows<{ suspend: string; restore: string }>(
     target,
     `WITH ours AS (SELECT oid FROM pg_class WHERE relnamespace = quote_ident(current_schema())::regnamespace)
      SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname) AS suspend,
@@ -79,7 +79,7 @@ async function suspendConstraints(target: Client): Promise<() => Promise<void>> 
 }
 
 async function copySequences(source: PGlite, target: Client): Promise<void> {
-  const sequences = await select<{ name: string; value: string }>(
+  const sequences = await selectRows<{ name: string; value: string }>(
     source,
     `SELECT quote_ident(sequencename) AS name, last_value::text AS value FROM pg_sequences
      WHERE schemaname = current_schema() AND last_value IS NOT NULL`,

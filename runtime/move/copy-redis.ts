@@ -4,7 +4,7 @@ import { CommandFailure } from '../process/failure.ts';
 import { copyStream } from './copy-stream.ts';
 
 const PAGE = 200;
-/** Reply of PEXPIRETIME. */
+/** PEXPIRETIME's reply for a missing key. */
 const NO_SUCH_KEY = -2;
 
 interface KeyType {
@@ -24,10 +24,9 @@ const TYPES: Readonly<Record<string, KeyType>> = {
 };
 
 /**
- * Copies every key with its expiry, and verifies its length. Leaves out the shard count, which marks the move as
+ * Copies every key with its expiry and verifies its length. Skips the shard count key, which marks the move as
  * unfinished. Returns the number of keys.
- *
- * @param source a RESP2 connection to a server that nobody writes to
+ * @param source a RESP2 connection to a server with no writers
  */
 export async function copyRedis(source: RedisConnection, target: Redis): Promise<number> {
   const copied = new Set<string>();
@@ -53,7 +52,7 @@ async function copyKey(source: RedisConnection, target: Redis, key: string): Pro
   ]);
   const expiresAtMs = await source.pexpiretime(key);
   if (expiresAtMs === NO_SUCH_KEY) {
-    // It expired during the copy.
+    // The key expired during the copy.
     await target.del(key);
   } else if (copied !== expected) {
     throw new CommandFailure(`Redis key ${key} has length ${String(expected)}, but its copy has ${String(copied)}`);

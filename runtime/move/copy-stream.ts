@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Redis, RedisConnection } from '../../platform/redis/open-redis.ts';
 
-/** An entry of the log has up to 23 kB, and all shards are copied at once. */
+/** Small pages, because an entry can be 23 kB and all shards are copied concurrently. */
 const PAGE = 100;
 
 /** RESP2 returns a map as alternating names and values. */

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { migrationsDirectory } from '../../platform/postgres/migrate.ts';
 import { CommandFailure } from '../process/failure.ts';
-import { listTables, select, type Queryable, type Table } from './catalog.ts';
+import { listTables, selectRows, type Queryable, type Table } from './catalog.ts';
 
 /** Gives the target the source's schema version and partitions. A dump of PostgreSQL 18 would not load into 15. */
 export async function createSchema(source: Queryable, target: Queryable, tables: readonly Table[]): Promise<void> {
@@ -20,12 +20,12 @@ export async function createSchema(source: Queryable, target: Queryable, tables:
   }
 }
 
-/** Not with node-pg-migrate, which would commit the caller's transaction. Its table is filled by the copy. */
+/** Avoids node-pg-migrate, which would commit the caller's transaction. The data copy fills `schema_migrations`. */
 async function replayMigrations(source: Queryable, target: Queryable): Promise<void> {
   await target.query(
     'CREATE TABLE schema_migrations (id serial PRIMARY KEY, name varchar(255) NOT NULL, run_on timestamp NOT NULL)',
   );
-  for (const { name } of await select<{ name: string }>(source, 'SELECT name FROM schema_migrations ORDER BY id')) {
+  for (const { name } of await selectRows<{ name: string }>(source, 'SELECT name FROM schema_migrations ORDER BY id')) {
     const path = join(migrationsDirectory(), `${name}.sql`);
     if (!existsSync(path)) {
       throw new CommandFailure(

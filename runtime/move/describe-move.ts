@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { settingsFileIn } from '../../platform/config/settings-file.ts';
-import type { Moved, TargetUrls } from './move-installation.ts';
+import type { MoveResult, TargetUrls } from './move-installation.ts';
 
-/** What was copied, and how to start on the new servers. */
-export function describeMove({ rows, redis }: Moved, folder: string, target: TargetUrls): readonly string[] {
+/** Summarises what was copied and how to start on the new servers. */
+export function describeMove({ rows, redis }: MoveResult, folder: string, target: TargetUrls): readonly string[] {
   const total = Object.values(rows).reduce((sum, count) => sum + count, 0);
   const main = ['readings', 'devices', 'alerts', 'accounts'].map((table) => `${table}: ${rows[table] ?? 0}`);
   const shardCount = redis?.shardCount ?? undefined;
@@ -32,12 +32,12 @@ export function describeMove({ rows, redis }: Moved, folder: string, target: Tar
   ];
 }
 
-/** A shell assignment. */
+/** Formats a shell variable assignment, quoted if needed. */
 function assign(name: string, value: string): string {
   return `${name}=${/^[\w./:@-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`}`;
 }
 
-/** Also in the comma-separated URLs of a Redis Cluster. */
+/** Masks passwords, including those in a Redis Cluster's comma-separated URLs. */
 function hidePasswords(urls: string): string {
   return urls.replaceAll(/(\/\/[^:/]*:)[^/]*@/g, '$1<password>@').replaceAll(/(password=)[^&]*/g, '$1<password>');
 }

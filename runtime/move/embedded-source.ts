@@ -2,21 +2,21 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PGlite } from '@electric-sql/pglite';
 import { Redis } from 'ioredis';
-import { LAST_FILE, openDataFolder } from '../database/embedded-database.ts';
+import { INITIALISED_MARKER_FILE, openDataFolder } from '../database/embedded-database.ts';
 import { lockFolder } from '../settings/lock-folder.ts';
 import { loadSecret } from '../settings/secrets.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import { startRedis } from '../servers/start-redis.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { isPortFree } from '../process/free-port.ts';
-import type { Guard } from '../process/guard.ts';
+import type { ProcessGuard } from '../process/guard.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 
-/** Refuses a missing or running installation, and keeps it from being started until disposed. */
+/** Locks the source installation until disposed. Throws if it is missing or running. */
 export async function lockSource(settings: StackSettings): Promise<AsyncDisposable> {
   const folder = settings.TELLTALE_DEV_DIR;
-  if (!existsSync(join(folder, 'pglite', LAST_FILE))) {
+  if (!existsSync(join(folder, 'pglite', INITIALISED_MARKER_FILE))) {
     throw new CommandFailure(
       `${folder} has no embedded database: set TELLTALE_DEV_DIR to the data folder of npm start`,
     );
@@ -48,7 +48,7 @@ export function hasEmbeddedRedis(folder: string): boolean {
   return existsSync(join(folder, 'redis'));
 }
 
-export async function openSourceRedis(settings: StackSettings, guard: Guard): Promise<Redis & AsyncDisposable> {
+export async function openSourceRedis(settings: StackSettings, guard: ProcessGuard): Promise<Redis & AsyncDisposable> {
   const { TELLTALE_DEV_DIR: folder, TELLTALE_DEV_REDIS_PORT: port } = settings;
   const password = await loadSecret(folder, 'redis-password');
   const server = await startRedis({ port, password, folder: join(folder, 'redis') }, guard);

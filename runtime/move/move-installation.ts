@@ -8,7 +8,7 @@ import type { Redis } from '../../platform/redis/open-redis.ts';
 import { recordMove } from '../settings/moved-marker.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import { CommandFailure } from '../process/failure.ts';
-import { openGuard } from '../process/guard.ts';
+import { openProcessGuard } from '../process/guard.ts';
 import { copyDatabase } from './copy-database.ts';
 import { copyRedis } from './copy-redis.ts';
 import { hasEmbeddedRedis, lockSource, openSourceDatabase, openSourceRedis } from './embedded-source.ts';
@@ -20,8 +20,8 @@ export interface TargetUrls {
   readonly redisUrl: string;
 }
 
-export interface Moved {
-  /** By table. */
+export interface MoveResult {
+  /** Row counts by table. */
   readonly rows: Readonly<Record<string, number>>;
   /** Null if the installation has no embedded Redis. */
   readonly redis: { readonly keys: number; readonly shardCount: string | null } | null;
@@ -31,13 +31,16 @@ export interface Moved {
  * Copies an embedded installation into PostgreSQL and Redis. It may be killed at any point: the database is filled in
  * one transaction, and Redis is marked as unfinished until that has committed.
  */
-export async function moveInstallation(settings: StackSettings, { databaseUrl, redisUrl }: TargetUrls): Promise<Moved> {
+export async function moveInstallation(
+  settings: StackSettings,
+  { databaseUrl, redisUrl }: TargetUrls,
+): Promise<MoveResult> {
   await using _lock = await lockSource(settings);
   await using database = await openTargetDatabase(databaseUrl);
   const moved = await withRedis(redisUrl, async (redis) => {
     if (hasEmbeddedRedis(settings.TELLTALE_DEV_DIR)) await reserveRedis(redis, settings.TELLTALE_DEV_DIR);
     const copied = await copyStores(settings, database, redis).catch(failUnfinished);
-    // Before the commit, so that a crash cannot leave a finished copy beside an unmarked source.
+    // Mark the source before the commit, so that a crash cannot leave a finished copy with an unmarked source.
     await recordMove(settings.TELLTALE_DEV_DIR);
     await database.query('COMMIT');
     if (copied.redis !== null) await releaseRedis(redis, copied.redis.shardCount);
@@ -48,13 +51,13 @@ export async function moveInstallation(settings: StackSettings, { databaseUrl, r
   return moved;
 }
 
-async function copyStores(settings: StackSettings, database: Client, redis: Redis): Promise<Moved> {
+async function copyStores(settings: StackSettings, database: Client, redis: Redis): Promise<MoveResult> {
   tellAside('Copying the database...');
   const embedded = await openSourceDatabase(settings.TELLTALE_DEV_DIR);
   const rows = await copyDatabase(embedded, database).finally(() => embedded.close());
   if (!hasEmbeddedRedis(settings.TELLTALE_DEV_DIR)) return { rows, redis: null };
   tellAside('Copying Redis...');
-  await using guard = openGuard();
+  await using guard = openProcessGuard();
   await using source = await openSourceRedis(settings, guard);
   return { rows, redis: { keys: await copyRedis(source, redis), shardCount: await source.get(redisKeys.shardCount) } };
 }

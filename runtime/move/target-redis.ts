@@ -8,8 +8,8 @@ import { CommandFailure } from '../process/failure.ts';
 const PATTERNS = ['tt:*', '{tt:jobs}:*'];
 
 /**
- * Marks the target as being filled from `folder`, which keeps services from starting on it, and deletes what an
- * interrupted move of the same folder has left. Refuses a target with any other Telltale data.
+ * Marks the target as being filled from `folder`, which stops services from starting on it, and deletes the remains of
+ * an interrupted move from the same folder. Throws if the target has any other Telltale data.
  */
 export async function reserveRedis(target: Redis, folder: string): Promise<void> {
   await checkRedisIsSafe(target, 'all');

@@ -9,7 +9,7 @@ export function describeExit({ code, signal }: ExitStatus): string {
   return signal ?? `exit code ${code ?? 'unknown'}`;
 }
 
-/** When it has ended and all its output was read; a program that cannot be started is an error. */
+/** Resolves once the child has exited and its output is drained; rejects if it cannot be spawned. */
 export function waitForExit(child: ChildProcess): Promise<ExitStatus> {
   return new Promise((resolve, reject) => {
     child.once('error', reject);

@@ -4,14 +4,16 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 
 /**
- * Below what operating systems give to outgoing connections (from 32768 on Linux, 49152 elsewhere): a port from there may
- * be taken by any connection between being found and being used.
+ * Stay below the ephemeral range (from 32768 on Linux, 49152 elsewhere), where an outgoing connection could take the
+ * port before it is used.
  */
 const FIRST_PORT = 16_000;
 const LAST_PORT = 32_000;
 const MAX_ATTEMPTS = 100;
 
-/** Free at this moment on every IPv4 address, and given to nobody else who asked here before this process ends. */
+/**
+ * Returns a port that is free on all IPv4 addresses, and reserves it against other callers until this process exits.
+ */
 export async function findFreePort(): Promise<number> {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     const port = randomInt(FIRST_PORT, LAST_PORT + 1);
@@ -21,10 +23,9 @@ export async function findFreePort(): Promise<number> {
 }
 
 /**
- * A service that is started anew leaves its port alone for a moment, and others who look for a port must not take it then.
- * What nobody here uses, the UDP port of the same number, says whose it is: the system gives it back however a process ends.
- *
- * @returns whether the port was nobody's
+ * Reserves a TCP port across processes by binding the UDP port of the same number, which the OS releases however the
+ * process ends. This stops `findFreePort` from handing out the port of a service that is restarting.
+ * @returns false if the port is already reserved
  */
 export async function reservePort(port: number): Promise<boolean> {
   const reservation = createSocket('udp4');

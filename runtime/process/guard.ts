@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Ends the watched processes when this one dies without having stopped them, even by SIGKILL. */
-export class Guard {
+/** Terminates the watched processes if this process dies without stopping them, even on SIGKILL. */
+export class ProcessGuard {
   readonly #guardian: ChildProcess;
 
   constructor(guardian: ChildProcess) {
     this.#guardian = guardian;
-    // Without its guardian a command still works, and still stops what it started.
+    // A dead guardian is not fatal: the command still stops its children on a normal exit.
     guardian.stdin?.on('error', () => undefined);
   }
 
@@ -29,12 +29,12 @@ export class Guard {
   }
 }
 
-export function openGuard(): Guard {
+export function openProcessGuard(): ProcessGuard {
   const extension = extname(import.meta.filename);
   const program = fileURLToPath(new URL(`guardian${extension}`, import.meta.url));
-  // Not what this process was started with: of that, code to evaluate would be evaluated once more, and open another guard.
+  // Do not inherit `execArgv`: an `--eval` script would run again and open another guard.
   const loader = extension === '.ts' ? ['--import', import.meta.resolve('tsx')] : [];
-  return new Guard(
+  return new ProcessGuard(
     spawn(process.execPath, [...loader, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true }),
   );
 }

@@ -1,12 +1,15 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** The other end of guard.ts: reads `+<pid>` and `-<pid>`, and ends what is left when its standard input ends. */
+/**
+ * Watchdog process for guard.ts: reads `+<pid>` and `-<pid>` lines, and kills the remaining process groups when stdin
+ * closes.
+ */
 
 const GRACE_MS = 5000;
 const POLL_MS = 100;
 
-/** Answers whether the process group still exists. */
+/** Returns whether the process group still exists. */
 function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     process.kill(-pid, signal);

@@ -1,4 +1,4 @@
-/** The last lines that a process wrote: enough to say why it failed. */
+/** Retains a process's most recent output lines for error messages. */
 export class LineBuffer {
   readonly #capacity: number;
   readonly #lines: string[] = [];

@@ -3,7 +3,7 @@ import { waitForExit } from './exit-status.ts';
 
 const INTERRUPTED = 130;
 
-/** Runs a command with our terminal until it ends, or asks it to end when the signal aborts. Answers its exit code. */
+/** Runs a command on this terminal and returns its exit code. Sends SIGTERM when `stop` aborts. */
 export async function runAttached(
   command: string,
   args: readonly string[],
@@ -12,7 +12,7 @@ export async function runAttached(
 ): Promise<number> {
   const child = spawn(command, args, { stdio: 'inherit', env });
   const end = () => {
-    // Ctrl-C has reached the child by itself: the terminal sends it to both.
+    // The terminal already delivers Ctrl-C to the child.
     if (stop.reason !== 'SIGINT' || !process.stdin.isTTY) child.kill('SIGTERM');
   };
   stop.addEventListener('abort', end, { once: true });

@@ -4,11 +4,11 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { describeExit, waitForExit, type ExitStatus } from './exit-status.ts';
 import { CommandFailure } from './failure.ts';
-import type { Guard } from './guard.ts';
+import type { ProcessGuard } from './guard.ts';
 import { LineBuffer } from './line-buffer.ts';
 import { RotatingLog } from './rotating-log.ts';
 
-const KEPT_LINES = 200;
+const BUFFERED_LINES = 200;
 const SHOWN_LINES = 15;
 
 export interface ProcessSpec {
@@ -33,7 +33,7 @@ interface Outputs {
 export class RunningProcess {
   readonly name: string;
   readonly pid: number;
-  /** After its last output was read. */
+  /** Resolves once the process has exited and its output is drained. */
   readonly exited: Promise<ExitStatus>;
   readonly #child: ChildProcess;
   readonly #output: LineBuffer;
@@ -53,21 +53,21 @@ export class RunningProcess {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  /** Whether this process stays alive as long as that one does. At first it does. */
-  keepAlive(isKept: boolean): void {
+  /** Sets whether the child keeps this process's event loop alive. It does by default. */
+  keepAlive(isReferenced: boolean): void {
     const streams = [this.#child.stdout, this.#child.stderr].filter((stream) => stream instanceof Socket);
     for (const handle of [this.#child, ...streams]) {
-      if (isKept) handle.ref();
+      if (isReferenced) handle.ref();
       else handle.unref();
     }
   }
 
-  /** Whether somebody asked it to end. */
+  /** Whether `stop` or `kill` has been called. */
   get isStopping(): boolean {
     return this.#stopping;
   }
 
-  /** The last line of its standard output, where a program with --json puts its result. */
+  /** The last line of stdout, where `--json` programs print their result. */
   get result(): string {
     return this.#results.last(1)[0] ?? '';
   }
@@ -76,14 +76,14 @@ export class RunningProcess {
     return this.#output.last(count);
   }
 
-  explain(what: string): CommandFailure {
+  failure(description: string): CommandFailure {
     const lines = this.lastLines().map((line) => `  ${line}`);
     return new CommandFailure(
-      [`${this.name} ${what}.`, ...(lines.length > 0 ? ['Its last lines:', ...lines] : [])].join('\n'),
+      [`${this.name} ${description}.`, ...(lines.length > 0 ? ['Last output:', ...lines] : [])].join('\n'),
     );
   }
 
-  /** Tells it something; it goes on. */
+  /** Sends a signal without marking the process as stopping. */
   signal(signal: NodeJS.Signals): void {
     this.#child.kill(signal);
   }
@@ -93,15 +93,15 @@ export class RunningProcess {
     this.#child.kill(signal);
   }
 
-  /** Asks with the signal, insists with SIGKILL after the deadline. */
+  /** Sends `signal`, then SIGKILL after the deadline. */
   async stop(deadlineMs: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<ExitStatus> {
     this.#stopping = true;
     if (!this.hasExited) this.#child.kill(signal);
-    const insist = setTimeout(() => this.#child.kill('SIGKILL'), deadlineMs);
+    const killTimer = setTimeout(() => this.#child.kill('SIGKILL'), deadlineMs);
     try {
       return await this.exited;
     } finally {
-      clearTimeout(insist);
+      clearTimeout(killTimer);
     }
   }
 }
@@ -110,11 +110,8 @@ function readLines(stream: ChildProcess['stdio'][3], onLine: (line: string) => v
   if (stream instanceof Readable) createInterface({ input: stream, crlfDelay: Infinity }).on('line', onLine);
 }
 
-/**
- * The process gets a session of its own: Ctrl-C in the terminal reaches only the command that started it, which stops
- * everything in order.
- */
-export async function startProcess(spec: ProcessSpec, guard?: Guard): Promise<RunningProcess> {
+/** Spawns a process in its own session, so that Ctrl-C reaches only the parent, which then shuts down in order. */
+export async function startProcess(spec: ProcessSpec, guard?: ProcessGuard): Promise<RunningProcess> {
   const log = spec.logPath === undefined ? undefined : new RotatingLog(spec.logPath);
   const child = spawn(spec.command, spec.args, {
     env: spec.env,
@@ -124,7 +121,7 @@ export async function startProcess(spec: ProcessSpec, guard?: Guard): Promise<Ru
     ...(spec.uid !== undefined && { uid: spec.uid }),
     ...(spec.gid !== undefined && { gid: spec.gid }),
   });
-  const outputs: Outputs = { all: new LineBuffer(KEPT_LINES), standard: new LineBuffer(1) };
+  const outputs: Outputs = { all: new LineBuffer(BUFFERED_LINES), standard: new LineBuffer(1) };
   readLines(child.stdio[3], (line) => spec.onDataLine?.(line));
   readLines(child.stdout, (line) => outputs.standard.add(line));
   for (const stream of [child.stdout, child.stderr]) {
@@ -137,7 +134,7 @@ export async function startProcess(spec: ProcessSpec, guard?: Guard): Promise<Ru
   const pid = await new Promise<number>((resolve, reject) => {
     child.once('spawn', () => child.pid !== undefined && resolve(child.pid));
     child.once('error', (cause) =>
-      reject(new CommandFailure(`${spec.name} does not start: ${cause.message}`, { cause })),
+      reject(new CommandFailure(`${spec.name} failed to start: ${cause.message}`, { cause })),
     );
   });
   guard?.watch(pid);
@@ -148,10 +145,10 @@ export async function startProcess(spec: ProcessSpec, guard?: Guard): Promise<Ru
   return new RunningProcess(spec.name, pid, exited, child, outputs);
 }
 
-/** For a process that does one thing and ends: its last lines when it fails. */
-export async function runProcess(spec: ProcessSpec, guard?: Guard): Promise<RunningProcess> {
+/** Runs a process to completion. Throws with its last output lines if it fails. */
+export async function runProcess(spec: ProcessSpec, guard?: ProcessGuard): Promise<RunningProcess> {
   const running = await startProcess(spec, guard);
   const status = await running.exited;
-  if (status.code !== 0) throw running.explain(`failed with ${describeExit(status)}`);
+  if (status.code !== 0) throw running.failure(`failed with ${describeExit(status)}`);
   return running;
 }

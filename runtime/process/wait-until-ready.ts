@@ -3,7 +3,7 @@ import type { RunningProcess } from './running-process.ts';
 
 const POLL_MS = 50;
 
-/** Polls until the probe answers true; ends early, with the last lines of the process, when it dies or is too late. */
+/** Polls until `probe` returns true. Throws with the process's last output if it exits or the deadline passes. */
 export async function waitUntilReady(
   running: RunningProcess,
   probe: () => Promise<boolean>,
@@ -13,9 +13,9 @@ export async function waitUntilReady(
   while (!(await probe().catch(() => false))) {
     if (running.hasExited) {
       await running.exited;
-      throw running.explain('ended before it was ready');
+      throw running.failure('exited before it was ready');
     }
-    if (performance.now() > deadline) throw running.explain(`is not ready after ${deadlineMs / 1000} s`);
+    if (performance.now() > deadline) throw running.failure(`is not ready after ${deadlineMs / 1000} s`);
     await delay(POLL_MS);
   }
 }

@@ -5,7 +5,7 @@ import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/refresh-logins.ts';
 import { ACL_FILE, INGEST_LOGIN, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { findFreePort } from '../process/free-port.ts';
-import type { Guard } from '../process/guard.ts';
+import type { ProcessGuard } from '../process/guard.ts';
 import type { RunningProcess } from '../process/running-process.ts';
 import type { IngestBroker } from '../settings/environment.ts';
 import { loadSecret } from '../settings/secrets.ts';
@@ -22,10 +22,10 @@ export interface BrokerOptions {
   readonly useSavedLogins?: boolean;
 }
 
-/** The broker of the development stack, with the logins that the registry has at this moment. */
-export interface Broker {
+/** The development stack's MQTT broker, with logins generated from the registry. */
+export interface LocalBroker {
   readonly process: RunningProcess;
-  /** For devices. */
+  /** URL that devices connect to. */
   readonly url: string;
   readonly ingest: IngestBroker;
   readonly logins: LoginsTarget;
@@ -34,7 +34,7 @@ export interface Broker {
 export const hasSavedLogins = (devDir: string): boolean =>
   [PASSWORD_FILE, ACL_FILE].every((name) => existsSync(join(devDir, 'mosquitto', name)));
 
-export async function startBroker(options: BrokerOptions, guard: Guard): Promise<Broker> {
+export async function startBroker(options: BrokerOptions, guard: ProcessGuard): Promise<LocalBroker> {
   const { host, port, devDir, databaseUrl, logPath } = options;
   const folder = join(devDir, 'mosquitto');
   await mkdir(folder, { recursive: true, mode: 0o700 });

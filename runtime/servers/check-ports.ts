@@ -6,13 +6,13 @@ import { startsBroker } from './starts-broker.ts';
 
 const LOOPBACK = '127.0.0.1';
 
-interface TakenPort {
+interface RequiredPort {
   readonly variable: string;
   readonly host: string;
   readonly port: number;
 }
 
-function listPorts(settings: StackSettings): readonly TakenPort[] {
+function listPorts(settings: StackSettings): readonly RequiredPort[] {
   const ofServices = Object.values<Service>(SERVICES).flatMap(({ name, settingsPrefix }) => {
     const { host, port, adminPort } = settings.services[name];
     return [
@@ -31,7 +31,7 @@ function listPorts(settings: StackSettings): readonly TakenPort[] {
   ];
 }
 
-/** Before anything starts: uWebSockets would share a port with another process without a word. */
+/** Checks ports up front, because uWebSockets.js would silently share a port with another process. */
 export async function requireFreePorts(settings: StackSettings): Promise<void> {
   for (const { variable, host, port } of listPorts(settings)) {
     if (await isPortFree(host, port)) continue;

@@ -3,15 +3,15 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { delimiter, join } from 'node:path';
-import type { Guard } from '../process/guard.ts';
+import type { ProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { ACL_FILE, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { projectFile } from '../settings/compiled.ts';
-import { plainEnvironment } from '../settings/environment.ts';
+import { withoutTelltaleSettings } from '../settings/environment.ts';
 
 const READY_DEADLINE_MS = 10_000;
-/** Debian installs it where an ordinary user's PATH does not lead. */
+/** Debian installs Mosquitto outside an ordinary user's PATH. */
 const DAEMON_FOLDERS = ['/usr/sbin', '/usr/local/sbin', '/opt/homebrew/sbin'];
 const DEPLOYED_CONFIG = projectFile('deploy/mosquitto/mosquitto.conf');
 const WITHOUT_LOGINS = [
@@ -26,17 +26,17 @@ export interface MosquittoOptions {
   /** Bind address for devices; loopback by default. */
   readonly host?: string | undefined;
   readonly port: number;
-  /** Its own: configuration, sessions and messages. */
+  /** Folder for the broker's configuration and persistence files. */
   readonly folder: string;
-  /** Without it anybody may do anything. */
+  /** If omitted, the broker allows anonymous access to all topics. */
   readonly logins?: MosquittoLogins;
   readonly logPath?: string;
 }
 
 export interface MosquittoLogins {
-  /** With the password file and the topic ACL. */
+  /** Folder with the password and ACL files. */
   readonly folder: string;
-  /** Where ingest connects. */
+  /** Port of the listener for the ingest service. */
   readonly ingestPort: number;
 }
 
@@ -45,38 +45,38 @@ export interface RunningMosquitto {
   readonly url: string;
 }
 
-/** The program's path, undefined where it is not installed. */
+/** Returns the path of the Mosquitto binary, or undefined if it is not installed. */
 export function findMosquitto(path = process.env.PATH ?? ''): string | undefined {
   const folders = [...path.split(delimiter), ...DAEMON_FOLDERS].filter((folder) => folder !== '');
   return folders.map((folder) => join(folder, 'mosquitto')).find(existsSync);
 }
 
-async function accepts(port: number): Promise<boolean> {
+async function acceptsConnections(port: number): Promise<boolean> {
   const socket = connect(port, '127.0.0.1');
   await once(socket, 'connect');
   socket.destroy();
   return true;
 }
 
-/** The deployed configuration, with the places and the ports of this one. */
+/** Adapts the production configuration to this broker's paths and ports. */
 async function configFor({ host = '127.0.0.1', port, folder, logins }: MosquittoOptions): Promise<string> {
   const deployed = await readFile(DEPLOYED_CONFIG, 'utf8');
-  const places = [
+  const replacements = [
     ['listener 1883', `listener ${port} ${host}`],
     ['persistence_location /mosquitto/data/', `persistence_location ${folder}/`],
-    ...(logins === undefined ? WITHOUT_LOGINS : placesOf(logins)),
+    ...(logins === undefined ? WITHOUT_LOGINS : loginReplacements(logins)),
   ] as const;
   const lines = deployed.split('\n');
-  for (const [line, own] of places) {
+  for (const [line, replacement] of replacements) {
     const index = lines.indexOf(line);
     if (index === -1) throw new Error(`${DEPLOYED_CONFIG} has no line "${line}"`);
-    lines[index] = own;
+    lines[index] = replacement;
   }
-  // As root it would change to the user "mosquitto", who cannot read the folder.
+  // When run as root, Mosquitto would switch to the "mosquitto" user, which cannot read the folder.
   return [...lines, 'user root', ''].join('\n');
 }
 
-function placesOf({ folder, ingestPort }: MosquittoLogins): readonly (readonly [string, string])[] {
+function loginReplacements({ folder, ingestPort }: MosquittoLogins): readonly (readonly [string, string])[] {
   return [
     ['listener 1885 127.0.0.1', `listener ${ingestPort} 127.0.0.1`],
     ['password_file /mosquitto/config/passwords', `password_file ${join(folder, PASSWORD_FILE)}`],
@@ -84,8 +84,8 @@ function placesOf({ folder, ingestPort }: MosquittoLogins): readonly (readonly [
   ];
 }
 
-/** A Mosquitto as it is deployed. */
-export async function startMosquitto(options: MosquittoOptions, guard?: Guard): Promise<RunningMosquitto> {
+/** Starts Mosquitto with the production configuration. */
+export async function startMosquitto(options: MosquittoOptions, guard?: ProcessGuard): Promise<RunningMosquitto> {
   const { port, folder, logPath } = options;
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const configPath = join(folder, 'mosquitto.conf');
@@ -95,11 +95,11 @@ export async function startMosquitto(options: MosquittoOptions, guard?: Guard): 
       name: 'mosquitto',
       command: findMosquitto() ?? 'mosquitto',
       args: ['-c', configPath],
-      env: plainEnvironment(process.env),
+      env: withoutTelltaleSettings(process.env),
       ...(logPath !== undefined && { logPath }),
     },
     guard,
   );
-  await waitUntilReady(running, () => accepts(port), READY_DEADLINE_MS);
+  await waitUntilReady(running, () => acceptsConnections(port), READY_DEADLINE_MS);
   return { process: running, url: `mqtt://127.0.0.1:${port}` };
 }

@@ -1,39 +1,39 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import type { Guard } from '../process/guard.ts';
+import type { ProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
-import { plainEnvironment } from '../settings/environment.ts';
+import { withoutTelltaleSettings } from '../settings/environment.ts';
 
 const READY_DEADLINE_MS = 30_000;
 
-/** When Redis syncs its append-only file. */
-export const FSYNCS = ['always', 'everysec', 'no'] as const;
-export type Fsync = (typeof FSYNCS)[number];
+/** Values of Redis's `appendfsync` setting. */
+export const FSYNC_POLICIES = ['always', 'everysec', 'no'] as const;
+export type FsyncPolicy = (typeof FSYNC_POLICIES)[number];
 
 export interface RedisOptions {
   readonly port: number;
   readonly password: string;
-  /** Its own: configuration and data. */
+  /** Folder for the server's configuration and data. */
   readonly folder: string;
   readonly logPath?: string;
-  /** What Telltale requires when it is not given: always. */
-  readonly fsync?: Fsync;
-  /** As a node of a cluster, which is made of such servers afterwards. */
+  /** Defaults to `always`, which Telltale requires. */
+  readonly fsync?: FsyncPolicy;
+  /** Starts the server as a cluster node; the caller forms the cluster. */
   readonly cluster?: ClusterNode;
-  /** Another server that speaks the same, such as valkey-server. */
+  /** Alternative Redis-compatible binary, such as valkey-server. */
   readonly program?: string;
-  /** Beside what it has anyway. */
+  /** Extra environment variables. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 export interface ClusterNode {
-  /** For the other nodes. */
+  /** Cluster bus port. */
   readonly busPort: number;
-  /** Where clients and replicas are told to connect. */
+  /** Port announced to clients and replicas. */
   readonly announcedPort: number;
-  /** After which a node that does not answer has failed. */
+  /** Time after which an unresponsive node counts as failed. */
   readonly nodeTimeoutMs: number;
 }
 
@@ -42,7 +42,7 @@ export interface RunningRedis {
   readonly url: string;
 }
 
-async function answersPing(url: string): Promise<boolean> {
+async function respondsToPing(url: string): Promise<boolean> {
   const redis = new Redis(url, { lazyConnect: true, retryStrategy: () => null, maxRetriesPerRequest: 0 });
   redis.on('error', () => undefined);
   try {
@@ -54,11 +54,11 @@ async function answersPing(url: string): Promise<boolean> {
   }
 }
 
-/** A redis-server with the settings that Telltale requires: every write on disk before its answer, and no eviction. */
-export async function startRedis(options: RedisOptions, guard?: Guard): Promise<RunningRedis> {
+/** Starts redis-server with the settings that Telltale requires: fsync before every reply, and no eviction. */
+export async function startRedis(options: RedisOptions, guard?: ProcessGuard): Promise<RunningRedis> {
   await mkdir(options.folder, { recursive: true, mode: 0o700 });
   const configPath = join(options.folder, 'redis.conf');
-  // The password is in a file, not in the arguments that every user of the machine can list.
+  // The password goes in a file, because command-line arguments are visible to all users.
   await writeFile(
     configPath,
     [
@@ -80,13 +80,13 @@ export async function startRedis(options: RedisOptions, guard?: Guard): Promise<
       name: 'redis-server',
       command: options.program ?? 'redis-server',
       args: [configPath],
-      env: { ...plainEnvironment(process.env), ...options.environment },
+      env: { ...withoutTelltaleSettings(process.env), ...options.environment },
       ...(options.logPath !== undefined && { logPath: options.logPath }),
     },
     guard,
   );
   const url = `redis://:${options.password}@127.0.0.1:${options.port}`;
-  await waitUntilReady(running, () => answersPing(url), READY_DEADLINE_MS);
+  await waitUntilReady(running, () => respondsToPing(url), READY_DEADLINE_MS);
   return { process: running, url };
 }
 
@@ -97,7 +97,7 @@ function clusterSettings({ busPort, announcedPort, nodeTimeoutMs }: ClusterNode,
     'cluster-announce-ip 127.0.0.1',
     `cluster-announce-port ${announcedPort}`,
     `cluster-node-timeout ${nodeTimeoutMs}`,
-    // Shards whose master is there are served while others wait for theirs.
+    // Keep serving the other slots while one master is down.
     'cluster-require-full-coverage no',
     `masterauth ${password}`,
   ];

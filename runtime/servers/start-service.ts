@@ -1,20 +1,20 @@
 import { join } from 'node:path';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
-import type { Guard } from '../process/guard.ts';
+import type { ProcessGuard } from '../process/guard.ts';
 import { startProcess, type ProcessSpec, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgram } from '../settings/compiled.ts';
 
 const READY_DEADLINE_MS = 30_000;
-const ANSWER_WITHIN_MS = 2000;
+const PROBE_TIMEOUT_MS = 2000;
 
 export interface ServiceOptions extends Pick<ProcessSpec, 'env' | 'logPath' | 'onLine'> {
   readonly service: ServiceName;
-  /** Where several run. */
+  /** Process name, to distinguish several instances of a service. */
   readonly name?: string;
-  /** Another one than its environment says. */
+  /** Overrides the admin port in `env`. */
   readonly adminPort?: number;
-  /** Compiled programs that are not those of this build. */
+  /** Compiled tree to run from instead of this build's. */
   readonly tree?: string;
   readonly nodeOptions?: readonly string[];
 }
@@ -23,18 +23,18 @@ export interface StartedService {
   readonly running: RunningProcess;
   readonly adminPort: number;
   readonly adminUrl: string;
-  /** Fails with its last lines when it ends before, or takes longer. */
+  /** Waits for `/readyz`. Throws with the last output if the service exits or the deadline passes. */
   readonly untilReady: (deadlineMs?: number) => Promise<void>;
-  /** That it runs, whether or not it can do its work. */
+  /** Waits for `/healthz`, which passes even while dependencies are down. */
   readonly untilAlive: () => Promise<void>;
 }
 
-/** Starts a compiled service as a process of its own, as production does. */
-export async function startService(options: ServiceOptions, guard?: Guard): Promise<StartedService> {
+/** Starts a compiled service as a separate process, as in production. */
+export async function startService(options: ServiceOptions, guard?: ProcessGuard): Promise<StartedService> {
   const { service, name = service, env, tree, nodeOptions = [], logPath, onLine } = options;
-  const { program, settingsPrefix, adminPort: usual } = SERVICES[service];
+  const { program, settingsPrefix, adminPort: defaultAdminPort } = SERVICES[service];
   const setting = `${settingsPrefix}ADMIN_PORT`;
-  const adminPort = options.adminPort ?? Number(env[setting] ?? usual);
+  const adminPort = options.adminPort ?? Number(env[setting] ?? defaultAdminPort);
   const running = await startProcess(
     {
       name,
@@ -51,13 +51,13 @@ export async function startService(options: ServiceOptions, guard?: Guard): Prom
     guard,
   );
   const adminUrl = `http://127.0.0.1:${adminPort}`;
-  const answers = (path: string) => async (): Promise<boolean> =>
-    (await fetch(`${adminUrl}${path}`, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) })).status === 200;
+  const probe = (path: string) => async (): Promise<boolean> =>
+    (await fetch(`${adminUrl}${path}`, { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) })).status === 200;
   return {
     running,
     adminPort,
     adminUrl,
-    untilReady: (deadlineMs = READY_DEADLINE_MS) => waitUntilReady(running, answers('/readyz'), deadlineMs),
-    untilAlive: () => waitUntilReady(running, answers('/healthz'), READY_DEADLINE_MS),
+    untilReady: (deadlineMs = READY_DEADLINE_MS) => waitUntilReady(running, probe('/readyz'), deadlineMs),
+    untilAlive: () => waitUntilReady(running, probe('/healthz'), READY_DEADLINE_MS),
   };
 }

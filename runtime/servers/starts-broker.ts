@@ -1,7 +1,7 @@
 import type { StackSettings } from '../settings/settings.ts';
 import { findMosquitto } from './start-mosquitto.ts';
 
-/** A broker of its own where Mosquitto is installed, unless another one is named. */
+/** The stack starts its own broker if Mosquitto is installed and MQTT_URL is not set. */
 export function startsBroker(settings: StackSettings): boolean {
   return settings.MQTT_URL === undefined && findMosquitto() !== undefined;
 }

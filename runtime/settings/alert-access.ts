@@ -3,17 +3,17 @@ import { z } from 'zod';
 import { readValues } from '../../platform/config/read-values.ts';
 import type { RunFile } from '../../platform/config/run-file.ts';
 import { openSigningKeys } from '../../platform/crypto/signing-keys.ts';
-import { serviceSettings, type Stores } from './environment.ts';
+import { serviceSettings, type StackConnections } from './environment.ts';
 
 export interface AlertAccess {
   /** What a subscriber without a token receives. */
   readonly anonymous: 'everything' | 'earthquakes' | 'nothing';
-  /** Set where a token is needed and the broadcaster trusts this installation's signing key. */
+  /** Set if a token is needed and the broadcaster trusts this installation's signing key. */
   readonly tokens?: RunFile['alert_tokens'];
 }
 
 /** How local tools can subscribe to the broadcaster that was started with this environment. */
-export async function findAlertAccess(env: NodeJS.ProcessEnv, stores: Stores): Promise<AlertAccess> {
+export async function findAlertAccess(env: NodeJS.ProcessEnv, stores: StackConnections): Promise<AlertAccess> {
   const settings = serviceSettings('broadcaster', env, stores);
   const read = (name: string): string | undefined => readValues([name], settings).values[name];
   const mode = read('TELLTALE_BROADCASTER_PUBLIC');

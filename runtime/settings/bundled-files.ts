@@ -18,11 +18,11 @@ function readField(header: Buffer, { from, to }: { readonly from: number; readon
   return header.toString('utf8', from, end === -1 ? to : Math.min(end, to));
 }
 
-/** The files of a .tar.gz whose names are short. */
+/** Reads the files of a .tar.gz archive. Names longer than 100 bytes are not supported. */
 export async function readBundledFiles(path: URL): Promise<readonly BundledFile[]> {
   const tar = await promisify(gunzip)(await readFile(path));
   const files: BundledFile[] = [];
-  // It ends with empty blocks.
+  // A tar archive ends with zero blocks.
   for (let at = 0; at < tar.length && tar[at] !== 0;) {
     const header = tar.subarray(at, at + BLOCK);
     const size = Number.parseInt(readField(header, SIZE), 8);

@@ -1,33 +1,33 @@
 import { join } from 'node:path';
 import { SERVICES, type Service, type ServiceName } from '../../contracts/services.ts';
 
-export interface Stores {
+export interface StackConnections {
   readonly databaseUrl: string;
   readonly redisUrl: string;
-  /** Undefined for no MQTT. */
+  /** Undefined if MQTT is disabled. */
   readonly broker?: IngestBroker | undefined;
-  /** Needed by what people sign in to. */
-  readonly people?: PeopleStores | undefined;
+  /** Keys for the services that handle accounts and secrets. */
+  readonly people?: IdentityResources | undefined;
 }
 
-export interface PeopleStores {
+export interface IdentityResources {
   readonly keyRing: string;
-  /** With the key that tokens are signed with. */
+  /** Folder with the token signing key. */
   readonly tokensFolder: string;
-  /** False for the embedded database, whose one session all share. */
+  /** False for the embedded database, where all connections share one session. */
   readonly hasOwnDatabase: boolean;
 }
 
-/** The broker that ingest takes from. */
+/** The MQTT broker that ingest subscribes to. */
 export interface IngestBroker {
-  /** With its login. */
+  /** Broker URL, including credentials. */
   readonly url: string;
-  /** Of the shared subscription, unless the user sets another one. */
+  /** Default name of the shared subscription group; the user's setting overrides it. */
   readonly group?: string | undefined;
 }
 
-/** The environment without what belongs to Telltale: a service refuses to start with a name that it does not know. */
-export function plainEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+/** Strips Telltale's settings from the environment, because a service rejects settings that it does not know. */
+export function withoutTelltaleSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(
     Object.entries(env).filter(
       ([name]) => !name.startsWith('TELLTALE_') && !/^(DATABASE|REDIS|MQTT)_URL(_FILE)?$/.test(name),
@@ -35,22 +35,26 @@ export function plainEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   );
 }
 
-export function serviceEnvironment(service: ServiceName, env: NodeJS.ProcessEnv, stores: Stores): NodeJS.ProcessEnv {
-  return { ...plainEnvironment(env), ...serviceSettings(service, env, stores) };
+export function serviceEnvironment(
+  service: ServiceName,
+  env: NodeJS.ProcessEnv,
+  stores: StackConnections,
+): NodeJS.ProcessEnv {
+  return { ...withoutTelltaleSettings(env), ...serviceSettings(service, env, stores) };
 }
 
-/** What several services read. */
+/** Settings that have one service's prefix but are read by several. */
 const SHARED = /^TELLTALE_(JOBS_REDIS_URL|API_SERVICE_(KEYS|TLS)_DIR)(_FILE)?$/;
 
-/** What the user set for this service or for all of them, and where the stores are that it needs. */
+/** A service's settings: the user's service-specific and global ones, plus the URLs of the stores it needs. */
 export function serviceSettings(
   service: ServiceName,
   env: NodeJS.ProcessEnv,
-  stores: Stores,
+  stores: StackConnections,
 ): Readonly<Record<string, string>> {
   const { needs } = SERVICES[service];
   const foreign = Object.values<Service>(SERVICES).filter(({ name }) => name !== service);
-  // The key ring is passed by value, and a service refuses a setting given both ways.
+  // The key ring is passed by value, and a service rejects a setting given both by value and as a file.
   const excluded = [
     ...foreign.map(({ settingsPrefix }) => settingsPrefix),
     'TELLTALE_DEV_',
@@ -72,8 +76,8 @@ export function serviceSettings(
   };
 }
 
-/** Early warning is for everybody, unless the user says who may listen. Whoever signs in to the console hears of the own zones. */
-function publicSettings(env: NodeJS.ProcessEnv, people: PeopleStores | undefined): Record<string, string> {
+/** Alerts are public unless the user configures a JWKS. Console users get tokens for their own zones. */
+function publicSettings(env: NodeJS.ProcessEnv, people: IdentityResources | undefined): Record<string, string> {
   if ((env['TELLTALE_BROADCASTER_JWKS_PATH'] ?? '') !== '') return {};
   return {
     TELLTALE_BROADCASTER_PUBLIC: 'true',
@@ -82,8 +86,8 @@ function publicSettings(env: NodeJS.ProcessEnv, people: PeopleStores | undefined
   };
 }
 
-/** @param env says where other services are, when that is somewhere else than usual */
-function apiSettings(env: NodeJS.ProcessEnv, people: PeopleStores | undefined): Record<string, string> {
+/** @param env supplies the other services' ports if they differ from the defaults */
+function apiSettings(env: NodeJS.ProcessEnv, people: IdentityResources | undefined): Record<string, string> {
   if (people === undefined) return {};
   const { keyRing, tokensFolder, hasOwnDatabase } = people;
   const { port } = SERVICES.broadcaster;
@@ -96,7 +100,7 @@ function apiSettings(env: NodeJS.ProcessEnv, people: PeopleStores | undefined): 
   };
 }
 
-function jobsSettings(people: PeopleStores | undefined): Record<string, string> {
+function jobsSettings(people: IdentityResources | undefined): Record<string, string> {
   if (people === undefined) return {};
   return {
     TELLTALE_API_KEY_RING: people.keyRing,
@@ -104,8 +108,8 @@ function jobsSettings(people: PeopleStores | undefined): Record<string, string> 
   };
 }
 
-/** It opens what the API has sealed, and names in its messages where people reach the console. */
-function notifierSettings(env: NodeJS.ProcessEnv, people: PeopleStores | undefined): Record<string, string> {
+/** The notifier needs the key ring to decrypt channel secrets, and the console URL for links in notifications. */
+function notifierSettings(env: NodeJS.ProcessEnv, people: IdentityResources | undefined): Record<string, string> {
   if (people === undefined) return {};
   const publicUrl =
     env['TELLTALE_API_PUBLIC_URL'] || `http://127.0.0.1:${env['TELLTALE_API_PORT'] || SERVICES.api.port}`;

@@ -14,7 +14,7 @@ export const lanHostSchema = z
     "must be this machine's name or IPv4 address on the LAN, without scheme or port, such as 192.168.1.20",
   );
 
-/** Adds the settings that `TELLTALE_DEV_LAN_HOST` implies. Whatever the user has set explicitly takes precedence. */
+/** Adds the settings that `TELLTALE_DEV_LAN_HOST` implies. Explicit settings take precedence. */
 export function withLanDefaults(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const host = lanHostSchema.safeParse(env['TELLTALE_DEV_LAN_HOST']).data;
   if (host === undefined) return env;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { isAlive } from '../../platform/lifecycle/is-alive.ts';
 import { CommandFailure } from '../process/failure.ts';
 
-/** One platform to a data folder: the embedded database would be damaged by a second one. */
+/** Locks the data folder, because a second instance would corrupt the embedded database. */
 export async function lockFolder(folder: string): Promise<AsyncDisposable> {
   const path = join(folder, 'start.lock');
   const holder = Number(await readFile(path, 'utf8').catch(() => ''));

@@ -14,7 +14,7 @@ export async function recordMove(folder: string): Promise<void> {
 }
 
 /** Starting on stale embedded data would split the history and reactivate cleared alerts. */
-export function refuseMovedData(settings: StackSettings): void {
+export function assertDataNotMoved(settings: StackSettings): void {
   const folder = settings.TELLTALE_DEV_DIR;
   const missing = (['DATABASE_URL', 'REDIS_URL'] as const).filter((name) => settings[name] === undefined);
   if (missing.length === 0 || !existsSync(markerIn(folder))) return;

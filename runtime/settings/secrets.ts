@@ -5,18 +5,18 @@ import { readValues, type Environment } from '../../platform/config/read-values.
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { CommandFailure } from '../process/failure.ts';
 
-/** The key ring of all services: the configured one, or else the installation's own. */
+/** Loads the key ring shared by all services: the configured one, or else one generated for this installation. */
 export async function loadKeyRing(folder: string, env: Environment): Promise<string> {
   const { values, problems } = readValues(['TELLTALE_API_KEY_RING'], env);
   if (problems.length > 0) throw new CommandFailure(problems.join('\n'));
   return values['TELLTALE_API_KEY_RING'] ?? (await loadSecret(folder, 'key-ring', () => KeyRing.createKey('first')));
 }
 
-/** A secret of this installation: made once, kept in a file that only its owner reads. */
+/** Loads a secret from an owner-only file, creating it on first use. */
 export async function loadSecret(folder: string, name: string, create = randomSecret): Promise<string> {
   const path = join(folder, name);
-  const kept = await readFile(path, 'utf8').catch(() => undefined);
-  if (kept !== undefined && kept.trim() !== '') return kept.trim();
+  const saved = await readFile(path, 'utf8').catch(() => undefined);
+  if (saved !== undefined && saved.trim() !== '') return saved.trim();
   const secret = create();
   await writeFile(path, secret, { mode: 0o600 });
   return secret;

@@ -7,7 +7,7 @@ import { readValues } from '../../platform/config/read-values.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { lanHostSchema } from './lan-access.ts';
 
-const port = (byDefault: number) => z.coerce.number().int().min(1).max(65535).default(byDefault);
+const port = (defaultPort: number) => z.coerce.number().int().min(1).max(65535).default(defaultPort);
 
 export const stackSettings = {
   DATABASE_URL: z.url().optional(),
@@ -19,12 +19,12 @@ export const stackSettings = {
       "this machine's name or IPv4 address, to [serve sensors and browsers on the LAN](install.md#lan-access)",
     defaultText: 'none: only this machine can connect',
   }),
-  TELLTALE_DEV_REDIS_PORT: port(6390).describe('port of its Redis, unless you set `REDIS_URL`'),
-  TELLTALE_DEV_POSTGRES_PORT: port(5440).describe('port of its embedded database, unless you set `DATABASE_URL`'),
-  TELLTALE_DEV_MQTT_PORT: port(1884).describe('port of its MQTT broker, unless you set `MQTT_URL`'),
+  TELLTALE_DEV_REDIS_PORT: port(6390).describe('port of the embedded Redis, unless you set `REDIS_URL`'),
+  TELLTALE_DEV_POSTGRES_PORT: port(5440).describe('port of the embedded database, unless you set `DATABASE_URL`'),
+  TELLTALE_DEV_MQTT_PORT: port(1884).describe('port of the embedded MQTT broker, unless you set `MQTT_URL`'),
 };
 
-/** Where each service listens. */
+/** Listen addresses by service. */
 type ServiceAddresses = {
   readonly [Name in ServiceName]: {
     readonly host: string;
@@ -35,7 +35,7 @@ type ServiceAddresses = {
 
 const ownSchema = z.object(stackSettings);
 
-/** What the development stack reads of the environment; the rest goes to the services as it is. */
+/** Settings that the development stack reads itself; all others are passed through to the services. */
 export type StackSettings = z.infer<typeof ownSchema> & {
   readonly services: ServiceAddresses;
 };
@@ -45,7 +45,7 @@ const schema = z.object({
   ...Object.fromEntries(
     Object.values(SERVICES).map(({ settingsPrefix }) => [`${settingsPrefix}HOST`, z.string().default('127.0.0.1')]),
   ),
-  ...Object.fromEntries(Object.entries(SERVICE_PORTS).map(([name, byDefault]) => [name, port(byDefault)])),
+  ...Object.fromEntries(Object.entries(SERVICE_PORTS).map(([name, defaultPort]) => [name, port(defaultPort)])),
 });
 
 export function parseStackSettings(env: NodeJS.ProcessEnv): StackSettings {

@@ -19,12 +19,18 @@ function parseSeconds(text: string): number {
 export function parseStartOptions(argv: readonly string[]): StartOptions {
   const command = new Command('npm start --')
     .description('Runs the whole platform on this machine, until Ctrl-C.')
-    .addOption(new Option('--no-sim', 'without the simulated fleet'))
+    .addOption(new Option('--no-sim', 'do not run the simulated fleet'))
     .addOption(
       new Option('--demo', 'install the demo even if it was removed or there are other devices').conflicts('sim'),
     )
-    .addOption(new Option('--exit-after <seconds>', 'stop by itself, counted from ready').argParser(parseSeconds))
-    .addOption(new Option('--json', 'count the readings of this run; the summary is the last line').default(false))
+    .addOption(
+      new Option('--exit-after <seconds>', 'exit this many seconds after the platform is ready').argParser(
+        parseSeconds,
+      ),
+    )
+    .addOption(
+      new Option('--json', 'audit the readings of this run and print a JSON summary as the last line').default(false),
+    )
     .addHelpText(
       'after',
       '\nSettings come from the environment and from .telltale/settings.env.\nDATABASE_URL and REDIS_URL switch to real servers; all other settings are in .env.example.',

@@ -1,14 +1,14 @@
 const ANY_ADDRESS: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '[::1]' };
 
-/** For clients that have a login of their own, and for people. */
-export function withoutLogin(url: string): string {
+/** Strips the credentials from a URL, for display and for clients that have their own. */
+export function withoutCredentials(url: string): string {
   const parsed = new URL(url);
   parsed.username = '';
   parsed.password = '';
   return parsed.href;
 }
 
-/** How a client on this machine reaches what listens there. */
+/** The URL at which a local client reaches a listen address. */
 export function listenUrl(
   scheme: 'http' | 'ws',
   { host, port }: { readonly host: string; readonly port: number },

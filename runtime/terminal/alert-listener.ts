@@ -5,7 +5,7 @@ import { capStatusSchema } from '../../core/alerts/alert.ts';
 
 const LIVE_WITHIN_MS = 20_000;
 
-/** A subscriber like any other, of alerts of every status. What it is told has to be as the contract says. */
+/** An ordinary WebSocket subscriber to alerts of every status. Validates each message against the schema. */
 export class AlertListener {
   readonly #url: string;
   readonly #onAlert: (alert: AlertMessage) => void;
@@ -21,7 +21,7 @@ export class AlertListener {
     return this.#delivered;
   }
 
-  /** Live when it returns; goes on where it was when the connection is lost later. */
+  /** Resolves once the subscription is live. The client resumes from its cursor after a disconnect. */
   async open(token?: () => Promise<string>): Promise<void> {
     const client = new AlertClient({
       url: this.#url,
@@ -39,7 +39,7 @@ export class AlertListener {
       client.on('problem', ({ code, detail }) => (problem = `${code}: ${detail}`));
       const timer = setTimeout(() => {
         client.close();
-        reject(new Error(`${this.#url} cannot be listened to (${problem})`));
+        reject(new Error(`cannot subscribe to ${this.#url} (${problem})`));
       }, LIVE_WITHIN_MS);
       client.on('state', (state) => {
         if (state !== 'live') return;

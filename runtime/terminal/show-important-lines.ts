@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Level 40 is a warning. */
+/** Pino's numeric level for `warn`. */
 const WARNING = 40;
 
 const logRecordSchema = z.object({
@@ -17,7 +17,7 @@ function parseLogRecord(line: string): z.infer<typeof logRecordSchema> | undefin
   }
 }
 
-/** Warnings and errors of a service, and whatever it writes that is no log record, go to our standard error. */
+/** Forwards a service's warnings, errors and non-JSON output to stderr. */
 export function showImportantLines(name: string): (line: string) => void {
   return (line) => {
     const record = parseLogRecord(line);

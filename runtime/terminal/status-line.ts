@@ -5,7 +5,7 @@ import type { StackSettings } from '../settings/settings.ts';
 const TERMINAL_INTERVAL_MS = 1000;
 const LOG_INTERVAL_MS = 10_000;
 
-/** One live line in a terminal, a line every 10 s elsewhere. */
+/** Shows throughput as a live line on a TTY; otherwise prints a line every 10 s. */
 export class StatusLine {
   readonly #settings: StackSettings;
   readonly #alerts: AlertListener | undefined;
@@ -19,7 +19,7 @@ export class StatusLine {
     this.#output = output;
   }
 
-  /** Counts from zero: the services have just started. */
+  /** Assumes that the services have just started, with their counters at zero. */
   start(): void {
     this.#accepted = { count: 0, atMs: performance.now() };
     const interval = this.#output.isTTY ? TERMINAL_INTERVAL_MS : LOG_INTERVAL_MS;

@@ -3,10 +3,10 @@ import { createLocalOperator } from '../../control/actor.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
-import type { Stores } from '../settings/environment.ts';
+import type { StackConnections } from '../settings/environment.ts';
 
-/** The address that signs the first admin in to the console, once. The code stands behind the `#`, which no log has. */
-export async function makeWelcomeLink({ databaseUrl, people }: Stores, consoleUrl: string): Promise<string> {
+/** Creates the first admin's one-time sign-in link. The code is in the URL fragment, which servers never log. */
+export async function makeWelcomeLink({ databaseUrl, people }: StackConnections, consoleUrl: string): Promise<string> {
   const database = openPostgres(
     { url: databaseUrl, name: 'start', maxConnections: 1 },
     createLogger('start', 'silent'),

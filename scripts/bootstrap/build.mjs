@@ -4,13 +4,13 @@ import { BootstrapFailure } from './failure.mjs';
 import { runCommand } from './run-command.mjs';
 import { outputOf, SOURCES } from './sources.mjs';
 
-/** Below a client that is a package of its own. */
-const NOT_OURS = new Set(['dist', 'node_modules']);
-/** What the console is made of. */
-const OF_CONSOLE = /^(?:console|contracts|core|clients|package-lock\.json)(?:\/|$)/;
+/** Build output and dependencies of nested packages, such as the JavaScript client. */
+const IGNORED_FOLDERS = new Set(['dist', 'node_modules']);
+/** Inputs of the console build. */
+const CONSOLE_INPUTS = /^(?:console|contracts|core|clients|package-lock\.json)(?:\/|$)/;
 const CONFIGURATION = ['tsconfig.json', 'package-lock.json'];
-/** What programs are made of that are one file each. */
-const IS_BUNDLED = /^(?!console|generate|measure|sql|tests)/;
+/** Inputs of the single-file bundles. */
+const BUNDLE_INPUTS = /^(?!console|generate|measure|sql|tests)/;
 const COPIED = /^(?!console\/|.*tsconfig).*\.(lua|sql|json|mjs|tsv|br)$/;
 
 function listFiles(root, folder) {
@@ -23,7 +23,7 @@ function listFiles(root, folder) {
   return entries.flatMap((entry) => {
     const path = join(folder, entry.name);
     if (!entry.isDirectory()) return [path];
-    return NOT_OURS.has(entry.name) ? [] : listFiles(root, path);
+    return IGNORED_FOLDERS.has(entry.name) ? [] : listFiles(root, path);
   });
 }
 
@@ -45,7 +45,7 @@ function readDescription(path) {
   }
 }
 
-/** Compiles into dist/ what has changed, and copies what is no program; does nothing when no source has changed since. */
+/** Incremental build: compiles changed sources into dist/ and copies changed assets. */
 export async function build(root) {
   const dist = join(root, 'dist');
   const descriptionPath = join(dist, '.telltale-build');
@@ -53,15 +53,15 @@ export async function build(root) {
   const sources = describeSources(root);
   if (JSON.stringify(built) === JSON.stringify(sources)) return;
   console.error('Building...');
-  // It needs packages, which a fresh clone does not have when this file is read.
+  // Dynamic import: a fresh clone has no node_modules yet when this module loads.
   const { compile } = await import('./compile.mjs');
   rmSync(descriptionPath, { force: true });
-  const isOther = CONFIGURATION.some((file) => built[file] !== sources[file]);
-  if (isOther) rmSync(dist, { recursive: true, force: true });
-  const changed = Object.keys(sources).filter((file) => isOther || built[file] !== sources[file]);
+  const isConfigChanged = CONFIGURATION.some((file) => built[file] !== sources[file]);
+  if (isConfigChanged) rmSync(dist, { recursive: true, force: true });
+  const changed = Object.keys(sources).filter((file) => isConfigChanged || built[file] !== sources[file]);
   for (const file of Object.keys(built).filter((name) => !(name in sources)))
     rmSync(join(dist, outputOf(file) ?? file), { force: true });
-  const isConsoleChanged = isOther || isConsoleOld(dist, built, sources);
+  const isConsoleChanged = isConfigChanged || isConsoleStale(dist, built, sources);
   await Promise.all([
     compile(
       root,
@@ -74,17 +74,17 @@ export async function build(root) {
     mkdirSync(dirname(join(dist, file)), { recursive: true });
     cpSync(join(root, file), join(dist, file));
   }
-  if (isOther || changed.some((file) => IS_BUNDLED.test(file))) {
+  if (isConfigChanged || changed.some((file) => BUNDLE_INPUTS.test(file))) {
     const { bundle } = await import('./bundle.mjs');
     await bundle(dist);
   }
-  // Its process would be there for as long as this one.
+  // Stop esbuild's service process, which would otherwise live as long as this one.
   await (await import('esbuild')).stop();
   writeFileSync(descriptionPath, JSON.stringify(sources));
 }
 
-function isConsoleOld(dist, built, sources) {
-  const describe = (files) => JSON.stringify(Object.entries(files).filter(([name]) => OF_CONSOLE.test(name)));
+function isConsoleStale(dist, built, sources) {
+  const describe = (files) => JSON.stringify(Object.entries(files).filter(([name]) => CONSOLE_INPUTS.test(name)));
   return !existsSync(join(dist, 'site', 'index.html')) || describe(built) !== describe(sources);
 }
 

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { BUNDLES } from './sources.mjs';
 
-/** What people and tests start over and over, beside the services. */
+/** Frequently started programs that are bundled in addition to the services. */
 const PROGRAMS = [
   'cli/main.js',
   'firmware-sim/main.js',
@@ -15,22 +15,22 @@ const PROGRAMS = [
   'scripts/sim.js',
   'scripts/start.js',
 ];
-/** By who starts them, who looks for them beside itself. */
+/** Worker thread entry points, keyed by the module that resolves them relative to itself. */
 const THREADS = {
   'services/ingest/verify/verify-pool.js': 'verify-thread.js',
   'services/notifier/map/map-renderer.js': 'map-thread.js',
   'services/worker/persist/storing.js': 'storing-thread.js',
 };
-/** Their native code, their threads or their files lie beside them. */
-const LOADED_FROM_THEIR_PLACE = ['uWebSockets.js', 'piscina', '@node-rs/argon2', '@fastify/swagger-ui'];
-/** Packages that others use where they are installed: they are not. */
-const NOT_INSTALLED = ['pg-native', 'bufferutil', 'utf-8-validate'];
-/** A map that says nothing: what is left is that of our own sources, which Node reads at every start. */
-const NO_MAP =
+/** Packages that cannot be bundled, because they load native code, threads or assets from their own folder. */
+const EXTERNAL_PACKAGES = ['uWebSockets.js', 'piscina', '@node-rs/argon2', '@fastify/swagger-ui'];
+/** Optional peer dependencies that are not installed. */
+const OPTIONAL_PEERS = ['pg-native', 'bufferutil', 'utf-8-validate'];
+/** Empty source map for dependencies, which keeps the map that Node parses at startup down to our own sources. */
+const EMPTY_SOURCE_MAP =
   '\n//# sourceMappingURL=data:application/json;base64,eyJ2ZXJzaW9uIjozLCJzb3VyY2VzIjpbIiJdLCJtYXBwaW5ncyI6IkEifQ==';
 /**
- * Node 20 has no `navigator`, by which packages know where they run: pg makes a Response instead, for which Node loads all that
- * belongs to fetch.
+ * Defines `navigator`, which Node 20 lacks: without it, pg detects its runtime by constructing a Response, which loads
+ * the entire fetch implementation.
  */
 const BANNER = [
   `import { createRequire as requireFrom } from 'node:module';`,
@@ -40,14 +40,14 @@ const BANNER = [
   'globalThis.navigator ??= { userAgent: `Node.js/${process.versions.node}` };',
 ].join(' ');
 
-/** Each source goes on to find its scripts and files where it was compiled to. */
-const inItsPlace = (dist) => ({
-  name: 'in-its-place',
+/** Rewrites `import.meta` so that bundled modules still find their Lua scripts and assets in the compiled tree. */
+const preserveImportMeta = (dist) => ({
+  name: 'preserve-import-meta',
   setup: (builder) => {
     builder.onLoad({ filter: /\.[cm]?js$/ }, async ({ path }) => {
       const contents = await readFile(path, 'utf8');
       const name = relative(dist, path);
-      if (name.startsWith('..')) return { contents: contents + NO_MAP };
+      if (name.startsWith('..')) return { contents: contents + EMPTY_SOURCE_MAP };
       const url = `(compiledTree + ${JSON.stringify(name in THREADS ? join(BUNDLES, name) : name)})`;
       return {
         contents: contents.replaceAll('import.meta.url', url).replaceAll('import.meta.filename', `pathOfUrl(${url})`),
@@ -56,17 +56,17 @@ const inItsPlace = (dist) => ({
   },
 });
 
-/** Zod brings its messages in fifty languages, a fifth of each program, which Node would read at every start. */
-const inEnglish = {
-  name: 'in-english',
+/** Drops Zod's fifty non-English locales, which would be a fifth of each bundle. */
+const englishLocaleOnly = {
+  name: 'english-locale-only',
   setup: (builder) => {
     builder.onLoad({ filter: /\/zod\/v4\/locales\/index\.js$/ }, () => ({
-      contents: `export { default as en } from './en.js';${NO_MAP}`,
+      contents: `export { default as en } from './en.js';${EMPTY_SOURCE_MAP}`,
     }));
   },
 };
 
-/** Makes one file of each program, which starts in half the processor time, in a folder of the compiled tree. */
+/** Bundles each program into one file under dist/, which halves its startup CPU time. */
 export async function bundle(dist) {
   const { SERVICES } = await import(pathToFileURL(join(dist, 'contracts/services.js')).href);
   const services = Object.values(SERVICES).map(({ program }) => program);
@@ -83,8 +83,8 @@ export async function bundle(dist) {
     sourcesContent: false,
     minifyWhitespace: true,
     banner: { js: BANNER },
-    plugins: [inEnglish, inItsPlace(dist)],
-    external: [...LOADED_FROM_THEIR_PLACE, ...NOT_INSTALLED],
+    plugins: [englishLocaleOnly, preserveImportMeta(dist)],
+    external: [...EXTERNAL_PACKAGES, ...OPTIONAL_PEERS],
     logLevel: 'warning',
   });
 }

@@ -1,5 +1,5 @@
 interface Command {
-  /** Whether it runs compiled. */
+  /** Whether the command runs from the compiled tree. */
   readonly built: boolean;
   readonly script?: string;
 }

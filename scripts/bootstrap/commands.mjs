@@ -3,7 +3,9 @@ import { hasExternalRedis, systemPackages } from './system-packages.mjs';
 const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx } =
   systemPackages;
 
-/** What each command needs; `script` is relative to the compiled tree, or to the source tree without `built`. */
+/**
+ * Each npm script's entry point and system packages. `script` is relative to dist/ if `built`, else to the source tree.
+ */
 export const COMMANDS = {
   build: { built: true, packages: [] },
   start: { built: true, script: 'scripts/start.js', packages: hasExternalRedis() ? [] : [redis] },
@@ -32,7 +34,7 @@ export const COMMANDS = {
     script: 'scripts/test.js',
     packages: [
       ...[redis, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
-      // One test does without it where it would have to be asked for.
+      // Only one test uses PgBouncer and it can do without, so do not require it of non-root users.
       ...(process.getuid?.() === 0 ? [pgbouncer] : []),
     ],
   },

@@ -7,7 +7,7 @@ import { outputOf } from './sources.mjs';
 
 const OPTIONS = { loader: 'ts', format: 'esm', sourcemap: 'external', sourcesContent: false, logLevel: 'silent' };
 
-/** Each file by itself: types are checked by `npm run check`, which takes a minute more. */
+/** Transpiles each file in isolation. Type checking, which takes another minute, is left to `npm run check`. */
 export async function compile(root, dist, sources) {
   const { target, verbatimModuleSyntax } = JSON.parse(
     readFileSync(join(root, 'tsconfig.json'), 'utf8'),
@@ -19,7 +19,7 @@ export async function compile(root, dist, sources) {
   };
   const compileOne = async (source) => {
     const output = join(dist, outputOf(source));
-    const text = importCompiled(readFileSync(join(root, source), 'utf8'));
+    const text = rewriteImports(readFileSync(join(root, source), 'utf8'));
     const { code, map } = await transform(text, {
       ...options,
       sourcefile: relative(dirname(output), join(root, source)),
@@ -38,8 +38,8 @@ export async function compile(root, dist, sources) {
   throw new BootstrapFailure('The build failed: see the messages of the compiler above.');
 }
 
-/** Sources import each other's sources. */
-function importCompiled(text) {
+/** Rewrites relative `.ts` import specifiers to `.js`. */
+function rewriteImports(text) {
   let compiled = text;
   for (const { fileName, end } of ts.preProcessFile(text, true, true).importedFiles) {
     if (!/^\.\.?\/.*\.ts$/.test(fileName)) continue;

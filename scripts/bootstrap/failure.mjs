@@ -1,4 +1,4 @@
-/** Something that the person at the keyboard can mend: shown as one line, without a stack. */
+/** An error that the user can fix; printed as one line, without a stack trace. */
 export class BootstrapFailure extends Error {
   name = 'BootstrapFailure';
 }

@@ -7,11 +7,11 @@ import { runCommand } from './run-command.mjs';
 /** npm exports its flags to scripts, so those of `npm pack --dry-run` and `npm install --global` must be reset. */
 const NPM_CI = ['ci', '--no-fund', '--no-audit', '--include=dev', '--dry-run=false', '--global=false'];
 
-/** What npm itself noted as installed holds every package that the lock file requires: somebody ran `npm install`. */
+/** True if npm's hidden lockfile lists every required package, as after a manual `npm install`. */
 function isInstalledByHand(lockText, modules) {
-  const notePath = join(modules, '.package-lock.json');
-  if (!existsSync(notePath)) return false;
-  const installed = JSON.parse(readFileSync(notePath, 'utf8')).packages;
+  const hiddenLockPath = join(modules, '.package-lock.json');
+  if (!existsSync(hiddenLockPath)) return false;
+  const installed = JSON.parse(readFileSync(hiddenLockPath, 'utf8')).packages;
   return Object.entries(JSON.parse(lockText).packages)
     .filter(([path, wanted]) => path !== '' && wanted.optional !== true)
     .every(
@@ -20,7 +20,7 @@ function isInstalledByHand(lockText, modules) {
     );
 }
 
-/** `npm ci`, unless node_modules was installed from this very lock file. */
+/** Runs `npm ci`, unless node_modules already matches the lockfile. */
 export async function installModules(root) {
   const modules = join(root, 'node_modules');
   const lockText = readFileSync(join(root, 'package-lock.json'), 'utf8');

@@ -4,20 +4,20 @@ import { constants } from 'node:os';
 const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 const PARENT_POLL_MS = 1000;
 
-/** npm that is killed cannot pass on a signal: then this process has another parent. */
-function watchForNpm(onGone) {
+/** Detects that npm was killed without forwarding a signal, by watching for a change of parent process. */
+function watchForNpm(onOrphaned) {
   if (process.env.npm_lifecycle_event === undefined) return undefined;
   const npm = process.ppid;
   const poll = setInterval(() => {
-    if (process.ppid !== npm) onGone();
+    if (process.ppid !== npm) onOrphaned();
   }, PARENT_POLL_MS);
   poll.unref();
   return poll;
 }
 
 /**
- * Runs Node until it ends, passes signals on and answers its exit code. The channel between the two tells the child when
- * this process is killed.
+ * Runs a Node script, forwards signals and returns its exit code. The IPC channel lets the child detect that this
+ * process was killed.
  */
 export function runScript(args, options) {
   return new Promise((resolve, reject) => {

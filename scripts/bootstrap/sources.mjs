@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Folders whose programs are compiled into dist/, or whose other files are copied there. */
+/** Top-level folders that are compiled or copied into dist/. */
 export const SOURCES = [
   'core',
   'contracts',
@@ -22,16 +22,16 @@ export const SOURCES = [
 
 const IS_COMPILED = /(?<!\.d)\.ts$/;
 
-/** Folder in dist/ of the programs that are one file each. */
+/** Subfolder of dist/ for single-file bundles. */
 export const BUNDLES = 'bundles';
 
-/** Path of a program in a compiled tree: where the build has made one file of it, that one, which starts in half the time. */
+/** Resolves a program in a compiled tree, preferring its bundle, which starts twice as fast. */
 export function programIn(tree, path) {
   const bundle = join(tree, BUNDLES, path);
   return existsSync(bundle) ? bundle : join(tree, path);
 }
 
-/** Where the compiled file of a source lies in dist/; undefined for what is not compiled. */
+/** A source file's output path within dist/; undefined if it is not compiled. */
 export function outputOf(source) {
   return IS_COMPILED.test(source) ? source.replace(/ts$/, 'js') : undefined;
 }

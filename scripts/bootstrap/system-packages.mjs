@@ -39,7 +39,7 @@ export const systemPackages = {
   redis: {
     title: 'Redis',
     debian: 'redis-server',
-    /** Runs from wherever it lies. */
+    /** Relocatable binary, so it can be unpacked without root. */
     program: 'redis-server',
     isPresent: () => hasProgram('redis-server'),
   },
@@ -66,15 +66,15 @@ export const systemPackages = {
   },
 };
 
-/** How to become root without asking anybody: a command prefix, or undefined. */
+/** Command prefix that gains root without a prompt; undefined if there is none. */
 function rootPrefix() {
   if (process.getuid?.() === 0) return [];
   const sudo = spawnSync('sudo', ['-n', 'true'], { stdio: 'ignore' });
   return sudo.status === 0 ? ['sudo', '-n'] : undefined;
 }
 
-// Debian starts a server when its package is installed. A policy-rc.d that answers 101 forbids it; one that is already
-// there is left alone.
+// Debian starts servers on installation. A temporary policy-rc.d that exits with 101 prevents this; an existing one is
+// left alone.
 const INSTALL_SCRIPT = `
 set -e
 policy=/usr/sbin/policy-rc.d
@@ -88,7 +88,7 @@ export DEBIAN_FRONTEND=noninteractive
 apt-get install -y --no-install-recommends "$@" || { apt-get update && apt-get install -y --no-install-recommends "$@"; }
 `;
 
-/** Finds the packages or installs them; a failure names what to install. */
+/** Installs any missing system packages, or throws with instructions. */
 export async function requireSystemPackages(wanted) {
   useUnpackedPrograms();
   const missing = wanted.filter((each) => !each.isPresent());
@@ -105,7 +105,7 @@ export async function requireSystemPackages(wanted) {
   const prefix = hasApt ? rootPrefix() : undefined;
   if (prefix === undefined) {
     if (!hasApt || missing.some(({ program }) => program === undefined)) throw failure;
-    console.error(`Unpacking ${titles} beside the data, because only root can install it...`);
+    console.error(`Unpacking ${titles} into the data folder, because installing it needs root...`);
     for (const each of missing) if (!(await unpackProgram(each))) throw failure;
     return;
   }

@@ -3,18 +3,18 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, wri
 import { delimiter, join, resolve } from 'node:path';
 import { runCommand } from './run-command.mjs';
 
-/** Where programs lie that this user cannot install. */
+/** Folder for programs that are unpacked because the user cannot install them. */
 function programsFolder() {
   return resolve(process.env.TELLTALE_DEV_DIR || '.telltale', 'programs');
 }
 
-/** Lets programs that were unpacked before be found like others. */
+/** Adds previously unpacked programs to PATH. */
 export function useUnpackedPrograms() {
   const bin = join(programsFolder(), 'bin');
   if (existsSync(bin)) process.env.PATH = `${bin}${delimiter}${process.env.PATH ?? ''}`;
 }
 
-/** What apt would install for it: the package, and what it needs that is not there. */
+/** Lists the packages that apt would install: the named one and its missing dependencies. */
 function listMissing(name) {
   const { stdout } = spawnSync('apt-get', ['--simulate', '--no-install-recommends', 'install', name], {
     encoding: 'utf8',
@@ -24,8 +24,8 @@ function listMissing(name) {
 }
 
 /**
- * Debian's package of a program, with the libraries that it lacks, unpacked beside the platform's data: that needs no root. Answers
- * whether the program can be run.
+ * Unpacks a Debian package and its missing libraries into the data folder, without root. Returns whether the program
+ * runs.
  */
 export async function unpackProgram({ debian, program }) {
   const folder = programsFolder();

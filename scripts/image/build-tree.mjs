@@ -5,7 +5,7 @@ import { BootstrapFailure } from '../bootstrap/failure.mjs';
 import { pruneModules } from './prune-modules.mjs';
 import { findReachable } from './reachable-files.mjs';
 
-/** What somebody starts in a container beside the services; those of them that this build has. */
+/** Command-line tools included in the image alongside the services, if the build has them. */
 const TOOLS = [
   'cli/main.js',
   'firmware-sim/main.js',
@@ -17,9 +17,9 @@ const TOOLS = [
   'scripts/migrate.js',
   'scripts/token.js',
 ];
-/** What the API serves to browsers. */
+/** The console's static files, which the API serves. */
 const SITE = 'dist/site';
-/** Beside the programs: the console, the demo's rules, and what the licence asks for. */
+/** Non-program files in the image: the console, the demo rules and the licence. */
 const OTHER_FILES = [SITE, 'deploy/demo/rules.json', 'LICENSE'];
 
 function copy(root, tree, file) {
@@ -27,20 +27,20 @@ function copy(root, tree, file) {
   cpSync(join(root, file), join(tree, file), { recursive: true });
 }
 
-/** A package that is only there for development would be missing in the image, and somebody would find out in production. */
+/** Fails the build if production code imports a dev dependency, which the image would lack. */
 function requireProductionDependencies(packages, { dependencies }) {
   for (const [name, file] of packages) {
     if (name in dependencies) continue;
-    throw new BootstrapFailure(`${file} imports ${name}, which is no dependency of production: see package.json.`);
+    throw new BootstrapFailure(`${file} imports ${name}, which is not a production dependency: see package.json.`);
   }
 }
 
-/** Those of production, out of what is installed to build it; packages for other platforms are not. */
+/** Copies the installed production dependencies, skipping optional packages for other platforms. */
 function copyModules(root, tree) {
   const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
   for (const [path, { dev }] of Object.entries(packages)) {
     if (path === '' || dev === true || !existsSync(join(root, path))) continue;
-    // Packages within it are listed too.
+    // Nested packages have their own lockfile entries.
     const within = join(root, path, 'node_modules');
     cpSync(join(root, path), join(tree, path), { recursive: true, filter: (file) => file !== within });
   }
@@ -52,7 +52,7 @@ function sizeOf(folder) {
     .reduce((sum, entry) => sum + statSync(join(entry.parentPath, entry.name)).size, 0);
 }
 
-/** Writes into an empty folder what production runs, and nothing else: compiled programs, migrations, packages. */
+/** Writes the production tree into an empty folder: compiled programs, migrations and dependencies. */
 async function buildTree(root, tree) {
   const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const dist = join(root, 'dist');

@@ -1,13 +1,13 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Declarations, sources and maps: Node runs no TypeScript below node_modules. */
-const NOT_RUN = /\.(?:[cm]?ts|map)$/;
-/** Of uWebSockets.js, beside its licence, its entry and one binary. */
-const KEPT_OF_UWS = ['ESM_wrapper.mjs', 'LICENSE', 'package.json', 'uws.js'];
+/** TypeScript sources, declarations and source maps, which Node never loads from node_modules. */
+const UNUSED_FILES = /\.(?:[cm]?ts|map)$/;
+/** Files to retain from uWebSockets.js, in addition to one native binary. */
+const UWS_FILES = ['ESM_wrapper.mjs', 'LICENSE', 'package.json', 'uws.js'];
 
-/** Of packages with many files, those that programs read. */
-const READ = {
+/** Allowlists of the files used from large packages. */
+const USED_FILES = {
   '@fontsource/inter/files': /^inter-latin(-ext)?-[56]00-normal\.woff$/,
   '@resvg/resvg-wasm': /^(index\.mjs|index_bg\.wasm|package\.json)$/,
   'world-atlas': /^(land-50m\.json|LICENSE|package\.json)$/,
@@ -19,26 +19,26 @@ function listFiles(folder) {
     .map((entry) => join(entry.parentPath, entry.name));
 }
 
-/** The package brings a binary of 2 to 10 MB for each platform and each version of Node: this one's stays, where there is one. */
+/** uWebSockets.js ships a 2 to 10 MB binary per platform and Node version; retain only the current one. */
 function pruneUws(folder) {
   const { platform, arch, versions } = process;
   const binary = `uws_${platform}_${arch}_${versions.modules}.node`;
   for (const name of readdirSync(folder)) {
-    if (name !== binary && !KEPT_OF_UWS.includes(name)) rmSync(join(folder, name), { recursive: true });
+    if (name !== binary && !UWS_FILES.includes(name)) rmSync(join(folder, name), { recursive: true });
   }
 }
 
-/** Only `npm start` has an embedded database, and packages that can make use of a compiler run without it. */
-const OF_DEVELOPMENT = ['@electric-sql', 'typescript'];
+/** Only `npm start` uses the embedded database, and TypeScript is an optional peer dependency. */
+const DEV_ONLY_PACKAGES = ['@electric-sql', 'typescript'];
 
-/** Takes out of node_modules what this Node on this platform never loads. */
+/** Deletes the files in node_modules that this Node version and platform never load. */
 export function pruneModules(modules) {
   pruneUws(join(modules, 'uWebSockets.js'));
-  for (const name of OF_DEVELOPMENT) rmSync(join(modules, name), { recursive: true, force: true });
-  for (const [folder, isRead] of Object.entries(READ)) {
+  for (const name of DEV_ONLY_PACKAGES) rmSync(join(modules, name), { recursive: true, force: true });
+  for (const [folder, isRead] of Object.entries(USED_FILES)) {
     for (const name of readdirSync(join(modules, folder))) if (!isRead.test(name)) rmSync(join(modules, folder, name));
   }
   rmSync(join(modules, '.bin'), { recursive: true, force: true });
   rmSync(join(modules, '.package-lock.json'), { force: true });
-  for (const file of listFiles(modules)) if (NOT_RUN.test(file)) rmSync(file);
+  for (const file of listFiles(modules)) if (UNUSED_FILES.test(file)) rmSync(file);
 }

@@ -3,14 +3,14 @@ import { isBuiltin } from 'node:module';
 import { dirname, join, normalize, sep } from 'node:path';
 import { BootstrapFailure } from '../bootstrap/failure.mjs';
 
-/** As the compiler writes them: static imports, re-exports, `import()`, and what is asked of `require`. */
+/** Import forms in compiled output: static imports, re-exports, `import()` and `require`. */
 const IMPORTS = [
   /^\s*(?:import|export)\b[^'"`;]*?\bfrom\s*['"]([^'"]+)['"]/gm,
   /^\s*import\s*['"]([^'"]+)['"]/gm,
   /\bimport\(\s*['"]([^'"]+)['"]\s*\)/g,
   /\bcreateRequire\(import\.meta\.url\)\(['"]([^'"]+)['"]\)/g,
 ];
-/** Lua scripts and data that lie beside a module, and threads that it starts. */
+/** Lua scripts, data files and worker threads that a module references by relative path. */
 const SCRIPT_NAME = /['"]([\w./-]+\.(?:lua|tsv))['"]/g;
 const THREAD_NAME = /new URL\(`([\w./-]+)\$\{extname\(import\.meta\.(?:url|filename)\)\}`/g;
 
@@ -26,8 +26,8 @@ function packageOf(specifier) {
 }
 
 /**
- * All files of the compiled tree that these programs can load, and the packages that those import, each with a file that
- * does so. Paths are relative to the tree.
+ * Finds all files that these programs can load, and the packages they import (each with one importing file). Paths are
+ * relative to `dist`.
  */
 export function findReachable(dist, programs) {
   const files = new Set();
@@ -39,13 +39,13 @@ export function findReachable(dist, programs) {
     files.add(file);
     if (!/\.m?js$/.test(file)) continue;
     const text = readFileSync(join(dist, file), 'utf8');
-    const beside = [...matches(text, SCRIPT_NAME), ...matches(text, THREAD_NAME).map((name) => `${name}.js`)];
+    const relativePaths = [...matches(text, SCRIPT_NAME), ...matches(text, THREAD_NAME).map((name) => `${name}.js`)];
     for (const specifier of IMPORTS.flatMap((pattern) => matches(text, pattern))) {
-      if (specifier.startsWith('.')) beside.push(specifier);
+      if (specifier.startsWith('.')) relativePaths.push(specifier);
       else if (!isBuiltin(specifier)) packages.set(packageOf(specifier), file);
     }
     waiting.push(
-      ...beside.map((name) =>
+      ...relativePaths.map((name) =>
         normalize(join(dirname(file), name))
           .split(sep)
           .join('/'),

@@ -1,4 +1,4 @@
-const UNWORDED_IN_EVENTUALLY =
+const OK_WITHOUT_MESSAGE =
   'CallExpression[callee.name="eventually"] CallExpression[callee.object.name="assert"][callee.property.name="ok"][arguments.length=1]';
 
 export default {
@@ -6,11 +6,11 @@ export default {
   rules: {
     'worded-assertions': {
       create: (context) => ({
-        [UNWORDED_IN_EVENTUALLY]: (node) =>
+        [OK_WITHOUT_MESSAGE]: (node) =>
           context.report({
             node,
             message:
-              'Node parses the source to make a message, which can take minutes, each time that it fails: give one.',
+              'Pass a message: without one, Node parses the source on every failed attempt, which can take minutes.',
           }),
       }),
     },

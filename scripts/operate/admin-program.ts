@@ -12,13 +12,13 @@ import { registerFleet } from '../../cli/fleet/manifests/register-fleet.ts';
 import { revokeKey } from '../../cli/fleet/keys/change-keys.ts';
 import { applyRules } from '../../cli/alerting/rules/apply-rules.ts';
 import { muteRule, unmuteRule } from '../../cli/alerting/rules/mute-rule.ts';
-import { createOlderProgram } from './older-program.ts';
+import { createLegacyProgram } from './legacy-program.ts';
 
-/** `npm run admin`: the names that the commands of `telltale` had before there was one. */
+/** `npm run admin`: legacy names for `telltale` commands, retained for compatibility. */
 export function createAdminProgram(): Command {
-  const program = createOlderProgram(
+  const program = createLegacyProgram(
     'admin',
-    'Writes the registry of the platform that runs here, or of the one at DATABASE_URL and REDIS_URL.',
+    'Manages the registry of the locally running platform, or of the one at DATABASE_URL and REDIS_URL.',
   );
 
   program
@@ -43,12 +43,12 @@ export function createAdminProgram(): Command {
   device
     .command('disable')
     .argument('<device>')
-    .description('refuse everything that a device sends')
+    .description('reject all messages from a device')
     .action((id: string, options: SwitchOptions) => disableDevices([id], options));
   device
     .command('enable')
     .argument('<device>')
-    .description('accept a device again')
+    .description('re-enable a disabled device')
     .action((id: string, options: SwitchOptions) => enableDevices([id], options));
 
   program
@@ -62,15 +62,15 @@ export function createAdminProgram(): Command {
 
   program
     .command('devices')
-    .description('what is known of all devices')
+    .description('inspect devices')
     .command('clocks')
-    .option('--count <number>', 'how many', '20')
-    .description('print the devices whose clocks are furthest off, in milliseconds behind ours')
+    .option('--count <number>', 'number of devices to list', '20')
+    .description('list the devices with the largest clock offsets, in milliseconds behind the server')
     .action(printClocks);
 
   program
     .command('enrolment-token')
-    .description('tokens that let devices in')
+    .description('manage enrolment tokens')
     .command('create')
     .option('--device <id>', 'accept only a device with this id')
     .option('--class <class>', 'fixed or mobile', 'fixed')
@@ -82,26 +82,26 @@ export function createAdminProgram(): Command {
     .description('print a token with which one device can enrol itself; it is not shown again')
     .action(printEnrolmentToken);
 
-  const apiKey = program.command('api-key').description('API keys of devices');
+  const apiKey = program.command('api-key').description('manage device API keys');
   apiKey
     .command('rotate')
     .argument('<device>')
-    .option('--overlap <duration>', 'how long the old API key stays good', '1h')
+    .option('--overlap <duration>', 'how long the old API key stays valid', '1h')
     .description('print a new API key for a device; it is not shown again')
     .action(rotateApiKey);
   apiKey
     .command('revoke')
     .argument('<id>', 'the part between the underscores')
-    .description('refuse an API key for good')
+    .description('permanently revoke an API key')
     .action(revokeApiKey);
 
   program
     .command('key')
-    .description('keys of devices')
+    .description('manage device signing keys')
     .command('revoke')
     .argument('<device>')
     .argument('<key id>')
-    .description('revoke a key of a device for good')
+    .description('permanently revoke a signing key')
     .action(revokeKey);
 
   program
@@ -110,17 +110,17 @@ export function createAdminProgram(): Command {
     .option('--for <duration>', 'how long, such as 30m, 1h or 7d (default: until you unblock it)')
     .option('--reason <text>', 'the reason, shown in lists')
     .option('--force', 'block even a network wider than /8, or /16 for IPv6', false)
-    .description('refuse all that comes from a network')
+    .description('reject all traffic from a network')
     .action(blockNetwork);
   program
     .command('unblock')
-    .argument('<network>', 'as it was blocked, or one in which ingest has blocked addresses or devices')
-    .description('unblock a network, and everything in it that ingest has blocked for failures')
+    .argument('<network>', 'a blocked network, or one that contains automatically blocked addresses or devices')
+    .description('unblock a network and lift the automatic blocks within it')
     .action(unblockNetwork);
   program
     .command('blocked')
-    .option('--json', 'as JSON', false)
-    .description('list what operators have blocked, and what ingest has blocked for failures')
+    .option('--json', 'print JSON', false)
+    .description('list manual and automatic blocks')
     .action(printBlocked);
 
   program
@@ -134,18 +134,18 @@ export function createAdminProgram(): Command {
     .argument('<rule>')
     .option('--for <duration>', 'how long, such as 30m, 1h or 7d; required')
     .option('--device <id...>', 'only for these devices')
-    .description('mute a rule; what is still going on afterwards is then reported')
+    .description('mute a rule; conditions that still hold when the mute ends are alerted then')
     .action(muteRule);
   program.command('unmute').argument('<rule>').description('end all mutes of a rule').action(unmuteRule);
 
-  program.command('alerts').option('--json', 'as JSON', false).description('list active alerts').action(printAlerts);
-  const alert = program.command('alert').description('what operators do about an active alert');
+  program.command('alerts').option('--json', 'print JSON', false).description('list active alerts').action(printAlerts);
+  const alert = program.command('alert').description('act on an active alert');
   alert
     .command('acknowledge')
     .argument('<alert id>')
-    .requiredOption('--by <name>', 'who is looking after it')
+    .requiredOption('--by <name>', 'name of the responder')
     .option('--note <text>', 'a note that everybody can read')
-    .description('acknowledge an alert: subscribers see who is looking after it')
+    .description('acknowledge an alert: subscribers see the responder')
     .action(acknowledgeAlert);
   alert
     .command('cancel')
@@ -159,7 +159,7 @@ export function createAdminProgram(): Command {
     .command('broker-logins')
     .argument('<folder>', 'folder where Mosquitto reads its files "passwords" and "acl"')
     .requiredOption('--ingest-password-file <file>', 'file with the password of ingest, which logs in as _ingest')
-    .option('--pid-file <file>', 'PID file of Mosquitto, which is then told to reload')
+    .option('--pid-file <file>', 'PID file of Mosquitto, to signal a reload')
     .description('write the logins and the topic ACL of the MQTT broker')
     .action(writeBrokerLogins);
   return program;

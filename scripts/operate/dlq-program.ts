@@ -5,42 +5,42 @@ import {
   replayLetters,
   showLetter,
 } from '../../cli/system/dead-letters/letter-commands.ts';
-import { createOlderProgram } from './older-program.ts';
+import { createLegacyProgram } from './legacy-program.ts';
 
 /** `npm run dlq`: the same as `telltale dlq`. */
 export function createDeadLetterProgram(): Command {
-  const program = createOlderProgram(
+  const program = createLegacyProgram(
     'dlq',
-    'The dead letters: what was acknowledged to a device and cannot be stored, with the reason. They are kept until they are ' +
-      'replayed or discarded. Of the platform that runs here, or of the one at REDIS_URL.',
+    'Manages dead letters: acknowledged messages that could not be stored. They are retained until ' +
+      'replayed or discarded. Uses the locally running platform, or the one at REDIS_URL.',
   );
 
   program
     .command('list')
-    .option('--reason <reason>', 'only those with this reason')
-    .option('--limit <number>', 'at most this many', '100')
-    .option('--json', 'as JSON', false)
+    .option('--reason <reason>', 'filter by reason')
+    .option('--limit <number>', 'maximum number to list', '100')
+    .option('--json', 'print JSON', false)
     .description('list dead letters by shard, oldest first')
     .action(listLetters);
   program
     .command('show')
-    .argument('<name>', 'as the list has it, such as 3/1790000000000-0')
+    .argument('<name>', 'name shown by "list", such as 3/1790000000000-0')
     .description('print one dead letter as JSON')
     .action(showLetter);
   program
     .command('replay')
-    .argument('[names...]', 'as the list has them')
-    .option('--reason <reason>', 'all with this reason')
-    .option('--all', 'all', false)
+    .argument('[names...]', 'names shown by "list"')
+    .option('--reason <reason>', 'select all dead letters with this reason')
+    .option('--all', 'select all dead letters', false)
     .description('store dead letters again; any that still fail become dead letters again')
     .action(replayLetters);
   program
     .command('discard')
-    .argument('[names...]', 'as the list has them')
-    .option('--reason <reason>', 'all with this reason')
-    .option('--all', 'all', false)
+    .argument('[names...]', 'names shown by "list"')
+    .option('--reason <reason>', 'select all dead letters with this reason')
+    .option('--all', 'select all dead letters', false)
     .option('--yes', 'do not ask for confirmation', false)
-    .description('delete dead letters and their readings for good; asks first unless you name them')
+    .description('permanently delete dead letters and their readings; asks first unless you name them')
     .action(discardLetters);
   return program;
 }

@@ -4,7 +4,7 @@ import { BootstrapFailure } from '../bootstrap/failure.mjs';
 import { installModules } from '../bootstrap/install-modules.mjs';
 import { runCommand } from '../bootstrap/run-command.mjs';
 
-/** Compiles @telltale/client, whose compiler is a package of the whole project. */
+/** Compiles @telltale/client with the root project's TypeScript. */
 export async function buildClient(root) {
   const args = [join(root, 'node_modules', 'typescript-7', 'bin', 'tsc'), '-p', join(root, 'clients', 'js')];
   if ((await runCommand(process.execPath, args)) !== 0) throw new BootstrapFailure('The client cannot be compiled.');

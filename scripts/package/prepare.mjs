@@ -6,8 +6,8 @@ import { installModules } from '../bootstrap/install-modules.mjs';
 import { buildClient } from './build-client.mjs';
 
 /**
- * npm runs this before it packs, for an installation from a Git repository too, and whenever packages are installed in a clone: there
- * each command builds by itself what it needs.
+ * npm's `prepare` hook. Builds when packing or installing from Git, but not on `npm install` in a clone, where each
+ * command builds on demand.
  */
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const { npm_command: command, INIT_CWD: calledIn = root } = process.env;

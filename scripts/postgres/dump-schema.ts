@@ -3,20 +3,20 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { migrate } from '../../platform/postgres/migrate.ts';
-import type { Guard } from '../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../runtime/process/guard.ts';
 import { findPostgresInstallations } from './find-postgres.ts';
-import { openPrivateCluster } from './private-cluster.ts';
+import { openTemporaryPostgres } from './private-cluster.ts';
 
-/** Dumps of different major versions differ. */
+/** Pinned, because pg_dump's output differs between major versions. */
 export const SCHEMA_DUMP_MAJOR = 15;
 
 const DATABASE = 'schema';
 
-/** The schema that the migrations make, as SQL; undefined when PostgreSQL 15 is not installed. */
-export async function dumpSchema(guard: Guard): Promise<string | undefined> {
+/** Dumps the schema that the migrations produce; undefined if PostgreSQL 15 is not installed. */
+export async function dumpSchema(guard: ProcessGuard): Promise<string | undefined> {
   const installation = findPostgresInstallations().find(({ major }) => major === SCHEMA_DUMP_MAJOR);
   if (installation === undefined) return undefined;
-  await using cluster = await openPrivateCluster(installation, guard);
+  await using cluster = await openTemporaryPostgres(installation, guard);
   const admin = new pg.Client({ connectionString: cluster.url('postgres') });
   await admin.connect();
   await admin.query(`CREATE DATABASE ${DATABASE}`);
@@ -34,7 +34,7 @@ export async function dumpSchema(guard: Guard): Promise<string | undefined> {
       '--schema-only',
       '--no-owner',
       '--no-privileges',
-      // Daily partitions depend on the day.
+      // Partition names depend on the current date.
       '--exclude-table=readings_p*',
       '--exclude-table=readings_minute_p*',
       '--exclude-table=readings_hour_p*',
@@ -47,7 +47,7 @@ export async function dumpSchema(guard: Guard): Promise<string | undefined> {
   return withoutVersions(stdout);
 }
 
-/** Minor releases name themselves in a comment, and only some write a \restrict line. */
+/** Strips the lines that differ between minor releases: version comments and \restrict. */
 function withoutVersions(dump: string): string {
   return dump
     .split('\n')

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { canConnect } from '../../runtime/database/can-connect.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { Guard } from '../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../runtime/process/guard.ts';
 import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import type { PostgresInstallation } from './find-postgres.ts';
@@ -13,7 +13,7 @@ import { findUnprivilegedUser } from './unprivileged-user.ts';
 const READY_DEADLINE_MS = 30_000;
 const STOP_DEADLINE_MS = 10_000;
 
-/** Nothing in it outlives the run: a crash of the machine may lose it, so it need not wait for the disk. */
+/** The cluster is disposable, so durability is turned off for speed. */
 const SETTINGS = {
   listen_addresses: '127.0.0.1',
   fsync: 'off',
@@ -25,7 +25,7 @@ const SETTINGS = {
   jit: 'off',
 };
 
-export class PrivateCluster {
+export class TemporaryPostgres {
   readonly installation: PostgresInstallation;
   readonly #server: RunningProcess;
   readonly #folder: string;
@@ -50,17 +50,16 @@ export class PrivateCluster {
 }
 
 /**
- * A PostgreSQL of our own: free port on loopback, temporary folder, removed when disposed of.
- *
- * @param more settings beside ours
- * @param parent of its folder
+ * Starts a temporary PostgreSQL on a free loopback port. Disposing it stops the server and deletes its data.
+ * @param overrides extra server settings
+ * @param parent folder in which to create the data folder
  */
-export async function openPrivateCluster(
+export async function openTemporaryPostgres(
   installation: PostgresInstallation,
-  guard: Guard,
-  more: Readonly<Record<string, string>> = {},
+  guard: ProcessGuard,
+  overrides: Readonly<Record<string, string>> = {},
   parent = tmpdir(),
-): Promise<PrivateCluster> {
+): Promise<TemporaryPostgres> {
   const user = findUnprivilegedUser();
   const folder = await mkdtemp(join(parent, 'telltale-postgres-'));
   try {
@@ -93,7 +92,7 @@ export async function openPrivateCluster(
       guard,
     );
     const port = await findFreePort();
-    const settings = Object.entries({ ...SETTINGS, ...more, unix_socket_directories: folder });
+    const settings = Object.entries({ ...SETTINGS, ...overrides, unix_socket_directories: folder });
     const server = await startProcess(
       {
         ...common,
@@ -103,7 +102,7 @@ export async function openPrivateCluster(
       },
       guard,
     );
-    const cluster = new PrivateCluster(
+    const cluster = new TemporaryPostgres(
       installation,
       server,
       folder,

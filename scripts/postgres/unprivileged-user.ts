@@ -6,7 +6,7 @@ export interface UserIds {
   readonly gid: number;
 }
 
-/** PostgreSQL refuses to run as root. Undefined when this process is not root and needs no other user. */
+/** Finds a user to run PostgreSQL as, because it does not run as root. Undefined if this process is not root. */
 export function findUnprivilegedUser(): UserIds | undefined {
   if (process.getuid?.() !== 0) return undefined;
   const accounts = readFileSync('/etc/passwd', 'utf8')

@@ -3,12 +3,12 @@ import { freemem, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const MEMORY = '/dev/shm';
-/** The databases of a run take less than half of it. */
+/** Free memory required to use tmpfs; a run's databases need less than half of this. */
 const ENOUGH_BYTES = 8 * 2 ** 30;
 
 /**
- * Where the servers of the tests have their data: in the memory of the machine, where it has plenty, because nobody reads it after the
- * run, and a Redis that keeps what it acknowledges waits for a disk each time.
+ * Creates the test servers' data folder, on tmpfs if there is enough memory: the data is disposable, and Redis would
+ * otherwise fsync to disk on every write.
  */
 export async function openDataFolder(): Promise<AsyncDisposable & { readonly path: string }> {
   const free = await statfs(MEMORY).then(
@@ -16,7 +16,7 @@ export async function openDataFolder(): Promise<AsyncDisposable & { readonly pat
     () => 0,
   );
   const path = await mkdtemp(join(free < ENOUGH_BYTES ? tmpdir() : MEMORY, 'telltale-data-'));
-  // PostgreSQL does not run as root.
+  // PostgreSQL runs as an unprivileged user, which needs access.
   await chmod(path, 0o755);
   return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
 }

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 const readIdleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
 
-/** How many cores of the machine have nothing to do during this time, on average. */
+/** Measures the mean number of idle cores over the given period. */
 export async function measureIdleCores(duringMs: number): Promise<number> {
   const [beganMs, idleMs] = [performance.now(), readIdleMs()];
   await delay(duringMs);

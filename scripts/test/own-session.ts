@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 
-/** A program whose event loop hangs does not notice that it is asked to end. */
+/** Delay before SIGKILL, for a child whose blocked event loop cannot handle SIGTERM. */
 const GRACE_MS = 5000;
 
 /**
- * Runs a program of Node in place of this process, in a session of its own. Linux shares the processors among sessions, and each
- * server has its own: all tests together would get as much as one server, and seem to hang to it.
+ * Runs a Node program in its own session and exits with its code. Linux's autogroup scheduler shares CPU per session,
+ * and each server has one; in a single session, all tests together would get one server's share and appear to hang.
  */
 export function runInOwnSession(args: readonly string[]): void {
   const child = spawn(process.execPath, [...process.execArgv, ...args], { stdio: 'inherit', detached: true });
@@ -13,10 +13,10 @@ export function runInOwnSession(args: readonly string[]): void {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, signal);
     } catch {
-      // Nobody is left.
+      // The process group has already exited.
     }
   };
-  // The terminal does not reach it there, nor what it has started.
+  // Forward signals, because the terminal cannot reach another session.
   const end = (): void => {
     signalAll('SIGTERM');
     setTimeout(() => signalAll('SIGKILL'), GRACE_MS);

@@ -1,21 +1,21 @@
-/** A way through the run, from its beginning (0) to its end (1). */
-interface Stretch {
+/** A span of the run, as fractions from its start (0) to its end (1). */
+interface RunSpan {
   readonly from: number;
   readonly to: number;
 }
 
-interface Kind extends Stretch {
+interface Kind extends RunSpan {
   readonly of: RegExp;
-  /** So many files run one after the other in one process. */
+  /** Number of files that run consecutively in one process. */
   readonly together: number;
 }
 
 /**
- * In which order files begin. All kinds are spread over the run: whole platforms would starve each other, and unit tests take the
- * processor while others wait. What takes long begins early, so that all cores have something to do to the end.
+ * Start order by kind of test. Each kind is spread over the run, because concurrent full platforms starve each other,
+ * while unit tests can use the CPU when others wait. Slow kinds start early, so that all cores stay busy to the end.
  */
 const KINDS: readonly Kind[] = [
-  // They share a browser.
+  // These files share a browser.
   {
     of: /^tests\/(e2e\/(console|manage)\.|integration\/(console\/|api\/other-pages|clients\/network-loss))/,
     together: 10,
@@ -27,30 +27,30 @@ const KINDS: readonly Kind[] = [
   { of: /^/, together: 1, from: 0.1, to: 1 },
 ];
 
-/** They take something from the process that they run in. */
-const ALONE = /^tests\/integration\/portable-server\//;
+/** These files modify process-wide state, so each needs its own process. */
+const ISOLATED = /^tests\/integration\/portable-server\//;
 
-/** Test files that run one after the other in one process. */
-export type Group = readonly string[];
+/** Test files that run consecutively in one process. */
+export type TestGroup = readonly string[];
 
-/** Neighbours are not together, because they are alike and take alike long. */
-function share(files: readonly string[], together: number): readonly Group[] {
+/** Distributes files round-robin, because adjacent files tend to have similar durations. */
+function distribute(files: readonly string[], together: number): readonly TestGroup[] {
   const groups = Math.ceil(files.length / together);
   return Array.from({ length: groups }, (_, index) => files.filter((_file, at) => at % groups === index));
 }
 
-/** Test files that need a process of their own, and all others in the order in which they begin. */
-export function shareProcesses(files: readonly string[]): {
-  readonly alone: readonly Group[];
-  readonly groups: readonly Group[];
+/** Splits test files into those that need their own process and groups of the rest, in start order. */
+export function scheduleTestFiles(files: readonly string[]): {
+  readonly alone: readonly TestGroup[];
+  readonly groups: readonly TestGroup[];
 } {
-  const others = files.filter((file) => !ALONE.test(file));
+  const others = files.filter((file) => !ISOLATED.test(file));
   const kindOf = (file: string): Kind | undefined => KINDS.find(({ of }) => of.test(file));
   const groups = KINDS.map((kind) => ({ ...kind, files: others.filter((file) => kindOf(file) === kind) }))
     .flatMap(({ files: ours, together, from, to }) =>
-      share(ours, together).map((group, index, all) => ({ group, at: from + (to - from) * (index / all.length) })),
+      distribute(ours, together).map((group, index, all) => ({ group, at: from + (to - from) * (index / all.length) })),
     )
     .sort((a, b) => a.at - b.at)
     .map(({ group }) => group);
-  return { alone: files.filter((file) => ALONE.test(file)).map((file) => [file]), groups };
+  return { alone: files.filter((file) => ISOLATED.test(file)).map((file) => [file]), groups };
 }

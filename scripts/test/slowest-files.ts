@@ -1,4 +1,4 @@
-import type { FileAccount } from './file-account.ts';
+import type { FileTiming } from './file-timing.ts';
 
 const SHOWN = 20;
 
@@ -6,21 +6,21 @@ function seconds(ms: number): string {
   return (ms / 1000).toFixed(1);
 }
 
-function describeStarts(starts: FileAccount['starts']): string {
+function describeStarts(starts: FileTiming['starts']): string {
   return Object.entries(starts)
     .sort(([, a], [, b]) => b.ms - a.ms)
     .map(([kind, { count, ms }]) => `${count} ${kind} ${seconds(ms)}`)
     .join(', ');
 }
 
-/** The slowest first, with what they waited for, in seconds. */
-export function describeSlowest(accounts: readonly FileAccount[]): string {
-  const total = (part: (account: FileAccount) => number): string =>
-    seconds(accounts.reduce((sum, account) => sum + part(account), 0));
-  const slowest = [...accounts].sort((a, b) => b.tookMs - a.tookMs).slice(0, SHOWN);
+/** Formats a table of the slowest files and their startup waits, in seconds. */
+export function describeSlowest(timings: readonly FileTiming[]): string {
+  const total = (part: (timing: FileTiming) => number): string =>
+    seconds(timings.reduce((sum, timing) => sum + part(timing), 0));
+  const slowest = [...timings].sort((a, b) => b.tookMs - a.tookMs).slice(0, SHOWN);
   const width = Math.max(...slowest.map(({ file }) => file.length));
   return [
-    `The slowest of ${accounts.length} files, in seconds: it took, processor of the tests, processor of what they started, starts waited for`,
+    `The slowest of ${timings.length} files, in seconds: wall time, test CPU, child CPU, startup waits`,
     ...slowest.map(({ file, tookMs, ownCpuMs, startedCpuMs, starts }) => {
       const numbers = [tookMs, ownCpuMs, startedCpuMs].map((ms) => seconds(ms).padStart(6)).join(' ');
       return `  ${file.padEnd(width)} ${numbers}  ${describeStarts(starts)}`.trimEnd();

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import pg from 'pg';
 import { migrate } from '../../platform/postgres/migrate.ts';
-import type { PrivateCluster } from '../postgres/private-cluster.ts';
+import type { TemporaryPostgres } from '../postgres/private-cluster.ts';
 
 const TEMPLATE = 'telltale_template';
 
@@ -15,8 +15,8 @@ async function query(url: string, sql: string): Promise<void> {
   }
 }
 
-/** Test databases are copies of it, which takes a fifth of the time that the migrations take. Answers its name. */
-export async function createTemplate(cluster: PrivateCluster): Promise<string> {
+/** Creates the template for test databases and returns its name. Copying it is five times faster than migrating. */
+export async function createTemplate(cluster: TemporaryPostgres): Promise<string> {
   await query(cluster.url('postgres'), `CREATE DATABASE ${TEMPLATE}`);
   await migrate(cluster.url(TEMPLATE), () => undefined);
   await query(cluster.url(TEMPLATE), await readFile(new URL('kept-database.sql', import.meta.url), 'utf8'));

@@ -2,29 +2,29 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledProgram } from '../../runtime/settings/compiled.ts';
-import { shareProcesses, type Group } from './share-processes.ts';
+import { scheduleTestFiles, type TestGroup } from './share-processes.ts';
 
-/** How many processes run tests beside each other. */
-export interface Processes {
-  /** However busy the machine is. */
+/** Number of concurrent test processes. */
+export interface TestConcurrency {
+  /** Processes that run regardless of machine load. */
   readonly steady: number;
-  /** They take a file only while a core has time. */
+  /** Processes that take a file only while a core is idle. */
   readonly spare: number;
 }
 
 const urlOf = (program: string): string => JSON.stringify(pathToFileURL(compiledProgram(program)).href);
 
 /**
- * A program for each process. To start one and load the product takes three seconds of a core, more than most files: so there are as
- * many as run beside each other, and each takes the next files as long as there are any. Node runs test programs in the order of their
- * names, so these have numbers. Answers their paths.
+ * Writes one runner per test process and returns their paths. Starting a process and loading the product costs 3 s of
+ * CPU time, more than most files, so each runner takes files until none remain. Runners are numbered because Node runs
+ * them in name order.
  */
-export async function writePrograms(
+export async function writeTestRunners(
   folder: string,
   files: readonly string[],
-  { steady, spare }: Processes,
+  { steady, spare }: TestConcurrency,
 ): Promise<string[]> {
-  const { alone, groups } = shareProcesses(files);
+  const { alone, groups } = scheduleTestFiles(files);
   const sharing = Array.from({ length: Math.min(steady + spare, groups.length) }, (_, index) => ({
     groups,
     isSpare: index >= steady,
@@ -37,7 +37,7 @@ export async function writePrograms(
   );
 }
 
-async function writeProgram(stem: string, groups: readonly Group[], isSpare: boolean): Promise<string> {
+async function writeProgram(stem: string, groups: readonly TestGroup[], isSpare: boolean): Promise<string> {
   const [tests, starter] = [`${stem}.mjs`, `${stem}.test.mjs`];
   await writeFile(
     tests,

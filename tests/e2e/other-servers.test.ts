@@ -8,8 +8,8 @@ import type { AlertMessage } from '../../contracts/alerts/alert-stream.ts';
 import type { ProvedLink } from '../../contracts/api/proof.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { AlertListener } from '../../runtime/terminal/alert-listener.ts';
-import { openPrivateCluster } from '../../scripts/postgres/private-cluster.ts';
-import { openGuard } from '../../runtime/process/guard.ts';
+import { openTemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
+import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { shakenDeviceRule } from '../support/detecting.ts';
 import { diagnose } from '../support/doctor.ts';
 import { eventually } from '../support/eventually.ts';
@@ -49,8 +49,8 @@ function versionOf(program: string | undefined): string | undefined {
 
 /** Of another version of PostgreSQL, which runs for this test alone. */
 async function startDatabase(bin: string): Promise<TestDatabase> {
-  const guard = openGuard();
-  const cluster = await openPrivateCluster({ major: 0, bin }, guard);
+  const guard = openProcessGuard();
+  const cluster = await openTemporaryPostgres({ major: 0, bin }, guard);
   const client = new pg.Client({ connectionString: cluster.url('postgres') });
   await client.connect();
   await client.query(`CREATE DATABASE ${DATABASE}`);

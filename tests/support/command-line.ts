@@ -3,10 +3,10 @@ import { text } from 'node:stream/consumers';
 import { runCommandLine } from '../../cli/run-command-line.ts';
 import type { Terminal } from '../../cli/terminal.ts';
 import { compiledProgram } from '../../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { createAdminProgram } from '../../scripts/operate/admin-program.ts';
 import { createDeadLetterProgram } from '../../scripts/operate/dlq-program.ts';
-import { runOlderProgram } from '../../scripts/operate/older-program.ts';
+import { runLegacyProgram } from '../../scripts/operate/legacy-program.ts';
 import { countStart } from './file-account.ts';
 import type { ServiceSettings } from './process.ts';
 
@@ -24,7 +24,7 @@ export interface CommandPlace {
 
 /** Of a user who has set nothing, and in whose folder no platform runs. */
 function userEnvironment(settings: ServiceSettings): NodeJS.ProcessEnv {
-  return { ...plainEnvironment(process.env), TELLTALE_DEV_DIR: '/nowhere', ...settings };
+  return { ...withoutTelltaleSettings(process.env), TELLTALE_DEV_DIR: '/nowhere', ...settings };
 }
 
 /** What a command line answers and says in this process: to start one takes longer than most commands. */
@@ -53,12 +53,12 @@ export function runTelltale(
 
 /** `npm run admin` with these arguments. */
 export function runAdmin(args: readonly string[], settings: ServiceSettings): Promise<CommandRun> {
-  return runHere((at) => runOlderProgram(createAdminProgram(), args, at), settings);
+  return runHere((at) => runLegacyProgram(createAdminProgram(), args, at), settings);
 }
 
 /** `npm run dlq` with these arguments. */
 export function runDeadLetters(args: readonly string[], settings: ServiceSettings): Promise<CommandRun> {
-  return runHere((at) => runOlderProgram(createDeadLetterProgram(), args, at), settings);
+  return runHere((at) => runLegacyProgram(createDeadLetterProgram(), args, at), settings);
 }
 
 async function runThere(

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } fro
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { z } from 'zod';
-import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { startProcess } from '../../runtime/process/running-process.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { eventually } from './eventually.ts';
@@ -29,7 +29,9 @@ const packedSchema = z.tuple([z.looseObject({ filename: z.string() })]);
 
 /** As somebody has it who is not in a clone: neither our settings nor those of the npm that runs the tests. */
 export function outsideEnvironment(settings: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv {
-  const outside = Object.entries(plainEnvironment(process.env)).filter(([name]) => !/^(npm_|INIT_CWD)/i.test(name));
+  const outside = Object.entries(withoutTelltaleSettings(process.env)).filter(
+    ([name]) => !/^(npm_|INIT_CWD)/i.test(name),
+  );
   return { ...Object.fromEntries(outside), ...settings };
 }
 

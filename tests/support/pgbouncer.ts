@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { chown, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { canConnect } from '../../runtime/database/can-connect.ts';
 import { findUnprivilegedUser } from '../../scripts/postgres/unprivileged-user.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
@@ -51,7 +51,7 @@ default_pool_size = 5
     command: PGBOUNCER,
     args: [settings],
     cwd: folder,
-    env: plainEnvironment(process.env),
+    env: withoutTelltaleSettings(process.env),
     ...user,
   });
   endWithTests(running);

@@ -8,7 +8,7 @@ import { DATA_PLANE, mapServices, SERVICE_NAMES, SERVICES, type ServiceName } fr
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
-import { serviceSettings, type PeopleStores, type Stores } from '../../runtime/settings/environment.ts';
+import { serviceSettings, type IdentityResources, type StackConnections } from '../../runtime/settings/environment.ts';
 import { sumMetric } from '../../runtime/terminal/read-metrics.ts';
 import { makeWelcomeLink } from '../../runtime/terminal/welcome-link.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
@@ -38,7 +38,7 @@ const ENVIRONMENT = { TELLTALE_BROADCASTER_ORIGINS: 'https://alerts.example.org'
 export class TestPlatform {
   /** For what a test writes: fleets, ledgers. */
   readonly folder: string;
-  readonly stores: Stores;
+  readonly stores: StackConnections;
   readonly redis: TestRedis;
   readonly ingestUrl: string;
   readonly alertsUrl: string;
@@ -47,7 +47,7 @@ export class TestPlatform {
   /** The build that runs, unless `start` is told another one. */
   readonly tree: string;
   readonly #database: TestDatabase;
-  readonly #people: PeopleStores;
+  readonly #people: IdentityResources;
   readonly #settings: Readonly<Record<ServiceName, ServiceSettings>>;
   readonly #running = new Map<ServiceName, TestService>();
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { ServiceName } from '../../contracts/services.ts';
 import { compiledProgram } from '../../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { startService as startCompiledService } from '../../runtime/servers/start-service.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
@@ -27,7 +27,7 @@ function findProgram(program: string, tree: string): string {
 
 /** Programs reach only servers of their test; to read the certificates of this machine takes a tenth of each start. */
 function programEnvironment(settings: ServiceSettings): NodeJS.ProcessEnv {
-  return { ...plainEnvironment(process.env), NODE_EXTRA_CA_CERTS: undefined, ...settings };
+  return { ...withoutTelltaleSettings(process.env), NODE_EXTRA_CA_CERTS: undefined, ...settings };
 }
 
 /** A compiled program of the platform as a process of its own, ended with the test. */

@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { z } from 'zod';
-import { startRedis, type Fsync } from '../../runtime/servers/start-redis.ts';
+import { startRedis, type FsyncPolicy } from '../../runtime/servers/start-redis.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { Guard } from '../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../runtime/process/guard.ts';
 import type { RunningProcess } from '../../runtime/process/running-process.ts';
 import { standBefore, type CutOffServer } from './cut-off-server.ts';
 import { eventually } from './eventually.ts';
@@ -57,8 +57,8 @@ export interface PreparedCluster extends AsyncDisposable {
 /** Not started. */
 export async function prepareRedisCluster(
   folder: string,
-  guard: Guard | undefined,
-  options: { readonly fsync?: Fsync } = {},
+  guard: ProcessGuard | undefined,
+  options: { readonly fsync?: FsyncPolicy } = {},
 ): Promise<PreparedCluster> {
   const password = randomBytes(18).toString('base64url');
   const nodes: ClusterNode[] = [];

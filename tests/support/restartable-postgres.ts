@@ -1,7 +1,7 @@
 import { chown, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import pg from 'pg';
-import { plainEnvironment } from '../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
 import { canConnect } from '../../runtime/database/can-connect.ts';
@@ -57,7 +57,7 @@ async function startServer(): Promise<RestartablePostgres> {
   const folder = await mkdtemp(join(requireVariable('TELLTALE_TEST_DATA'), 'postgres-'));
   if (user !== undefined) await chown(folder, user.uid, user.gid);
   const data = join(folder, 'data');
-  const common = { cwd: folder, env: { ...plainEnvironment(process.env), LC_ALL: 'C.UTF-8' }, ...user };
+  const common = { cwd: folder, env: { ...withoutTelltaleSettings(process.env), LC_ALL: 'C.UTF-8' }, ...user };
   await runProcess({
     ...common,
     name: 'initdb',

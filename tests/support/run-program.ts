@@ -11,5 +11,5 @@ export async function runProgram(
 ): Promise<void> {
   await using started = await startProgram(program, args, settings, tree);
   const status = await countStart('programs', () => started.running.exited);
-  if (status.code !== 0) throw started.running.explain(`failed with ${describeExit(status)}`);
+  if (status.code !== 0) throw started.running.failure(`failed with ${describeExit(status)}`);
 }

@@ -57,7 +57,7 @@ export class SimulatedFleet {
 
   #parseOutcome(exitCode: number | null): FleetOutcome {
     const summary = summarySchema.safeParse(parseJson(this.#running.result));
-    if (!summary.success) throw this.#running.explain('ended without its summary');
+    if (!summary.success) throw this.#running.failure('ended without its summary');
     return { summary: summary.data, exitCode, lines: this.#running.lastLines(Infinity).slice(0, -1) };
   }
 }

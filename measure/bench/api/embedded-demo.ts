@@ -6,7 +6,7 @@ import { alertsSchema } from '../../../contracts/api/alerts.ts';
 import { sessionSchema } from '../../../contracts/api/sessions.ts';
 import { SERVICE_PORTS } from '../../../contracts/services.ts';
 import { compiledProgram } from '../../../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { readMetrics } from '../../../runtime/terminal/read-metrics.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
@@ -55,7 +55,11 @@ export async function measureEmbeddedDemo({ folder, guard, stop, say }: BenchCon
       name: 'the demo',
       command: process.execPath,
       args: [compiledProgram('scripts/start.js')],
-      env: { ...plainEnvironment(process.env), ...Object.fromEntries(ports), TELLTALE_DEV_DIR: join(own, 'data') },
+      env: {
+        ...withoutTelltaleSettings(process.env),
+        ...Object.fromEntries(ports),
+        TELLTALE_DEV_DIR: join(own, 'data'),
+      },
       logPath: join(own, 'start.log'),
     },
     guard,
@@ -109,7 +113,7 @@ async function untilReady(demo: RunningProcess, stop: AbortSignal): Promise<URL>
         .join('\n')
         .match(/^Console {2}(http\S+)$/m) ?? [];
     if (link !== undefined) return new URL(link);
-    if (demo.hasExited || performance.now() > deadlineMs) throw demo.explain('is not ready');
+    if (demo.hasExited || performance.now() > deadlineMs) throw demo.failure('is not ready');
     await delay(200, undefined, { signal: stop });
   }
 }

@@ -12,7 +12,7 @@ import { readRules } from '../../../cli/rules-file.ts';
 import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
 import { compiledProgram } from '../../../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { runProcess, startProcess } from '../../../runtime/process/running-process.ts';
@@ -53,7 +53,7 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
 
   const own = join(folder, 'detection-live');
   await mkdir(own);
-  const env = plainEnvironment(process.env);
+  const env = withoutTelltaleSettings(process.env);
   const [fleet, manifest] = [join(own, 'fleet'), join(own, 'manifest.json')];
   const simulator = { command: process.execPath, env, name: 'firmware-sim' };
   await runProcess(

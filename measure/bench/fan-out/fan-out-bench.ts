@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { compiledProgram } from '../../../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
@@ -87,7 +87,7 @@ async function runFanOut({ guard, folder, stop, say, durable }: BenchContext): P
         name: 'ws',
         command: process.execPath,
         args: [compiledProgram('measure/bench/fan-out/ws-server.js')],
-        env: { ...plainEnvironment(process.env), REDIS_URL: redis.url, PORT: String(wsPort) },
+        env: { ...withoutTelltaleSettings(process.env), REDIS_URL: redis.url, PORT: String(wsPort) },
         logPath: join(own, 'ws.log'),
       },
       guard,

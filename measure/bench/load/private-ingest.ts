@@ -1,7 +1,7 @@
 import { loadIngestConfig, type IngestConfig } from '../../../services/ingest/config.ts';
 import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { Guard } from '../../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import { startPrivateService } from '../private-service.ts';
 
 export interface PrivateIngest extends AsyncDisposable {
@@ -20,7 +20,7 @@ export function loadBenchedConfig(): IngestConfig {
 export async function startPrivateIngest(
   redisUrl: string,
   folder: string,
-  guard: Guard,
+  guard: ProcessGuard,
   mqttUrl?: string,
 ): Promise<PrivateIngest> {
   const port = await findFreePort();

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { compiledProgram } from '../../../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
@@ -40,7 +40,12 @@ export async function measureNaiveBaseline(
       name: 'obvious',
       command: process.execPath,
       args: [compiledProgram('measure/bench/path/obvious-server.js')],
-      env: { ...plainEnvironment(process.env), NODE_ENV: 'production', DATABASE_URL: databaseUrl, PORT: String(port) },
+      env: {
+        ...withoutTelltaleSettings(process.env),
+        NODE_ENV: 'production',
+        DATABASE_URL: databaseUrl,
+        PORT: String(port),
+      },
       logPath: join(folder, 'obvious.log'),
     },
     guard,
@@ -58,7 +63,7 @@ export async function measureNaiveBaseline(
       const [stored, beganMs] = [await countStored(), performance.now()];
       await delay(MEASURED_MS, undefined, { signal: stop });
       const perS = (((await countStored()) - stored) * 1000) / (performance.now() - beganMs);
-      if (load.refused.size > 0) throw server.explain('refused what the platform accepts');
+      if (load.refused.size > 0) throw server.failure('refused what the platform accepts');
       if (load.waiting > load.sensors || networks >= MAX_NETWORKS) return perS;
     }
   } finally {

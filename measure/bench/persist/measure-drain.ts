@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
 import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
-import type { PrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
+import type { TemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../bench.ts';
 import { startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
@@ -40,7 +40,7 @@ const COPIES = 5;
 /** Fills the streams, times one worker draining them into a scratch database, then measures the COPY baseline. */
 export async function measureDrain(
   plan: LogPlan,
-  cluster: PrivateCluster,
+  cluster: TemporaryPostgres,
   { folder, guard, stop, say, durable }: BenchContext,
 ): Promise<DrainMeasurement> {
   const name = 'drain';

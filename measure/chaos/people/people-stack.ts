@@ -14,7 +14,7 @@ import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
 import { startRedis } from '../../../runtime/servers/start-redis.ts';
 import { startService } from '../../../runtime/servers/start-service.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
+import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { MailServer } from '../../../tests/support/mail-server.ts';
@@ -83,7 +83,7 @@ async function start(
     resources.defer(name, async () => await resource[Symbol.asyncDispose]());
     return resource;
   };
-  const cluster = use('database', await openPrivateCluster(choosePostgres(), guard));
+  const cluster = use('database', await openTemporaryPostgres(choosePostgres(), guard));
   const redis = use('Redis', await openPrivateRedis(join(folder, 'people-redis'), 'always', guard));
   const databaseUrl = await createBenchDatabase(cluster, 'people');
   const keyRing = KeyRing.createKey('chaos');

@@ -4,12 +4,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
 import { compareReadings } from '../audit/compare-readings.ts';
 import { Matrix } from '../run-matrix.ts';
-import type { Fsync } from '../../../runtime/servers/start-redis.ts';
+import type { FsyncPolicy } from '../../../runtime/servers/start-redis.ts';
 import { SyncedFiles } from './synced-files.ts';
 
 /** The last line of `npm run chaos -- --power-cut <fsync> --json`. Readings. */
 export interface PowerCutReport {
-  readonly fsync: Fsync;
+  readonly fsync: FsyncPolicy;
   readonly acknowledged: number;
   readonly stored: number;
   readonly lost: number;
@@ -25,7 +25,7 @@ const QUICK_BEFORE_MS = 2000;
 
 /** Acknowledged readings that a power cut takes from Redis while nothing is being stored: the most that can be lost. */
 export async function cutPower(
-  { fsync, isQuick }: { readonly fsync: Fsync; readonly isQuick: boolean },
+  { fsync, isQuick }: { readonly fsync: FsyncPolicy; readonly isQuick: boolean },
   random: () => number,
   context: BenchContext,
 ): Promise<PowerCutReport> {

@@ -9,7 +9,7 @@ import { startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import type { RedisOptions } from '../../../runtime/servers/start-redis.ts';
 import { startService } from '../../../runtime/servers/start-service.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { Guard } from '../../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { standBefore, type CutOffServer } from '../../../tests/support/cut-off-server.ts';
 import type { ChaosDatabase } from './chaos-database.ts';
@@ -86,7 +86,7 @@ export class ChaosStack implements AsyncDisposable {
     this.#portOf = parts.portOf;
   }
 
-  static async open(folder: string, guard: Guard, options: StackOptions): Promise<ChaosStack> {
+  static async open(folder: string, guard: ProcessGuard, options: StackOptions): Promise<ChaosStack> {
     const ports = new Map<string, number>();
     const taking = ['mosquitto', ...DATA_PLANE.map((name) => `${name} public`)];
     for (const name of [...taking, ...MEMBERS.flatMap((member) => [`${member} admin`, `${member} inspector`])]) {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Guard } from '../../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { prepareRedisCluster, type Master, type PreparedCluster } from '../../../tests/support/redis-cluster.ts';
 import type { Breakable, ChaosRedis } from './chaos-redis.ts';
@@ -10,7 +10,7 @@ const FAILOVER_DEADLINE_MS = 30_000;
 /** Not started. */
 export async function prepareClusterRedis(
   folder: string,
-  guard: Guard,
+  guard: ProcessGuard,
   onEnd: (what: string) => void,
 ): Promise<ChaosRedis & { readonly member: ClusterMember }> {
   const cluster = await prepareRedisCluster(folder, guard);

@@ -2,11 +2,11 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startPglite } from '../../../runtime/database/start-pglite.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { Guard } from '../../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import type { ChaosDatabase } from './chaos-database.ts';
 
 /** The database of `npm start`. */
-export async function prepareEmbeddedServer(folder: string, guard: Guard): Promise<ChaosDatabase> {
+export async function prepareEmbeddedServer(folder: string, guard: ProcessGuard): Promise<ChaosDatabase> {
   const port = await findFreePort();
   await mkdir(folder, { recursive: true });
   return {

@@ -3,12 +3,12 @@ import { chown, mkdtemp, rm, statfs, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { plainEnvironment } from '../../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { canConnect } from '../../../runtime/database/can-connect.ts';
 import { findUnprivilegedUser } from '../../../scripts/postgres/unprivileged-user.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { Guard } from '../../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import { runProcess, startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import type { ChaosDatabase, ChaosDisk } from './chaos-database.ts';
@@ -35,7 +35,7 @@ export class PostgresServer implements ChaosDatabase {
   }
 
   /** Not started. On a small disk of its own where one can be mounted. */
-  static async prepare(guard: Guard): Promise<PostgresServer> {
+  static async prepare(guard: ProcessGuard): Promise<PostgresServer> {
     const { bin } = choosePostgres();
     const user = findUnprivilegedUser();
     // Where the user that it runs as may go.
@@ -43,7 +43,7 @@ export class PostgresServer implements ChaosDatabase {
     const mounted = mountDisk(folder);
     if (user !== undefined) await chown(folder, user.uid, user.gid);
     const data = join(folder, 'data');
-    const common = { cwd: folder, env: { ...plainEnvironment(process.env), LC_ALL: 'C.UTF-8' }, ...user };
+    const common = { cwd: folder, env: { ...withoutTelltaleSettings(process.env), LC_ALL: 'C.UTF-8' }, ...user };
     try {
       await runProcess(
         {

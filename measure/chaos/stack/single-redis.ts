@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { startRedis, type RedisOptions } from '../../../runtime/servers/start-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { Guard } from '../../../runtime/process/guard.ts';
+import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import { standBefore } from '../../../tests/support/cut-off-server.ts';
 import type { ChaosRedis } from './chaos-redis.ts';
 import { Member } from './member.ts';
@@ -9,7 +9,7 @@ import { Member } from './member.ts';
 /** Not started. */
 export async function prepareSingleRedis(
   folder: string,
-  guard: Guard,
+  guard: ProcessGuard,
   options: Pick<RedisOptions, 'fsync' | 'environment'>,
   onEnd: (what: string) => void,
 ): Promise<ChaosRedis> {

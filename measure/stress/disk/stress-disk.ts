@@ -2,7 +2,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { compiledProgram } from '../../../runtime/settings/compiled.ts';
-import { plainEnvironment } from '../../../runtime/settings/environment.ts';
+import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
@@ -50,7 +50,7 @@ export async function stressDisk(minutes: number, capMinutes: number, context: B
       await delay(60_000 / SAMPLES_PER_MINUTE, undefined, { signal: context.stop });
       peak = Math.max(peak, await megabytesIn(folder));
     }
-    if (running.hasExited) throw running.explain('ended early');
+    if (running.hasExited) throw running.failure('ended early');
     context.say(`minute ${sizes.push(peak)}: ${peak} MB`);
   }
   const stored = sumMetric(await readMetrics(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
@@ -75,7 +75,7 @@ async function start(
   { guard }: BenchContext,
 ): Promise<{ readonly running: RunningProcess; readonly seconds: number }> {
   const startedMs = performance.now();
-  const env = { ...plainEnvironment(process.env), ...settings };
+  const env = { ...withoutTelltaleSettings(process.env), ...settings };
   const running = await startProcess(
     { name: 'npm start', command: process.execPath, args: [compiledProgram('scripts/start.js')], env },
     guard,

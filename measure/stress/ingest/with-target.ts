@@ -4,7 +4,7 @@ import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
+import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { startPrivateIngest } from '../../bench/load/private-ingest.ts';
 import { registerFleet } from '../../bench/load/register-fleet.ts';
@@ -31,7 +31,7 @@ export async function withTarget<T>(
 ): Promise<T> {
   if (url !== undefined) return await use({ url, countPacks: undefined });
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'stress') };
   const log = createLogger('stress', 'silent');
   const database = openPostgres({ url: stores.databaseUrl, name: 'stress', maxConnections: 1 }, log);

@@ -11,7 +11,7 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
+import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { AlertSource } from '../../bench/fan-out/alert-source.ts';
@@ -59,7 +59,7 @@ export const isProven = ({ expected, delivered, doubled }: NotifyReport): boolea
 /** Alerts in a storm to many routes, and whether subscribers hear of them as soon as without. */
 export async function stressNotify(options: NotifyOptions, context: BenchContext): Promise<NotifyReport> {
   const { folder, guard, say } = context;
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   await using counter = await new HookCounter().start();
   const databaseUrl = await createBenchDatabase(cluster, 'notify');

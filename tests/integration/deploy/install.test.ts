@@ -15,9 +15,9 @@ import { readValues } from '../../../platform/config/read-values.ts';
 import { prepareInstallation } from '../../../cli/system/installation/prepare-installation.ts';
 import { READERS } from '../../../cli/system/installation/secret-files.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
-import { openPrivateCluster } from '../../../scripts/postgres/private-cluster.ts';
+import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { openGuard } from '../../../runtime/process/guard.ts';
+import { openProcessGuard } from '../../../runtime/process/guard.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { loadComposeFile, loadOverriddenComposeFile } from '../../support/compose-file.ts';
@@ -328,8 +328,8 @@ async function documentedCommand(start: string, environment: Readonly<Record<str
 }
 
 test('a new database belongs to Telltale, who is no superuser, and shows dashboards neither API keys nor tokens', async () => {
-  await using guard = openGuard();
-  await using cluster = await openPrivateCluster(choosePostgres(), guard);
+  await using guard = openProcessGuard();
+  await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
   const superuser = new URL(cluster.url('telltale'));
   const as = (role: string, password: string): string => {
     const url = new URL(superuser);

@@ -37,7 +37,7 @@ const rssMb = async () => (await readSample(platform.ingest.adminUrl, 'process_r
 /** Takes both ways, has kept its memory, has nothing in flight and has written nothing of a fault. */
 async function assertSound(device: SignedDevice, rssBeforeMb: number): Promise<void> {
   const { running, adminUrl } = platform.ingest;
-  assert.equal(running.hasExited, false, running.explain('has ended').message);
+  assert.equal(running.hasExited, false, running.failure('has ended').message);
   assert.equal((await platform.sendByHttp(device.apiKey.text, httpSignature!.seal(partsOf(device)))).status, 202);
   assert.equal((await platform.sendByMqtt(device.id, cose!.seal(partsOf(device)))).status, 202);
   await eventually(async () => assert.equal(await readSample(adminUrl, 'ingest_in_flight_requests'), 0), 15_000);

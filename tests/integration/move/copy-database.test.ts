@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import type { PGlite } from '@electric-sql/pglite';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import { openDataFolder } from '../../../runtime/database/embedded-database.ts';
-import { listTables, select, type Queryable } from '../../../runtime/move/catalog.ts';
+import { listTables, selectRows, type Queryable } from '../../../runtime/move/catalog.ts';
 import { copyDatabase } from '../../../runtime/move/copy-database.ts';
 import { openTargetDatabase } from '../../../runtime/move/target-database.ts';
 import { createEmptyDatabase } from '../../support/postgres.ts';
@@ -53,10 +53,10 @@ async function migrateSource(isApplied: (name: string) => boolean): Promise<void
 
 async function describeContent(database: Queryable): Promise<readonly unknown[]> {
   await database.query(`SET TimeZone = 'UTC'`);
-  const content = [...(await select(database, `SELECT conname FROM pg_constraint WHERE contype = 'f' ORDER BY 1`))];
+  const content = [...(await selectRows(database, `SELECT conname FROM pg_constraint WHERE contype = 'f' ORDER BY 1`))];
   for (const { name, partition, options } of await listTables(database)) {
     const sql = `SELECT md5(string_agg(t::text, '' ORDER BY t::text COLLATE "C")) FROM ${name} t`;
-    content.push({ name, partition, options, hash: await select(database, sql) });
+    content.push({ name, partition, options, hash: await selectRows(database, sql) });
   }
   return content;
 }
@@ -69,7 +69,7 @@ test('a database of 38b2dba is copied with identical rows, partitions, foreign k
   await target.query('COMMIT');
   assert.deepEqual(await describeContent(target), original);
   assert.deepEqual(await describeContent(source), original);
-  assert.deepEqual(await select(target, `SELECT nextval('alert_comments_id_seq')`), [{ nextval: '4' }]);
+  assert.deepEqual(await selectRows(target, `SELECT nextval('alert_comments_id_seq')`), [{ nextval: '4' }]);
   await migrate(database.url, () => undefined);
 });
 
@@ -92,7 +92,7 @@ test('rules are copied with their extensions, also a version that has dropped th
   await using database = await createEmptyDatabase();
   await using target = await openTargetDatabase(database.url);
   await copyDatabase(source, target);
-  assert.deepEqual(await select(target, 'SELECT extensions FROM rules ORDER BY version'), [
+  assert.deepEqual(await selectRows(target, 'SELECT extensions FROM rules ORDER BY version'), [
     { extensions: { adaptive: true } },
     { extensions: {} },
   ]);

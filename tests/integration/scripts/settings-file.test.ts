@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { withSettingsFile } from '../../../platform/config/settings-file.ts';
-import { recordMove, refuseMovedData } from '../../../runtime/settings/moved-marker.ts';
+import { recordMove, assertDataNotMoved } from '../../../runtime/settings/moved-marker.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { runDeadLetters, runTelltale } from '../../support/command-line.ts';
 
@@ -49,7 +49,7 @@ test('the command line reads the settings file', async (t) => {
 test('a moved installation starts only with both URLs, until the marker is deleted', async (t) => {
   const env = await createDataFolder(t, '');
   const urls = { DATABASE_URL: 'postgres://127.0.0.1/telltale', REDIS_URL: 'redis://127.0.0.1' };
-  const start = (given: object) => () => refuseMovedData(parseStackSettings({ ...env, ...given }));
+  const start = (given: object) => () => assertDataNotMoved(parseStackSettings({ ...env, ...given }));
   await recordMove(env.TELLTALE_DEV_DIR);
   assert.throws(start({}), /DATABASE_URL and REDIS_URL are not set[^]*settings\.env[^]*delete .*moved/);
   assert.throws(start({ DATABASE_URL: urls.DATABASE_URL }), /but REDIS_URL is not set/);

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { getPriority } from 'node:os';
 import { test } from 'node:test';
 import { startProcess } from '../../../runtime/process/running-process.ts';
-import { standBack } from '../../../runtime/process/stand-back.ts';
+import { lowerPriority } from '../../../runtime/process/lower-priority.ts';
 import { eventually } from '../../support/eventually.ts';
 
 test('a process that stands back does so with each of its threads', async () => {
@@ -15,7 +15,7 @@ test('a process that stands back does so with each of its threads', async () => 
   });
   try {
     await eventually(() => assert.ok(running.lastLines().length > 0, 'its threads have not begun'));
-    const standing = standBack(running.pid);
+    const standing = lowerPriority(running.pid);
     assert.equal(getPriority(running.pid), 5, 'threads that begin while the others are listed inherit it');
     await standing;
     const threads = await readdir(`/proc/${running.pid}/task`).catch(() => [String(running.pid)]);
@@ -26,5 +26,5 @@ test('a process that stands back does so with each of its threads', async () => 
 });
 
 test('one that has ended is no error', async () => {
-  await standBack(2 ** 22 + 1);
+  await lowerPriority(2 ** 22 + 1);
 });

@@ -8,7 +8,7 @@ import type * as ClientModule from '../../../clients/js/src/index.ts';
 import { parseTransition, TRANSITION_FIELD, type Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
-import type { Stores } from '../../../runtime/settings/environment.ts';
+import type { StackConnections } from '../../../runtime/settings/environment.ts';
 import { eventually } from '../eventually.ts';
 
 /** A subscriber that uses the unchanged JavaScript client of a build. */
@@ -48,7 +48,10 @@ export class Subscriber implements Disposable {
 }
 
 /** Every transition in the stream is stored, and has reached each subscriber once and in order. */
-export async function assertHistoryIsComplete(stores: Stores, subscribers: readonly Subscriber[]): Promise<void> {
+export async function assertHistoryIsComplete(
+  stores: StackConnections,
+  subscribers: readonly Subscriber[],
+): Promise<void> {
   await eventually(async () => {
     const transitions = await loadTransitions(stores.redisUrl);
     assertLifecycles(transitions.values());

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { plainEnvironment, serviceEnvironment } from '../../../runtime/settings/environment.ts';
-import { withoutLogin } from '../../../runtime/settings/urls.ts';
+import { withoutTelltaleSettings, serviceEnvironment } from '../../../runtime/settings/environment.ts';
+import { withoutCredentials } from '../../../runtime/settings/urls.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 
 const stores = { databaseUrl: 'postgres://localhost/telltale', redisUrl: 'redis://localhost' };
@@ -42,11 +42,11 @@ test('only ingest gets the broker, and of its group what the user did not set', 
 });
 
 test('a URL is shown without its login', () => {
-  assert.equal(withoutLogin('mqtt://_ingest:secret@broker.example:1884'), 'mqtt://broker.example:1884');
+  assert.equal(withoutCredentials('mqtt://_ingest:secret@broker.example:1884'), 'mqtt://broker.example:1884');
 });
 
 test('a program that is no service gets nothing of Telltale', () => {
-  assert.deepEqual(plainEnvironment({ ...env, REDIS_URL_FILE: '/run/secret' }), { PATH: '/bin' });
+  assert.deepEqual(withoutTelltaleSettings({ ...env, REDIS_URL_FILE: '/run/secret' }), { PATH: '/bin' });
 });
 
 test('an empty variable means the default', () => {

@@ -2,8 +2,8 @@ import { Command, CommanderError } from 'commander';
 import { printableLines } from '../../core/text/printable.ts';
 import { runAt, terminal, type Terminal } from '../../cli/terminal.ts';
 
-/** A program from before there was `telltale`, which has its commands too. */
-export function createOlderProgram(name: string, description: string): Command {
+/** Creates a legacy command-line program, whose commands now also exist in `telltale`. */
+export function createLegacyProgram(name: string, description: string): Command {
   return new Command(name)
     .description(description)
     .exitOverride()
@@ -13,14 +13,14 @@ export function createOlderProgram(name: string, description: string): Command {
     });
 }
 
-/** Answers the exit code: 0 done, 1 refused, failed or not understood. */
-export function runOlderProgram(program: Command, args: readonly string[], at: Terminal = process): Promise<number> {
+/** Returns the exit code: 0 on success, 1 on a rejection, failure or usage error. */
+export function runLegacyProgram(program: Command, args: readonly string[], at: Terminal = process): Promise<number> {
   return runAt(at, async () => {
     try {
       await program.parseAsync([...args], { from: 'user' });
       return Number(terminal().exitCode ?? 0);
     } catch (error) {
-      // Has told by itself.
+      // Commander has already printed the error.
       if (error instanceof CommanderError) return error.exitCode;
       const message = error instanceof Error ? error.message : String(error);
       terminal().stderr.write(`${program.name()}: ${printableLines(message)}\n`);

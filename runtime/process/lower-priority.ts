@@ -4,11 +4,11 @@ import { setPriority } from 'node:os';
 const NICENESS = 5;
 
 /**
- * From now on others come first when the cores are busy; alone it is as fast as before. On Linux each thread has a priority
- * of its own, and where sessions are scheduled as groups, that of the group counts between them.
+ * Lowers a process's CPU priority, which only matters under contention. Linux has a priority per thread and, with
+ * autogroup scheduling, one per session, so all of them are set.
  */
-export async function standBack(pid: number): Promise<void> {
-  // First the one that starts others, which inherit it.
+export async function lowerPriority(pid: number): Promise<void> {
+  // Main thread first, so that new threads inherit its priority.
   lower([String(pid)]);
   lower(await readdir(`/proc/${pid}/task`).catch(() => []));
   await writeFile(`/proc/${pid}/autogroup`, String(NICENESS)).catch(() => undefined);
@@ -19,7 +19,7 @@ function lower(threads: readonly string[]): void {
     try {
       setPriority(Number(thread), NICENESS);
     } catch {
-      // It has ended meanwhile.
+      // The thread has exited.
     }
   }
 }

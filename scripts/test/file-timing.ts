@@ -1,0 +1,32 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+
+const startsSchema = z.strictObject({ count: z.number(), ms: z.number() });
+
+const fileTimingSchema = z.strictObject({
+  file: z.string(),
+  tookMs: z.number(),
+  /** CPU time of the test process. */
+  ownCpuMs: z.number(),
+  /** CPU time of the servers, services and commands that the file started, excluding the shared PostgreSQL. */
+  startedCpuMs: z.number(),
+  /** Number of starts and time spent waiting for readiness, by kind of process. */
+  starts: z.record(z.string(), startsSchema),
+});
+/** Wall and CPU time of one test file. */
+export type FileTiming = z.output<typeof fileTimingSchema>;
+
+/** Path of the JSON Lines file to which test processes append their timings. */
+export function timingsPath(folder: string): string {
+  return join(folder, 'accounts.jsonl');
+}
+
+/** Returns an empty list if no file finished. */
+export async function readFileTimings(folder: string): Promise<readonly FileTiming[]> {
+  const text = await readFile(timingsPath(folder), 'utf8').catch(() => '');
+  return text
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => fileTimingSchema.parse(JSON.parse(line)));
+}
