@@ -1,31 +1,51 @@
-import { parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
-import { MAX_RECORDS } from '../../core/telemetry/senml-pack.ts';
+import { isValidChunk } from '../../core/telemetry/chunk/chunk.ts';
+import { countReadings, type PackChunk, type PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
+import { MAX_READINGS_PER_PACK, parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
 import type { UsualPack } from '../../core/telemetry/usual-pack.ts';
 import { addOwnTimes, OWN_TIMES_FIELD } from './own-times.ts';
 import { fieldOf } from './stream-fields.ts';
 
 /**
- * An entry of a shard's readings stream: a field `pack` with JSON, and sometimes the one of own-times.ts. Readings are columns: `metric` indexes into
- * `metrics`, `time_us` is Unix microseconds, `value` is a number, text, boolean or null, `sum` is present only when a
- * reading has one.
+ * Field of a log entry that holds the pack as JSON; see own-times.ts for the optional second field. The bytes of chunks
+ * are base64. Release 38b2dba cannot read a pack with `chunks`, so ingest writes them only while they are enabled.
  */
 export const ADMITTED_PACK_FIELD = 'pack';
 
-export interface AdmittedPack {
+/** A verified message as it is stored in the log. */
+export interface AdmittedPack extends PackColumns {
   readonly device: string;
-  /** Thumbprint of the key that signed. */
+  /** Thumbprint of the signing key. */
   readonly key: string;
   readonly nonce: number;
   readonly created_us: number;
   readonly received_us: number;
-  readonly metrics: readonly MetricName[];
-  /** Of the metrics. */
-  readonly units: readonly (string | null)[];
-  readonly metric: readonly number[];
-  readonly time_us: readonly number[];
-  readonly value: readonly (number | string | boolean | null)[];
-  readonly sum?: readonly (number | null)[] | undefined;
 }
+
+interface ChunkJson {
+  readonly metrics: readonly number[];
+  readonly samples: number;
+  readonly first_us: number;
+  readonly last_us: number;
+  readonly data: string;
+  readonly jitter?: string | undefined;
+}
+
+type PackJson = Omit<AdmittedPack, 'chunks'> & { readonly chunks?: readonly ChunkJson[] | undefined };
+
+export function formatAdmittedPack(pack: AdmittedPack): string {
+  const chunks = pack.chunks?.map(({ metrics, samples, firstUs, lastUs, data, jitter }): ChunkJson => ({
+    metrics,
+    samples,
+    first_us: firstUs,
+    last_us: lastUs,
+    data: toBase64(data),
+    jitter: jitter && toBase64(jitter),
+  }));
+  return JSON.stringify({ ...pack, chunks } satisfies PackJson);
+}
+
+const toBase64 = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
+  Buffer.from(buffer, byteOffset, byteLength).toString('base64');
 
 export interface PackOrigin {
   readonly device: string;
@@ -86,11 +106,10 @@ export function parseLogEntry(fields: readonly string[]): AdmittedPack | undefin
   const pack = parseAdmittedPack(fieldOf(fields, ADMITTED_PACK_FIELD) ?? '');
   const ownTimes = fieldOf(fields, OWN_TIMES_FIELD);
   if (pack === undefined || ownTimes === undefined) return pack;
-  const timesUs = addOwnTimes(pack.time_us, ownTimes);
-  return timesUs && { ...pack, time_us: timesUs };
+  return addOwnTimes(pack, ownTimes);
 }
 
-/** A pack by itself, as in a dead letter. Undefined for one that this version cannot read. */
+/** Parses a pack without its log entry, as in a dead letter. Returns undefined if this version cannot read it. */
 export function parseAdmittedPack(json: string): AdmittedPack | undefined {
   let input: unknown;
   try {
@@ -98,18 +117,28 @@ export function parseAdmittedPack(json: string): AdmittedPack | undefined {
   } catch {
     return undefined;
   }
-  return isAdmittedPack(input) ? input : undefined;
+  if (!isPackJson(input)) return undefined;
+  if (input.chunks === undefined) return input as AdmittedPack;
+  const pack = { ...input, chunks: input.chunks.map(decodeChunk) };
+  const isValid = pack.chunks.every((chunk) => isValidChunk(chunk, chunk.metrics.length));
+  return isValid && countReadings(pack) <= MAX_READINGS_PER_PACK ? pack : undefined;
 }
 
-const MEMBERS: ReadonlySet<string> = new Set(
-  'device key nonce created_us received_us metrics units metric time_us value sum'.split(' '),
+function decodeChunk({ metrics, samples, first_us: firstUs, last_us: lastUs, data, jitter }: ChunkJson): PackChunk {
+  const jitterBytes = jitter === undefined ? undefined : Buffer.from(jitter, 'base64');
+  return { metrics, samples, firstUs, lastUs, data: Buffer.from(data, 'base64'), jitter: jitterBytes };
+}
+
+const PACK_FIELDS: ReadonlySet<string> = new Set(
+  'device key nonce created_us received_us metrics units metric time_us value sum chunks'.split(' '),
 );
+const CHUNK_FIELDS: ReadonlySet<string> = new Set('metrics samples first_us last_us data jitter'.split(' '));
 
 /** Checked by hand: every entry is read twice, to be stored and to be evaluated, and a schema takes four times as long. */
-function isAdmittedPack(input: unknown): input is AdmittedPack {
+function isPackJson(input: unknown): input is PackJson {
   if (typeof input !== 'object' || input === null) return false;
   const pack: { readonly [Member in keyof AdmittedPack]?: unknown } = input;
-  const { metrics, units, metric, time_us: timeUs, value, sum } = pack;
+  const { metrics, units, metric, time_us: timeUs, value, sum, chunks } = pack;
   return (
     typeof pack.device === 'string' &&
     typeof pack.key === 'string' &&
@@ -126,12 +155,25 @@ function isAdmittedPack(input: unknown): input is AdmittedPack {
     timeUs.length === metric.length &&
     value.length === metric.length &&
     metric.every((index) => Number(index) >= 0 && Number(index) < metrics.length) &&
-    Object.keys(input).every((member) => MEMBERS.has(member))
+    (chunks === undefined || isColumn(chunks, (chunk) => isChunkJson(chunk, metrics.length))) &&
+    Object.keys(input).every((field) => PACK_FIELDS.has(field))
+  );
+}
+
+function isChunkJson(input: unknown, metricCount: number): boolean {
+  if (typeof input !== 'object' || input === null) return false;
+  const { metrics, data, jitter }: { readonly [Field in keyof ChunkJson]?: unknown } = input;
+  return (
+    isColumn(metrics, (index) => Number.isInteger(index) && Number(index) >= 0 && Number(index) < metricCount) &&
+    new Set(metrics).size === metrics.length &&
+    typeof data === 'string' &&
+    (jitter === undefined || typeof jitter === 'string') &&
+    Object.keys(input).every((field) => CHUNK_FIELDS.has(field))
   );
 }
 
 function isColumn(input: unknown, isItem: (item: unknown) => boolean): input is readonly unknown[] {
-  if (!Array.isArray(input) || input.length > MAX_RECORDS) return false;
+  if (!Array.isArray(input) || input.length > MAX_READINGS_PER_PACK) return false;
   for (const item of input) if (!isItem(item)) return false;
   return true;
 }
@@ -141,16 +183,3 @@ const isTextOrNull = (item: unknown): boolean => item === null || typeof item ==
 const isNumberOrNull = (item: unknown): boolean => item === null || Number.isFinite(item);
 const isValue = (item: unknown): boolean =>
   isNumberOrNull(item) || typeof item === 'string' || typeof item === 'boolean';
-
-/** The pack with some of its readings. */
-export function pickReadings(pack: AdmittedPack, indexes: readonly number[]): AdmittedPack {
-  const picked = new Set(indexes);
-  const pick = <T>(column: readonly T[]): T[] => column.filter((_, index) => picked.has(index));
-  return {
-    ...pack,
-    metric: pick(pack.metric),
-    time_us: pick(pack.time_us),
-    value: pick(pack.value),
-    ...(pack.sum !== undefined && { sum: pick(pack.sum) }),
-  };
-}

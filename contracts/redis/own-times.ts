@@ -1,3 +1,4 @@
+import type { PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
 import type { Reading } from '../../core/telemetry/reading.ts';
 
 /**
@@ -21,11 +22,20 @@ export function encodeRelative(readings: readonly Reading[]): string {
   return indexes.length === readings.length ? 'all' : indexes.join(',');
 }
 
-/** The times with those of the relative readings moved; undefined when the field cannot be read. */
-export function addOwnTimes(timesUs: readonly number[], field: string): readonly number[] | undefined {
+/** Shifts the pack's relative readings. Returns undefined if the field is invalid. */
+export function addOwnTimes<Pack extends PackColumns>(pack: Pack, field: string): Pack | undefined {
   const [, number, which] = OWN_TIMES.exec(field) ?? [];
   if (number === undefined || which === undefined) return undefined;
-  if (which === 'all') return timesUs.map((timeUs) => timeUs + Number(number));
-  const relative = new Set(which.split(',').map(Number));
-  return timesUs.map((timeUs, index) => (relative.has(index) ? timeUs + Number(number) : timeUs));
+  const shiftUs = Number(number);
+  const relative = which === 'all' ? undefined : new Set(which.split(',').map(Number));
+  const timesUs = pack.time_us.map((timeUs, index) => (relative?.has(index) === false ? timeUs : timeUs + shiftUs));
+  if (pack.chunks === undefined) return { ...pack, time_us: timesUs };
+  // Ingest makes chunks only of packs whose times are all relative or all absolute.
+  if (relative !== undefined) return undefined;
+  const chunks = pack.chunks.map((chunk) => ({
+    ...chunk,
+    firstUs: chunk.firstUs + shiftUs,
+    lastUs: chunk.lastUs + shiftUs,
+  }));
+  return { ...pack, time_us: timesUs, chunks };
 }

@@ -62,6 +62,8 @@ export const redisKeys = {
   registryNamedVersion: 'tt:{registry}:named-version',
   /** Who writes the projection: the last one that began. */
   registryWriter: 'tt:{registry}:writer',
+  /** Exists while ingest may write chunks to the log. Ingest polls it. */
+  chunksEnabled: 'tt:{registry}:chunks',
   /** Hash: device id to its record. */
   devices: 'tt:{registry}:devices',
   /** Hash: API key id to its record. */

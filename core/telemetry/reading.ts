@@ -4,6 +4,8 @@ export type MetricName = string & { readonly __brand: 'MetricName' };
 const METRIC = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
 
 export const MAX_METRICS_PER_DEVICE = 64;
+/** Counts each sample of a waveform. Sort keys and log fields depend on it staying at or below 1,000. */
+export const MAX_READINGS_PER_PACK = 1000;
 /** A reading that was older than this when its envelope was signed is late. */
 export const LATE_AFTER_US = 60_000_000;
 /** What is fresh over HTTP by default: an envelope that takes longer has been held on its way, by a gateway or a broker. */

@@ -1,13 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import {
-  ADMITTED_PACK_FIELD,
-  parseLogEntry,
-  pickReadings,
-  type AdmittedPack,
-} from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD, parseLogEntry, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { pickReadings } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { dataErrorOf, isTimeout } from '../../../platform/postgres/data-error.ts';
 import { GroupReader } from '../../../platform/redis/group-reader.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

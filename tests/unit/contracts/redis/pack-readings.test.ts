@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeAdmittedPack, parseAdmittedPack, pickReadings } from '../../../../contracts/redis/admitted-pack.ts';
+import { encodeAdmittedPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
+import { pickReadings } from '../../../../core/telemetry/chunk/pack-columns.ts';
 import { numericReadingsOf, positionReadingsOf } from '../../../../contracts/redis/pack-readings.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 
