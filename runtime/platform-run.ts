@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { createLocalTokenSource } from '../cli/identity/tokens/sign-token.ts';
 import { makeWelcomeLink } from './terminal/welcome-link.ts';
-import { countRaised, readAlertCursor } from './audit/raised-alerts.ts';
+import { countRaisedAlerts, readAlertCursor } from './audit/raised-alerts.ts';
 import type { RunSummary } from './audit/run-summary.ts';
 import { NO_READINGS } from './audit/rolling-audit.ts';
 import { findAlertAccess, type AlertAccess } from './settings/alert-access.ts';
@@ -92,7 +92,7 @@ export class PlatformRun {
     const { lost, ...readings } = (await run.fleet?.stop()) ?? { ...NO_READINGS, rejected: 0 };
     return {
       ...readings,
-      alerts: await countRaised(run.stores.redisUrl, run.alertCursor),
+      alerts: await countRaisedAlerts(run.stores.redisUrl, run.alertCursor),
       delivered: run.alerts?.delivered ?? 0,
       lost,
       console: run.welcome,

@@ -1,13 +1,13 @@
 /**
- * One-dimensional arrays in PostgreSQL's binary format, for parameters: neither side has to format or parse numbers, which
- * costs more than what is done with them. See array_send and the send functions of the types in PostgreSQL's source.
+ * Encodes one-dimensional array parameters in PostgreSQL's binary format, which avoids formatting and parsing numbers
+ * as text. See array_send and the types' send functions in the PostgreSQL source.
  */
 
 const OID = { bool: 16, int2: 21, int4: 23, text: 25, float8: 701, timestamptz: 1184 } as const;
 const HEADER_BYTES = 20;
 const LENGTH_BYTES = 4;
 const NULL_LENGTH = -1;
-/** PostgreSQL counts from 2000-01-01. */
+/** The PostgreSQL epoch, 2000-01-01, in Unix microseconds. */
 const EPOCH_US = 946_684_800_000_000;
 const TWO_TO_32 = 2 ** 32;
 
@@ -40,36 +40,36 @@ export function writeTimestamptz(view: DataView, value: number, at: number): voi
   view.setUint32(at + 4, us - high * TWO_TO_32);
 }
 
-/** A text that is the same as the one before it, as in a column that is sorted, costs next to nothing. */
+/** Repeated consecutive strings, as in a sorted column, are copied instead of encoded again. */
 export function encodeTextArray(values: readonly (string | null)[]): Buffer {
   let bytes = HEADER_BYTES;
-  let before: string | null = null;
+  let previous: string | null = null;
   let length = 0;
   for (const value of values) {
-    if (value !== null && value !== before) length = Buffer.byteLength(value);
-    if (value !== null) before = value;
+    if (value !== null && value !== previous) length = Buffer.byteLength(value);
+    if (value !== null) previous = value;
     bytes += LENGTH_BYTES + (value === null ? 0 : length);
   }
   const buffer = withHeader(OID.text, values, bytes);
   let at = HEADER_BYTES;
-  let beforeAt = 0;
-  before = null;
+  let previousAt = 0;
+  previous = null;
   for (const value of values) {
     if (value === null) {
       at = buffer.writeInt32BE(NULL_LENGTH, at);
       continue;
     }
-    if (value === before) buffer.copyWithin(at + LENGTH_BYTES, beforeAt, beforeAt + length);
+    if (value === previous) buffer.copyWithin(at + LENGTH_BYTES, previousAt, previousAt + length);
     else length = buffer.write(value, at + LENGTH_BYTES);
     buffer.writeInt32BE(length, at);
-    beforeAt = at + LENGTH_BYTES;
-    at = beforeAt + length;
-    before = value;
+    previousAt = at + LENGTH_BYTES;
+    at = previousAt + length;
+    previous = value;
   }
   return values.length === 0 ? buffer.subarray(0, EMPTY_BYTES) : buffer;
 }
 
-/** An array without elements has no dimension. */
+/** An empty array has a shorter header, without dimensions. */
 const EMPTY_BYTES = 12;
 
 function encodeFixed<T>(
@@ -93,7 +93,7 @@ function encodeFixed<T>(
   return values.length === 0 ? buffer.subarray(0, EMPTY_BYTES) : buffer;
 }
 
-/** Dimensions, whether there are nulls, type of the elements, how many, and the index of the first. */
+/** Allocates the buffer and writes the array header: dimensions, null flag, element type, length and lower bound. */
 function withHeader(oid: number, values: readonly unknown[], bytes: number): Buffer {
   const buffer = Buffer.allocUnsafe(bytes);
   let at = buffer.writeInt32BE(values.length === 0 ? 0 : 1, 0);

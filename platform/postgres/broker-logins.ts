@@ -2,11 +2,14 @@ import type { Pool } from 'pg';
 
 export interface BrokerLogin {
   readonly deviceId: string;
-  /** As Mosquitto keeps passwords. */
+  /** Password hash in Mosquitto's format. */
   readonly hash: string;
 }
 
-/** One for each device that may send: with the newest API key that is valid, because a broker knows one password for a name. */
+/**
+ * Returns one MQTT login per enabled device. Uses the newest valid API key, because the broker accepts only one
+ * password per username.
+ */
 export async function loadBrokerLogins(database: Pool): Promise<readonly BrokerLogin[]> {
   const { rows } = await database.query<{ device_id: string; broker_hash: string }>(
     `SELECT DISTINCT ON (k.device_id) k.device_id, k.broker_hash

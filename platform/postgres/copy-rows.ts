@@ -3,81 +3,84 @@ import type { PoolClient } from 'pg';
 import { from } from 'pg-copy-streams';
 import { viewOf, writeTimestamptz } from './binary-array.ts';
 
-/** See "Binary Format" of COPY in PostgreSQL's manual: it begins with this, flags, and the length of nothing more. */
+/**
+ * Binary COPY header: signature, flags and an empty header extension. See "Binary Format" under COPY in the PostgreSQL
+ * manual.
+ */
 const HEADER = Buffer.concat([Buffer.from('PGCOPY\n\xff\r\n\0', 'latin1'), Buffer.alloc(8)]);
 const NULL_LENGTH = -1;
 
 /**
- * Rows for `COPY … FROM STDIN (FORMAT binary)`, field by field: the fastest way into a table, because the server fills its pages one by
- * one, and not row by row.
+ * Builds the input of `COPY … FROM STDIN (FORMAT binary)` field by field. COPY is faster than INSERT because the server
+ * writes a page at a time.
  */
-export class CopyRows {
+export class CopyRowEncoder {
   #bytes: Buffer;
   #view: DataView;
   #at: number;
 
-  /** @param bytes how long they become, more or less */
+  /** @param bytes estimated total size; the buffer grows if needed */
   constructor(bytes: number) {
     this.#bytes = Buffer.allocUnsafe(HEADER.length + bytes);
     this.#view = viewOf(this.#bytes);
     this.#at = HEADER.copy(this.#bytes);
   }
 
-  /** So many fields have to follow. */
+  /** Starts a row with this number of fields. */
   begin(fields: number): void {
-    const at = this.#take(2);
+    const at = this.#reserve(2);
     this.#view.setInt16(at, fields);
   }
 
-  /** @param value in UTF-8 */
+  /** @param value UTF-8 text or raw bytes */
   text(value: Uint8Array | null): void {
     if (value === null) return this.#null();
-    const at = this.#take(4 + value.length);
+    const at = this.#reserve(4 + value.length);
     this.#view.setInt32(at, value.length);
     this.#bytes.set(value, at + 4);
   }
 
   int2(value: number): void {
-    const at = this.#take(6);
+    const at = this.#reserve(6);
     this.#view.setInt32(at, 2);
     this.#view.setInt16(at + 4, value);
   }
 
   float8(value: number | null): void {
     if (value === null) return this.#null();
-    const at = this.#take(12);
+    const at = this.#reserve(12);
     this.#view.setInt32(at, 8);
     this.#view.setFloat64(at + 4, value);
   }
 
   /** @param value Unix microseconds, a safe integer */
   timestamptz(value: number): void {
-    const at = this.#take(12);
+    const at = this.#reserve(12);
     this.#view.setInt32(at, 8);
     writeTimestamptz(this.#view, value, at + 4);
   }
 
   bool(value: boolean | null): void {
     if (value === null) return this.#null();
-    const at = this.#take(5);
+    const at = this.#reserve(5);
     this.#view.setInt32(at, 1);
     this.#view.setUint8(at + 4, value ? 1 : 0);
   }
 
-  /** All of them; none can follow. */
+  /** Writes the trailer and returns the encoded rows. */
   end(): Buffer {
-    const at = this.#take(2);
+    const at = this.#reserve(2);
     this.#view.setInt16(at, -1);
     return this.#bytes.subarray(0, this.#at);
   }
 
   #null(): void {
-    const at = this.#take(4);
+    const at = this.#reserve(4);
     this.#view.setInt32(at, NULL_LENGTH);
   }
 
-  /** Answers where they are to be written. */
-  #take(bytes: number): number {
+  /** Reserves space in the buffer and returns its offset. */
+  #reserve(bytes: number): number {
     const at = this.#at;
     this.#at += bytes;
     if (this.#at > this.#bytes.length) {
@@ -90,7 +93,7 @@ export class CopyRows {
   }
 }
 
-/** @param sql `COPY … FROM STDIN (FORMAT binary)`; the embedded database knows no such statement */
+/** @param sql a `COPY … FROM STDIN (FORMAT binary)` statement, which the embedded database does not support */
 export async function copyRows(client: PoolClient, sql: string, rows: Buffer): Promise<void> {
   const copy = from(sql);
   copy.end(rows);

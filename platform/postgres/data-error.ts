@@ -2,26 +2,26 @@ import { DatabaseError } from 'pg';
 
 export interface DataError {
   readonly kind: 'data-exception' | 'integrity-violation';
-  /** With its SQLSTATE. */
+  /** The error message followed by its SQLSTATE. */
   readonly message: string;
 }
 
-/** A column that we do not fill: the schema is another one than ours. */
+/** Means a schema mismatch (a column this release does not fill), not bad data. */
 const NOT_NULL_VIOLATION = '23502';
-/** Two that make the same thing at once: the second one finds it made. */
+/** Means a race between two writers; a retry succeeds. */
 const UNIQUE_VIOLATION = '23505';
 const CHECK_VIOLATION = '23514';
 
 /**
- * What lies in the data, so that it fails whenever it is tried: classes 22 and 23 of SQLSTATE. Undefined for all that may
- * pass: connections, deadlocks, a full disk, a shutdown, a schema or a partition that is not there.
+ * Classifies errors caused by the data (SQLSTATE classes 22 and 23), which no retry can fix. Returns undefined for
+ * transient errors: connections, deadlocks, a full disk, a shutdown, a missing table or partition.
  */
 export function dataErrorOf(error: unknown): DataError | undefined {
   if (!(error instanceof DatabaseError) || error.code === undefined) return undefined;
   const { code, constraint, severity } = error;
-  // What ends the connection is not about a statement.
+  // FATAL errors concern the connection, not the statement.
   if (severity !== 'ERROR' || code === UNIQUE_VIOLATION || code === NOT_NULL_VIOLATION) return undefined;
-  // A row for which there is no partition violates a check that has no name.
+  // A check violation without a constraint name means that the row's partition is missing.
   if (code === CHECK_VIOLATION && constraint === undefined) return undefined;
   const message = `${error.message} (${code})`;
   if (code.startsWith('22')) return { kind: 'data-exception', message };
@@ -30,23 +30,24 @@ export function dataErrorOf(error: unknown): DataError | undefined {
 }
 
 /**
- * Whether another connection may do what this one cannot: classes of SQLSTATE for connections, the state of transactions (a server
- * that has become a replica takes no writes), operators, the system and internal errors.
+ * Whether the error concerns the connection or server, so that a new connection may succeed. Covers the SQLSTATE
+ * classes for connections, transaction state (such as a primary demoted to a replica), operator intervention, system
+ * and internal errors.
  */
-export function isOfTheServer(error: unknown): boolean {
+export function isConnectionError(error: unknown): boolean {
   return error instanceof DatabaseError && /^(08|25|57|58|XX)/.test(error.code ?? '');
 }
 
 const QUERY_CANCELED = '57014';
-/** What the client says when the server does not answer in time. */
+/** The error message of node-postgres when `query_timeout` expires. */
 const READ_TIMEOUT = 'Query read timeout';
 
-/** Whether a statement took longer than it may: half of it may not. */
+/** Whether a statement timed out, on the server or the client. A smaller batch may succeed. */
 export function isTimeout(error: unknown): boolean {
-  return isSilence(error) || (error instanceof DatabaseError && error.code === QUERY_CANCELED);
+  return isReadTimeout(error) || (error instanceof DatabaseError && error.code === QUERY_CANCELED);
 }
 
-/** Whether the server has not answered at all. */
-export function isSilence(error: unknown): boolean {
+/** Whether the client gave up waiting for a response from the server. */
+export function isReadTimeout(error: unknown): boolean {
   return error instanceof Error && error.message === READ_TIMEOUT;
 }

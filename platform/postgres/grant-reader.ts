@@ -1,10 +1,10 @@
 import type pg from 'pg';
 
-/** A role that an installation may have for its dashboards. */
-const READER = 'telltale_reader';
+/** Optional read-only role for dashboards and SQL users. */
+const READER_ROLE = 'telltale_reader';
 
-/** What devices measured and what was made of it: neither API keys nor tokens, nor who asked for what. */
-const READABLE = [
+/** Telemetry and alert tables. Excludes credentials and request logs. */
+const READABLE_TABLES = [
   'alert_transitions',
   'alerts',
   'device_clocks',
@@ -20,8 +20,8 @@ const READABLE = [
   'zones',
 ];
 
-/** Lets the role read, where the database has it. */
+/** Grants SELECT to the reader role, if the role exists. */
 export async function grantReader(client: pg.Client): Promise<void> {
-  const { rows } = await client.query('SELECT FROM pg_roles WHERE rolname = $1', [READER]);
-  if (rows.length > 0) await client.query(`GRANT SELECT ON ${READABLE.join(', ')} TO ${READER}`);
+  const { rows } = await client.query('SELECT FROM pg_roles WHERE rolname = $1', [READER_ROLE]);
+  if (rows.length > 0) await client.query(`GRANT SELECT ON ${READABLE_TABLES.join(', ')} TO ${READER_ROLE}`);
 }

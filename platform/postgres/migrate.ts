@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { PG_MIGRATE_LOCK_ID, runner } from 'node-pg-migrate';
 import pg from 'pg';
 import { grantReader } from './grant-reader.ts';
-import { isRefusalOfOptions, withSessionOptions } from './session-pool.ts';
+import { isStartupOptionsError, withSessionOptions } from './session-pool.ts';
 
 const DEADLOCK = '40P01';
 const ATTEMPTS = 5;
@@ -12,7 +12,7 @@ const ATTEMPTS = 5;
 /** Applies the migrations in sql/migrations that the database does not have yet. Safe to run at every start. */
 export async function migrate(databaseUrl: string, log: (line: string) => void): Promise<void> {
   await using _lock = await lockMigrations(databaseUrl);
-  await despiteDeadlocks(log, () =>
+  await retryOnDeadlock(log, () =>
     runner({
       databaseUrl,
       noLock: true,
@@ -33,15 +33,18 @@ export async function migrate(databaseUrl: string, log: (line: string) => void):
   }
 }
 
-/** Services go on working during an upgrade, and may lock tables in another order. The migration that PostgreSQL ends is rolled back. */
-async function despiteDeadlocks(log: (line: string) => void, run: () => Promise<unknown>): Promise<void> {
+/**
+ * Retries after a deadlock with a running service, which may lock tables in a different order. PostgreSQL has rolled
+ * the migration back.
+ */
+async function retryOnDeadlock(log: (line: string) => void, run: () => Promise<unknown>): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       await run();
       return;
     } catch (error) {
       if (attempt === ATTEMPTS || !(error instanceof pg.DatabaseError) || error.code !== DEADLOCK) throw error;
-      log('A migration and a service waited for each other; trying again.');
+      log('A migration deadlocked with a running service; retrying.');
     }
   }
 }
@@ -52,7 +55,7 @@ async function isBehindPooler(databaseUrl: string): Promise<boolean> {
     await client.connect();
     return false;
   } catch (error) {
-    if (isRefusalOfOptions(error)) return true;
+    if (isStartupOptionsError(error)) return true;
     throw error;
   } finally {
     await client.end();
@@ -81,7 +84,7 @@ async function lockMigrations(databaseUrl: string): Promise<AsyncDisposable> {
   };
 }
 
-/** sql/ stands at the top of the project, which is one folder further up from the compiled code. */
+/** Locates sql/migrations, which is one level further up when running from the compiled tree. */
 export function migrationsDirectory(): string {
   const here = dirname(fileURLToPath(import.meta.url));
   const candidates = [join(here, '../../sql/migrations'), join(here, '../../../sql/migrations')];

@@ -9,23 +9,23 @@ export interface PostgresOptions {
   readonly name: string;
   readonly maxConnections: number;
   readonly connectTimeoutMs?: number;
-  /** The server gives a statement up after this time; the client does so a little later, for when the server is not there. */
+  /** Server-side statement timeout. The client times out slightly later, in case the server is unreachable. */
   readonly statementTimeoutMs?: number;
 }
 
-/** Below the time that a service has to stop in, so that a database that does not answer never delays its end. */
+/** Shorter than the shutdown deadline, so that an unresponsive database cannot delay shutdown. */
 const CONNECT_TIMEOUT_MS = 3000;
-/** A batch takes well below a second; a statement that takes this long waits for a lock or for a network that has parted. */
+/** A batch takes well under a second; a statement this slow is waiting on a lock or a network partition. */
 const STATEMENT_TIMEOUT_MS = 20_000;
-const ANSWER_TIMEOUT_MS = 2000;
-/** A connection says good-bye in a millisecond, and one that is still being made has nobody left who waits for it. */
-const GOODBYE_MS = 500;
+const READ_TIMEOUT_MARGIN_MS = 2000;
+/** Grace period for closing connections before their sockets are destroyed. */
+const CLOSE_GRACE_MS = 500;
 
 const socketsOf = new WeakMap<Pool, Set<Socket>>();
 
 /**
- * A pool whose sessions are in UTC. Statements are never named: the embedded database shares one session between all
- * clients, where names of two clients collide.
+ * Opens a connection pool whose sessions use UTC. Do not use named prepared statements: the embedded database shares
+ * one session between all clients, so names would collide.
  */
 export function openPostgres(options: PostgresOptions, log: Logger): Pool {
   const statementTimeoutMs = options.statementTimeoutMs ?? STATEMENT_TIMEOUT_MS;
@@ -41,22 +41,22 @@ export function openPostgres(options: PostgresOptions, log: Logger): Pool {
     application_name: options.name,
     max: options.maxConnections,
     connectionTimeoutMillis: options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
-    query_timeout: statementTimeoutMs + ANSWER_TIMEOUT_MS,
+    query_timeout: statementTimeoutMs + READ_TIMEOUT_MARGIN_MS,
     keepAlive: true,
   });
   socketsOf.set(pool, sockets);
-  // The pool listens to a connection until it gives it away, and whoever gets it listens a turn later. One that the server ends
-  // in between has nobody, and its error would end the process; its next statement fails.
-  pool.on('connect', (client) => client.on('error', (error) => log.debug({ err: error }, 'a connection broke')));
-  // An idle connection that breaks is replaced at its next use; without a listener the error would end the process.
-  pool.on('error', (error) => log.warn({ err: error }, 'an idle database connection broke'));
+  // Between checkout and the caller adding its own listener, a client has no error listener, and an error would crash
+  // the process. The client's next statement fails instead.
+  pool.on('connect', (client) => client.on('error', (error) => log.debug({ err: error }, 'database connection error')));
+  // The pool replaces a broken idle connection on next use. Without a listener the error would crash the process.
+  pool.on('error', (error) => log.warn({ err: error }, 'an idle database connection failed'));
   return pool;
 }
 
-/** Ends a pool that nobody uses any more; what a server that does not answer leaves open is cut. */
+/** Closes a pool, destroying any sockets that an unresponsive server leaves open. */
 export async function endPostgres(pool: Pool): Promise<void> {
   const ended = pool.end();
-  await Promise.race([ended, delay(GOODBYE_MS, undefined, { ref: false })]);
+  await Promise.race([ended, delay(CLOSE_GRACE_MS, undefined, { ref: false })]);
   for (const socket of socketsOf.get(pool) ?? []) socket.destroy();
   await ended;
 }

@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import { inTransaction } from './transaction.ts';
 
-/** How long a partition of each table is. */
-export const PERIODS = {
+/** The time range that one partition of each table covers. */
+export const PARTITION_PERIODS = {
   readings: 'day',
   device_positions: 'day',
   readings_minute: 'day',
@@ -10,23 +10,23 @@ export const PERIODS = {
   device_hours: 'month',
   api_requests: 'day',
 } as const;
-export type PartitionedTable = keyof typeof PERIODS;
-export const PARTITIONED_TABLES = Object.keys(PERIODS) as PartitionedTable[];
+export type PartitionedTable = keyof typeof PARTITION_PERIODS;
+export const PARTITIONED_TABLES = Object.keys(PARTITION_PERIODS) as PartitionedTable[];
 
-/** A drop locks the whole table: who waits for it makes everybody wait. */
+/** Dropping a partition locks the parent table, and all other queries queue behind the waiting lock. */
 const LOCK_TIMEOUT_MS = 2000;
 
 export interface Partition {
   readonly name: string;
-  /** When what is in it has ended, Unix milliseconds. */
+  /** Exclusive end of the partition's range, in Unix milliseconds. */
   readonly endMs: number;
-  /** With its indexes. */
+  /** Size on disk, including indexes. */
   readonly bytes: number;
-  /** As the database last estimated; 0 for one that it has not looked at yet. */
+  /** The planner's row estimate; 0 if the partition has not been analysed yet. */
   readonly rows: number;
 }
 
-/** The partitions of a table, the oldest first; one whose name is not of ours is left out. */
+/** Lists a table's partitions, oldest first. Ignores partitions that do not follow Telltale's naming scheme. */
 export async function listPartitions(
   database: Pool,
   table: PartitionedTable | 'audit_entries',
@@ -43,7 +43,7 @@ export async function listPartitions(
   });
 }
 
-/** Rejects when somebody uses the table for longer than others may be kept waiting. */
+/** Drops a partition. Rejects if the table lock cannot be acquired in time. */
 export async function dropPartition(database: Pool, { name }: Partition): Promise<void> {
   await inTransaction(database, async (client) => {
     await client.query(`SET LOCAL lock_timeout = ${LOCK_TIMEOUT_MS}`);
@@ -51,7 +51,7 @@ export async function dropPartition(database: Pool, { name }: Partition): Promis
   });
 }
 
-/** Where a partition ends, Unix milliseconds; undefined for a name that is not of ours. */
+/** Derives a partition's end (Unix milliseconds) from its name; undefined if the name does not follow the scheme. */
 function endOfPartition(table: string, name: string): number | undefined {
   const [, year, month, day] = /_p([0-9]{4})([0-9]{2})([0-9]{2})?$/.exec(name) ?? [];
   if (year === undefined || month === undefined || !name.startsWith(`${table}_p`)) return undefined;

@@ -1,28 +1,32 @@
 import type { Pool } from 'pg';
-import { PERIODS, type PartitionedTable } from './partitioned-tables.ts';
+import { PARTITION_PERIODS, type PartitionedTable } from './partitioned-tables.ts';
 import { inTransaction } from './transaction.ts';
 
 const DAY_US = 86_400_000_000;
-/** Any number that nobody else locks by: "part". */
+/** Advisory lock key for creating partitions: "part" in ASCII. */
 const PARTITIONS_LOCK = 0x70617274;
 
 /**
- * Rows of these are changed many times while they are new. With room in their page PostgreSQL leaves them there, and their index as it
- * is: else each change takes half as long again, and the table grows to four times its size.
+ * Tables whose recent rows are updated often. A lower fill factor allows HOT updates; without it, updates take 50 %
+ * longer and the table grows to four times its size.
  */
-const CHANGING: ReadonlySet<PartitionedTable> = new Set(['readings_minute', 'readings_hour', 'device_hours']);
+const UPDATE_HEAVY_TABLES: ReadonlySet<PartitionedTable> = new Set([
+  'readings_minute',
+  'readings_hour',
+  'device_hours',
+]);
 
-/** A stretch of time that has a partition; dates are UTC, as `2026-11-21`. */
-interface Stretch {
+/** The range of one partition. Dates are UTC, such as `2026-11-21`. */
+interface PartitionRange {
   readonly suffix: string;
   readonly from: string;
   readonly to: string;
 }
 
-/** Partitions by day or month, made before the first row of theirs is stored. Bounds are UTC. */
-export class Partitions {
+/** Creates daily or monthly partitions (UTC bounds) on demand and caches which ones exist. */
+export class PartitionCreator {
   readonly #database: Pool;
-  readonly #made = new Set<string>();
+  readonly #existing = new Set<string>();
 
   constructor(database: Pool) {
     this.#database = database;
@@ -32,30 +36,30 @@ export class Partitions {
     const days = new Set<number>();
     for (const timeUs of timesUs) days.add(Math.floor(timeUs / DAY_US));
     for (const day of days) {
-      const stretch = PERIODS[table] === 'day' ? dayOf(day) : monthOf(day);
-      const partition = `${table}_p${stretch.suffix}`;
-      if (this.#made.has(partition)) continue;
-      await this.#make(partition, table, stretch);
-      this.#made.add(partition);
+      const range = PARTITION_PERIODS[table] === 'day' ? dayOf(day) : monthOf(day);
+      const partition = `${table}_p${range.suffix}`;
+      if (this.#existing.has(partition)) continue;
+      await this.#create(partition, table, range);
+      this.#existing.add(partition);
     }
   }
 
-  /** After a failure: the database may be another one now, or an operator may have dropped some. */
-  forget(): void {
-    this.#made.clear();
+  /** Clears the cache. Call after a failure: the database may have been replaced, or a partition dropped. */
+  clearCache(): void {
+    this.#existing.clear();
   }
 
   /**
-   * Attached, not created in its place: that would wait for everybody who reads the table, and have everybody who writes to
-   * it wait. Workers that make the same one take turns.
+   * Creates the table and then attaches it: CREATE TABLE … PARTITION OF would wait for all readers and block all
+   * writers. The advisory lock serialises workers.
    */
-  async #make(partition: string, table: PartitionedTable, { from, to }: Stretch): Promise<void> {
+  async #create(partition: string, table: PartitionedTable, { from, to }: PartitionRange): Promise<void> {
     await inTransaction(this.#database, async (client) => {
       await client.query('SELECT pg_advisory_xact_lock($1)', [PARTITIONS_LOCK]);
       const { rows } = await client.query<{ made: boolean }>('SELECT to_regclass($1) IS NOT NULL AS made', [partition]);
       if (rows[0]?.made === true) return;
-      const room = CHANGING.has(table) ? ' WITH (fillfactor = 90)' : '';
-      await client.query(`CREATE TABLE ${partition} (LIKE ${table} INCLUDING ALL)${room}`);
+      const storageOptions = UPDATE_HEAVY_TABLES.has(table) ? ' WITH (fillfactor = 90)' : '';
+      await client.query(`CREATE TABLE ${partition} (LIKE ${table} INCLUDING ALL)${storageOptions}`);
       await client.query(
         `ALTER TABLE ${table} ATTACH PARTITION ${partition}
          FOR VALUES FROM ('${from} 00:00:00+00') TO ('${to} 00:00:00+00')`,
@@ -64,12 +68,12 @@ export class Partitions {
   }
 }
 
-function dayOf(day: number): Stretch {
+function dayOf(day: number): PartitionRange {
   const from = isoDate(day);
   return { suffix: from.replaceAll('-', ''), from, to: isoDate(day + 1) };
 }
 
-function monthOf(day: number): Stretch {
+function monthOf(day: number): PartitionRange {
   const date = new Date((day * DAY_US) / 1000);
   const first = (months: number) => isoDate(Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + months) / 86_400_000);
   const from = first(0);

@@ -4,7 +4,7 @@ import { MetricSet } from '../metrics/metric-set.ts';
 
 type PoolCounts = Pick<Pool, 'idleCount' | 'totalCount' | 'waitingCount'>;
 
-/** How the pools of database connections are used. */
+/** Prometheus metrics for database connection pools. */
 export class PoolMetrics {
   readonly #pools = new Map<string, PoolCounts>();
 
@@ -12,7 +12,7 @@ export class PoolMetrics {
     const metrics = new MetricSet(registry);
     metrics.readings(
       'postgres_pool_connections',
-      'Connections to the database, by pool, that are `idle` or `used`.',
+      'Database connections by pool and state (`idle` or `used`).',
       ['pool', 'state'],
       () =>
         [...this.#pools].flatMap(([pool, { idleCount, totalCount }]) => [
@@ -22,7 +22,7 @@ export class PoolMetrics {
     );
     metrics.readings(
       'postgres_pool_waiting_requests',
-      'Requests that wait for a connection of the pool.',
+      'Requests waiting for a database connection, by pool.',
       ['pool'],
       () => [...this.#pools].map(([pool, { waitingCount }]) => [{ pool }, waitingCount]),
     );

@@ -1,6 +1,9 @@
 import type { PoolClient } from 'pg';
 
-/** The same for a change of what devices may do: what was judged by an older version is judged again. */
+/**
+ * Like `bumpRegistryVersion`, for changes to device permissions: messages authorised under an older trust version are
+ * checked again.
+ */
 export async function bumpTrustVersion(client: PoolClient): Promise<string> {
   const version = await bumpRegistryVersion(client);
   await client.query('UPDATE registry_state SET trust_version = version');
@@ -8,8 +11,8 @@ export async function bumpTrustVersion(client: PoolClient): Promise<string> {
 }
 
 /**
- * The version of a change of the registry, to be written on every row that it touches. Holds a lock until the transaction
- * ends, so that versions become visible in order.
+ * Increments the registry version and returns it, to be written to every changed row. Holds a row lock until the
+ * transaction ends, so that versions become visible in order.
  */
 export async function bumpRegistryVersion(client: PoolClient): Promise<string> {
   const { rows } = await client.query<{ version: string }>(
@@ -20,7 +23,7 @@ export async function bumpRegistryVersion(client: PoolClient): Promise<string> {
   return version;
 }
 
-/** Keeps everybody else from changing the registry until the transaction ends, and answers the version that it is at. */
+/** Blocks other registry changes until the transaction ends, and returns the current registry version. */
 export async function lockRegistry(client: PoolClient): Promise<string> {
   const { rows } = await client.query<{ version: string }>('SELECT version::text FROM registry_state FOR UPDATE');
   const version = rows[0]?.version;

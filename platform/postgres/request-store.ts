@@ -1,30 +1,33 @@
 import type { Pool } from 'pg';
 
-/** What the API was asked, and by whom; never what was asked with it. */
+/** An entry of the API request log. Request parameters and bodies are never logged. */
 export interface LoggedRequest {
   readonly atMs: number;
-  /** Any number; it orders requests of one time. */
+  /** Tie-breaker that orders requests with the same timestamp. */
   readonly id: number;
-  /** What the sender counts as: an IPv4 address, or the /64 of an IPv6 address. */
+  /** The client's IPv4 address, or the /64 prefix of its IPv6 address. */
   readonly address: string | null;
   readonly method: string;
-  /** A pattern of ours, such as `/v1/devices/:id`; null for an address that is none. */
+  /** The matched route pattern, such as `/v1/devices/:id`; null if no route matched. */
   readonly route: string | null;
-  /** By core/access/probed-path.ts. */
+  /** The kind of vulnerability scan that the path suggests; see core/access/probed-path.ts. */
   readonly probe: string | null;
   readonly status: number;
   readonly refused: boolean;
-  /** `operator:<handle>` or `token:<id>`. */
+  /** The authenticated caller: `operator:<username>` or `token:<id>`. */
   readonly who: string | null;
-  /** The account whose password was wrong; empty for one that there is not. */
+  /** The username of a failed sign-in; empty if no such account exists. */
   readonly tried: string | null;
   readonly country: string | null;
   readonly city: string | null;
-  /** How many were alike. */
+  /** Number of identical requests merged into this entry. */
   readonly times: number;
 }
 
-/** Keeps requests, and counts them by hour and visitor, in one statement. Their day has a partition already. */
+/**
+ * Inserts requests and updates the hourly per-client counts in one statement. The caller must have created the
+ * partitions.
+ */
 export async function storeRequests(database: Pool, requests: readonly LoggedRequest[]): Promise<void> {
   if (requests.length === 0) return;
   const column = <Name extends keyof LoggedRequest>(name: Name): LoggedRequest[Name][] =>

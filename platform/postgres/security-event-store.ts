@@ -1,7 +1,7 @@
 import type { Pool, PoolClient } from 'pg';
 import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
 
-/** Keeps security events in the database. Storing one again changes nothing. */
+/** Stores security events in the database. Idempotent. */
 export class SecurityEventStore {
   readonly #database: Pool;
 
@@ -14,7 +14,7 @@ export class SecurityEventStore {
   }
 }
 
-/** Also as a part of a transaction that does what the events tell of. */
+/** Inserts security events, optionally inside the caller's transaction. Idempotent. */
 export async function insertSecurityEvents(
   database: Pick<PoolClient, 'query'>,
   events: readonly SecurityEvent[],

@@ -7,9 +7,9 @@ type OnConnected = (
 ) => void;
 
 /**
- * A pool whose sessions have options. Poolers such as PgBouncer, RDS Proxy and that of Neon refuse a connection that brings some: from
- * the first refusal on each sets its time zone once it is made, which they keep for their clients, and statements are given up by the
- * client alone.
+ * A pool that passes session options at connection startup. Poolers such as PgBouncer, RDS Proxy and Neon reject
+ * startup options; after the first rejection the pool sets the time zone with SET instead, and only the client-side
+ * statement timeout applies.
  */
 export class SessionPool extends Pool {
   readonly #url: string;
@@ -36,7 +36,7 @@ export class SessionPool extends Pool {
     try {
       return await super.connect();
     } catch (error) {
-      if (!isRefusalOfOptions(error)) throw error;
+      if (!isStartupOptionsError(error)) throw error;
       const onConnect = (client: PoolClient) => client.query("SET TimeZone TO 'UTC'");
       Object.assign(this.options, { connectionString: this.#url, onConnect });
       return await super.connect();
@@ -44,7 +44,7 @@ export class SessionPool extends Pool {
   }
 }
 
-/** Ours come after those that the URL names, and win. */
+/** Appends session options to those already in the URL, so that they take precedence. */
 export function withSessionOptions(url: string, sessionOptions: string): string {
   const complete = new URL(url);
   const given = complete.searchParams.get('options');
@@ -52,7 +52,7 @@ export function withSessionOptions(url: string, sessionOptions: string): string 
   return complete.href;
 }
 
-/** What PgBouncer, Neon and RDS Proxy say. */
-export function isRefusalOfOptions(error: unknown): boolean {
+/** Matches the errors with which PgBouncer, Neon and RDS Proxy reject startup options. */
+export function isStartupOptionsError(error: unknown): boolean {
   return error instanceof DatabaseError && /unsupported startup parameter|command-line options/i.test(error.message);
 }

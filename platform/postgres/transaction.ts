@@ -1,11 +1,12 @@
 import type { Pool, PoolClient } from 'pg';
-import { isOfTheServer, isSilence } from './data-error.ts';
+import { isConnectionError, isReadTimeout } from './data-error.ts';
 
-/** Commits what `work` does, or nothing of it. */
+/** Runs `work` in a transaction: commits if it resolves, rolls back if it rejects. */
 export async function inTransaction<T>(pool: Pool, work: (client: PoolClient) => Promise<T>): Promise<T> {
   const client = await pool.connect();
   let broken = false;
-  // The pool listens to idle connections only: one that breaks between two statements of ours would end the process.
+  // The pool handles errors only on idle connections; an unhandled error between two statements would crash the
+  // process.
   const onError = (): void => {
     broken = true;
   };
@@ -16,11 +17,11 @@ export async function inTransaction<T>(pool: Pool, work: (client: PoolClient) =>
     await client.query('COMMIT');
     return result;
   } catch (error) {
-    // Who does not answer ends the transaction when the connection goes: to wait for that answer, too, would take as long again.
-    if (isSilence(error)) broken = true;
+    // After a read timeout, ROLLBACK would time out too. Closing the connection aborts the transaction.
+    if (isReadTimeout(error)) broken = true;
     else await client.query('ROLLBACK').catch(onError);
-    // Back in the pool it would fail whoever comes next.
-    if (isOfTheServer(error)) broken = true;
+    // Discard the connection, or it would fail the pool's next user too.
+    if (isConnectionError(error)) broken = true;
     throw error;
   } finally {
     client.off('error', onError);

@@ -5,7 +5,7 @@ import { z } from 'zod';
 const ledgerLineSchema = z.object({
   device: z.string(),
   metrics: z.array(z.string()),
-  /** Index of the metric, Unix microseconds, value. */
+  /** Each reading is [metric index, Unix microseconds, value]. */
   readings: z.array(z.tuple([z.int(), z.int(), z.number()])),
   outcome: z.enum(['accepted', 'already-delivered']),
 });
@@ -17,10 +17,10 @@ export interface AcknowledgedReading {
   readonly value: number;
 }
 
-export interface Acknowledged {
-  /** Readings, each time that they were acknowledged. */
+export interface AcknowledgedKeys {
+  /** Number of acknowledged readings, including repeats. */
   readonly count: number;
-  /** Device to metric to times in Unix microseconds, each once. */
+  /** Distinct timestamps (Unix microseconds) by device and metric. */
   readonly keys: ReadonlyMap<string, ReadonlyMap<string, ReadonlySet<number>>>;
   readonly distinct: number;
 }
@@ -33,7 +33,7 @@ function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
   return created;
 }
 
-/** What the simulator's ledger says was acknowledged, each time that it was. */
+/** Streams the acknowledged readings from the simulator's ledger file, including repeats. */
 export async function* readLedger(path: string): AsyncGenerator<AcknowledgedReading> {
   for await (const text of createInterface({ input: createReadStream(path), crlfDelay: Infinity })) {
     yield* parseLedgerLine(text);
@@ -49,13 +49,13 @@ export function parseLedgerLine(text: string): readonly AcknowledgedReading[] {
   });
 }
 
-export async function loadAcknowledged(path: string): Promise<Acknowledged> {
+export async function loadAcknowledged(path: string): Promise<AcknowledgedKeys> {
   return await collectAcknowledged(readLedger(path));
 }
 
 export async function collectAcknowledged(
   readings: Iterable<AcknowledgedReading> | AsyncIterable<AcknowledgedReading>,
-): Promise<Acknowledged> {
+): Promise<AcknowledgedKeys> {
   const keys = new Map<string, Map<string, Set<number>>>();
   let count = 0;
   let distinct = 0;

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
-import type { Acknowledged } from './ledger.ts';
+import type { AcknowledgedKeys } from './ledger.ts';
 
 const BATCH_SIZE = 5000;
 const POLL_MS = 500;
@@ -11,7 +11,7 @@ interface Batch {
   readonly timesUs: number[];
 }
 
-function* batchesOf(acknowledged: Acknowledged): Generator<Batch> {
+function* batchesOf(acknowledged: AcknowledgedKeys): Generator<Batch> {
   let batch: Batch = { devices: [], metrics: [], timesUs: [] };
   for (const [device, metrics] of acknowledged.keys) {
     for (const [metric, times] of metrics) {
@@ -45,7 +45,7 @@ const COUNT_FOUND = `
 /** How many of the acknowledged keys are in the database; polls until all are, or until the deadline. */
 export async function countStored(
   databaseUrl: string,
-  acknowledged: Acknowledged,
+  acknowledged: AcknowledgedKeys,
   deadlineMs: number,
 ): Promise<number> {
   const client = new pg.Client({ connectionString: databaseUrl, options: '-c TimeZone=UTC' });

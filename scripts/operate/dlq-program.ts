@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import {
-  discardLetters,
-  listLetters,
-  replayLetters,
-  showLetter,
-} from '../../cli/system/dead-letters/letter-commands.ts';
+  discardDeadLetters,
+  listDeadLetters,
+  replayDeadLetters,
+  showDeadLetter,
+} from '../../cli/system/dead-letters/actions.ts';
 import { createLegacyProgram } from './legacy-program.ts';
 
 /** `npm run dlq`: the same as `telltale dlq`. */
@@ -21,19 +21,19 @@ export function createDeadLetterProgram(): Command {
     .option('--limit <number>', 'maximum number to list', '100')
     .option('--json', 'print JSON', false)
     .description('list dead letters by shard, oldest first')
-    .action(listLetters);
+    .action(listDeadLetters);
   program
     .command('show')
     .argument('<name>', 'name shown by "list", such as 3/1790000000000-0')
     .description('print one dead letter as JSON')
-    .action(showLetter);
+    .action(showDeadLetter);
   program
     .command('replay')
     .argument('[names...]', 'names shown by "list"')
     .option('--reason <reason>', 'select all dead letters with this reason')
     .option('--all', 'select all dead letters', false)
     .description('store dead letters again; any that still fail become dead letters again')
-    .action(replayLetters);
+    .action(replayDeadLetters);
   program
     .command('discard')
     .argument('[names...]', 'names shown by "list"')
@@ -41,6 +41,6 @@ export function createDeadLetterProgram(): Command {
     .option('--all', 'select all dead letters', false)
     .option('--yes', 'do not ask for confirmation', false)
     .description('permanently delete dead letters and their readings; asks first unless you name them')
-    .action(discardLetters);
+    .action(discardDeadLetters);
   return program;
 }

@@ -1,4 +1,4 @@
-import { ONE_FOR_ALL, OWN_SESSION } from '../../control/alerting/backtest/pace.ts';
+import { EMBEDDED_BUDGET, SERVER_BUDGET } from '../../control/alerting/backtest/database-budget.ts';
 import { jobDataSchema, type JobData } from '../../control/system/jobs/job-data.ts';
 import { JOB_OPTIONS } from '../../control/system/jobs/job-desk.ts';
 import { JobPapers } from '../../control/system/jobs/job-papers.ts';
@@ -38,7 +38,7 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
   const jobs = new JobWorker({
     stores: { database, redis },
     papers: new JobPapers(asked.redis, keyRing),
-    pace: config.TELLTALE_JOBS_DATABASE_CONNECTIONS === 1 ? ONE_FOR_ALL : OWN_SESSION,
+    pace: config.TELLTALE_JOBS_DATABASE_CONNECTIONS === 1 ? EMBEDDED_BUDGET : SERVER_BUDGET,
     timeLimitS: config.TELLTALE_JOBS_TIME_LIMIT_S,
     isStopped: async (id) => jobDataSchema.safeParse((await asked.queue.getJob(id))?.data).data?.stopped ?? false,
     metrics: createJobsMetrics(registry),

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { UnrecoverableError, WaitingError } from 'bullmq';
 import type { JobResult } from '../../contracts/api/jobs.ts';
 import type { Actor } from '../../control/actor.ts';
-import type { Pace } from '../../control/alerting/backtest/pace.ts';
+import type { DatabaseBudget } from '../../control/alerting/backtest/database-budget.ts';
 import { jobDataSchema, type JobData } from '../../control/system/jobs/job-data.ts';
 import type { JobPapers } from '../../control/system/jobs/job-papers.ts';
 import type { JobWork } from '../../control/system/jobs/job-work.ts';
@@ -19,7 +19,7 @@ const LOOK_FOR_STOP_EVERY_MS = 1000;
 export interface JobsContext {
   readonly stores: Stores;
   readonly papers: JobPapers;
-  readonly pace: Pace;
+  readonly pace: DatabaseBudget;
   readonly timeLimitS: number;
   /** Whether somebody wants no more of a job. */
   readonly isStopped: (id: string) => Promise<boolean>;

@@ -30,7 +30,7 @@ import { Leases } from './lease/leases.ts';
 import { Backlogs } from './log/backlogs.ts';
 import { startLogLoops } from './log/log-loops.ts';
 import { createWorkerMetrics, registerWorkerReadings } from './metrics.ts';
-import { Partitions } from '../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { createPersistLoops } from './persist/persist-loops.ts';
 import { Storing } from './persist/storing.ts';
 import { PositionFollower } from './project/position-follower.ts';
@@ -208,7 +208,7 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
     context,
   );
   const prune = new PruneAlerts(redis);
-  const figures = new FiguresLoop(redis, context.shards, new FiguresStore(write), new Partitions(write));
+  const figures = new FiguresLoop(redis, context.shards, new FiguresStore(write), new PartitionCreator(write));
   const evidence = new KeepEvidenceLoop({ redis, ...databases }, context.shards);
   return [
     {

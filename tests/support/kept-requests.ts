@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { Partitions } from '../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { storeRequests, type LoggedRequest } from '../../platform/postgres/request-store.ts';
 import type { WorkerStores } from './worker-stores.ts';
 
@@ -22,7 +22,7 @@ export async function keepRequests(
   ...requests: readonly Partial<LoggedRequest>[]
 ): Promise<void> {
   const kept = requests.map((request) => ({ ...REQUEST, atMs: Date.now(), ...request }));
-  await new Partitions(database).ensureFor(
+  await new PartitionCreator(database).ensureFor(
     'api_requests',
     kept.map(({ atMs }) => atMs * 1000),
   );

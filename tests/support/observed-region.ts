@@ -2,7 +2,7 @@ import type { Rule } from '../../core/detection/rules/rule.ts';
 import { Registry } from './registry.ts';
 import { FiguresLoop } from '../../services/worker/figures/figures-loop.ts';
 import { FiguresStore } from '../../services/worker/figures/figures-store.ts';
-import { Partitions } from '../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { appendPack, type DevicePack } from './admitted-packs.ts';
 import { createDetecting, type Detecting } from './detecting.ts';
 import { EVERY_SHARD } from './held.ts';
@@ -34,7 +34,7 @@ export class ObservedRegion {
     this.#persisting = createPersisting(stores);
     const shards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
     const { database, redis } = stores;
-    this.#figures = new FiguresLoop(redis, shards, new FiguresStore(database), new Partitions(database));
+    this.#figures = new FiguresLoop(redis, shards, new FiguresStore(database), new PartitionCreator(database));
   }
 
   static async open(stores: WorkerStores, rules: readonly Rule[] = []): Promise<ObservedRegion> {

@@ -7,7 +7,7 @@ import { DeviceClocks } from '../../services/worker/clocks/device-clocks.ts';
 import { MetricDirectory } from '../../services/worker/persist/metric-directory.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
 import { PackStore } from '../../services/worker/persist/pack-store.ts';
-import { Partitions } from '../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { PersistLoop, type PersistOptions } from '../../services/worker/persist/persist-loop.ts';
 import { PositionsStore } from '../../services/worker/persist/positions-store.ts';
 import { ReadingsStore } from '../../services/worker/persist/readings-store.ts';
@@ -17,7 +17,7 @@ import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 import { EVERY_SHARD } from './held.ts';
 
 export function createReadingsStore(database: Pool): ReadingsStore {
-  return new ReadingsStore(database, new MetricDirectory(database), new Partitions(database));
+  return new ReadingsStore(database, new MetricDirectory(database), new PartitionCreator(database));
 }
 
 export interface Persisting {
@@ -38,7 +38,7 @@ export function createPersisting(
     stores.openRedis('test-persist'),
     new PackStore({
       readings: createReadingsStore(database),
-      positions: new PositionsStore(database, new Partitions(database)),
+      positions: new PositionsStore(database, new PartitionCreator(database)),
       strays: new StrayReports(stores.redis, stores.log),
       clocks,
     }),

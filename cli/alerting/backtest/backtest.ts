@@ -1,4 +1,4 @@
-import { interestOf, readHistory, readWorld } from '../../../control/alerting/backtest/read-history.ts';
+import { historyFilterOf, readHistory, loadBacktestFleet } from '../../../control/alerting/backtest/read-history.ts';
 import { runRules } from '../../../control/alerting/backtest/run-rules.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
@@ -28,8 +28,8 @@ export async function runOverHistory(
   const interrupt = createInterrupt();
   const actor = localOperator();
   await withStores(async (stores) => {
-    const { devices, areas, withoutPosition } = await readWorld(stores, actor);
-    const packs = readHistory(stores, actor, period, interestOf(rules));
+    const { devices, areas, withoutPosition } = await loadBacktestFleet(stores, actor);
+    const packs = readHistory(stores, actor, period, historyFilterOf(rules));
     using progress = openProgress('seconds', Math.round((period.toUs - period.fromUs) / 1e6));
     const onPack = ({ arrivedUs }: RunPack): Promise<void> =>
       progress.advance(Math.round((arrivedUs - period.fromUs) / 1e6));

@@ -1,4 +1,4 @@
-import { readWorld, type StoredWorld } from '../../../control/alerting/backtest/read-history.ts';
+import { loadBacktestFleet, type BacktestFleet } from '../../../control/alerting/backtest/read-history.ts';
 import { runRules } from '../../../control/alerting/backtest/run-rules.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -40,11 +40,11 @@ export async function testRules(file: string, options: TestOptions): Promise<voi
 }
 
 /** Devices that the registry does not know are of no zone and have no tags. */
-async function worldOf(packs: readonly RunPack[]): Promise<Pick<StoredWorld, 'devices' | 'areas'>> {
+async function worldOf(packs: readonly RunPack[]): Promise<Pick<BacktestFleet, 'devices' | 'areas'>> {
   const strangers = strangersOf(packs);
   const { databaseUrl } = await lookForStores();
   if (databaseUrl === undefined) return { devices: strangers, areas: new Map() };
-  const { devices, areas } = await withStores((stores) => readWorld(stores, localOperator()));
+  const { devices, areas } = await withStores((stores) => loadBacktestFleet(stores, localOperator()));
   const known = new Map(devices.map((each) => [each.device, each]));
   return { devices: strangers.map((stranger) => known.get(stranger.device) ?? stranger), areas };
 }

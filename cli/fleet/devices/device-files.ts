@@ -1,6 +1,6 @@
 import { exportDevices } from '../../../control/fleet/device-files/export-devices.ts';
 import { importDevices } from '../../../control/fleet/device-files/import-devices.ts';
-import { ONE_FOR_ALL } from '../../../control/alerting/backtest/pace.ts';
+import { EMBEDDED_BUDGET } from '../../../control/alerting/backtest/database-budget.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { readFileBytes } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -18,7 +18,7 @@ export async function importDeviceFile(file: string, options: OutputOptions): Pr
   const content = readFileBytes(file);
   const result = await withStores(async (stores) =>
     importDevices(stores, localOperator(), content, {
-      ...{ signal: NEVER, ending: NEVER, pace: ONE_FOR_ALL, savedPlan: undefined },
+      ...{ signal: NEVER, ending: NEVER, pace: EMBEDDED_BUDGET, savedPlan: undefined },
       tell: () => Promise.resolve(),
       savePlan: () => Promise.resolve(),
     }),

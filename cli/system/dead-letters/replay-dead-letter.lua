@@ -1,9 +1,9 @@
--- Puts a dead letter back at the end of its shard's log: both or neither, and once.
+-- Atomically moves a dead letter back to the end of its shard's log.
 --
--- KEYS[1]  stream of dead letters, KEYS[2] stream of readings, both of one shard
--- ARGV[1]  id of the letter, then the names of the fields that an entry of the log has, that of the pack first
+-- KEYS[1]  dead-letter stream, KEYS[2] readings stream of the same shard
+-- ARGV[1]  dead letter id, then the field names of a log entry, starting with the pack field
 --
--- Returns 1, or 0 when there is no such letter.
+-- Returns 1, or 0 if the dead letter does not exist.
 
 local letter = redis.call('XRANGE', KEYS[1], ARGV[1], ARGV[1])[1]
 if not letter then

@@ -1,7 +1,7 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readValues } from '../../../platform/config/read-values.ts';
 import { tellResult, type OutputOptions } from '../../output/tell.ts';
-import { findRetention } from '../retention/find-retention.ts';
+import { loadEffectiveRetention } from '../retention/find-retention.ts';
 import { lookForStores, type StoreUrls } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment, terminal } from '../../terminal.ts';
@@ -39,7 +39,7 @@ async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promi
       : undefined;
   const redisCheck = checkRedis(redisUrl, shards);
   const readingsDays = redisCheck
-    .then(({ projected }) => findRetention(projected === undefined ? undefined : redisUrl))
+    .then(({ projected }) => loadEffectiveRetention(projected === undefined ? undefined : redisUrl))
     // Invalid retention settings are reported by the settings check.
     .then(
       ({ days }) => days.readings,

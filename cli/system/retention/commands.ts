@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/tell.ts';
-import type { dropOld } from './drop-old.ts';
+import type { dropOldPartitions } from './drop-partitions.ts';
 
 export function addRetentionCommands(program: Command): void {
   const retention = addGroup(program, 'retention', 'how long the database keeps data');
@@ -13,11 +13,13 @@ export function addRetentionCommands(program: Command): void {
   }).action(async (options: OutputOptions) => (await import('./show-retention.ts')).showRetention(options));
   addCommand(retention, {
     usage: 'drop',
-    description: 'drop all partitions older than a date (UTC) now; asks first',
+    description: 'drop all partitions older than a date (UTC) now; prompts for confirmation',
     examples: ['retention drop --before 2026-01-01', 'retention drop --before 2026-01-01 --table readings --yes'],
   })
     .requiredOption('--before <date>', 'day, such as 2026-01-01')
-    .option('--table <table...>', 'of these tables alone')
+    .option('--table <table...>', 'only drop partitions of these tables')
     .option('--yes', 'do not ask for confirmation', false)
-    .action(async (options: Parameters<typeof dropOld>[0]) => (await import('./drop-old.ts')).dropOld(options));
+    .action(async (options: Parameters<typeof dropOldPartitions>[0]) =>
+      (await import('./drop-partitions.ts')).dropOldPartitions(options),
+    );
 }

@@ -5,13 +5,13 @@ import { readRetention } from '../../../platform/redis/retention-report.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment } from '../../terminal.ts';
 
-export interface FoundRetention {
+export interface EffectiveRetention {
   readonly days: RetentionDays;
   readonly source: 'worker' | 'settings';
 }
 
-/** The periods that the running worker applies, or else those in this command's settings. */
-export async function findRetention(redisUrl: string | undefined): Promise<FoundRetention> {
+/** Returns the retention periods reported by a running worker, falling back to this command's own settings. */
+export async function loadEffectiveRetention(redisUrl: string | undefined): Promise<EffectiveRetention> {
   const reported = redisUrl === undefined ? undefined : await withRedis(redisUrl, readRetention).catch(() => undefined);
   if (reported !== undefined) return { days: reported, source: 'worker' };
   const config = loadConfig({ shape: keepSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());

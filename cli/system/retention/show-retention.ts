@@ -2,33 +2,33 @@ import { listGrowingTables, type StoredTable } from '../../../control/system/ret
 import { formatTable } from '../../output/table.ts';
 import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
 import { withStores } from '../../stores/with-stores.ts';
-import { findRetention } from './find-retention.ts';
+import { loadEffectiveRetention } from './find-retention.ts';
 import { formatBytes, isoDay } from './format-size.ts';
 
 const DAY_MS = 86_400_000;
 
-/** In the words of the wire: it is printed as it is. */
-interface ShownTable {
+/** One table in the `--json` output. */
+interface TableOutput {
   readonly table: string;
-  /** Null for ever. */
+  /** Retention in days; null means forever. */
   readonly keep_days: number | null;
   readonly bytes: number;
-  readonly partitions: readonly ShownPartition[];
+  readonly partitions: readonly PartitionOutput[];
 }
 
-interface ShownPartition {
+interface PartitionOutput {
   readonly partition: string;
-  /** The first day that is not in it. */
+  /** Exclusive end date of the partition. */
   readonly ends: string;
   readonly bytes: number;
   readonly estimated_rows: number;
-  /** Whether the worker drops it at its next check. */
+  /** Whether the worker will drop the partition at its next retention check. */
   readonly due: boolean;
 }
 
 export async function showRetention(options: OutputOptions): Promise<void> {
   const [stored, { days, source }] = await withStores((stores) =>
-    Promise.all([listGrowingTables(stores), findRetention(stores.redisUrl)]),
+    Promise.all([listGrowingTables(stores), loadEffectiveRetention(stores.redisUrl)]),
   );
   const tables = stored.map((table) => describe(table, days[table.table] ?? null));
   tellResult(options, { tables }, format(tables));
@@ -37,7 +37,7 @@ export async function showRetention(options: OutputOptions): Promise<void> {
   }
 }
 
-function describe({ table, bytes, partitions }: StoredTable, keepDays: number | null): ShownTable {
+function describe({ table, bytes, partitions }: StoredTable, keepDays: number | null): TableOutput {
   const endedByMs = keepDays === null ? -Infinity : Date.now() - keepDays * DAY_MS;
   const shown = partitions.map(({ name, endMs, bytes: size, rows }) => ({
     partition: name,
@@ -49,7 +49,7 @@ function describe({ table, bytes, partitions }: StoredTable, keepDays: number | 
   return { table, keep_days: keepDays, bytes, partitions: shown };
 }
 
-function format(tables: readonly ShownTable[]): readonly string[] {
+function format(tables: readonly TableOutput[]): readonly string[] {
   const rows = tables.flatMap(({ table, keep_days: keepDays, bytes, partitions }) => [
     [table, keepDays === null ? 'for ever' : `${keepDays} days`, '', formatBytes(bytes), '', ''],
     ...partitions.map((each) => [

@@ -11,111 +11,117 @@ import { findSeenRule } from '../rules/seen-rules.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { loadCauses } from './load-causes.ts';
 import { loadPeaks } from './load-peaks.ts';
-import { askInTurn, type Pace } from './pace.ts';
-import { interestOf, readHistory, readWorld, type OfInterest } from './read-history.ts';
-import { readInTurn } from './read-in-turn.ts';
+import { runThrottled, type DatabaseBudget } from './database-budget.ts';
+import { historyFilterOf, readHistory, loadBacktestFleet, type HistoryFilter } from './read-history.ts';
+import { readHistoryThrottled } from './read-history-throttled.ts';
 import { RuleRun } from './run-rules.ts';
-import { alertsOf, compareAlerts } from './told-alerts.ts';
+import { summariseAlerts, compareAlerts } from './backtest-alerts.ts';
 
-export interface BacktestChoice {
+export interface BacktestRequest {
   readonly rule: Rule;
   readonly period: BacktestPeriod;
 }
 
 const DAY_S = 86_400;
 const PERIODS_S: Readonly<Record<BacktestPeriod, number>> = { day: DAY_S, week: 7 * DAY_S, month: 30 * DAY_S };
-const MOST_LISTED = 500;
-const RATE_OVER_S = 3 * 3600;
-const TELL_EVERY_MS = 500;
+const MAX_LISTED_ALERTS = 500;
+const RATE_WINDOW_S = 3 * 3600;
+const PROGRESS_INTERVAL_MS = 500;
 
-/** What a rule would have told, beside what the version in force tells of the same readings. Undefined when it was stopped. */
+/**
+ * Replays stored readings through a draft rule and its active version, and compares the alerts they raise. Returns
+ * undefined if the job is cancelled.
+ */
 export async function backtestRule(
   stores: DatabaseStore,
   actor: Actor,
-  { rule, period }: BacktestChoice,
+  { rule, period }: BacktestRequest,
   { signal, pace, tell }: JobWork,
 ): Promise<Outcome<BacktestResult> | undefined> {
   const forbidden = refuseBelow('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const all = await loadRulesInForce(stores.database);
-  const isSeen = (await findSeenRule(stores, actor, rule.id)).ok;
-  const inForce = isSeen ? all.find(({ id }) => id === rule.id) : undefined;
-  const changed = rulesAround(rule, all);
-  const before = inForce === undefined ? undefined : rulesAround(inForce, all);
-  const { devices, areas } = await readWorld(stores, actor);
+  const isVisible = (await findSeenRule(stores, actor, rule.id)).ok;
+  const activeRule = isVisible ? all.find(({ id }) => id === rule.id) : undefined;
+  const changed = withRelatedRules(rule, all);
+  const before = activeRule === undefined ? undefined : withRelatedRules(activeRule, all);
+  const { devices, areas } = await loadBacktestFleet(stores, actor);
   const runs = [changed, ...(before === undefined ? [] : [before])].map(
     ({ rules }) => new RuleRun({ rules, devices, areas }),
   );
 
-  const interest = interestOf([...changed.rules, ...(before?.rules ?? [])]);
+  const interest = historyFilterOf([...changed.rules, ...(before?.rules ?? [])]);
   const watched = devicesOf(changed.rules, devices);
   const toUs = Date.now() * 1000;
-  const askedUs = toUs - PERIODS_S[period] * 1e6;
-  const fromUs = Math.max(askedUs, await findBeginning(stores, { interest, devices: watched, toUs, pace }));
+  const requestedFromUs = toUs - PERIODS_S[period] * 1e6;
+  const fromUs = Math.max(requestedFromUs, await estimateStartUs(stores, { interest, devices: watched, toUs, pace }));
 
   const span = { fromUs, toUs };
   const packs = pace.isShared
-    ? readInTurn(stores, actor, span, interest, pace)
+    ? readHistoryThrottled(stores, actor, span, interest, pace)
     : readHistory(stores, actor, span, interest);
-  const readings = await follow(runs, packs, { span, signal, tell });
+  const readings = await replay(runs, packs, { span, signal, tell });
   if (readings === undefined) return undefined;
 
-  const [alerts = [], alertsInForce = []] = runs.map(({ transitions }, index) =>
-    alertsOf(transitions, (index === 0 ? changed : (before ?? changed)).telling),
+  const [alerts = [], activeAlerts = []] = runs.map(({ transitions }, index) =>
+    summariseAlerts(transitions, (index === 0 ? changed : (before ?? changed)).alertingRuleIds),
   );
-  const told = compareAlerts(alerts, alertsInForce);
-  const gone = compareAlerts(alertsInForce, alerts).filter((alert) => !alert.told_in_force);
-  const telling = new Set([...changed.telling, ...(before?.telling ?? [])]);
-  const explain = await askInTurn(pace, async () => loadCauses(stores, actor, telling, span));
+  const told = compareAlerts(alerts, activeAlerts);
+  const dropped = compareAlerts(activeAlerts, alerts).filter((alert) => !alert.told_in_force);
+  const alertingRuleIds = new Set([...changed.alertingRuleIds, ...(before?.alertingRuleIds ?? [])]);
+  const explain = await runThrottled(pace, async () => loadCauses(stores, actor, alertingRuleIds, span));
   return accept({
     kind: 'rule-backtest',
     from: isoTime(fromUs),
     to: isoTime(toUs),
-    shortened: fromUs > askedUs,
+    shortened: fromUs > requestedFromUs,
     readings,
     devices: watched.length,
-    version_in_force: inForce?.version ?? null,
+    version_in_force: activeRule?.version ?? null,
     count: alerts.length,
-    count_in_force: alertsInForce.length,
+    count_in_force: activeAlerts.length,
     told: newestOf(told).map(explain),
-    no_longer_told: newestOf(gone).map(explain),
-    peaks: MEASURED.has(rule.kind)
-      ? measuresOf(rule, [...told, ...gone])
+    no_longer_told: newestOf(dropped).map(explain),
+    peaks: DERIVED_VALUE_KINDS.has(rule.kind)
+      ? derivedPeaksOf(rule, [...told, ...dropped])
       : await loadPeaks(stores, rule, { devices: watched, ...span }, pace),
   });
 }
 
-/** Kinds whose limit is one of what they make of readings, not of readings. */
-const MEASURED: ReadonlySet<Rule['kind']> = new Set(['rate', 'deviation']);
+/** Rule kinds whose threshold applies to a derived value rather than to raw readings. */
+const DERIVED_VALUE_KINDS: ReadonlySet<Rule['kind']> = new Set(['rate', 'deviation']);
 
-/** The strongest measure of each alert. */
-function measuresOf(rule: Rule, alerts: readonly ToldAlert[]): BacktestResult['peaks'] {
+/** Returns the peak derived value of each alert, oldest first. */
+function derivedPeaksOf(rule: Rule, alerts: readonly ToldAlert[]): BacktestResult['peaks'] {
   const isEitherWay = 'when' in rule && rule.when === 'beyond';
   return alerts
     .flatMap(({ at, strongest }) =>
       strongest === null ? [] : { at, value: isEitherWay ? Math.abs(strongest) : strongest },
     )
     .sort((a, b) => a.at.localeCompare(b.at))
-    .slice(-MOST_LISTED);
+    .slice(-MAX_LISTED_ALERTS);
 }
 
-interface Surroundings {
+interface RuleSet {
   readonly rules: readonly Rule[];
-  /** Whose alerts are those that people hear of. */
-  readonly telling: ReadonlySet<string>;
+  /** Ids of the rules whose alerts are reported. */
+  readonly alertingRuleIds: ReadonlySet<string>;
 }
 
-/** A quorum needs what votes in it; and what votes is heard of by its quorums alone. */
-function rulesAround(rule: Rule, all: readonly Rule[]): Surroundings {
+/**
+ * Returns the rules that must run together with `rule`: a quorum needs its trigger rules, and a trigger rule alerts
+ * only through its quorums.
+ */
+function withRelatedRules(rule: Rule, all: readonly Rule[]): RuleSet {
   const others = all.filter(({ id }) => id !== rule.id);
-  if (rule.kind !== 'quorum' && rule.emits === 'alert') return { rules: [rule], telling: new Set([rule.id]) };
+  if (rule.kind !== 'quorum' && rule.emits === 'alert') return { rules: [rule], alertingRuleIds: new Set([rule.id]) };
   const quorums = rule.kind === 'quorum' ? [rule] : others.filter((each) => each.kind === 'quorum');
-  const telling = quorums.filter(({ id, triggers }) => id === rule.id || triggers.includes(rule.id));
-  const voting = new Set(telling.flatMap(({ triggers }) => triggers));
+  const alertingRuleIds = quorums.filter(({ id, triggers }) => id === rule.id || triggers.includes(rule.id));
+  const voting = new Set(alertingRuleIds.flatMap(({ triggers }) => triggers));
   const rules = [rule, ...others].filter(({ id }) => id === rule.id || voting.has(id));
   return {
-    rules: [...rules, ...telling.filter(({ id }) => id !== rule.id)],
-    telling: new Set(telling.map(({ id }) => id)),
+    rules: [...rules, ...alertingRuleIds.filter(({ id }) => id !== rule.id)],
+    alertingRuleIds: new Set(alertingRuleIds.map(({ id }) => id)),
   };
 }
 
@@ -124,54 +130,59 @@ function devicesOf(rules: readonly Rule[], devices: readonly RunDevice[]): reado
   return devices.filter((device) => ofDevices.some((rule) => isInScope(rule, device))).map(({ device }) => device);
 }
 
-interface Asked {
-  readonly interest: OfInterest;
+interface BudgetQuery {
+  readonly interest: HistoryFilter;
   readonly devices: readonly string[];
   readonly toUs: number;
-  readonly pace: Pace;
+  readonly pace: DatabaseBudget;
 }
 
-/** How far back as many readings go as may be read, by how many came lately. */
-async function findBeginning({ database }: DatabaseStore, { interest, devices, toUs, pace }: Asked): Promise<number> {
-  const { rows } = await askInTurn(pace, async () =>
+/**
+ * Estimates, from the recent reading rate, the earliest start time that keeps the backtest within its reading budget.
+ */
+async function estimateStartUs(
+  { database }: DatabaseStore,
+  { interest, devices, toUs, pace }: BudgetQuery,
+): Promise<number> {
+  const { rows } = await runThrottled(pace, async () =>
     database.query<{ readings: number }>(
       `SELECT coalesce(sum(r.readings), 0)::float8 AS readings FROM metrics m
        JOIN readings_hour r ON r.device_id = m.device_id AND r.metric_id = m.metric_id
        WHERE m.device_id = ANY($1) AND (m.name = ANY($2) OR ($3 AND m.unit IN ('lat', 'lon')))
          AND r.time >= to_timestamp($4::float8)`,
-      [devices, interest.metrics, interest.positions, toUs / 1e6 - RATE_OVER_S],
+      [devices, interest.metrics, interest.positions, toUs / 1e6 - RATE_WINDOW_S],
     ),
   );
-  const perS = (rows[0]?.readings ?? 0) / RATE_OVER_S;
-  return perS === 0 ? -Infinity : Math.round(toUs - (pace.mostReadings / perS) * 1e6);
+  const perS = (rows[0]?.readings ?? 0) / RATE_WINDOW_S;
+  return perS === 0 ? -Infinity : Math.round(toUs - (pace.maxReadings / perS) * 1e6);
 }
 
-interface Followed {
+interface ReplayOptions {
   readonly span: { readonly fromUs: number; readonly toUs: number };
   readonly signal: AbortSignal;
   readonly tell: (share: number) => Promise<void>;
 }
 
-/** Answers how many readings there were; undefined when it was stopped. */
-async function follow(
+/** Feeds the packs to every run and reports progress. Returns the number of readings, or undefined if cancelled. */
+async function replay(
   runs: readonly RuleRun[],
   packs: AsyncIterable<RunPack>,
-  { span: { fromUs, toUs }, signal, tell }: Followed,
+  { span: { fromUs, toUs }, signal, tell }: ReplayOptions,
 ): Promise<number | undefined> {
   let readings = 0;
-  let toldAtMs = performance.now();
+  let reportedAtMs = performance.now();
   for await (const pack of packs) {
     if (signal.aborted) return undefined;
     readings += pack.readings.length;
     for (const run of runs) run.receive(pack);
-    if (performance.now() - toldAtMs < TELL_EVERY_MS) continue;
+    if (performance.now() - reportedAtMs < PROGRESS_INTERVAL_MS) continue;
     await tell((pack.arrivedUs - fromUs) / (toUs - fromUs));
-    toldAtMs = performance.now();
+    reportedAtMs = performance.now();
   }
   for (const run of runs) run.endAt(toUs);
   return readings;
 }
 
-const newestOf = (alerts: readonly ToldAlert[]): ToldAlert[] => alerts.slice(-MOST_LISTED).reverse();
+const newestOf = (alerts: readonly ToldAlert[]): ToldAlert[] => alerts.slice(-MAX_LISTED_ALERTS).reverse();
 
 const isoTime = (unixUs: number): string => new Date(Math.floor(unixUs / 1000)).toISOString();

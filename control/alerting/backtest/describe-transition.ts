@@ -1,11 +1,11 @@
 import { leastSeriousStatus, type CapStatus, type Evidence, type Severity } from '../../../core/alerts/alert.ts';
 import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
 
-/** One line of the result; times are ISO 8601. */
+/** An alert transition in a backtest result. Times are ISO 8601. */
 export interface BacktestTransition {
   /** Event time. */
   readonly at: string;
-  /** When the platform would have said it. */
+  /** When the platform would have published the transition. */
   readonly decided_at: string;
   readonly kind: string;
   readonly rule: string;
@@ -15,11 +15,11 @@ export interface BacktestTransition {
   readonly status: CapStatus;
   readonly position: { readonly lat: number; readonly lon: number } | null;
   readonly evidence: Evidence;
-  /** Of an alert that was over when its readings arrived. */
+  /** Set if the alert had already ended when its readings arrived. */
   readonly past?: true;
 }
 
-/** Undefined for what is a vote alone: a trigger alerts nobody. */
+/** Converts a transition for output. Returns undefined for trigger rules, which raise no alerts themselves. */
 export function describeTransition(
   { nowUs, rule, ...rest }: RunTransition,
   devices: ReadonlyMap<string, RunDevice>,

@@ -3,10 +3,10 @@ import { numericReadingsOf, positionReadingsOf } from '../../../contracts/redis/
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { HELD_AFTER_US, LATE_AFTER_US, parseMetricName } from '../../../core/telemetry/reading.ts';
 
-/** A device's clock may be as far ahead. */
+/** How far ahead of the server a device clock may be. */
 const CLOCK_AHEAD_US = 30_000_000;
 
-/** A reading as it is stored. */
+/** A stored reading with its metric name and unit. */
 export interface HistoryRow {
   readonly device_id: string;
   readonly name: string;
@@ -19,11 +19,14 @@ export interface HistoryRow {
   readonly held: boolean;
 }
 
-/** Columns of `readings` that make a row. */
+/** SELECT list that produces the `readings` columns of a `HistoryRow`. */
 export const HISTORY_COLUMNS = `(extract(epoch FROM time) * 1000000)::bigint AS time_us,
   (extract(epoch FROM received_at) * 1000000)::bigint AS received_us, value, value_bool, late, held`;
 
-/** All of one device that came at one time is a pack. @param rows by arrival and device */
+/**
+ * Rebuilds the original packs by grouping rows with the same device and arrival time.
+ * @param rows sorted by arrival time, then device
+ */
 export function* packsOf(rows: readonly HistoryRow[]): Generator<RunPack> {
   let pack: HistoryRow[] = [];
   for (const row of rows) {
@@ -43,12 +46,12 @@ function packOf({ device_id: device, received_us: receivedUs }: HistoryRow, rows
     const metric = parseMetricName(name);
     return metric === undefined ? [] : [{ metric, unit }];
   });
-  const places = new Map(names.map(({ metric }, place) => [String(metric), place]));
+  const indexByName = new Map(names.map(({ metric }, index) => [String(metric), index]));
   const columns: Pick<AdmittedPack, 'device' | 'metrics' | 'units' | 'metric' | 'time_us' | 'value'> = {
     device,
     metrics: names.map(({ metric }) => metric),
     units: names.map(({ unit }) => unit),
-    metric: rows.map(({ name }) => places.get(name) ?? -1),
+    metric: rows.map(({ name }) => indexByName.get(name) ?? -1),
     time_us: rows.map(({ time_us: timeUs }) => Number(timeUs)),
     value: rows.map(({ value, value_bool: bool }) => value ?? bool),
   };
@@ -58,8 +61,8 @@ function packOf({ device_id: device, received_us: receivedUs }: HistoryRow, rows
 }
 
 /**
- * When it was signed is not stored, but what that made of its readings is: most of them are as new as their envelope. Of one that
- * was held on its way this is the latest time that it can have been.
+ * Estimates a pack's signing time, which is not stored, so that its readings get the `late` and `held` flags they were
+ * stored with. For a held pack, returns the latest possible time.
  */
 function createdUsOf(rows: readonly HistoryRow[], receivedUs: number): number {
   if (rows.some(({ held }) => held)) return receivedUs - HELD_AFTER_US - 1;

@@ -10,10 +10,13 @@ interface CauseRow {
   readonly to_ms: number | null;
 }
 
-/** A version may tell it a little earlier or later. */
-const SAME_MS = 60_000;
+/** Matching tolerance: another rule version may raise the same alert slightly earlier or later. */
+const MATCH_TOLERANCE_MS = 60_000;
 
-/** What people said later that alerts of these rules were, with which alerts of a back-test can be told apart. */
+/**
+ * Loads the causes that operators recorded for past alerts of these rules. Returns a function that adds the matching
+ * cause to a backtest alert.
+ */
 export async function loadCauses(
   { database }: DatabaseStore,
   { zones }: Actor,
@@ -29,12 +32,12 @@ export async function loadCauses(
   );
   return (alert) => {
     const atMs = Date.parse(alert.at);
-    const was = rows.find(
+    const match = rows.find(
       ({ subject, rule_kind: kind, from_ms: fromMs, to_ms: toMs }) =>
         (kind === 'quorum' ? alert.device === null : alert.device === subject) &&
-        atMs >= fromMs - SAME_MS &&
-        atMs <= (toMs ?? Infinity) + SAME_MS,
+        atMs >= fromMs - MATCH_TOLERANCE_MS &&
+        atMs <= (toMs ?? Infinity) + MATCH_TOLERANCE_MS,
     );
-    return was === undefined ? alert : { ...alert, cause: was.cause };
+    return match === undefined ? alert : { ...alert, cause: match.cause };
   };
 }

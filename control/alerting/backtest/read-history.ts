@@ -9,26 +9,26 @@ import { isSeenBy, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { HISTORY_COLUMNS, packsOf, type HistoryRow } from './history-packs.ts';
 
-/** A window that had so many readings is followed by a shorter one, and one with few by a longer one. */
-const MANY = 50_000;
-const FEW = 5000;
+/** The window is halved after returning more than `MANY_ROWS` and doubled after fewer than `FEW_ROWS`. */
+const MANY_ROWS = 50_000;
+const FEW_ROWS = 5000;
 const FIRST_WINDOW_US = 60_000_000;
-const LONGEST_WINDOW_US = 3_600_000_000;
-const SHORTEST_WINDOW_US = 1_000_000;
-/** Readings are admitted that are a little ahead of us. */
-export const AHEAD_US = 600_000_000;
-/** Silence for longer than a day is looked for in what came with the times of a day. */
-const LONGEST_SILENCE_S = 86_400;
+const MAX_WINDOW_US = 3_600_000_000;
+const MIN_WINDOW_US = 1_000_000;
+/** How far in the future a reading's timestamp may be and still be accepted. */
+export const MAX_FUTURE_US = 600_000_000;
+/** Caps how far back readings are loaded for absence rules. */
+const MAX_ABSENCE_LOOKBACK_S = 86_400;
 
-export interface StoredWorld {
+export interface BacktestFleet {
   readonly devices: readonly RunDevice[];
   readonly areas: ReadonlyMap<string, ZoneArea>;
-  /** Without a position: no rule over several devices can use them. */
+  /** Number of devices without a position, which quorum rules cannot use. */
   readonly withoutPosition: number;
 }
 
-/** The registry as it is now, as far as the actor sees it: what devices and zones were then is not kept. */
-export async function readWorld({ database }: DatabaseStore, { zones: own }: Actor): Promise<StoredWorld> {
+/** Loads the devices and zones visible to the actor, in their current state: the registry keeps no history. */
+export async function loadBacktestFleet({ database }: DatabaseStore, { zones: own }: Actor): Promise<BacktestFleet> {
   const devices = await database.query<{
     id: string;
     site: string | null;
@@ -60,7 +60,7 @@ export async function readWorld({ database }: DatabaseStore, { zones: own }: Act
   };
 }
 
-/** One index scan a metric, so that a window costs what is in it. */
+/** One index range scan per metric, so that the cost is proportional to the window. */
 const WINDOW = `
   SELECT m.device_id, m.name, m.unit, r.*
     FROM metrics m
@@ -69,7 +69,7 @@ const WINDOW = `
         FROM readings
        WHERE device_id = m.device_id AND metric_id = m.metric_id
          AND time >= timestamptz 'epoch' + ($1::bigint - $5::bigint) * interval '1 microsecond'
-         AND time < timestamptz 'epoch' + ($2::bigint + ${AHEAD_US}) * interval '1 microsecond'
+         AND time < timestamptz 'epoch' + ($2::bigint + ${MAX_FUTURE_US}) * interval '1 microsecond'
          AND received_at >= timestamptz 'epoch' + $1::bigint * interval '1 microsecond'
          AND received_at < timestamptz 'epoch' + $2::bigint * interval '1 microsecond'
          AND (NOT late OR $6)
@@ -78,19 +78,19 @@ const WINDOW = `
      AND ($7::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${isSeenBy('$7')}))
    ORDER BY received_us, device_id, time_us, name`;
 
-/** What of the history is of interest. */
-export interface OfInterest {
+/** Selects the readings that a set of rules needs. */
+export interface HistoryFilter {
   readonly metrics: readonly string[];
-  /** Reported positions. */
+  /** Whether to include latitude and longitude readings. */
   readonly positions: boolean;
-  /** How old readings may have been when they came, in seconds; 0 for those that were not late. */
+  /** Maximum age of a reading on arrival, in seconds; 0 excludes late readings. */
   readonly oldestS: number;
 }
 
-export function interestOf(rules: readonly Rule[]): OfInterest {
+export function historyFilterOf(rules: readonly Rule[]): HistoryFilter {
   const metrics = rules.flatMap((rule) => ('scope' in rule && 'metrics' in rule.scope ? rule.scope.metrics : []));
   const ages = rules.map((rule) => {
-    if (rule.kind === 'absence') return Math.min(rule.absent_s, LONGEST_SILENCE_S);
+    if (rule.kind === 'absence') return Math.min(rule.absent_s, MAX_ABSENCE_LOOKBACK_S);
     return 'lateness_s' in rule && rule.lateness_s > LONGEST_WAIT_S ? rule.lateness_s : 0;
   });
   return {
@@ -101,19 +101,19 @@ export function interestOf(rules: readonly Rule[]): OfInterest {
 }
 
 /**
- * What was stored, as it came: all of one device at one time is a pack.
+ * Streams stored readings as the packs they arrived in, in arrival order.
  *
- * @param fromUs of the arrival, Unix microseconds; `toUs` does not belong to it
+ * @param fromUs inclusive start of the arrival time range, Unix microseconds; `toUs` is exclusive
  */
 export async function* readHistory(
   { database }: DatabaseStore,
   { zones: own }: Actor,
   { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
-  { metrics, positions, oldestS }: OfInterest,
+  { metrics, positions, oldestS }: HistoryFilter,
 ): AsyncGenerator<RunPack> {
-  // Of a clock that is behind all times are older.
+  // Also covers devices whose clocks are behind.
   const oldestUs = HELD_AFTER_US + LATE_AFTER_US + Math.ceil(oldestS * 1e6);
-  const longestUs = Math.max(LONGEST_WINDOW_US, oldestUs);
+  const maxWidthUs = Math.max(MAX_WINDOW_US, oldestUs);
   let widthUs = FIRST_WINDOW_US;
   let atUs = fromUs;
   while (atUs < toUs) {
@@ -121,8 +121,8 @@ export async function* readHistory(
     const values = [atUs, endUs, metrics, positions, oldestUs, oldestS > 0, own];
     const { rows } = await database.query<HistoryRow>(WINDOW, values);
     yield* packsOf(rows);
-    if (rows.length > MANY) widthUs = Math.max(SHORTEST_WINDOW_US, Math.round(widthUs / 2));
-    else if (rows.length < FEW) widthUs = Math.min(longestUs, widthUs * 2);
+    if (rows.length > MANY_ROWS) widthUs = Math.max(MIN_WINDOW_US, Math.round(widthUs / 2));
+    else if (rows.length < FEW_ROWS) widthUs = Math.min(maxWidthUs, widthUs * 2);
     atUs = endUs;
   }
 }

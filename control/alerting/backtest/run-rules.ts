@@ -3,14 +3,14 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { describeTransition, type BacktestTransition } from './describe-transition.ts';
 
-/** What rules are run over. */
+/** The input of a rule dry run. */
 export interface DryRun {
   readonly rules: readonly Rule[];
   readonly devices: readonly RunDevice[];
   readonly areas: ReadonlyMap<string, ZoneArea>;
-  /** In the order of their arrival. */
+  /** Packs in arrival order. */
   readonly packs: AsyncIterable<RunPack>;
-  /** Until when nothing else comes, Unix microseconds; undefined for the arrival of the last pack. */
+  /** End of the simulated time in Unix microseconds; undefined ends at the last pack's arrival. */
   readonly toUs: number | undefined;
 }
 
@@ -22,7 +22,9 @@ export interface DryRunResult {
   readonly transitions: readonly BacktestTransition[];
 }
 
-/** What would have been raised, by the code that decides it live. Undefined when somebody interrupts. */
+/**
+ * Evaluates rules over packs with the live detection code, without raising alerts. Returns undefined if interrupted.
+ */
 export async function runRules(
   { rules, devices, areas, packs, toUs }: DryRun,
   { interrupt, onPack }: { readonly interrupt: AbortSignal; readonly onPack: (pack: RunPack) => Promise<void> },
@@ -44,7 +46,7 @@ export async function runRules(
   return { rules: rules.length, devices: devices.length, readings, raised, transitions };
 }
 
-/** Some rules over what comes: several can follow the same packs. */
+/** Evaluates a set of rules over packs and collects the resulting transitions. */
 export class RuleRun {
   readonly #devices: ReadonlyMap<string, RunDevice>;
   readonly #run: DetectionRun;
@@ -60,15 +62,15 @@ export class RuleRun {
   }
 
   receive(pack: RunPack): void {
-    this.#tell(this.#run.receive(pack), pack.arrivedUs);
+    this.#collect(this.#run.receive(pack), pack.arrivedUs);
   }
 
-  /** Nothing else comes until then. */
+  /** Advances time to `nowUs` and fires the timers that are due. */
   endAt(nowUs: number): void {
-    this.#tell(this.#run.advanceTo(nowUs), nowUs);
+    this.#collect(this.#run.advanceTo(nowUs), nowUs);
   }
 
-  #tell(found: ReturnType<DetectionRun['receive']>, nowUs: number): void {
+  #collect(found: ReturnType<DetectionRun['receive']>, nowUs: number): void {
     for (const each of found) {
       const described = describeTransition(each, this.#devices);
       if (described !== undefined) this.transitions.push(described);

@@ -1,6 +1,6 @@
 import type { ImportMistake } from '../../../contracts/api/device-files.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
-import { askInTurn, type Pace } from '../../alerting/backtest/pace.ts';
+import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { DeviceImportRow } from './device-table.ts';
 
@@ -25,13 +25,13 @@ export async function checkImportRows(
   { database }: DatabaseStore,
   { zones, name }: Actor,
   rows: readonly DeviceImportRow[],
-  pace: Pace,
+  pace: DatabaseBudget,
 ): Promise<ImportCheckResult> {
   const unknown = new Set<string>();
   const errors: ImportMistake[] = [];
   for (let from = 0; from < rows.length; from += BATCH_SIZE) {
     const batch = rows.slice(from, from + BATCH_SIZE);
-    const { rows: checked } = await askInTurn(pace, async () =>
+    const { rows: checked } = await runThrottled(pace, async () =>
       database.query<CheckedRow>(
         `SELECT given.id, d.id IS NOT NULL AS is_known, d.retired_at IS NOT NULL AS is_retired, ${isSeenBy('$2')} AS is_seen,
                 $2::text[] IS NULL OR (given.lat IS NULL AND d.id IS NOT NULL) OR EXISTS (

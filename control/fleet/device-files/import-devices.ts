@@ -4,7 +4,7 @@ import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts'
 import { accept } from '../../../core/result.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { refuseBelow, type Actor } from '../../actor.ts';
-import { askInTurn, type Pace } from '../../alerting/backtest/pace.ts';
+import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 import type { JobWork } from '../../system/jobs/job-work.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -33,7 +33,7 @@ const MAX_REPORTED_ERRORS = 1000;
 const PROGRESS_AFTER_VALIDATION = 0.1;
 
 /** Devices per transaction. Smaller on the embedded database, where a transaction blocks all other queries. */
-const batchSize = ({ isShared }: Pace): number => (isShared ? 50 : 500);
+const batchSize = ({ isShared }: DatabaseBudget): number => (isShared ? 50 : 500);
 
 /**
  * Registers new devices and updates existing ones from a CSV file. Writes nothing if any row is invalid. Returns
@@ -69,7 +69,7 @@ export async function importDevices(
     if (ending.aborted) return undefined;
     const batch = rows.slice(from, from + size).map(({ device }) => device);
     const { tokens, expires_at: expiresAt } = plan;
-    const written = await askInTurn(
+    const written = await runThrottled(
       pace,
       async () => await writeImportBatch(stores, actor, batch, { tokens, expiresAt }),
     );

@@ -4,9 +4,9 @@ import { deviceNotFound } from '../devices/stored-device.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-/** In the words of the wire: it is printed as it is. */
+/** A reading as returned by the API and printed by the CLI. */
 export interface StoredReading {
-  /** ISO 8601, to the microsecond. */
+  /** ISO 8601 with microsecond precision. */
   readonly time: string;
   readonly metric: string;
   readonly value: number | string | boolean | null;
@@ -16,10 +16,10 @@ export interface StoredReading {
   readonly late: boolean;
 }
 
-export interface ReadingChoice {
+export interface ReadingsQuery {
   readonly device: string;
   readonly metrics: readonly string[] | undefined;
-  /** Unix microseconds; the second one is not part of it. */
+  /** Time range in Unix microseconds; `toUs` is exclusive. */
   readonly fromUs: number | undefined;
   readonly toUs: number | undefined;
   readonly limit: number;
@@ -28,13 +28,16 @@ export interface ReadingChoice {
 const iso = (column: string): string => `to_char(${column} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
 const time = (value: string): string => `timestamptz 'epoch' + ${value}::bigint * interval '1 microsecond'`;
 
-/** The newest of them, in the order of their times. A name that no metric of the device has is refused: a broken sensor has no readings either. */
+/**
+ * Returns a device's newest readings in ascending time order. An unknown metric name is an error, so that a typo is not
+ * mistaken for a broken sensor.
+ */
 export async function listReadings(
   { database }: DatabaseStore,
   actor: Actor,
-  choice: ReadingChoice,
+  query: ReadingsQuery,
 ): Promise<Outcome<readonly StoredReading[]>> {
-  const { device, metrics, fromUs, toUs, limit } = choice;
+  const { device, metrics, fromUs, toUs, limit } = query;
   const known = await database.query<{ names: readonly string[] }>(
     `SELECT ARRAY(SELECT name FROM metrics WHERE device_id = d.id ORDER BY metric_id) AS names
      FROM devices d WHERE id = $1 AND ${isSeenBy('$2')}`,
@@ -46,7 +49,7 @@ export async function listReadings(
   if (unknown !== undefined) {
     return refuse('metric-unknown', `${device} has no metric ${unknown}: it has ${names.join(', ') || 'none yet'}`);
   }
-  // One metric after the other by its index: all at once would be sorted as a whole.
+  // One index scan per metric: a single scan would have to sort all rows.
   const { rows } = await database.query<StoredReading>(
     `SELECT ${iso('r.time')} AS time, m.name AS metric, m.unit, r.value_sum AS sum, r.late, ${iso('r.received_at')} AS received_at,
             coalesce(to_jsonb(r.value), to_jsonb(r.value_string), to_jsonb(r.value_bool)) AS value

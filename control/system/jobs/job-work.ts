@@ -1,4 +1,4 @@
-import type { Pace } from '../../alerting/backtest/pace.ts';
+import type { DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 
 /** What a job has while it runs. */
 export interface JobWork {
@@ -6,7 +6,7 @@ export interface JobWork {
   readonly signal: AbortSignal;
   /** Aborted when the service ends: what is left undone then goes on later. */
   readonly ending: AbortSignal;
-  readonly pace: Pace;
+  readonly pace: DatabaseBudget;
   /** @param share of the work that is done, from 0 to 1 */
   readonly tell: (share: number) => Promise<void>;
 }

@@ -11,14 +11,14 @@ import { appendAudit } from '../../security/audit/append-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-/** A drop locks the whole table: who waits for it makes everybody wait. */
+/** Dropping a partition locks the parent table, and all other queries queue behind the waiting lock. */
 const LOCK_TIMEOUT_MS = 2000;
 
 export interface OldPartition extends Partition {
   readonly table: PartitionedTable | 'audit_entries';
 }
 
-/** Those that have ended by then, Unix milliseconds. */
+/** Lists the partitions that ended at or before `endedByMs` (Unix milliseconds). */
 export async function listOldPartitions(
   { database }: DatabaseStore,
   tables: readonly OldPartition['table'][],
@@ -30,7 +30,9 @@ export async function listOldPartitions(
   return all.flat().filter(({ endMs }) => endMs <= endedByMs);
 }
 
-/** For good. Rejects when somebody uses the table for longer than others may be kept waiting. */
+/**
+ * Permanently drops a partition and records it in the audit log. Rejects if the table lock cannot be acquired in time.
+ */
 export async function dropPartition(
   { database }: DatabaseStore,
   actor: Actor,
@@ -40,7 +42,7 @@ export async function dropPartition(
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   await inTransaction(database, async (client) => {
     await client.query(`SET LOCAL lock_timeout = ${LOCK_TIMEOUT_MS}`);
-    const anchor = table === 'audit_entries' ? await keepAnchor(client, name) : {};
+    const anchor = table === 'audit_entries' ? await saveAuditAnchor(client, name) : {};
     await client.query(`DROP TABLE IF EXISTS ${name}`);
     const before = { bytes, ...anchor };
     await appendAudit(client, actor, [{ action: 'partition.drop', subject: `partition:${name}`, before, after: null }]);
@@ -48,8 +50,8 @@ export async function dropPartition(
   return accept({ dropped: name });
 }
 
-/** What is left of the audit follows from the last entry that goes. */
-async function keepAnchor(client: PoolClient, partition: string): Promise<object> {
+/** Saves the last dropped entry's hash as the anchor from which the remaining audit chain is verified. */
+async function saveAuditAnchor(client: PoolClient, partition: string): Promise<object> {
   const { rows } = await client.query<{ last_number: number; last_entry: string }>(
     `UPDATE audit_head SET anchor_seq = last.seq, anchor_hash = last.hash
      FROM (SELECT seq, hash FROM ${partition} ORDER BY seq DESC LIMIT 1) last

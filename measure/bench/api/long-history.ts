@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -24,7 +24,7 @@ export async function writeHistory(
 ): Promise<LongHistory> {
   const toMs = Math.floor(Date.now() / DAY_MS) * DAY_MS;
   const fromMs = toMs - days * DAY_MS;
-  const partitions = new Partitions(database);
+  const partitions = new PartitionCreator(database);
   const daysUs = Array.from({ length: days }, (_, day) => (fromMs + day * DAY_MS) * 1000);
   for (const table of ['readings', 'readings_minute', 'readings_hour', 'device_hours'] as const) {
     await partitions.ensureFor(table, daysUs);

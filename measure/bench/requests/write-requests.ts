@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -14,7 +14,7 @@ export async function writeRequests(
 ): Promise<number> {
   const firstMs = Math.floor(Date.now() / DAY_MS) * DAY_MS - (days - 1) * DAY_MS;
   const starts = Array.from({ length: days }, (_, day) => firstMs + day * DAY_MS);
-  await new Partitions(database).ensureFor(
+  await new PartitionCreator(database).ensureFor(
     'api_requests',
     starts.map((ms) => ms * 1000),
   );

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import { listPartitions, PERIODS, type Partition } from '../../../platform/postgres/partitioned-tables.ts';
+import { listPartitions, PARTITION_PERIODS, type Partition } from '../../../platform/postgres/partitioned-tables.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
 /** Time series by device. A row expires when the whole span that it covers has. */
@@ -28,7 +28,7 @@ const MIN_BLOAT_BYTES = 1_000_000;
 export async function trimDemoSeries(database: Pool, from: Date, to: Date, signal: AbortSignal): Promise<void> {
   for (const series of SERIES) {
     const end = new Date(to.getTime() - series.spanMs);
-    const periodMs = PERIODS[series.table] === 'day' ? DAY_MS : 31 * DAY_MS;
+    const periodMs = PARTITION_PERIODS[series.table] === 'day' ? DAY_MS : 31 * DAY_MS;
     for (const partition of await listPartitions(database, series.table)) {
       if (partition.endMs <= from.getTime() || partition.endMs - periodMs >= end.getTime()) continue;
       const deleted = await deleteRows(database, series, partition, [from, end], signal);

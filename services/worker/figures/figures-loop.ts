@@ -9,7 +9,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { judgeContact } from '../../../core/telemetry/contact.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readExpectations } from '../../../platform/redis/read-expectations.ts';
-import type { Partitions } from '../../../platform/postgres/partitions.ts';
+import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import type { FiguresStore, SampledDevice } from './figures-store.ts';
 
 const SAMPLE_EVERY_MS = 60_000;
@@ -21,12 +21,12 @@ export class FiguresLoop {
   readonly #redis: Redis;
   readonly #shards: readonly number[];
   readonly #store: FiguresStore;
-  readonly #partitions: Partitions;
+  readonly #partitions: PartitionCreator;
   /** What this worker has brought there, by field. */
   #stored: ReadonlyMap<string, string> = new Map();
   #sampleDueMs = 0;
 
-  constructor(redis: Redis, shards: readonly number[], store: FiguresStore, partitions: Partitions) {
+  constructor(redis: Redis, shards: readonly number[], store: FiguresStore, partitions: PartitionCreator) {
     this.#redis = redis;
     this.#shards = shards;
     this.#store = store;

@@ -6,7 +6,7 @@ import type { WorkerConfig } from '../config.ts';
 import { StrayReports } from '../security/stray-reports.ts';
 import { MetricDirectory } from './metric-directory.ts';
 import { PackStore } from './pack-store.ts';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PersistLoop } from './persist-loop.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
 import { PositionsStore } from './positions-store.ts';
@@ -27,8 +27,8 @@ export function createLane({ config, log, metrics, redis, store, clocks }: LaneP
   return new PersistLoop(
     redis,
     new PackStore({
-      readings: new ReadingsStore(store, new MetricDirectory(store), new Partitions(store)),
-      positions: new PositionsStore(store, new Partitions(store)),
+      readings: new ReadingsStore(store, new MetricDirectory(store), new PartitionCreator(store)),
+      positions: new PositionsStore(store, new PartitionCreator(store)),
       strays: new StrayReports(redis, log),
       clocks,
     }),

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { positionsOf } from '../../../contracts/redis/pack-positions.ts';
 import type { StrayPosition } from '../security/stray-reports.ts';
-import type { Partitions } from '../../../platform/postgres/partitions.ts';
+import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
 /** Receivers err by tens of metres, and indoors by hundreds; who carries a device away goes further. */
 const STRAY_BEYOND_M = 1000;
@@ -23,9 +23,9 @@ interface Columns {
  */
 export class PositionsStore {
   readonly #database: Pool;
-  readonly #partitions: Partitions;
+  readonly #partitions: PartitionCreator;
 
-  constructor(database: Pool, partitions: Partitions) {
+  constructor(database: Pool, partitions: PartitionCreator) {
     this.#database = database;
     this.#partitions = partitions;
   }
@@ -35,7 +35,7 @@ export class PositionsStore {
     try {
       return await this.#store(packs);
     } catch (error) {
-      this.#partitions.forget();
+      this.#partitions.clearCache();
       throw error;
     }
   }

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { isHeld, isLate } from '../../../core/telemetry/reading.ts';
-import { CopyRows, copyRows } from '../../../platform/postgres/copy-rows.ts';
+import { CopyRowEncoder, copyRows } from '../../../platform/postgres/copy-rows.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { packAt, readingAt, type OrderedBatch } from './key-order.ts';
 import { addSums, Sums } from './sums.ts';
@@ -23,7 +23,7 @@ export async function copyReadings(database: Pool, batch: OrderedBatch): Promise
 }
 
 function encodeRows({ packs, places }: OrderedBatch, sums: readonly Sums[]): Buffer {
-  const rows = new CopyRows(places.length * BYTES_PER_ROW);
+  const rows = new CopyRowEncoder(places.length * BYTES_PER_ROW);
   let device = '';
   let deviceBytes = Buffer.alloc(0);
   for (const place of places) {

@@ -9,7 +9,7 @@ import {
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
 import { isHeld, isLate } from '../../../core/telemetry/reading.ts';
-import type { Partitions } from '../../../platform/postgres/partitions.ts';
+import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { inKeyOrder, packAt, readingAt, type NumberedPack, type OrderedBatch } from './key-order.ts';
 import type { MetricDirectory } from './metric-directory.ts';
 import { copyReadings } from './readings-copy.ts';
@@ -48,13 +48,13 @@ const CAREFUL_BATCHES = 64;
 export class ReadingsStore {
   readonly #database: Pool;
   readonly #metrics: MetricDirectory;
-  readonly #partitions: Partitions;
+  readonly #partitions: PartitionCreator;
   /** So many batches to come may have rows that are there: where one is, as after a crash, there are more. */
   #carefulBatches = 0;
   /** Whether the database takes COPY; undefined until it is asked. */
   #takesCopy: boolean | undefined;
 
-  constructor(database: Pool, metrics: MetricDirectory, partitions: Partitions) {
+  constructor(database: Pool, metrics: MetricDirectory, partitions: PartitionCreator) {
     this.#database = database;
     this.#metrics = metrics;
     this.#partitions = partitions;
@@ -65,7 +65,7 @@ export class ReadingsStore {
       return await this.#store(packs);
     } catch (error) {
       this.#metrics.forget();
-      this.#partitions.forget();
+      this.#partitions.clearCache();
       this.#takesCopy = undefined;
       throw error;
     }

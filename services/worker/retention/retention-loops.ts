@@ -1,6 +1,6 @@
 import { retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/system/retention/storage-growth.ts';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { reportRetention, RETENTION_REPORT_INTERVAL_MS } from '../../../platform/redis/retention-report.ts';
 import { DemoCleaner } from '../demo/demo-cleaner.ts';
 import { passUnderLease } from '../lease/leased-pass.ts';
@@ -19,7 +19,7 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
   const database = context.databases.write;
   const keepDays = retentionDaysOf(config);
   const demoCapMinutes = config.TELLTALE_WORKER_KEEP_DEMO_MINUTES;
-  const partitions = new Retention(database, new Partitions(database), keepDays, context);
+  const partitions = new Retention(database, new PartitionCreator(database), keepDays, context);
   const rows = new AgedRows(database, keepDays, context);
   const demo = new DemoCleaner({ database, redis }, shards, demoCapMinutes);
   return [

@@ -9,7 +9,7 @@ import {
 } from '../../../platform/postgres/partitioned-tables.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
-import type { Partitions } from '../../../platform/postgres/partitions.ts';
+import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
 const DAY_MS = 86_400_000;
 /** Rows that come at midnight find their partition made. */
@@ -18,12 +18,12 @@ const DAYS_AHEAD = 2;
 /** Makes partitions ahead, and drops those that are older than what is kept. */
 export class Retention {
   readonly #database: Pool;
-  readonly #partitions: Partitions;
+  readonly #partitions: PartitionCreator;
   readonly #keepDays: RetentionDays;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
 
-  constructor(database: Pool, partitions: Partitions, keepDays: RetentionDays, observers: WorkerObservers) {
+  constructor(database: Pool, partitions: PartitionCreator, keepDays: RetentionDays, observers: WorkerObservers) {
     this.#database = database;
     this.#partitions = partitions;
     this.#keepDays = keepDays;
@@ -44,7 +44,7 @@ export class Retention {
     for (const partition of await listPartitions(this.#database, table)) {
       if (partition.endMs > endedByMs) continue;
       // Rows may come for it later: what stores them fails once, and makes it again.
-      this.#partitions.forget();
+      this.#partitions.clearCache();
       await dropPartition(this.#database, partition);
       this.#metrics.partitionsDropped.inc({ table });
       this.#log.info({ partition: partition.name }, 'a partition is older than what is kept and was dropped');

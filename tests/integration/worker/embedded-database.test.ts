@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import { maintainDatabase } from '../../../runtime/database/database-maintenance.ts';
 import { Registry } from '../../support/registry.ts';
 import { DeviceClocks } from '../../../services/worker/clocks/device-clocks.ts';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
 import { PositionFollower } from '../../../services/worker/project/position-follower.ts';
 import { loadRegistryRows } from '../../../services/worker/project/registry-source.ts';
@@ -45,7 +45,7 @@ test('the embedded database keeps positions and clocks as PostgreSQL does', asyn
     deviceRegistration('mobile', { class: 'mobile' }),
   ]);
   const packs = ['fixed', 'mobile'].map((device) => packOf({ device, readings: positionReadings(NOW_US, 0.1, 19, 7) }));
-  const positions = new PositionsStore(database, new Partitions(database));
+  const positions = new PositionsStore(database, new PartitionCreator(database));
   const clocks = new DeviceClocks(database);
   for (let delivery = 0; delivery < 2; delivery += 1) {
     const [stray, ...others] = await positions.store(packs);

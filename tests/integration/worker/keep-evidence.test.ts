@@ -8,7 +8,7 @@ import { loadWaveforms } from '../../../control/alerting/alerts/witnesses.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { KeepEvidenceLoop } from '../../../services/worker/evidence/keep-evidence-loop.ts';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { Retention } from '../../../services/worker/retention/retention.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
@@ -124,7 +124,9 @@ const waveformsOf = async (stores: WorkerStores, id: string, actor: Actor = ADMI
 async function dropReadings({ database }: WorkerStores): Promise<void> {
   const days = { readings: 1, readings_minute: 1, readings_hour: 1, device_positions: 1, device_hours: 1 };
   const keep = { ...days, api_requests: undefined };
-  await new Retention(database, new Partitions(database), keep, unheardObservers()).check(Date.now() + 62 * DAY_MS);
+  await new Retention(database, new PartitionCreator(database), keep, unheardObservers()).check(
+    Date.now() + 62 * DAY_MS,
+  );
   const { rows } = await database.query<{ count: number }>('SELECT count(*)::integer AS count FROM readings');
   assert.equal(rows[0]?.count, 0);
 }

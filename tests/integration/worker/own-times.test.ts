@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { DeadLetters } from '../../../cli/system/dead-letters/dead-letters.ts';
+import { DeadLetterQueue } from '../../../cli/system/dead-letters/dead-letter-queue.ts';
 import { ADMITTED_PACK_FIELD, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -54,7 +54,7 @@ test('dead letters have the times that their readings got, and keep them when th
   const [letter] = await readDeadLetters(stores.redis);
   assert.deepEqual(parseAdmittedPack(letter?.pack ?? '')?.time_us, [NOW_US + 3]);
 
-  const letters = new DeadLetters(stores.redis);
+  const letters = new DeadLetterQueue(stores.redis);
   for await (const each of letters.all()) await letters.replay(each);
   await persistAll(loop, stores.redis);
   const back = await readDeadLetters(stores.redis);
@@ -70,7 +70,7 @@ test('an unreadable entry goes back into the log with all that it had', async ()
   await stores.redis.xadd(stream, '*', ...fields);
   const { loop } = createPersisting(stores);
   await persistAll(loop, stores.redis);
-  const letters = new DeadLetters(stores.redis);
+  const letters = new DeadLetterQueue(stores.redis);
   for await (const each of letters.all()) if (each.reason === 'unreadable') await letters.replay(each);
   const [last] = await stores.redis.xrevrange(stream, '+', '-', 'COUNT', 1);
   assert.deepEqual(last?.[1], fields);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
@@ -72,7 +72,7 @@ test('several workers can make the same partitions at once', async () => {
   await using stores = await openWorkerStores();
   const timesUs = Array.from({ length: 5 }, (_, day) => NOW_US + day * 86_400_000_000);
   const outcomes = await Promise.allSettled(
-    Array.from({ length: 4 }, () => new Partitions(stores.database).ensureFor('readings', timesUs)),
+    Array.from({ length: 4 }, () => new PartitionCreator(stores.database).ensureFor('readings', timesUs)),
   );
   assert.deepEqual(new Set(outcomes.map(({ status }) => status)), new Set(['fulfilled']));
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { Registry } from '../../support/registry.ts';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
 import { PositionFollower } from '../../../services/worker/project/position-follower.ts';
 import { loadRegistryVersions } from '../../../services/worker/project/registry-source.ts';
@@ -20,7 +20,7 @@ async function openJourney(stores: WorkerStores) {
   const registry = new Registry(stores.database);
   const mobile = deviceRegistration('mobile', { class: 'mobile' });
   await registry.registerDevices([deviceRegistration('fixed'), mobile]);
-  const positions = new PositionsStore(stores.database, new Partitions(stores.database));
+  const positions = new PositionsStore(stores.database, new PartitionCreator(stores.database));
   const follower = new PositionFollower(stores.database);
   const projector = createProjector(stores);
   const where = async (device: string) => {
@@ -80,7 +80,7 @@ test('a fleet at rest does not move the version of the registry, and all that mo
   await follower.check();
   assert.equal(await version(), before);
 
-  const positions = new PositionsStore(stores.database, new Partitions(stores.database));
+  const positions = new PositionsStore(stores.database, new PartitionCreator(stores.database));
   const packs = Array.from({ length: 20 }, (_, index) =>
     parseAdmittedPack(encodePack({ device: `car-${index}`, readings: positionReadings(NOW_US, index, index) })),
   );

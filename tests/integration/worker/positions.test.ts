@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
 import {
   appendPack,
@@ -62,7 +62,9 @@ test('positions are stored once and to the last digit, however often their packs
   const streams = Array.from({ length: SHARD_COUNT }, (_, shard) => redisKeys.readings(shard));
   const from = streams.map(() => '>');
   await stores.redis.xreadgroup('GROUP', consumerGroups.persist, 'shard', 'STREAMS', ...streams, ...from);
-  await new PositionsStore(stores.database, new Partitions(stores.database)).store(packs.slice(10, 30).map(parsed));
+  await new PositionsStore(stores.database, new PartitionCreator(stores.database)).store(
+    packs.slice(10, 30).map(parsed),
+  );
   const loops = Array.from({ length: 2 }, () => createPersisting(stores, { readCount: 7, batchReadings: 30 }).loop);
   await Promise.all(loops.map((loop) => persistAll(loop, stores.redis)));
 
@@ -75,7 +77,7 @@ test('positions are stored once and to the last digit, however often their packs
 
 test('a position of several days ago is in the partition of its day, and leaves the newest where it is', async () => {
   await using stores = await openWorkerStores();
-  const store = new PositionsStore(stores.database, new Partitions(stores.database));
+  const store = new PositionsStore(stores.database, new PartitionCreator(stores.database));
   const before = NOW_US - 6 * 86_400_000_000;
   await store.store([parsed({ device: 'dev-1', readings: positionReadings(NOW_US, 1, 1) })]);
   await store.store([parsed({ device: 'dev-1', readings: positionReadings(before, 2, 2) })]);
@@ -95,7 +97,7 @@ test('a position of several days ago is in the partition of its day, and leaves 
 
 test('the first of two positions for one time stays, also as the newest', async () => {
   await using stores = await openWorkerStores();
-  const store = new PositionsStore(stores.database, new Partitions(stores.database));
+  const store = new PositionsStore(stores.database, new PartitionCreator(stores.database));
   const at = (lat: number) => parsed({ device: 'dev-1', readings: positionReadings(NOW_US, lat, 0) });
   await store.store([at(1), at(2)]);
   await store.store([at(3)]);
@@ -130,7 +132,7 @@ test('a pack that is buried leaves no position behind', async () => {
 
 test('stores that are given the same positions in opposite order do not deadlock', async () => {
   await using stores = await openWorkerStores();
-  const [forth, back] = [0, 1].map(() => new PositionsStore(stores.database, new Partitions(stores.database)));
+  const [forth, back] = [0, 1].map(() => new PositionsStore(stores.database, new PartitionCreator(stores.database)));
   assert.ok(forth !== undefined && back !== undefined);
   for (let round = 0; round < ROUNDS; round += 1) {
     const packs = Array.from({ length: 50 }, (_, device) => {

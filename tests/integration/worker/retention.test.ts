@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pool } from 'pg';
-import { Partitions } from '../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import type { RetentionDays } from '../../../control/system/retention/policies.ts';
 import { Retention } from '../../../services/worker/retention/retention.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
@@ -23,7 +23,7 @@ const FOREVER = {
 };
 
 function createRetention(stores: WorkerStores, keep: RetentionDays, database = stores.database): Retention {
-  return new Retention(database, new Partitions(database), { ...FOREVER, ...keep }, unheardObservers());
+  return new Retention(database, new PartitionCreator(database), { ...FOREVER, ...keep }, unheardObservers());
 }
 
 /** What the names of a table's partitions end in. */

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Pool } from 'pg';
-import { Partitions } from '../../../../platform/postgres/partitions.ts';
+import { PartitionCreator } from '../../../../platform/postgres/partitions.ts';
 import { storeRequests, type LoggedRequest } from '../../../../platform/postgres/request-store.ts';
 
 /** A request that was answered just now. */
@@ -17,13 +17,13 @@ const LARGEST_ID = 2 ** 31;
  */
 export class RequestLog {
   readonly #database: Pool;
-  readonly #partitions: Partitions;
+  readonly #partitions: PartitionCreator;
   readonly #onDropped: (count: number) => void;
   readonly #waiting = new Map<string, { readonly request: Omit<LoggedRequest, 'times'>; times: number }>();
 
   constructor(database: Pool, onDropped: (count: number) => void) {
     this.#database = database;
-    this.#partitions = new Partitions(database);
+    this.#partitions = new PartitionCreator(database);
     this.#onDropped = onDropped;
   }
 
@@ -52,7 +52,7 @@ export class RequestLog {
         await this.#partitions.ensureFor('api_requests', timesUs);
         await storeRequests(this.#database, requests);
       } catch (error) {
-        this.#partitions.forget();
+        this.#partitions.clearCache();
         for (const [key, entry] of batch) {
           const since = this.#waiting.get(key);
           this.#waiting.set(key, { ...entry, times: entry.times + (since?.times ?? 0) });

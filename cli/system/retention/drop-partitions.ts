@@ -19,10 +19,10 @@ interface DropOptions extends OutputOptions {
   readonly yes: boolean;
 }
 
-/** The audit goes only where somebody names it. */
+/** Audit partitions are dropped only when `--table` names them. */
 const TABLES = [...PARTITIONED_TABLES, 'audit_entries'] as const;
 
-export async function dropOld(options: DropOptions): Promise<void> {
+export async function dropOldPartitions(options: DropOptions): Promise<void> {
   const beforeMs = parseDay(options.before);
   const tables = options.table?.map(parseTable) ?? PARTITIONED_TABLES;
   await withStores(async (stores) => {
@@ -38,18 +38,17 @@ export async function dropOld(options: DropOptions): Promise<void> {
       await progress.advance();
     }
     progress[Symbol.dispose]();
-    const what = old.length === 0 ? `nothing is wholly older than ${options.before}` : `dropped: ${names.join(', ')}`;
+    const what =
+      old.length === 0 ? `no partition is entirely older than ${options.before}` : `dropped: ${names.join(', ')}`;
     tellDone(options, { before: options.before, dropped: names, bytes }, what);
   });
 }
 
 function parseDay(text: string): number {
   const ms = /^\d{4}-\d{2}-\d{2}$/.test(text) ? Date.parse(`${text}T00:00:00Z`) : NaN;
-  if (Number.isNaN(ms)) throw new UsageFailure(`--before ${text} is no day such as 2026-01-01`);
+  if (Number.isNaN(ms)) throw new UsageFailure(`--before ${text} is not a date such as 2026-01-01`);
   if (ms > Date.now()) {
-    throw new UsageFailure(
-      `--before ${text} is still to come: everything that is stored is older, and would be dropped`,
-    );
+    throw new UsageFailure(`--before ${text} is in the future: this would drop all stored data`);
   }
   return ms;
 }

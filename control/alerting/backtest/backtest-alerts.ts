@@ -2,18 +2,21 @@ import type { ToldAlert } from '../../../contracts/api/jobs.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import type { BacktestTransition } from './describe-transition.ts';
 
-/** Two versions of a rule tell the same when they tell it within this time. */
-const SAME_MS = 60_000;
+/** Alerts of two rule versions count as the same alert if they overlap within this tolerance. */
+const MATCH_TOLERANCE_MS = 60_000;
 
-type Life = { -readonly [Name in keyof ToldAlert]: ToldAlert[Name] };
+type MutableAlert = { -readonly [Name in keyof ToldAlert]: ToldAlert[Name] };
 
-/** One for each alert, from its transitions, in the order of their beginnings. @param rules of which alerts count */
-export function alertsOf(
+/**
+ * Folds transitions into one summary per alert, sorted by start time.
+ * @param rules ids of the rules whose alerts are included
+ */
+export function summariseAlerts(
   transitions: readonly BacktestTransition[],
   rules: ReadonlySet<string>,
 ): readonly Omit<ToldAlert, 'told_in_force'>[] {
-  const told: Life[] = [];
-  const active = new Map<string, Life>();
+  const alerts: MutableAlert[] = [];
+  const active = new Map<string, MutableAlert>();
   for (const transition of transitions) {
     const { at, kind, rule, rule_kind: ruleKind, subject, severity, status, evidence } = transition;
     if (!rules.has(rule)) continue;
@@ -25,7 +28,7 @@ export function alertsOf(
       if (kind !== 'raised') continue;
       const device = ruleKind === 'quorum' ? null : subject;
       const unit = evidence.unit ?? null;
-      const life = {
+      const alert = {
         at,
         ended_at: null,
         device,
@@ -37,8 +40,8 @@ export function alertsOf(
         cause: null,
         told_in_force: false,
       };
-      told.push(life);
-      active.set(key, life);
+      alerts.push(alert);
+      active.set(key, alert);
       continue;
     }
     known.severity = worseOf(known.severity, severity);
@@ -49,15 +52,15 @@ export function alertsOf(
       active.delete(key);
     } else known.strongest = strongestOf([known.strongest ?? undefined, strength]) ?? null;
   }
-  return told.sort((a, b) => a.at.localeCompare(b.at));
+  return alerts.sort((a, b) => a.at.localeCompare(b.at));
 }
 
-/** With whether each has its counterpart among the others. */
+/** Marks each alert with whether `others` contains a matching alert. */
 export function compareAlerts(
-  told: readonly Omit<ToldAlert, 'told_in_force'>[],
+  alerts: readonly Omit<ToldAlert, 'told_in_force'>[],
   others: readonly Omit<ToldAlert, 'told_in_force'>[],
 ): readonly ToldAlert[] {
-  return told.map((alert) => ({ ...alert, told_in_force: others.some((other) => isSame(alert, other)) }));
+  return alerts.map((alert) => ({ ...alert, told_in_force: others.some((other) => isSame(alert, other)) }));
 }
 
 type Spanned = Pick<ToldAlert, 'at' | 'ended_at' | 'device'>;
@@ -67,10 +70,10 @@ function isSame(a: Spanned, b: Spanned): boolean {
   // Quorums are matched by origin time: an aftershock during another alert is a different event.
   const endOf = ({ at, device, ended_at: endedAt }: Spanned): number =>
     endedAt === null ? Infinity : Date.parse(device === null ? at : endedAt);
-  return Date.parse(a.at) - SAME_MS <= endOf(b) && Date.parse(b.at) - SAME_MS <= endOf(a);
+  return Date.parse(a.at) - MATCH_TOLERANCE_MS <= endOf(b) && Date.parse(b.at) - MATCH_TOLERANCE_MS <= endOf(a);
 }
 
-/** By its distance from zero. */
+/** Returns the value with the largest magnitude. */
 function strongestOf(values: readonly (number | undefined)[]): number | undefined {
   return values.reduce((best, value) => {
     if (value === undefined) return best;

@@ -7,25 +7,31 @@ import { openProgress } from '../../output/progress.ts';
 import { tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
 import { findRedis } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
-import { DeadLetters, formatLetterName, parseLetterName, type LetterName, type StoredLetter } from './dead-letters.ts';
+import {
+  DeadLetterQueue,
+  formatDeadLetterId,
+  parseDeadLetterId,
+  type DeadLetterId,
+  type StoredDeadLetter,
+} from './dead-letter-queue.ts';
 
-interface Choice extends OutputOptions {
+interface SelectionOptions extends OutputOptions {
   readonly reason?: string;
   readonly all: boolean;
 }
 
-const MOST_LISTED = 100_000;
+const MAX_LIMIT = 100_000;
 
-export async function listLetters(
+export async function listDeadLetters(
   options: OutputOptions & { readonly reason?: string; readonly limit: string },
 ): Promise<void> {
   const limit = Number(options.limit);
-  if (!Number.isInteger(limit) || limit < 1 || limit > MOST_LISTED) {
-    throw new UsageFailure(`--limit is from 1 to ${MOST_LISTED}`);
+  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT) {
+    throw new UsageFailure(`--limit is from 1 to ${MAX_LIMIT}`);
   }
   checkReason(options.reason);
   await withDeadLetters(async (letters) => {
-    const listed: StoredLetter[] = [];
+    const listed: StoredDeadLetter[] = [];
     let total = 0;
     for await (const letter of letters.all()) {
       if (options.reason !== undefined && letter.reason !== options.reason) continue;
@@ -36,8 +42,8 @@ export async function listLetters(
   });
 }
 
-export async function showLetter(text: string, options: OutputOptions): Promise<void> {
-  const name = parseLetterName(text);
+export async function showDeadLetter(text: string, options: OutputOptions): Promise<void> {
+  const name = parseDeadLetterId(text);
   await withDeadLetters(async (letters) => {
     const letter = await letters.find(name);
     if (letter === undefined) throw new CommandFailure(`there is no dead letter ${text}`);
@@ -54,72 +60,79 @@ export async function showLetter(text: string, options: OutputOptions): Promise<
   });
 }
 
-export async function replayLetters(names: readonly string[], choice: Choice): Promise<void> {
-  await changeLetters(names, choice, { done: 'back in the log', change: (letters, name) => letters.replay(name) });
+export async function replayDeadLetters(names: readonly string[], selection: SelectionOptions): Promise<void> {
+  await applyToSelection(names, selection, {
+    done: 'back in the log',
+    change: (letters, name) => letters.replay(name),
+  });
 }
 
-/** Asks before it discards letters that nobody has named. */
-export async function discardLetters(
+/** Asks for confirmation unless the dead letters were named explicitly. */
+export async function discardDeadLetters(
   names: readonly string[],
-  choice: Choice & { readonly yes: boolean },
+  selection: SelectionOptions & { readonly yes: boolean },
 ): Promise<void> {
-  await changeLetters(names, choice, {
+  await applyToSelection(names, selection, {
     done: 'discarded',
     change: (letters, name) => letters.discard(name),
     before: async (count) => {
-      if (names.length > 0 || count === 0 || choice.yes) return;
-      const question = `discard ${count} dead ${count === 1 ? 'letter' : 'letters'}, whose readings are gone then?`;
+      if (names.length > 0 || count === 0 || selection.yes) return;
+      const question = `discard ${count} dead ${count === 1 ? 'letter' : 'letters'}? The readings will be lost.`;
       await confirm(question, 'nothing is discarded');
     },
   });
 }
 
-interface LetterChange {
-  /** What has become of them. */
+interface DeadLetterAction {
+  /** Result text for the summary line, such as "discarded". */
   readonly done: string;
-  readonly change: (letters: DeadLetters, name: LetterName) => Promise<boolean>;
-  /** Once it is known how many they are. */
+  readonly change: (letters: DeadLetterQueue, name: DeadLetterId) => Promise<boolean>;
+  /** Called with the number of selected dead letters before any is changed. */
   readonly before?: (count: number) => Promise<void>;
 }
 
-async function changeLetters(
+async function applyToSelection(
   texts: readonly string[],
-  choice: Choice,
-  { done, change, before }: LetterChange,
+  selection: SelectionOptions,
+  { done, change, before }: DeadLetterAction,
 ): Promise<void> {
-  const given = [texts.length > 0, choice.reason !== undefined, choice.all].filter(Boolean).length;
-  if (given !== 1) throw new UsageFailure('say which: either their names, or --reason <reason>, or --all');
-  checkReason(choice.reason);
-  const names = texts.map(parseLetterName);
+  const given = [texts.length > 0, selection.reason !== undefined, selection.all].filter(Boolean).length;
+  if (given !== 1)
+    throw new UsageFailure('select dead letters with exactly one of: their names, --reason <reason>, --all');
+  checkReason(selection.reason);
+  const names = texts.map(parseDeadLetterId);
   await withDeadLetters(async (letters) => {
-    const chosen = names.length > 0 ? names : await chooseLetters(letters, choice);
-    await before?.(chosen.length);
+    const selected = names.length > 0 ? names : await selectDeadLetters(letters, selection);
+    await before?.(selected.length);
     const missing: string[] = [];
     let changed = 0;
     {
-      using progress = openProgress('dead letters', chosen.length);
-      for (const name of chosen) {
+      using progress = openProgress('dead letters', selected.length);
+      for (const name of selected) {
         if (await change(letters, name)) changed += 1;
-        else missing.push(formatLetterName(name));
+        else missing.push(formatDeadLetterId(name));
         await progress.advance();
       }
     }
-    tellDone(choice, { changed, missing }, `dead letters ${done}: ${changed}`);
+    tellDone(selection, { changed, missing }, `dead letters ${done}: ${changed}`);
     if (missing.length > 0) throw new CommandFailure(`no such dead letters: ${missing.join(', ')}`);
   });
 }
 
-/** Before any of them changes: what is replayed may come back while we go on. */
-async function chooseLetters(letters: DeadLetters, { reason }: Choice): Promise<readonly LetterName[]> {
-  const chosen: LetterName[] = [];
+/** Collects all ids up front: a replayed message may become a new dead letter while the command runs. */
+async function selectDeadLetters(
+  letters: DeadLetterQueue,
+  { reason }: SelectionOptions,
+): Promise<readonly DeadLetterId[]> {
+  const selected: DeadLetterId[] = [];
   for await (const { shard, id, reason: own } of letters.all()) {
-    if (reason === undefined || own === reason) chosen.push({ shard, id });
+    if (reason === undefined || own === reason) selected.push({ shard, id });
   }
-  return chosen;
+  return selected;
 }
 
-async function withDeadLetters(use: (letters: DeadLetters) => Promise<void>): Promise<void> {
-  await withRedis(await findRedis(), (redis) => use(new DeadLetters(redis)));
+async function withDeadLetters(use: (letters: DeadLetterQueue) => Promise<void>): Promise<void> {
+  await withRedis(await findRedis(), (redis) => use(new DeadLetterQueue(redis)));
 }
 
 function checkReason(reason: string | undefined): void {
@@ -127,15 +140,15 @@ function checkReason(reason: string | undefined): void {
   throw new UsageFailure(`--reason is one of ${DEAD_LETTER_REASONS.join(', ')}`);
 }
 
-function timeOf({ buriedMs }: StoredLetter): string {
-  return new Date(buriedMs).toISOString();
+function timeOf({ createdAtMs }: StoredDeadLetter): string {
+  return new Date(createdAtMs).toISOString();
 }
 
-function describe(listed: readonly StoredLetter[], total: number): object {
+function describe(listed: readonly StoredDeadLetter[], total: number): object {
   const letters = listed.map((letter) => {
     const pack = parseAdmittedPack(letter.pack);
     return {
-      name: formatLetterName(letter),
+      name: formatDeadLetterId(letter),
       buried_at: timeOf(letter),
       reason: letter.reason,
       error: letter.error,
@@ -146,13 +159,13 @@ function describe(listed: readonly StoredLetter[], total: number): object {
   return { total, letters };
 }
 
-function formatLines(listed: readonly StoredLetter[], total: number): readonly string[] {
+function formatLines(listed: readonly StoredDeadLetter[], total: number): readonly string[] {
   if (total === 0) return ['no dead letters'];
   const lines = listed.map((letter) => {
     const pack = parseAdmittedPack(letter.pack);
     const what = pack === undefined ? '' : `  ${pack.device}, readings: ${pack.metric.length}`;
     const why = letter.error === '' ? '' : `  ${letter.error}`;
-    return `${formatLetterName(letter)}  ${timeOf(letter)}  ${letter.reason}${what}${why}`;
+    return `${formatDeadLetterId(letter)}  ${timeOf(letter)}  ${letter.reason}${what}${why}`;
   });
   return total > listed.length ? [...lines, `and ${total - listed.length} more: see --limit`] : lines;
 }

@@ -3,16 +3,16 @@ import { HELD_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts
 import { isSeenBy, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { HISTORY_COLUMNS, packsOf, type HistoryRow } from './history-packs.ts';
-import { askInTurn, type Pace } from './pace.ts';
-import { AHEAD_US, type OfInterest } from './read-history.ts';
+import { runThrottled, type DatabaseBudget } from './database-budget.ts';
+import { MAX_FUTURE_US, type HistoryFilter } from './read-history.ts';
 
-/** A statement reads so many readings, or a few more: nobody waits long for it. */
-const WANTED = 2000;
+/** Target number of readings per statement, small enough not to block other clients for long. */
+const TARGET_ROWS = 2000;
 const FIRST_WINDOW_US = 2_000_000;
-const SHORTEST_WINDOW_US = 100_000;
-const LONGEST_WINDOW_US = 3_600_000_000;
+const MIN_WINDOW_US = 100_000;
+const MAX_WINDOW_US = 3_600_000_000;
 
-/** By the times of the readings, each of which is looked at once. */
+/** Windows by reading time rather than arrival time, so that each row is scanned once. */
 const WINDOW = `
   SELECT m.device_id, m.name, m.unit, r.*
     FROM metrics m
@@ -29,35 +29,35 @@ const WINDOW = `
    WHERE (m.name = ANY($5) OR ($6 AND m.unit IN ('lat', 'lon')))
      AND ($8::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${isSeenBy('$8')}))`;
 
-/** As `readHistory`, in small statements with pauses between them: for a database whose one session all share. */
-export async function* readInTurn(
+/** Like `readHistory`, but in small statements with pauses, for the embedded database's shared session. */
+export async function* readHistoryThrottled(
   { database }: DatabaseStore,
   { zones: own }: Actor,
   { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
-  { metrics, positions, oldestS }: OfInterest,
-  pace: Pace,
+  { metrics, positions, oldestS }: HistoryFilter,
+  pace: DatabaseBudget,
 ): AsyncGenerator<RunPack> {
-  const endUs = toUs + AHEAD_US;
+  const endUs = toUs + MAX_FUTURE_US;
   let atUs = fromUs - HELD_AFTER_US - LATE_AFTER_US - Math.ceil(oldestS * 1e6);
   let widthUs = FIRST_WINDOW_US;
-  /** Read, and not due yet: others that came before them may have later times. */
-  let kept: HistoryRow[] = [];
+  /** Rows held back because a later window may still contain rows that arrived earlier. */
+  let buffered: HistoryRow[] = [];
   while (atUs < endUs) {
     const nextUs = Math.min(endUs, Math.round(atUs + widthUs));
     const values = [atUs, nextUs, fromUs, toUs, metrics, positions, oldestS > 0, own];
-    const { rows } = await askInTurn(pace, async () => await database.query<HistoryRow>(WINDOW, values));
-    kept.push(...rows);
+    const { rows } = await runThrottled(pace, async () => await database.query<HistoryRow>(WINDOW, values));
+    buffered.push(...rows);
     atUs = nextUs;
-    widthUs = Math.min(LONGEST_WINDOW_US, Math.max(SHORTEST_WINDOW_US, widthUs * growthOf(rows.length)));
-    if (kept.length > 4 * WANTED || atUs >= endUs) {
-      const dueUs = atUs >= endUs ? Infinity : atUs - AHEAD_US;
-      yield* packsOf(kept.filter(({ received_us: us }) => Number(us) < dueUs).sort(byArrival));
-      kept = kept.filter(({ received_us: us }) => Number(us) >= dueUs);
+    widthUs = Math.min(MAX_WINDOW_US, Math.max(MIN_WINDOW_US, widthUs * growthOf(rows.length)));
+    if (buffered.length > 4 * TARGET_ROWS || atUs >= endUs) {
+      const dueUs = atUs >= endUs ? Infinity : atUs - MAX_FUTURE_US;
+      yield* packsOf(buffered.filter(({ received_us: us }) => Number(us) < dueUs).sort(byArrival));
+      buffered = buffered.filter(({ received_us: us }) => Number(us) >= dueUs);
     }
   }
 }
 
-const growthOf = (rows: number): number => Math.min(4, Math.max(0.1, WANTED / Math.max(1, rows)));
+const growthOf = (rows: number): number => Math.min(4, Math.max(0.1, TARGET_ROWS / Math.max(1, rows)));
 
 function byArrival(a: HistoryRow, b: HistoryRow): number {
   return (
