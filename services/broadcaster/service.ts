@@ -20,7 +20,7 @@ import { fanOut } from './delivery/fan-out.ts';
 import { FilterSets } from './delivery/filter-sets.ts';
 import { AlertDocuments } from './documents/alert-documents.ts';
 import { addDocumentRoutes } from './documents/document-routes.ts';
-import { HeardProofs } from './stream/heard-proofs.ts';
+import { ReceivedProbes } from './stream/received-probes.ts';
 import { addActiveRoute } from './http/active-route.ts';
 import { EventStreams } from './http/event-streams.ts';
 import { addPreflight } from './http/preflight.ts';
@@ -28,7 +28,7 @@ import { addProbeRoute } from './http/probe-route.ts';
 import { createBroadcasterMetrics, registerBroadcasterSizes } from './metrics.ts';
 import { AlertSockets } from './sockets/alert-sockets.ts';
 import { AlertStream } from './stream/alert-stream.ts';
-import { StreamReader } from './stream/stream-reader.ts';
+import { AlertStreamReader } from './stream/stream-reader.ts';
 import { startSubscriberLoops } from './subscriber-loops.ts';
 import { RegistryLookup } from './views/registry-lookup.ts';
 
@@ -95,12 +95,12 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const stream = new AlertStream({
     lookup,
     subscriber,
-    reader: new StreamReader(redis),
+    reader: new AlertStreamReader(redis),
     window: {
       count: config.TELLTALE_BROADCASTER_WINDOW_COUNT,
       ageMs: config.TELLTALE_BROADCASTER_WINDOW_S * 1000,
     },
-    gatherMs: () => limits.open * BATCH_MS_PER_CONNECTION,
+    batchMs: () => limits.open * BATCH_MS_PER_CONNECTION,
     onEntry: (entry) => publish(entry),
     onReset: () => {
       metrics.resets.inc();
@@ -130,7 +130,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const publish = fanOut(sets, [sockets, streams], metrics);
   resources.defer('alert stream', () => stream.close());
   await stream.start();
-  const probes = new HeardProofs();
+  const probes = new ReceivedProbes();
   await probes.start(subscriber, log);
 
   const exposure = { host, port, mode: publicMode, verifies_tokens: policy.tokens !== undefined };

@@ -3,11 +3,11 @@ import type { ConnectionPolicy } from './access/connection-policy.ts';
 import type { FilterSet, FilterSets } from './delivery/filter-sets.ts';
 import type { AlertStream } from './stream/alert-stream.ts';
 
-/** Connections of one kind. */
+/** The connections of one transport: WebSocket or server-sent events. */
 interface Connections {
-  /** To those who follow the set, and are not behind. */
+  /** Sends a heartbeat to the set's live subscribers. */
   heartbeat(set: FilterSet, text: string): void;
-  /** Ends what has had its time. */
+  /** Closes connections that timed out or whose token expired. */
   look(): void;
 }
 
@@ -19,15 +19,15 @@ export interface SubscriberLoopOptions {
   readonly heartbeatS: number;
 }
 
-const LOOK_EVERY_MS = 500;
-const RELOAD_EVERY_MS = 5000;
+const TIMEOUT_CHECK_INTERVAL_MS = 500;
+const JWKS_RELOAD_INTERVAL_MS = 5000;
 
-/** What happens to connections without anybody's doing. */
+/** Starts the timers for heartbeats, connection timeouts and JWKS reloading. */
 export function startSubscriberLoops({ stream, sets, targets, policy, heartbeatS }: SubscriberLoopOptions): {
   close: () => void;
 } {
   let wasAlive = stream.alive;
-  const beat = (sets: Iterable<FilterSet>): void => {
+  const sendHeartbeats = (sets: Iterable<FilterSet>): void => {
     const { epoch, end } = stream.window;
     const message: ServerMessage = {
       type: 'heartbeat',
@@ -40,17 +40,17 @@ export function startSubscriberLoops({ stream, sets, targets, policy, heartbeatS
       for (const target of targets) target.heartbeat(set, text);
     }
   };
-  const look = (): void => {
+  const check = (): void => {
     for (const target of targets) target.look();
-    // That no alert comes means nothing any more, or something again: nobody waits for the next beat.
-    if (stream.alive !== wasAlive) beat(sets.idleSince(Infinity));
+    // Report a change of the stream's state immediately instead of at the next heartbeat.
+    if (stream.alive !== wasAlive) sendHeartbeats(sets.idleSince(Infinity));
     wasAlive = stream.alive;
   };
   const timers = [
-    // An alert is a sign of life, too: nobody hears nothing for longer than one and a half of them.
-    setInterval(() => beat(sets.idleSince(performance.now() - (heartbeatS * 1000) / 2)), heartbeatS * 1000),
-    setInterval(look, LOOK_EVERY_MS),
-    setInterval(() => policy.tokens?.reload(), RELOAD_EVERY_MS),
+    // Alerts also count as heartbeats. The longest silence is therefore 1.5 intervals.
+    setInterval(() => sendHeartbeats(sets.idleSince(performance.now() - (heartbeatS * 1000) / 2)), heartbeatS * 1000),
+    setInterval(check, TIMEOUT_CHECK_INTERVAL_MS),
+    setInterval(() => policy.tokens?.reload(), JWKS_RELOAD_INTERVAL_MS),
   ];
   return { close: () => timers.forEach((timer) => clearInterval(timer)) };
 }

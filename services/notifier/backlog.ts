@@ -3,7 +3,7 @@ import { parseCursor } from '../../contracts/alerts/cursor.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Samples } from '../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
-import type { NotifierReadings } from './metrics.ts';
+import type { NotifierGauges } from './metrics.ts';
 import { logFields } from './store/notifier-store.ts';
 
 interface ChannelBacklog {
@@ -13,8 +13,8 @@ interface ChannelBacklog {
   readonly failing: number;
 }
 
-/** What is due and not handed over, as it was at the last look. */
-export class Backlog implements NotifierReadings {
+/** Backlog metrics: deliveries that are due but not sent, as of the last `refresh`. */
+export class BacklogMetrics implements NotifierGauges {
   readonly #stores: DatabaseStore;
   readonly #redis: Redis;
   #channels: readonly ChannelBacklog[] = [];
@@ -33,7 +33,7 @@ export class Backlog implements NotifierReadings {
 
   readonly historyLagSeconds = (): number => this.#historyLagS;
 
-  async look(): Promise<void> {
+  async refresh(): Promise<void> {
     const cursor = await this.#redis.hget(redisKeys.notifyLog, logFields.cursor);
     this.#streamLagS = await this.#ageOfFirst(
       redisKeys.alerts,
@@ -55,7 +55,7 @@ export class Backlog implements NotifierReadings {
     return atMs === undefined ? 0 : Math.max(0, Date.now() - atMs) / 1000;
   }
 
-  #read(member: 'waiting' | 'oldest_s' | 'failing'): Samples<'channel'> {
-    return this.#channels.map((channel) => [{ channel: channel.id }, channel[member]]);
+  #read(field: 'waiting' | 'oldest_s' | 'failing'): Samples<'channel'> {
+    return this.#channels.map((channel) => [{ channel: channel.id }, channel[field]]);
   }
 }

@@ -30,7 +30,7 @@ export const notifierSettings = {
   TELLTALE_NOTIFIER_ADMIN_PORT: port.default(SERVICES.notifier.adminPort).describe('port for metrics and health'),
   TELLTALE_NOTIFIER_JOBS: integer(1, 200)
     .default(16)
-    .describe('messages that one channel sends at the same time, unless it has a limit of its own'),
+    .describe('concurrent sends per channel, unless the channel sets its own limit'),
   TELLTALE_NOTIFIER_MAP_WAIT_MS: integer(0, 60_000)
     .default(300)
     .describe('milliseconds that an earthquake email waits for its map before it is sent without one'),
@@ -56,11 +56,11 @@ export const notifierSettings = {
   TELLTALE_NOTIFIER_INGEST_URL: httpUrl
     .optional()
     .describe(
-      'address of an ingest, which gets a signed test reading every 10 s to check that alerts would reach people',
+      'URL of the ingest service, which receives a signed test reading every 10 s as an end-to-end health probe',
     ),
   TELLTALE_NOTIFIER_BROADCASTER_URL: httpUrl
     .optional()
-    .describe('address of a broadcaster, which is asked whether the test reading has arrived'),
+    .describe('URL of a broadcaster, which is polled to confirm that the test reading arrived'),
   TELLTALE_NOTIFIER_HEARTBEAT_URL: httpUrl
     .optional()
     .describe(
@@ -73,7 +73,7 @@ export const notifierSettings = {
   TELLTALE_NOTIFIER_STREAM_ONLY: z
     .stringbool()
     .default(false)
-    .describe('alerts are read from the alert stream, so a rule without a notification route is no health problem'),
+    .describe('alerts are read from the alert stream, so a rule without a notification route is not a health problem'),
   TELLTALE_NOTIFIER_DATABASE_CONNECTIONS: integer(1, 100)
     .default(6)
     .describe('database connections; 1 for the embedded database'),

@@ -9,8 +9,8 @@ export interface NotifierMetrics {
   readonly seconds: Histogram;
 }
 
-/** What is read when it is scraped. */
-export interface NotifierReadings {
+/** Gauge values that are read at scrape time. */
+export interface NotifierGauges {
   readonly waiting: () => Samples<'channel'>;
   readonly oldestSeconds: () => Samples<'channel'>;
   readonly failing: () => Samples<'channel'>;
@@ -18,17 +18,17 @@ export interface NotifierReadings {
   readonly historyLagSeconds: () => number;
 }
 
-export interface HealthReadings {
+export interface HealthGauges {
   readonly status: () => Samples<'status'>;
   readonly findings: () => Samples<'code' | 'level'>;
 }
 
-const HANDED_OVER_S = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600];
+const DELIVERY_BUCKETS_S = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600];
 
 export function createNotifierMetrics(registry: Registry): NotifierMetrics {
   const metrics = new MetricSet(registry);
   return {
-    planned: metrics.counter('notify_deliveries_total', 'Messages to people.'),
+    planned: metrics.counter('notify_deliveries_total', 'Alert notifications planned.'),
     attempts: metrics.counterOf('notify_attempts_total', 'Attempts to deliver a message.', 'outcome', [
       'delivered',
       'failed',
@@ -36,12 +36,12 @@ export function createNotifierMetrics(registry: Registry): NotifierMetrics {
     seconds: metrics.histogram(
       'notify_delivery_seconds',
       'Time from when a message was due to its delivery.',
-      HANDED_OVER_S,
+      DELIVERY_BUCKETS_S,
     ),
   };
 }
 
-export function registerNotifierReadings(registry: Registry, readings: NotifierReadings): void {
+export function registerNotifierGauges(registry: Registry, readings: NotifierGauges): void {
   const metrics = new MetricSet(registry);
   metrics.readings(
     'notify_waiting_deliveries',
@@ -55,15 +55,10 @@ export function registerNotifierReadings(registry: Registry, readings: NotifierR
     ['channel'],
     readings.oldestSeconds,
   );
-  metrics.readings(
-    'notify_channel_failing',
-    '1 for a channel that delivers nothing, else 0.',
-    ['channel'],
-    readings.failing,
-  );
+  metrics.readings('notify_channel_failing', '1 if the channel is failing, else 0.', ['channel'], readings.failing);
   metrics.reading(
     'notify_stream_lag_seconds',
-    'Age of the oldest change of an alert that the notifier has not processed; 0 if there is none.',
+    'Age of the oldest alert transition that the notifier has not processed; 0 if there is none.',
     readings.streamLagSeconds,
   );
   metrics.reading(
@@ -73,7 +68,7 @@ export function registerNotifierReadings(registry: Registry, readings: NotifierR
   );
 }
 
-export function registerHealthReadings(registry: Registry, readings: HealthReadings): void {
+export function registerHealthGauges(registry: Registry, readings: HealthGauges): void {
   const metrics = new MetricSet(registry);
   metrics.readings(
     'notify_health_status',
@@ -89,10 +84,10 @@ export function registerHealthReadings(registry: Registry, readings: HealthReadi
   );
 }
 
-/** Everything that the service measures, without values. docs/metrics.md is written from it. @public */
+/** Registers all of the service's metrics without values, to generate docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createNotifierMetrics(registry);
-  registerNotifierReadings(registry, UNREAD);
-  registerHealthReadings(registry, UNREAD);
+  registerNotifierGauges(registry, UNREAD);
+  registerHealthGauges(registry, UNREAD);
   new LoopMetrics(registry);
 }

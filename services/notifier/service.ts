@@ -12,34 +12,34 @@ import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { within } from '../../platform/lifecycle/within.ts';
-import { Backlog } from './backlog.ts';
+import { BacklogMetrics } from './backlog.ts';
 import { openSenders } from './channels/open-senders.ts';
 import type { NotifierConfig } from './config.ts';
-import { Directory } from './directory/directory.ts';
+import { NotifierDirectory } from './directory/directory.ts';
 import { RegistryView } from './directory/registry-view.ts';
 import { Coordinator } from './dispatch/coordinator.ts';
 import { AdminNotices } from './health/admin-notices.ts';
 import { HealthWatch } from './health/health-watch.ts';
-import { Heartbeat } from './health/heartbeat.ts';
+import { HeartbeatPinger } from './health/heartbeat.ts';
 import { openMaps } from './map/open-maps.ts';
-import { createNotifierMetrics, registerHealthReadings, registerNotifierReadings } from './metrics.ts';
-import { Prover } from './prove/prove-links.ts';
+import { createNotifierMetrics, registerHealthGauges, registerNotifierGauges } from './metrics.ts';
+import { HealthProbe } from './probe/health-probe.ts';
 import { JobRunner } from './send/job-runner.ts';
 import { SendQueue } from './send/send-queue.ts';
 import { NotifierStore } from './store/notifier-store.ts';
 
-export const PROVE_EVERY_MS = 10_000;
-export const CHECK_HEALTH_EVERY_MS = 10_000;
+export const PROBE_INTERVAL_MS = 10_000;
+export const HEALTH_CHECK_INTERVAL_MS = 10_000;
 const UNREADABLE_CHANNEL = 'it cannot open a channel: its TELLTALE_API_KEY_RING must be that of the API';
-const PATIENT_FOR_MS = 20_000;
-export const CHECK_CHANNELS_EVERY_MS = 20_000;
-/** Below the time between two scrapes. */
-const MEASURE_EVERY_MS = 5000;
-const HEARTBEAT_EVERY_MS = 400;
-const PROJECT_EVERY_MS = 250;
-const SYNC_EVERY_MS = 100;
-/** For each phase of stopping. A send without a reply by then is repeated later, with the same id. */
-const STOP_WITHIN_MS = 1000;
+const PROBE_GRACE_PERIOD_MS = 20_000;
+export const CHANNEL_CHECK_INTERVAL_MS = 20_000;
+/** Shorter than the Prometheus scrape interval. */
+const BACKLOG_INTERVAL_MS = 5000;
+const HEARTBEAT_INTERVAL_MS = 400;
+const PROJECTION_INTERVAL_MS = 250;
+const SYNC_INTERVAL_MS = 100;
+/** Timeout for each shutdown phase. A send without a response by then is retried later with the same id. */
+const STOP_TIMEOUT_MS = 1000;
 
 export async function startNotifier({
   config,
@@ -67,14 +67,14 @@ export async function startNotifier({
     config,
     resources,
     publicUrl,
-    // If PostgreSQL is down, the next message finds the subscription gone again.
+    // Best effort: if PostgreSQL is down, the next send detects the expired subscription again.
     onPushTargetGone: (id) =>
       void database.query('DELETE FROM push_subscriptions WHERE id = $1', [id]).catch(() => undefined),
   });
   const shared = {
     log,
     store: new NotifierStore(redis, randomUUID()),
-    directory: new Directory(redis, keyRing, log),
+    directory: new NotifierDirectory(redis, keyRing, log),
     registry: new RegistryView(redis, log),
   };
   const maps = openMaps({ ...shared, config, resources });
@@ -96,28 +96,28 @@ export async function startNotifier({
   });
   resources.defer('jobs', async () => {
     queue.pause();
-    // Without a standby it goes on coordinating, to record the results of the last sends.
+    // Without a standby, keep coordinating to record the results of the last sends.
     if (coordinator.hasStandby) void coordinator.close();
-    await within(STOP_WITHIN_MS, runner.drain());
+    await within(STOP_TIMEOUT_MS, runner.drain());
     await within(
-      STOP_WITHIN_MS,
+      STOP_TIMEOUT_MS,
       runner.abandon().then(async () => await Promise.all([coordinator.close(), queue.close()])),
     );
   });
-  const looking = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', manner: 'fail-fast' }, log);
-  resources.defer('Redis of proofs', () => looking.disconnect());
-  const prover = new Prover({
-    ...{ stores, redis: looking },
+  const healthRedis = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', manner: 'fail-fast' }, log);
+  resources.defer('Redis of proofs', () => healthRedis.disconnect());
+  const probe = new HealthProbe({
+    ...{ stores, redis: healthRedis },
     ingestUrl: config.TELLTALE_NOTIFIER_INGEST_URL,
     broadcasterUrl: config.TELLTALE_NOTIFIER_BROADCASTER_URL,
     trust: openServiceTrust({ config, log, resources }),
-    askQueue: async () => await queue.ping(),
-    patientForMs: PATIENT_FOR_MS,
+    pingQueue: async () => await queue.ping(),
+    gracePeriodMs: PROBE_GRACE_PERIOD_MS,
     findOwnFault: () => (shared.directory.hasUnreadableChannel ? UNREADABLE_CHANNEL : undefined),
     isStreamOnly: config.TELLTALE_NOTIFIER_STREAM_ONLY,
   });
   const heartbeatUrl = config.TELLTALE_NOTIFIER_HEARTBEAT_URL;
-  const heartbeat = heartbeatUrl === undefined ? undefined : new Heartbeat(heartbeatUrl, config, log);
+  const heartbeat = heartbeatUrl === undefined ? undefined : new HeartbeatPinger(heartbeatUrl, config, log);
   resources.defer('heartbeat', () => heartbeat?.close());
   const notices = config.TELLTALE_NOTIFIER_HEALTH_NOTICES
     ? new AdminNotices({
@@ -125,36 +125,36 @@ export async function startNotifier({
         sender,
         keyRing,
         publicUrl,
-        redis: looking,
+        redis: healthRedis,
         isCoordinator: () => coordinator.isCoordinating,
       })
     : undefined;
-  const health = new HealthWatch(new HealthMonitor({ database, redis: looking }), notices, heartbeat);
-  const backlog = new Backlog(stores, redis);
+  const health = new HealthWatch(new HealthMonitor({ database, redis: healthRedis }), notices, heartbeat);
+  const backlog = new BacklogMetrics(stores, redis);
   const loops = (
     [
-      { name: 'plan deliveries', pauseMs: HEARTBEAT_EVERY_MS, pass: () => coordinator.heartbeat() },
-      { name: 'queue deliveries', pauseMs: SYNC_EVERY_MS, pass: () => coordinator.syncDatabase() },
-      { name: 'project directory', pauseMs: PROJECT_EVERY_MS, pass: () => coordinator.project() },
+      { name: 'plan deliveries', pauseMs: HEARTBEAT_INTERVAL_MS, pass: () => coordinator.heartbeat() },
+      { name: 'queue deliveries', pauseMs: SYNC_INTERVAL_MS, pass: () => coordinator.syncDatabase() },
+      { name: 'project directory', pauseMs: PROJECTION_INTERVAL_MS, pass: () => coordinator.project() },
       {
         name: 'check channels',
-        pauseMs: CHECK_CHANNELS_EVERY_MS,
+        pauseMs: CHANNEL_CHECK_INTERVAL_MS,
         pass: async (signal) => {
-          while (!(await coordinator.checkChannels(sender))) await delay(HEARTBEAT_EVERY_MS, undefined, { signal });
+          while (!(await coordinator.checkChannels(sender))) await delay(HEARTBEAT_INTERVAL_MS, undefined, { signal });
         },
       },
-      { name: 'prove links', pauseMs: PROVE_EVERY_MS, pass: (signal) => prover.pass(signal) },
-      { name: 'check health', pauseMs: CHECK_HEALTH_EVERY_MS, pass: () => health.pass() },
-      { name: 'measure deliveries', pauseMs: MEASURE_EVERY_MS, pass: () => backlog.look() },
+      { name: 'prove links', pauseMs: PROBE_INTERVAL_MS, pass: (signal) => probe.pass(signal) },
+      { name: 'check health', pauseMs: HEALTH_CHECK_INTERVAL_MS, pass: () => health.pass() },
+      { name: 'measure deliveries', pauseMs: BACKLOG_INTERVAL_MS, pass: () => backlog.refresh() },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>[]
   ).map(
     (options: Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>) =>
       new RunLoop({ ...options, pauseMs: pausesMs?.[options.name] ?? options.pauseMs, log, metrics: loopMetrics }),
   );
-  registerNotifierReadings(registry, backlog);
-  registerHealthReadings(registry, health);
+  registerNotifierGauges(registry, backlog);
+  registerHealthGauges(registry, health);
   resources.defer('loops', async () => {
-    await within(STOP_WITHIN_MS, Promise.all(loops.map((loop) => loop.close())));
+    await within(STOP_TIMEOUT_MS, Promise.all(loops.map((loop) => loop.close())));
   });
   const admin = new AdminServer({
     host: config.TELLTALE_NOTIFIER_HOST,

@@ -8,10 +8,10 @@ import { applyAlertChange, type AlertChange, type TrackedAlert } from '../../cor
 import type { NamedPlace } from '../../core/places/place.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { subscriberSealContext } from '../../control/notifications/subscribers/subscriptions.ts';
-import { writeAlertMail } from '../../services/notifier/messages/alert-mail.ts';
+import { renderAlertEmail } from '../../services/notifier/messages/alert-email.ts';
 import type { Language } from '../../services/notifier/messages/texts.ts';
 import { JobComposer, type ComposerContext } from '../../services/notifier/send/job-composer.ts';
-import type { AlertMessage } from '../../services/notifier/send-job.ts';
+import type { AlertJobMessage } from '../../services/notifier/send-job.ts';
 import { PUEBLA_ZONE, SOUTH } from './earthquakes.ts';
 
 const keyRing = KeyRing.parse(KeyRing.createKey('test'));
@@ -85,7 +85,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   } as unknown as ComposerContext;
   const { version, kind, decidedMs } = alert.latest;
   const isRequest = reason === 'escalation' || reason === 'reminder';
-  const planned: AlertMessage = {
+  const planned: AlertJobMessage = {
     ...{ id: 'm1', channel: 'mail', route: null, recipient: home ? `subscriber:${SUBSCRIBER}` : 'account:ana' },
     ...{ purpose: isRequest ? reason : 'alert', dueMs: isRequest ? Date.now() : decidedMs },
     items: [{ alert: alert.id, version, kind, reason, reach: null, hasOtherEarthquake: setting.hasOtherEarthquake }],
@@ -101,5 +101,5 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     reason: '',
     leaveUrl: message.leaveUrl,
   };
-  return { message, news, mail: writeAlertMail(news, frame), hasMap: message.drawMap !== undefined };
+  return { message, news, mail: renderAlertEmail(news, frame), hasMap: message.drawMap !== undefined };
 }

@@ -13,7 +13,7 @@ import { partOfSubscriber } from '../../services/notifier/directory/parts.ts';
 import { Dispatcher, type DispatcherContext } from '../../services/notifier/dispatch/dispatcher.ts';
 import type { HistoryEntry } from '../../services/notifier/history/history-entry.ts';
 import { createNotifierMetrics } from '../../services/notifier/metrics.ts';
-import type { AlertMessage, JobItem } from '../../services/notifier/send-job.ts';
+import type { AlertJobMessage, JobItem } from '../../services/notifier/send-job.ts';
 
 const MAIL = {
   kind: 'email',
@@ -40,7 +40,7 @@ export const ORIGIN = { lat: 17, lon: -98 };
 const metrics = createNotifierMetrics(new Registry());
 
 /** One alert in one attempt. */
-export interface Attempted extends Omit<AlertMessage, 'items'>, JobItem {
+export interface Attempted extends Omit<AlertJobMessage, 'items'>, JobItem {
   readonly snapshot: AlertSnapshot;
   readonly atMs: number;
   outcome: 'in flight' | 'delivered' | 'failed' | 'lost';
@@ -48,7 +48,7 @@ export interface Attempted extends Omit<AlertMessage, 'items'>, JobItem {
 
 interface InFlight {
   readonly job: string;
-  readonly message: AlertMessage;
+  readonly message: AlertJobMessage;
   readonly attempted: readonly Attempted[];
   readonly endsMs: number;
   readonly sent: Sent;
@@ -66,7 +66,7 @@ export class NotificationWorld {
   readonly people = new Map<string, RoutingAccount>();
   readonly stoppedMails = new Set<string>();
   /** What each channel answers, and how many milliseconds that takes. */
-  readonly replies = new Map<string, Sent | ((message: AlertMessage) => Sent)>();
+  readonly replies = new Map<string, Sent | ((message: AlertJobMessage) => Sent)>();
   readonly delays = new Map<string, number>();
   onAttempt = (_attempted: Attempted): void => undefined;
   readonly #subscribers = new Map<string, Subscriber[]>();
@@ -286,7 +286,7 @@ export class NotificationWorld {
     this.#wakeMs = wakeMs;
     this.#commit();
     for (const { id: job, alerts, messages } of jobs) {
-      for (const message of messages as AlertMessage[]) {
+      for (const message of messages as AlertJobMessage[]) {
         const attempted = message.items.map((item): Attempted => {
           const snapshot = snapshotAt(alerts[item.alert]!, item.version);
           return { ...message, ...item, snapshot, atMs: this.nowMs, outcome: 'in flight' };

@@ -7,7 +7,7 @@ import { toHealth } from '../../../control/system/health/present.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { CHECK_HEALTH_EVERY_MS } from '../../../services/notifier/service.ts';
+import { HEALTH_CHECK_INTERVAL_MS } from '../../../services/notifier/service.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
@@ -64,7 +64,7 @@ async function runHealthBench(context: BenchContext): Promise<BenchReport> {
       await measure(CHECKS, false),
       await measure(CHECKS, true),
     ];
-    const percent = (100 * steadyMs) / CHECK_HEALTH_EVERY_MS;
+    const percent = (100 * steadyMs) / HEALTH_CHECK_INTERVAL_MS;
     return {
       fields: {
         devices: DEVICES,

@@ -8,7 +8,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readRules } from '../../../platform/redis/read-projection.ts';
 import { audienceKey, type Audience } from '../views/audience.ts';
 import { QuorumViews } from '../views/quorum-views.ts';
-import { isQuorum, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
+import { isQuorumAlert, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
 
 /** How long a snapshot of the alerts is cached. */
 const SNAPSHOT_TTL_MS = 1000;
@@ -86,7 +86,7 @@ export class AlertDocuments {
     if (view === undefined) return undefined;
     const { redis, sender, senderName } = this.#options;
     const { rule: id } = view.transition;
-    const rules = isQuorum(view.transition) ? registry.rules : await readRules(redis, [id]);
+    const rules = isQuorumAlert(view.transition) ? registry.rules : await readRules(redis, [id]);
     return writeAlertCap(view, rules.get(id), { sender, senderName });
   }
 
@@ -102,7 +102,7 @@ export class AlertDocuments {
 function viewOf(record: AlertRecord, audience: Audience, registry: RegistryExcerpt): AlertRecord | undefined {
   if (audience === undefined) return record;
   const { transition, earlier } = record;
-  const quorum = isQuorum(transition) ? new QuorumViews(transition, registry) : undefined;
+  const quorum = isQuorumAlert(transition) ? new QuorumViews(transition, registry) : undefined;
   if (audience === 'public') return quorum?.publicView && { transition: quorum.publicView, earlier };
   if (!affectsZones(audience, { zones: transition.zones, shaking: transition.evidence.shaking })) return undefined;
   return { transition: quorum?.forZones(audience) ?? transition, earlier };

@@ -1,14 +1,14 @@
 import { proofPath } from '../../../contracts/redis/probe-device.ts';
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
-import type { HeardProofs } from '../stream/heard-proofs.ts';
+import type { ReceivedProbes } from '../stream/received-probes.ts';
 import { HttpExchange } from './exchange.ts';
 
 /**
  * `GET /v1/proofs/{nonce}`: lets the health probe check whether its nonce reached this broadcaster. Reveals nothing
  * else.
  */
-export function addProbeRoute(app: TemplatedApp, probes: Pick<HeardProofs, 'has'>, policy: ConnectionPolicy): void {
+export function addProbeRoute(app: TemplatedApp, probes: Pick<ReceivedProbes, 'has'>, policy: ConnectionPolicy): void {
   app.get(proofPath(':nonce'), (response, request) => {
     const exchange = new HttpExchange(response, request, policy);
     void exchange.acceptsService().then((isAccepted) => {

@@ -11,60 +11,60 @@ import { channelIn } from '../../../platform/redis/channel-in.ts';
 import { keepSubscribed } from '../../../platform/redis/keep-subscribed.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
-import { factsOf } from '../views/alert-facts.ts';
+import { alertFactsOf } from '../views/alert-facts.ts';
 import { AlertViews } from '../views/alert-views.ts';
-import { EMPTY_EXCERPT, isQuorum, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
+import { EMPTY_EXCERPT, isQuorumAlert, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
 import { ActiveAlerts } from './active-alerts.ts';
 import { AlertEntry } from './alert-entry.ts';
 import { AlertWindow, type WindowLimits } from './alert-window.ts';
-import type { RawEntry, StreamEnd, StreamReader } from './stream-reader.ts';
+import type { RawStreamEntry, StreamEnd, AlertStreamReader } from './stream-reader.ts';
 
-const BEAT_EVERY_MS = 1000;
-/** Three beats without an answer. */
-const SILENT_AFTER_MS = 3000;
+const POLL_INTERVAL_MS = 1000;
+/** The stream counts as down after three poll intervals without a response from Redis. */
+const DOWN_AFTER_MS = 3000;
 const PUBLISHED_HEAD = /^\{"type":"alert","cursor":"[0-9-]+",(?:"previous":"[0-9-]+",)?/;
-const NOTHING: Cursor = { ms: 0, seq: 0 };
+const ZERO_CURSOR: Cursor = { ms: 0, seq: 0 };
 
 export interface AlertStreamOptions {
-  /** A connection of its own: one that subscribes can do nothing else. */
+  /** Dedicated connection: one in subscriber mode cannot run other commands. */
   readonly subscriber: RedisConnection;
-  readonly reader: Pick<StreamReader, 'end' | 'after' | 'last' | 'records'>;
+  readonly reader: Pick<AlertStreamReader, 'end' | 'after' | 'last' | 'records'>;
   readonly lookup: Pick<RegistryLookup, 'find'>;
   readonly window: WindowLimits;
   /**
-   * How long a transition may wait for others that come right behind it: several cost a subscriber's connection little more than
-   * one. Below a millisecond none waits.
+   * How long to wait for further transitions to send in one batch, which costs little more per connection than a single
+   * one. Below 1 ms there is no batching.
    */
-  readonly gatherMs: () => number;
+  readonly batchMs: () => number;
   readonly onEntry: (entry: AlertEntry) => void;
-  /** The stream is another one: what was told of it may never have been. */
+  /** Called when the stream was replaced or lost data, so earlier entries may no longer exist. */
   readonly onReset: () => void;
   readonly metrics: BroadcasterMetrics;
   readonly log: Logger;
 }
 
 /**
- * The transitions in the order of their stream, each once. What is published brings them without delay; where that does not
- * join to what came before, and once a second to be sure, the stream itself is asked.
+ * Emits each alert transition once, in stream order. Pub/Sub provides low latency; the Redis stream is read after any
+ * missed message, and once a second as a safety net.
  */
 export class AlertStream {
   readonly #options: AlertStreamOptions;
   #window: AlertWindow;
   #active = new ActiveAlerts();
-  #answeredAtMs = -Infinity;
+  #respondedAtMs = -Infinity;
   #caughtUpAtMs = -Infinity;
   #timer: NodeJS.Timeout | undefined;
-  /** What was published and is dealt with in one turn. */
-  #gathered: string[] = [];
-  #gathering: NodeJS.Timeout | undefined;
-  readonly #waiting: ((hasSeen: boolean) => void)[] = [];
-  #isLooking = false;
-  /** Entries that there ever were in the stream, up to the end of the window. */
-  #taken = 0;
+  /** Pub/Sub messages waiting to be processed as one batch. */
+  #batch: string[] = [];
+  #batchTimer: NodeJS.Timeout | undefined;
+  readonly #waiting: ((isSynced: boolean) => void)[] = [];
+  #isSyncing = false;
+  /** Number of entries ever added to the stream up to the window's end, for comparison with Redis's `entries-added`. */
+  #entryCount = 0;
 
   constructor(options: AlertStreamOptions) {
     this.#options = options;
-    this.#window = new AlertWindow('', options.window, NOTHING, NOTHING);
+    this.#window = new AlertWindow('', options.window, ZERO_CURSOR, ZERO_CURSOR);
   }
 
   get window(): AlertWindow {
@@ -75,71 +75,71 @@ export class AlertStream {
     return this.#active;
   }
 
-  /** Whether it hears what is decided: a network that has parted leaves a connection open. */
+  /** Whether Redis responded recently. The socket state is not enough: it stays open during a network partition. */
   get alive(): boolean {
-    const since = performance.now() - SILENT_AFTER_MS;
-    return this.#options.subscriber.status === 'ready' && this.#answeredAtMs > since && this.#caughtUpAtMs > since;
+    const since = performance.now() - DOWN_AFTER_MS;
+    return this.#options.subscriber.status === 'ready' && this.#respondedAtMs > since && this.#caughtUpAtMs > since;
   }
 
-  /** Returns when it knows the stream. */
+  /** Resolves once the stream has been loaded. */
   async start(): Promise<void> {
     const { subscriber, log } = this.#options;
     const alerts = channelIn(subscriber, redisChannels.alerts);
     subscriber.on('message', (channel, message) => {
-      if (channel === alerts) this.#gather(message);
+      if (channel === alerts) this.#addToBatch(message);
     });
     await keepSubscribed(subscriber, alerts, log, () => void this.refresh());
-    this.#answeredAtMs = performance.now();
+    this.#respondedAtMs = performance.now();
     await this.refresh();
     if (this.#window.epoch === '') throw new StartupError('The alerts cannot be read. Check the Redis of REDIS_URL.');
-    this.#timer = setInterval(() => void this.#beat(), BEAT_EVERY_MS);
+    this.#timer = setInterval(() => void this.#poll(), POLL_INTERVAL_MS);
   }
 
   close(): void {
     clearInterval(this.#timer);
-    clearTimeout(this.#gathering);
+    clearTimeout(this.#batchTimer);
   }
 
   /**
-   * Asks the stream for what is not known yet. Resolves after a look that began after this call, with false when Redis did not
-   * answer.
+   * Reads new entries from the stream. Resolves after a read that started after this call; false if Redis did not
+   * respond.
    */
   async refresh(): Promise<boolean> {
     return await new Promise((resolve) => {
       this.#waiting.push(resolve);
-      if (!this.#isLooking) void this.#lookForAll();
+      if (!this.#isSyncing) void this.#syncForWaiters();
     });
   }
 
-  async #beat(): Promise<void> {
+  async #poll(): Promise<void> {
     this.#window.dropOlderThan(Date.now());
     void this.refresh();
     try {
       await this.#options.subscriber.ping();
-      this.#answeredAtMs = performance.now();
+      this.#respondedAtMs = performance.now();
     } catch (error) {
       this.#options.log.debug({ err: error }, 'Redis did not answer a ping');
     }
   }
 
-  /** One look at a time: what is counted in it must not be counted twice. */
-  async #lookForAll(): Promise<void> {
-    this.#isLooking = true;
+  /** Runs one read at a time, so that no entry is counted twice. */
+  async #syncForWaiters(): Promise<void> {
+    this.#isSyncing = true;
     while (this.#waiting.length > 0) {
       const waiting = this.#waiting.splice(0);
-      const hasSeen = await this.#look();
-      for (const resolve of waiting) resolve(hasSeen);
+      const isSynced = await this.#trySync();
+      for (const resolve of waiting) resolve(isSynced);
     }
-    this.#isLooking = false;
+    this.#isSyncing = false;
   }
 
-  async #look(): Promise<boolean> {
+  async #trySync(): Promise<boolean> {
     try {
       await this.#catchUp();
       return true;
     } catch (error) {
-      // The next beat tries again.
-      this.#options.log.debug({ err: error }, 'the stream of alerts cannot be read');
+      // The next poll retries.
+      this.#options.log.debug({ err: error }, 'the alert stream cannot be read');
       return false;
     }
   }
@@ -155,31 +155,31 @@ export class AlertStream {
         const page = (await reader.after(this.#window.end)).filter(({ at }) => compareCursors(at, stream.end) <= 0);
         const entries = page.map(parseEntry);
         const registry = await this.#lookUp(entries);
-        for (const entry of entries) this.#take(entry, registry);
+        for (const entry of entries) this.#append(entry, registry);
         metrics.caughtUp.inc(page.length);
         if (page.length === 0) break;
       }
-      // What was there and was not read is lost: Redis came back without it, or it was trimmed meanwhile.
-      if (this.#taken !== stream.added) await this.#load(await reader.end(known, true));
+      // A count mismatch means lost entries: Redis restarted without them, or they were trimmed before being read.
+      if (this.#entryCount !== stream.added) await this.#load(await reader.end(known, true));
     }
     this.#caughtUpAtMs = performance.now();
   }
 
-  /** The stream from its beginning, as far as it is kept. */
+  /** Rebuilds the window and the active alerts from the entries that Redis retains. */
   async #load({ epoch, end, added, length }: StreamEnd): Promise<void> {
     const { reader, window: limits, onReset, log } = this.#options;
-    // What comes after the reading of the end is caught up with.
+    // Ignore entries added since `end` was read; the next catch-up handles them.
     const raw = (await reader.last(limits.count + 1)).filter(({ at }) => compareCursors(at, end) <= 0);
     const records = await reader.records();
-    // A record may be that of a transition behind the end, which would stand before itself.
+    // Skip records newer than `end`: their transitions will still be applied from the stream.
     const changedSince = await this.#fieldsAfter(end);
-    // What was there may have been pushed out by what came meanwhile, or trimmed.
+    // Older entries may have been trimmed, or displaced by new ones during the read.
     const isAll = added === length && raw.length === length;
     const first = raw[0]?.at;
     const entries = (isAll ? raw : raw.slice(1)).map(parseEntry);
     const registry = await this.#lookUp([...entries, ...records]);
     const isFirst = this.#window.epoch === '';
-    const window = new AlertWindow(epoch, limits, isAll ? NOTHING : (first ?? end), end);
+    const window = new AlertWindow(epoch, limits, isAll ? ZERO_CURSOR : (first ?? end), end);
     const active = new ActiveAlerts();
     for (const entry of entries) {
       const read = readEntry(window, active, entry, registry);
@@ -187,17 +187,17 @@ export class AlertStream {
       window.append(read);
       active.apply(read.views);
     }
-    window.passOver(end);
+    window.skipTo(end);
     window.dropOlderThan(Date.now());
     for (const { transition } of records) {
-      if (changedSince.has(factsOf(transition).field)) continue;
+      if (changedSince.has(alertFactsOf(transition).field)) continue;
       active.apply(new AlertViews(transition, JSON.stringify(transition), registry));
     }
     this.#window = window;
     this.#active = active;
-    this.#taken = added;
+    this.#entryCount = added;
     if (isFirst) return;
-    log.warn({ epoch }, 'the stream of alerts is another one: Redis has lost what it had');
+    log.warn({ epoch }, 'the alert stream was reset: Redis has lost data');
     onReset();
   }
 
@@ -205,34 +205,34 @@ export class AlertStream {
     return await this.#options.lookup.find(entries.flatMap(({ transition }) => transition ?? []));
   }
 
-  /** Of the alerts that have transitions behind the cursor. */
+  /** The `<rule>|<subject>` keys of alerts with transitions after the cursor. */
   async #fieldsAfter(cursor: Cursor): Promise<ReadonlySet<string>> {
     const fields = new Set<string>();
     let at: Cursor | undefined = cursor;
     while (at !== undefined) {
-      const page: readonly RawEntry[] = await this.#options.reader.after(at);
+      const page: readonly RawStreamEntry[] = await this.#options.reader.after(at);
       for (const { json } of page) {
         const transition = parseTransition(json ?? '');
-        if (transition !== undefined) fields.add(factsOf(transition).field);
+        if (transition !== undefined) fields.add(alertFactsOf(transition).field);
       }
       at = page.at(-1)?.at;
     }
     return fields;
   }
 
-  #gather(message: string): void {
-    this.#gathered.push(message);
-    if (this.#gathering !== undefined) return;
-    const waitMs = this.#options.gatherMs();
+  #addToBatch(message: string): void {
+    this.#batch.push(message);
+    if (this.#batchTimer !== undefined) return;
+    const waitMs = this.#options.batchMs();
     if (waitMs < 1) this.#receiveAll();
-    else this.#gathering = setTimeout(() => this.#receiveAll(), waitMs);
+    else this.#batchTimer = setTimeout(() => this.#receiveAll(), waitMs);
   }
 
   #receiveAll(): void {
-    const gathered = this.#gathered;
-    this.#gathered = [];
-    this.#gathering = undefined;
-    for (const message of gathered) this.#receive(message);
+    const batch = this.#batch;
+    this.#batch = [];
+    this.#batchTimer = undefined;
+    for (const message of batch) this.#receive(message);
   }
 
   #receive(message: string): void {
@@ -241,35 +241,38 @@ export class AlertStream {
     const at = parseCursor(published?.cursor ?? '');
     if (published === undefined || at === undefined) {
       metrics.foreignMessages.inc();
-      log.warn({ length: message.length }, 'a message on the alert channel is no transition; nobody gets it');
+      log.warn({ length: message.length }, 'ignored a message on the alert channel that is not a transition');
       return;
     }
     const entry = parseEntry({ at, json: message.replace(PUBLISHED_HEAD, '{') });
     const previous = parseCursor(published.previous ?? FIRST_CURSOR);
-    if (!isQuorum(published)) return this.#takeIfNext(entry, previous, EMPTY_EXCERPT);
-    // Order is preserved: a message that overtakes this lookup does not join, so both are read from the stream.
-    void this.#lookUp([entry]).then((registry) => this.#takeIfNext(entry, previous, registry));
+    if (!isQuorumAlert(published)) return this.#appendIfNext(entry, previous, EMPTY_EXCERPT);
+    // Order is preserved: a message that overtakes this lookup is not contiguous, so both are read from the stream.
+    void this.#lookUp([entry]).then((registry) => this.#appendIfNext(entry, previous, registry));
   }
 
-  #takeIfNext(entry: ParsedEntry, previous: Cursor | undefined, registry: RegistryExcerpt): void {
+  #appendIfNext(entry: ParsedEntry, previous: Cursor | undefined, registry: RegistryExcerpt): void {
     const { end } = this.#window;
     if (compareCursors(entry.at, end) <= 0) return;
-    const joins = previous !== undefined && compareCursors(previous, end) === 0;
-    if (!joins || this.#isLooking) {
+    const isContiguous = previous !== undefined && compareCursors(previous, end) === 0;
+    if (!isContiguous || this.#isSyncing) {
       if (this.#waiting.length === 0) void this.refresh();
       return;
     }
-    this.#take(entry, registry);
+    this.#append(entry, registry);
   }
 
-  #take(raw: ParsedEntry, registry: RegistryExcerpt): void {
+  #append(raw: ParsedEntry, registry: RegistryExcerpt): void {
     if (compareCursors(raw.at, this.#window.end) <= 0) return;
-    this.#taken += 1;
+    this.#entryCount += 1;
     const entry = readEntry(this.#window, this.#active, raw, registry);
     if (entry === undefined) {
       this.#options.metrics.foreignMessages.inc();
-      this.#options.log.warn({ cursor: `${raw.at.ms}-${raw.at.seq}` }, 'an entry of the stream is no transition');
-      this.#window.passOver(raw.at);
+      this.#options.log.warn(
+        { cursor: `${raw.at.ms}-${raw.at.seq}` },
+        'ignored a stream entry that is not a transition',
+      );
+      this.#window.skipTo(raw.at);
       return;
     }
     this.#window.append(entry);
@@ -278,11 +281,15 @@ export class AlertStream {
   }
 }
 
-interface ParsedEntry extends RawEntry {
+interface ParsedEntry extends RawStreamEntry {
   readonly transition: Transition | undefined;
 }
 
-const parseEntry = ({ at, json }: RawEntry): ParsedEntry => ({ at, json, transition: parseTransition(json ?? '') });
+const parseEntry = ({ at, json }: RawStreamEntry): ParsedEntry => ({
+  at,
+  json,
+  transition: parseTransition(json ?? ''),
+});
 
 function readEntry(
   window: AlertWindow,
@@ -291,7 +298,7 @@ function readEntry(
   registry: RegistryExcerpt,
 ): AlertEntry | undefined {
   if (json === undefined || transition === undefined) return undefined;
-  const previous = active.before(factsOf(transition));
+  const previous = active.before(alertFactsOf(transition));
   return new AlertEntry(window.epoch, at, new AlertViews(transition, json, registry, previous), previous);
 }
 

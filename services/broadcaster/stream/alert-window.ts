@@ -6,20 +6,26 @@ export interface WindowLimits {
   readonly ageMs: number;
 }
 
-/** How many outdated entries lie before the others until they are cut off. */
-const CUT_AT = 1024;
+/**
+ * Expired entries are removed from the array in batches of this size. Also the number of recent entries with cached
+ * messages.
+ */
+const COMPACT_AT = 1024;
 
-/** The newest entries of the stream, in memory: whoever comes back is told what was missed from here, and waits for nobody. */
+/** In-memory buffer of the newest stream entries, from which resuming subscribers are served without querying Redis. */
 export class AlertWindow {
   readonly epoch: string;
   readonly #limits: WindowLimits;
-  /** From `#first` on. */
+  /** Valid from index `#first` on. */
   #entries: AlertEntry[] = [];
   #first = 0;
   #floor: Cursor;
   #end: Cursor;
 
-  /** @param floor from here on everything is known @param end the last cursor that there ever was */
+  /**
+   * @param floor every entry after this cursor is in the window
+   * @param end the stream's last cursor
+   */
   constructor(epoch: string, limits: WindowLimits, floor: Cursor, end: Cursor) {
     this.epoch = epoch;
     this.#limits = limits;
@@ -27,12 +33,12 @@ export class AlertWindow {
     this.#end = end;
   }
 
-  /** Whoever has everything up to here can be told all that came after. */
+  /** The oldest cursor from which a subscriber can resume without a gap. */
   get floor(): Cursor {
     return this.#floor;
   }
 
-  /** Everything up to here has been told. */
+  /** The cursor of the last processed entry. */
   get end(): Cursor {
     return this.#end;
   }
@@ -44,12 +50,12 @@ export class AlertWindow {
   append(entry: AlertEntry): void {
     this.#entries.push(entry);
     this.#end = entry.at;
-    this.#entries.at(-1 - CUT_AT)?.dropMessageCache();
+    this.#entries.at(-1 - COMPACT_AT)?.dropMessageCache();
     while (this.size > this.#limits.count) this.#dropFirst();
   }
 
-  /** Of an entry that nobody can read. */
-  passOver(at: Cursor): void {
+  /** Advances the end past an unreadable entry. */
+  skipTo(at: Cursor): void {
     this.#end = at;
   }
 
@@ -58,7 +64,7 @@ export class AlertWindow {
     while ((this.#entries[this.#first]?.at.ms ?? Infinity) < oldestMs) this.#dropFirst();
   }
 
-  /** The first entry behind the cursor. */
+  /** The first entry after the cursor. */
   after(cursor: Cursor): AlertEntry | undefined {
     let [low, high] = [this.#first, this.#entries.length];
     while (low < high) {
@@ -75,7 +81,7 @@ export class AlertWindow {
     if (entry === undefined) return;
     this.#floor = entry.at;
     this.#first += 1;
-    if (this.#first < CUT_AT) return;
+    if (this.#first < COMPACT_AT) return;
     this.#entries = this.#entries.slice(this.#first);
     this.#first = 0;
   }

@@ -9,24 +9,24 @@ import { defineScript, type Script } from '../../../platform/redis/script.ts';
 export interface StreamEnd {
   readonly epoch: string;
   readonly end: Cursor;
-  /** Entries that there ever were, up to the end. */
+  /** Number of entries ever added to the stream. */
   readonly added: number;
-  /** Those that are still there. */
+  /** Number of entries that the stream still holds. */
   readonly length: number;
 }
 
-/** One entry as it is in Redis. */
-export interface RawEntry {
+/** An unparsed Redis stream entry. */
+export interface RawStreamEntry {
   readonly at: Cursor;
   readonly json: string | undefined;
 }
 
-const PAGE = 1000;
+const PAGE_SIZE = 1000;
 const SCAN_COUNT = 500;
 const EPOCH_BYTES = 9;
 
-/** The stream of transitions in Redis. Rejects when Redis does not answer. */
-export class StreamReader {
+/** Reads the alert stream in Redis. Methods reject if Redis is unavailable. */
+export class AlertStreamReader {
   readonly #redis: Redis;
   readonly #settle: Script;
 
@@ -36,34 +36,34 @@ export class StreamReader {
   }
 
   /**
-   * @param seen the epoch that the caller knows, and the last cursor that it has seen of it
-   * @param isTorn that entries are missing between that and what there is: another history begins
+   * @param seen the caller's epoch and last cursor
+   * @param hasGap true if entries after that cursor are missing, which starts a new epoch
    */
-  async end(seen: { readonly epoch: string; readonly end: Cursor }, isTorn = false): Promise<StreamEnd> {
-    const another = randomBytes(EPOCH_BYTES).toString('base64url');
+  async end(seen: { readonly epoch: string; readonly end: Cursor }, hasGap = false): Promise<StreamEnd> {
+    const newEpoch = randomBytes(EPOCH_BYTES).toString('base64url');
     const reply = await this.#settle(
       [redisKeys.alerts, redisKeys.alertEpoch],
-      [seen.epoch, seen.end.ms, seen.end.seq, another, isTorn ? '1' : '0'],
+      [seen.epoch, seen.end.ms, seen.end.seq, newEpoch, hasGap ? '1' : '0'],
     );
     const [epoch, end, added, length] = Array.isArray(reply) ? (reply as unknown[]) : [];
     return { epoch: String(epoch), end: cursorOf(String(end)), added: Number(added), length: Number(length) };
   }
 
-  /** Those behind the cursor, oldest first; some of them when they are many. */
-  async after({ ms, seq }: Cursor): Promise<readonly RawEntry[]> {
-    return (await this.#redis.xrange(redisKeys.alerts, `(${ms}-${seq}`, '+', 'COUNT', PAGE)).map(rawEntry);
+  /** One page of entries after the cursor, oldest first. */
+  async after({ ms, seq }: Cursor): Promise<readonly RawStreamEntry[]> {
+    return (await this.#redis.xrange(redisKeys.alerts, `(${ms}-${seq}`, '+', 'COUNT', PAGE_SIZE)).map(rawEntry);
   }
 
-  /** The last so many, oldest first. */
-  async last(count: number): Promise<readonly RawEntry[]> {
-    const newestFirst: RawEntry[] = [];
+  /** The last `count` entries, oldest first. */
+  async last(count: number): Promise<readonly RawStreamEntry[]> {
+    const newestFirst: RawStreamEntry[] = [];
     let before = '+';
     while (newestFirst.length < count) {
-      const some = Math.min(PAGE, count - newestFirst.length);
-      const page = await this.#redis.xrevrange(redisKeys.alerts, before, '-', 'COUNT', some);
+      const pageSize = Math.min(PAGE_SIZE, count - newestFirst.length);
+      const page = await this.#redis.xrevrange(redisKeys.alerts, before, '-', 'COUNT', pageSize);
       newestFirst.push(...page.map(rawEntry));
       const last = page.at(-1)?.[0];
-      if (last === undefined || page.length < some) break;
+      if (last === undefined || page.length < pageSize) break;
       before = `(${last}`;
     }
     return newestFirst.reverse();
@@ -84,13 +84,13 @@ export class StreamReader {
   }
 }
 
-function rawEntry([id, fields]: [id: string, fields: string[]]): RawEntry {
+function rawEntry([id, fields]: [id: string, fields: string[]]): RawStreamEntry {
   const at = fields.findIndex((name, index) => index % 2 === 0 && name === TRANSITION_FIELD);
   return { at: cursorOf(id), json: at < 0 ? undefined : fields[at + 1] };
 }
 
 function cursorOf(id: string): Cursor {
   const cursor = parseCursor(id);
-  if (cursor === undefined) throw new Error(`Redis answered ${id} where a cursor was to be`);
+  if (cursor === undefined) throw new Error(`Redis returned ${id} instead of a cursor`);
   return cursor;
 }

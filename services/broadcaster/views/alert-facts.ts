@@ -7,12 +7,12 @@ export interface AlertFacts extends FilteredAlert {
   readonly subject: string;
   readonly version: number;
   readonly isEnd: boolean;
-  /** `<rule>|<subject>`. */
+  /** The alert's key, `<rule>|<subject>`. */
   readonly field: string;
   readonly decidedUs: number;
 }
 
-export function factsOf(transition: Transition): AlertFacts {
+export function alertFactsOf(transition: Transition): AlertFacts {
   return {
     severity: transition.severity,
     status: transition.status,

@@ -1,18 +1,18 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { factsOf, type AlertFacts } from './alert-facts.ts';
+import { alertFactsOf, type AlertFacts } from './alert-facts.ts';
 import type { Audience } from './audience.ts';
 import { QuorumViews } from './quorum-views.ts';
-import { isQuorum, type RegistryExcerpt } from './registry-lookup.ts';
+import { isQuorumAlert, type RegistryExcerpt } from './registry-lookup.ts';
 
 export interface AlertView {
-  /** Filters match these, never the full transition, so they cannot probe for what the view hides. */
+  /** Filters match on these facts, never on the full transition, so that they cannot probe for hidden fields. */
   readonly facts: AlertFacts;
-  /** A JSON object. */
+  /** The transition, serialised as JSON. */
   readonly body: string;
 }
 
-/** Thousands of warned zones would make each update larger than a subscriber's send buffer. Filters see them all. */
+/** Listing thousands of warned zones would overflow a subscriber's send buffer. Filters still match on all of them. */
 const MAX_LISTED_ZONES = 100;
 
 /** One transition as each audience sees it, serialised once per view. */
@@ -24,21 +24,24 @@ export class AlertViews {
   constructor(received: Transition, body: string, registry: RegistryExcerpt, previous?: AlertViews) {
     const transition = inheritShaking(received, previous?.full.facts);
     const listed = capWarnedZones(transition);
-    this.full = { facts: factsOf(transition), body: listed === received ? body : JSON.stringify(listed) };
-    this.#quorum = isQuorum(transition) ? new QuorumViews(transition, registry, previous?.isPublic) : undefined;
+    this.full = { facts: alertFactsOf(transition), body: listed === received ? body : JSON.stringify(listed) };
+    this.#quorum = isQuorumAlert(transition) ? new QuorumViews(transition, registry, previous?.isPublic) : undefined;
   }
 
   get isPublic(): boolean {
     return this.#quorum?.publicView !== undefined;
   }
 
-  /** Every position that some audience sees. */
+  /** The alert's position in each view, for the spatial index. */
   get positions(): readonly Position[] {
     const all = [this.full.facts.position, this.#quorum?.maskedPosition, this.#quorum?.publicView?.position];
     return [...new Set(all)].flatMap((position) => position ?? []);
   }
 
-  /** Undefined if the public asks for a private alert. Whether an alert lies in a token's zones is up to the filters. */
+  /**
+   * The audience's view; undefined for anonymous clients if the alert is private. Zone access is checked by the
+   * filters.
+   */
   for(audience: Audience): AlertView | undefined {
     const quorum = this.#quorum;
     if (audience === 'public') return quorum?.publicView && this.#serialise(quorum.publicView);
@@ -48,7 +51,7 @@ export class AlertViews {
   #serialise(transition: Transition): AlertView {
     this.#restricted ??= new Map();
     const view = this.#restricted.get(transition) ?? {
-      facts: factsOf(transition),
+      facts: alertFactsOf(transition),
       body: JSON.stringify(capWarnedZones(transition)),
     };
     this.#restricted.set(transition, view);

@@ -7,12 +7,12 @@ import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { RegistryExcerpt } from './registry-lookup.ts';
 
-/** The restricted views of one quorum transition. Audiences that see the same get the same object. */
+/** The restricted views of one quorum transition. Audiences with the same access share one object. */
 export class QuorumViews {
-  /** Undefined unless it is an earthquake. */
+  /** Undefined unless the alert is an earthquake. */
   readonly publicView: PublicView | undefined;
   readonly #transition: Transition;
-  /** Zones of the device of each reading. */
+  /** For each reading, the zones of its device. */
   readonly #readingZones: readonly (readonly string[])[];
   readonly #byVisibleParts = new Map<string, Transition>();
 
@@ -24,7 +24,7 @@ export class QuorumViews {
     this.publicView = isPublic ? toPublicView(transition) : undefined;
   }
 
-  /** The position for those who may not see the first device: a quorum without an origin is placed at that device. */
+  /** The position for clients without access to the first device, where a quorum without an origin is placed. */
   get maskedPosition(): Position | null {
     const { position, evidence } = this.#transition;
     return position === null || evidence.origin !== undefined ? position : coarsenDevicePosition(position);

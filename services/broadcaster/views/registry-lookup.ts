@@ -5,7 +5,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readDevices, readRules } from '../../../platform/redis/read-projection.ts';
 
-/** The rules and devices that decide who sees what of some quorum alerts. */
+/** The rules and devices needed to restrict the views of a batch of quorum alerts. */
 export interface RegistryExcerpt {
   readonly rules: ReadonlyMap<string, Rule>;
   readonly devices: ReadonlyMap<string, { readonly zones: readonly string[] }>;
@@ -13,11 +13,11 @@ export interface RegistryExcerpt {
 
 export const EMPTY_EXCERPT: RegistryExcerpt = { rules: new Map(), devices: new Map() };
 
-/** In a Redis Cluster the registry can be down while alerts flow. A warning waits no longer than this for it. */
+/** Maximum delay of a warning by the lookup. In a Redis Cluster, the registry can be down while alerts flow. */
 const TIMEOUT_MS = 500;
 
-/** Alerts about one device are shown whole or not at all, and need no lookup. */
-export const isQuorum = ({ rule_kind: kind }: Transition): boolean => kind === 'quorum';
+/** Only quorum alerts need a lookup: single-device alerts are shown in full or not at all. */
+export const isQuorumAlert = ({ rule_kind: kind }: Transition): boolean => kind === 'quorum';
 
 export class RegistryLookup {
   readonly #redis: Redis;
@@ -32,7 +32,7 @@ export class RegistryLookup {
 
   /** One round trip. Never rejects: devices that cannot be looked up are hidden from zone-limited tokens. */
   async find(transitions: readonly Transition[]): Promise<RegistryExcerpt> {
-    const quorums = transitions.filter(isQuorum);
+    const quorums = transitions.filter(isQuorumAlert);
     if (quorums.length === 0) return EMPTY_EXCERPT;
     const ruleIds = quorums.map(({ rule }) => rule);
     const deviceIds = quorums.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));

@@ -5,24 +5,24 @@ import type { ConfigurationOf } from '../../../control/notifications/channels/co
 import { MailSender } from '../../../platform/sending/mail/mail-sender.ts';
 import { OAuthTokens } from '../../../platform/sending/mail/oauth-tokens.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
-import type { MailFrame, WrittenMail } from '../messages/alert-mail.ts';
-import { writeAlertMail } from '../messages/alert-mail.ts';
-import { writeNoticeMail } from '../messages/notice-mail.ts';
-import { writeSummaryMail } from '../messages/summary-mail.ts';
-import { TEXTS } from '../messages/texts.ts';
-import type { Message } from '../messages/message.ts';
+import type { EmailContext, RenderedEmail } from '../messages/alert-email.ts';
+import { renderAlertEmail } from '../messages/alert-email.ts';
+import { renderNoticeEmail } from '../messages/notice-email.ts';
+import { renderSummaryEmail } from '../messages/summary-email.ts';
+import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
 import {
-  FOR_PEOPLE,
+  HUMAN_CHANNEL_TRAITS,
   perMinute,
   type ChannelOf,
   type SenderContext,
-  type TypeDefinition,
-  type TypeSender,
+  type ChannelTypeDefinition,
+  type ChannelTypeSender,
 } from './type-definition.ts';
 
 const MAP_ID = 'map';
-/** These contain a link for one person, so they never go to a channel's fixed recipients. */
-const PERSONAL_PURPOSES: readonly Message['purpose'][] = ['account', 'drill', 'subscription'];
+/** These messages contain a personal link, so they never go to a channel's fixed recipients. */
+const PERSONAL_PURPOSES: readonly OutgoingMessage['purpose'][] = ['account', 'drill', 'subscription'];
 
 /** Microsoft 365 allows three connections and 30 messages a minute. */
 const limitsOf = (host: string) =>
@@ -31,7 +31,7 @@ const limitsOf = (host: string) =>
     : { concurrency: 4 };
 
 /** Keeps one connection pool for each channel, until its settings change. */
-class EmailSender implements TypeSender<'email'> {
+class EmailSender implements ChannelTypeSender<'email'> {
   readonly #context: SenderContext;
   readonly #domain: string;
   readonly #senders = new Map<string, { readonly version: number; readonly sender: MailSender }>();
@@ -41,7 +41,7 @@ class EmailSender implements TypeSender<'email'> {
     this.#domain = new URL(context.publicUrl).hostname.replace(/[^A-Za-z0-9.-]/g, '') || 'localhost';
   }
 
-  async send(channel: ChannelOf<'email'>, message: Message): Promise<Sent> {
+  async send(channel: ChannelOf<'email'>, message: OutgoingMessage): Promise<Sent> {
     const to = recipientsOf(channel.configuration, message);
     if (to.length === 0)
       return failed('the account has no confirmed email address: add one in Settings, Profile or People', 'recipient', {
@@ -73,19 +73,19 @@ class EmailSender implements TypeSender<'email'> {
     this.#senders.clear();
   }
 
-  #write(message: Message, map: MailFrame['map']): WrittenMail {
+  #write(message: OutgoingMessage, map: EmailContext['map']): RenderedEmail {
     const { purpose, timeZone, routeName, news, language, notice } = message;
-    const frame: MailFrame = {
+    const frame: EmailContext = {
       ...{ language, timeZone, sentMs: Date.now(), leaveUrl: message.leaveUrl },
-      reason: routeName ? TEXTS[language].youGet(routeName) : '',
+      reason: routeName ? NOTIFICATION_TEXTS[language].routeReason(routeName) : '',
       map,
     };
-    if (notice !== undefined) return writeNoticeMail(notice, frame);
+    if (notice !== undefined) return renderNoticeEmail(notice, frame);
     const [only] = news;
     if (only === undefined) throw new Error('a message needs an alert or a notice');
     return news.length === 1 && (purpose !== 'summary' || 'past' in only.alert)
-      ? writeAlertMail(only, frame)
-      : writeSummaryMail(news, frame);
+      ? renderAlertEmail(only, frame)
+      : renderSummaryEmail(news, frame);
   }
 
   #open({ id, version, configuration }: ChannelOf<'email'>): MailSender {
@@ -105,7 +105,10 @@ class EmailSender implements TypeSender<'email'> {
   }
 }
 
-function recipientsOf({ to }: ConfigurationOf<'email'>, { email: address, purpose }: Message): readonly string[] {
+function recipientsOf(
+  { to }: ConfigurationOf<'email'>,
+  { email: address, purpose }: OutgoingMessage,
+): readonly string[] {
   if (address !== null) return [address];
   return PERSONAL_PURPOSES.includes(purpose) ? [] : to;
 }
@@ -116,7 +119,12 @@ function clientNameOf(publicHost: string, from: string): string {
   return domainToASCII(parseMailbox(from).address.split('@').at(-1) ?? '') || publicHost;
 }
 
-export const email: TypeDefinition<'email'> = {
-  traits: ({ to, host }) => ({ ...FOR_PEOPLE, hasRecipients: to.length > 0, isMail: true, ...limitsOf(host) }),
+export const email: ChannelTypeDefinition<'email'> = {
+  traits: ({ to, host }) => ({
+    ...HUMAN_CHANNEL_TRAITS,
+    hasRecipients: to.length > 0,
+    isMail: true,
+    ...limitsOf(host),
+  }),
   open: (context) => new EmailSender(context),
 };

@@ -1,6 +1,6 @@
-import { summaryTitle, type AlertNews } from '../messages/alert-news.ts';
-import type { Message } from '../messages/message.ts';
-import { subjectOf } from '../messages/notice.ts';
+import { summaryTitle, type AlertNews } from '../messages/alert-content.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import { noticeSubject } from '../messages/notice.ts';
 import type { Urgency } from '../messages/urgency.ts';
 
 /** A message as plain text. `title` and `text` contain user input, which each channel must escape. */
@@ -9,7 +9,7 @@ export interface MessageText {
   readonly text: string;
   readonly url: string | undefined;
   readonly urgency: Urgency;
-  /** `active, v2`: tells which of two messages is newer. Empty unless the message is about one alert. */
+  /** State and version, such as `active, v2`, so that readers can order messages. Empty unless about a single alert. */
   readonly stamp: string;
 }
 
@@ -17,9 +17,9 @@ const BY_URGENCY = ['emergency', 'high', 'normal', 'quiet'] as const;
 
 const stampOf = ({ alert }: AlertNews): string => `${alert.state}, v${alert.version}`;
 
-export function textOf({ news, notice, language }: Message): MessageText {
+export function toPlainText({ news, notice, language }: OutgoingMessage): MessageText {
   if (notice !== undefined) {
-    const title = subjectOf(notice, language);
+    const title = noticeSubject(notice, language);
     return { title, text: notice.text, url: notice.action?.url, urgency: 'normal', stamp: '' };
   }
   const [first] = news;
@@ -37,27 +37,31 @@ export function textOf({ news, notice, language }: Message): MessageText {
   };
 }
 
-export const lines = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join('\n');
+export const joinLines = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join('\n');
 
 interface FitOptions {
-  /** Applied to each character. */
+  /** Escapes one character. */
   readonly escape?: (character: string) => string;
   readonly unit?: 'utf16' | 'bytes';
 }
 
 /** Escapes text and shortens the result to `limit`, never inside a character or an escape sequence. */
-export function fit(text: string, limit: number, { escape = String, unit = 'utf16' }: FitOptions = {}): string {
+export function escapeAndTruncate(
+  text: string,
+  limit: number,
+  { escape = String, unit = 'utf16' }: FitOptions = {},
+): string {
   const sizeOf = (part: string): number => (unit === 'bytes' ? Buffer.byteLength(part) : part.length);
-  let [whole, shortened, size] = ['', '', 0];
+  let [complete, shortened, size] = ['', '', 0];
   for (const character of text) {
     const escaped = escape(character);
     size += sizeOf(escaped);
     if (size > limit) return `${shortened}...`;
-    whole += escaped;
-    if (size <= limit - 3) shortened = whole;
+    complete += escaped;
+    if (size <= limit - 3) shortened = complete;
   }
-  return whole;
+  return complete;
 }
 
-/** For receivers that find mentions in plain text: a zero-width space keeps `@name` from being one. */
-export const defuseMention = (character: string): string => (character === '@' ? '@\u200b' : character);
+/** Inserts a zero-width space after `@`, so that receivers do not treat `@name` in plain text as a mention. */
+export const escapeMention = (character: string): string => (character === '@' ? '@\u200b' : character);

@@ -5,21 +5,21 @@ import { AddressGuard, type ResolveHost } from '../../../platform/sending/web/ad
 import { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
 import type { NotifierConfig } from '../config.ts';
 import type { ChannelSender } from './channel-type.ts';
-import type { TypeSender } from './type-definition.ts';
-import { definitionOf } from './types.ts';
+import type { ChannelTypeSender } from './type-definition.ts';
+import { channelTypeDefinitionOf } from './types.ts';
 
 export interface SenderOptions {
   readonly config: NotifierConfig;
   readonly resources: ResourceStack;
-  /** Of the console. */
+  /** The console's base URL. */
   readonly publicUrl: string;
-  /** A push service no longer knows this subscription. */
+  /** Called when a push service reports that a subscription has expired. */
   readonly onPushTargetGone: (id: string) => void;
   /** Replaces DNS for HTTP requests. */
   readonly resolve?: ResolveHost;
 }
 
-/** One sender for channels of every type. */
+/** Creates a sender that dispatches to the implementation for each channel's type. */
 export function openSenders({
   config,
   resources,
@@ -33,9 +33,9 @@ export function openSenders({
   const poster = new GuardedPoster(guard, proxyAt(config.TELLTALE_NOTIFIER_HTTP_PROXY));
   resources.defer('receivers', () => poster.close());
   const context = { poster, smtpProxy: proxyAt(config.TELLTALE_NOTIFIER_SMTP_PROXY), publicUrl, onPushTargetGone };
-  const senders = Object.fromEntries(CHANNEL_TYPES.map((kind) => [kind, definitionOf(kind).open(context)])) as Readonly<
-    Record<ChannelType, TypeSender<ChannelType>>
-  >;
+  const senders = Object.fromEntries(
+    CHANNEL_TYPES.map((kind) => [kind, channelTypeDefinitionOf(kind).open(context)]),
+  ) as Readonly<Record<ChannelType, ChannelTypeSender<ChannelType>>>;
   resources.defer('senders', () => {
     for (const sender of Object.values(senders)) sender.close?.();
   });

@@ -1,12 +1,12 @@
 import { pagerdutyPolicy } from '../../../contracts/operations/channel-types/pagerduty.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import type { AlertNews } from '../messages/alert-news.ts';
-import type { Message } from '../messages/message.ts';
+import type { AlertNews } from '../messages/alert-content.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
-import { fit, textOf } from './message-text.ts';
-import { endpoint, JSON_HEADERS, sendInSteps } from './requests.ts';
-import { FOR_MACHINES, perMinute, type TypeDefinition } from './type-definition.ts';
+import { escapeAndTruncate, toPlainText } from './message-text.ts';
+import { joinUrl, JSON_HEADERS, sendInSteps } from './requests.ts';
+import { MACHINE_CHANNEL_TRAITS, perMinute, type ChannelTypeDefinition } from './type-definition.ts';
 
 const SEVERITIES = {
   Extreme: 'critical',
@@ -21,8 +21,8 @@ const CHANGES = '/v2/change/enqueue';
 type Event = readonly [step: string, path: string, body: object];
 
 /** Events API v2, with one incident for each alert. */
-export const pagerduty: TypeDefinition<'pagerduty'> = {
-  traits: () => ({ ...FOR_MACHINES, concurrency: 4, rate: perMinute(120) }),
+export const pagerduty: ChannelTypeDefinition<'pagerduty'> = {
+  traits: () => ({ ...MACHINE_CHANNEL_TRAITS, concurrency: 4, rate: perMinute(120) }),
   open: ({ poster, publicUrl }) => ({
     async send({ configuration: { routing_key, api_url: apiUrl } }, message) {
       const source = new URL(publicUrl).host;
@@ -33,7 +33,7 @@ export const pagerduty: TypeDefinition<'pagerduty'> = {
       const post = (path: string, event: object) =>
         poster.post(
           {
-            url: endpoint(apiUrl ?? pagerdutyPolicy.apiUrl, path),
+            url: joinUrl(apiUrl ?? pagerdutyPolicy.apiUrl, path),
             headers: JSON_HEADERS,
             body: JSON.stringify({ routing_key, ...event }),
             secrets: [routing_key],
@@ -47,8 +47,13 @@ export const pagerduty: TypeDefinition<'pagerduty'> = {
 
 function eventsOf({ alert, title, text, url, reason }: AlertNews, source: string): readonly Event[] {
   const { id, state, version, status, severity } = alert;
-  const details = { text: fit(text, 10_000), state, version, status, severity };
-  const payload = { summary: fit(title, 1024), source, timestamp: alert.began_at, custom_details: details };
+  const details = { text: escapeAndTruncate(text, 10_000), state, version, status, severity };
+  const payload = {
+    summary: escapeAndTruncate(title, 1024),
+    source,
+    timestamp: alert.began_at,
+    custom_details: details,
+  };
   const links = [{ href: url, text: 'Telltale' }];
   const event = (action: string, fields: object = {}): Event => [
     `${action} ${id}`,
@@ -56,7 +61,7 @@ function eventsOf({ alert, title, text, url, reason }: AlertNews, source: string
     { event_action: action, dedup_key: id, ...fields },
   ];
   if (state !== 'active') {
-    // An alert that ended before PagerDuty heard of it has no incident. A change event records it and pages nobody.
+    // An alert that ended before it was sent to PagerDuty has no incident. A change event records it without paging.
     const record: Event = [`change ${id}`, CHANGES, { payload, links }];
     return reason === 'missed' ? [event('resolve'), record] : [event('resolve')];
   }
@@ -67,14 +72,14 @@ function eventsOf({ alert, title, text, url, reason }: AlertNews, source: string
     client: 'Telltale',
     client_url: url,
   });
-  // A first or worsened alert must page, whoever has acknowledged it here.
+  // A new or worsened alert must page even if it was acknowledged in Telltale.
   const isAcknowledged = reason === 'updated' && isFullAlert(alert) && alert.acknowledged !== null;
   return isAcknowledged ? [trigger, event('acknowledge')] : [trigger];
 }
 
-function testEvent(message: Message, source: string): Event {
-  const { title, text } = textOf(message);
-  const payload = { summary: fit(title, 1024), source, severity: 'info', custom_details: { text } };
+function testEvent(message: OutgoingMessage, source: string): Event {
+  const { title, text } = toPlainText(message);
+  const payload = { summary: escapeAndTruncate(title, 1024), source, severity: 'info', custom_details: { text } };
   return ['trigger', EVENTS, { event_action: 'trigger', dedup_key: message.id, payload }];
 }
 

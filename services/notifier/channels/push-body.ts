@@ -1,10 +1,10 @@
-import type { Message } from '../messages/message.ts';
-import { fit, textOf } from './message-text.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import { escapeAndTruncate, toPlainText } from './message-text.ts';
 
 /** The payload that the console's service worker shows. */
 export interface PushBody {
   readonly id: string;
-  /** The alert's id, so that a later message about it replaces the notification. Else the message's id. */
+  /** The alert id, so that a later push replaces the notification; otherwise the message id. */
   readonly tag: string;
   readonly title: string;
   readonly body: string;
@@ -23,13 +23,13 @@ export interface PushBody {
 const MAX_TITLE_BYTES = 300;
 const MAX_TEXT_BYTES = 1400;
 
-export function writePushBody(message: Message): PushBody {
+export function writePushBody(message: OutgoingMessage): PushBody {
   const { id, news, notice } = message;
-  const { title, text, url = '/', urgency } = textOf(message);
+  const { title, text, url = '/', urgency } = toPlainText(message);
   const content = {
     id,
-    title: fit(title, MAX_TITLE_BYTES, { unit: 'bytes' }),
-    body: fit(text, MAX_TEXT_BYTES, { unit: 'bytes' }),
+    title: escapeAndTruncate(title, MAX_TITLE_BYTES, { unit: 'bytes' }),
+    body: escapeAndTruncate(text, MAX_TEXT_BYTES, { unit: 'bytes' }),
     requireInteraction: urgency === 'emergency' || urgency === 'high',
     renotify: urgency !== 'quiet',
   };

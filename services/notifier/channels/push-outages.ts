@@ -1,7 +1,7 @@
-/** One stale subscription, or one person's few, says nothing about the channel. */
+/** Fewer failures may just be one person's stale subscriptions rather than an outage. */
 const MIN_FAILED_SUBSCRIPTIONS = 3;
 
-/** One push channel spans several push services. It is down only if all that it has used are failing. */
+/** Detects an outage of a push channel, which spans several push services: all those in use must be failing. */
 export class PushOutages {
   /** For each origin, the subscriptions that have failed since its last success. */
   readonly #failed = new Map<string, Set<string>>();

@@ -3,31 +3,31 @@ import type { StoredPushTarget } from '../../../control/notifications/channels/p
 import { AddressTracker } from '../../../platform/sending/address-results.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import type { Message } from '../messages/message.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
 import { writePushBody, type PushBody } from './push-body.ts';
 import { PushOutages } from './push-outages.ts';
 import {
-  FOR_PEOPLE,
+  HUMAN_CHANNEL_TRAITS,
   type ChannelOf,
   type SenderContext,
-  type TypeDefinition,
-  type TypeSender,
+  type ChannelTypeDefinition,
+  type ChannelTypeSender,
 } from './type-definition.ts';
 
 /** How long a push service keeps a message for a device that is offline. */
 const TTL_S = 3600;
-/** A VAPID token is valid for 12 hours. Apple asks for a new one at most once an hour. */
+/** A VAPID token is valid for 12 hours. Apple requires that it is renewed at most once an hour. */
 const VAPID_REUSE_MS = 6 * 3_600_000;
 
 interface ChannelState {
   readonly version: number;
   readonly outages: PushOutages;
-  /** By origin. */
+  /** Cached VAPID tokens by push service origin. */
   readonly tokens: Map<string, { readonly authorization: string; readonly renewAtMs: number }>;
 }
 
 /** Web push (RFC 8030) to every browser and app that the recipient has subscribed. */
-class PushSender implements TypeSender<'push'> {
+class PushSender implements ChannelTypeSender<'push'> {
   readonly #context: SenderContext;
   readonly #states = new Map<string, ChannelState>();
 
@@ -35,7 +35,7 @@ class PushSender implements TypeSender<'push'> {
     this.#context = context;
   }
 
-  async send(channel: ChannelOf<'push'>, message: Message): Promise<Sent> {
+  async send(channel: ChannelOf<'push'>, message: OutgoingMessage): Promise<Sent> {
     const tracker = new AddressTracker(message.id, message.addresses);
     const pending = tracker.pending(message.pushTargets.map(({ id }) => id));
     const body = writePushBody(message);
@@ -110,7 +110,7 @@ function judge(reply: HttpReply): Sent {
   return classifyReply(reply);
 }
 
-export const push: TypeDefinition<'push'> = {
-  traits: () => ({ ...FOR_PEOPLE, hasRecipients: false }),
+export const push: ChannelTypeDefinition<'push'> = {
+  traits: () => ({ ...HUMAN_CHANNEL_TRAITS, hasRecipients: false }),
   open: (context) => new PushSender(context),
 };

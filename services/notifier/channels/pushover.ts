@@ -2,35 +2,35 @@ import { pushoverPolicy } from '../../../contracts/operations/channel-types/push
 import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, isSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import type { Message } from '../messages/message.ts';
-import { fit, lines, textOf } from './message-text.ts';
-import { endpoint, FORM_HEADERS, sendInSteps } from './requests.ts';
-import { FOR_PEOPLE, type TypeDefinition } from './type-definition.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import { escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
+import { joinUrl, FORM_HEADERS, sendInSteps } from './requests.ts';
+import { HUMAN_CHANNEL_TRAITS, type ChannelTypeDefinition } from './type-definition.ts';
 
 const PRIORITIES = { emergency: 2, high: 1, normal: 0, quiet: -1 } as const;
 const MAX_URL_LENGTH = 512;
-/** Pushover's rule after a 5xx. */
+/** Pushover requires this delay before retrying after a 5xx. */
 const SERVER_ERROR_WAIT_S = 5;
 
-export const pushover: TypeDefinition<'pushover'> = {
-  // It needs the end of an alert to cancel emergency retries. Pushover allows two connections.
-  traits: () => ({ ...FOR_PEOPLE, needsEnd: true, concurrency: 2 }),
+export const pushover: ChannelTypeDefinition<'pushover'> = {
+  // Needs the end of an alert to cancel emergency retries. Pushover allows two connections.
+  traits: () => ({ ...HUMAN_CHANNEL_TRAITS, needsEnd: true, concurrency: 2 }),
   open: ({ poster }) => ({
     async send({ configuration }, message) {
       const { token, user_key: user, api_url: apiUrl } = configuration;
       const post = (path: string, fields: Readonly<Record<string, string>>) => () =>
         poster.post(
           {
-            url: endpoint(apiUrl ?? pushoverPolicy.apiUrl, path),
+            url: joinUrl(apiUrl ?? pushoverPolicy.apiUrl, path),
             headers: FORM_HEADERS,
             body: new URLSearchParams({ token, ...fields }).toString(),
             secrets: [token, user],
           },
-          judge,
+          classifyReply,
         );
       const steps = new Map<string, () => Promise<Sent>>();
       for (const { alert, reason } of message.news) {
-        // Only real alerts are emergencies. A summary can carry the end of one that was sent on its own.
+        // Only actual alerts are sent as emergencies. A summary may contain the end of one that was sent individually.
         if (alert.state === 'active' || alert.status !== 'Actual') continue;
         if (message.purpose === 'summary' && reason === 'missed') continue;
         steps.set(`cancel ${alert.id}`, post(`/1/receipts/cancel_by_tag/${alert.id}.json`, {}));
@@ -41,14 +41,14 @@ export const pushover: TypeDefinition<'pushover'> = {
   }),
 };
 
-function writeFields(configuration: ConfigurationOf<'pushover'>, message: Message): Record<string, string> {
-  const { title, text, stamp, url, urgency } = textOf(message);
+function writeFields(configuration: ConfigurationOf<'pushover'>, message: OutgoingMessage): Record<string, string> {
+  const { title, text, stamp, url, urgency } = toPlainText(message);
   // An emergency rings until it is cancelled by its alert's tag.
   const tag = message.purpose === 'summary' ? undefined : message.news[0]?.alert.id;
   const priority = PRIORITIES[urgency === 'emergency' && tag === undefined ? 'high' : urgency];
   return {
-    title: fit(title, 250),
-    message: lines(fit(text, 980), stamp),
+    title: escapeAndTruncate(title, 250),
+    message: joinLines(escapeAndTruncate(text, 980), stamp),
     priority: String(priority),
     ...(url !== undefined && url.length <= MAX_URL_LENGTH && { url }),
     ...(priority === PRIORITIES.emergency &&
@@ -56,7 +56,7 @@ function writeFields(configuration: ConfigurationOf<'pushover'>, message: Messag
   };
 }
 
-function judge(reply: HttpReply): Sent {
+function classifyReply(reply: HttpReply): Sent {
   if (isSuccess(reply) && reply.json['status'] === 1) return { ok: true };
   // Pushover blocks clients that repeat a request after a 4xx.
   const isRejected = reply.status >= 400 && reply.status < 500;

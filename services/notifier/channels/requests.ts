@@ -1,15 +1,15 @@
 import { AddressTracker, labelOf } from '../../../platform/sending/address-results.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
-import type { Message } from '../messages/message.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
 
 export const JSON_HEADERS = { 'content-type': 'application/json', 'user-agent': 'Telltale' } as const;
 export const FORM_HEADERS = { 'content-type': 'application/x-www-form-urlencoded', 'user-agent': 'Telltale' } as const;
 
-export const endpoint = (base: string, path: string): string => `${base.replace(/\/+$/, '')}${path}`;
+export const joinUrl = (base: string, path: string): string => `${base.replace(/\/+$/, '')}${path}`;
 
-/** One request for each address that has not had the message, all at once. */
+/** Sends one request per address concurrently, skipping addresses that earlier attempts completed. */
 export async function sendToEach(
-  message: Message,
+  message: OutgoingMessage,
   addresses: readonly string[],
   send: (address: string) => Promise<Sent>,
 ): Promise<Sent> {
@@ -19,8 +19,11 @@ export async function sendToEach(
   return tracker.result();
 }
 
-/** For a message that takes several requests: one at a time, and a retry repeats only those that failed. */
-export async function sendInSteps(message: Message, steps: ReadonlyMap<string, () => Promise<Sent>>): Promise<Sent> {
+/** Sends a message that needs several requests, in sequence. A retry repeats only the incomplete steps. */
+export async function sendInSteps(
+  message: OutgoingMessage,
+  steps: ReadonlyMap<string, () => Promise<Sent>>,
+): Promise<Sent> {
   const tracker = new AddressTracker(message.id, message.addresses);
   for (const name of tracker.pending([...steps.keys()])) {
     const sent = (await steps.get(name)?.()) ?? { ok: true };

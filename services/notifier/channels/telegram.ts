@@ -1,26 +1,26 @@
 import { telegramPolicy } from '../../../contracts/operations/channel-types/telegram.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, isSuccess, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import { defuseMention, fit, lines, textOf } from './message-text.ts';
-import { endpoint, JSON_HEADERS, sendToEach } from './requests.ts';
-import { FOR_PEOPLE, perMinute, type TypeDefinition } from './type-definition.ts';
+import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
+import { joinUrl, JSON_HEADERS, sendToEach } from './requests.ts';
+import { HUMAN_CHANNEL_TRAITS, perMinute, type ChannelTypeDefinition } from './type-definition.ts';
 
 /** Bot API `sendMessage`. Without `parse_mode` the text is never markup. */
-export const telegram: TypeDefinition<'telegram'> = {
+export const telegram: ChannelTypeDefinition<'telegram'> = {
   // Telegram allows 20 messages a minute to a group.
-  traits: () => ({ ...FOR_PEOPLE, concurrency: 2, rate: perMinute(20) }),
+  traits: () => ({ ...HUMAN_CHANNEL_TRAITS, concurrency: 2, rate: perMinute(20) }),
   open: ({ poster }) => ({
     async send({ configuration: { token, to, api_url: apiUrl } }, message) {
-      const { title, text, stamp, url, urgency } = textOf(message);
-      const heading = fit(title, 300, { escape: defuseMention });
+      const { title, text, stamp, url, urgency } = toPlainText(message);
+      const heading = escapeAndTruncate(title, 300, { escape: escapeMention });
       const content = {
-        text: lines(heading, fit(text, 3000, { escape: defuseMention }), stamp, url),
+        text: joinLines(heading, escapeAndTruncate(text, 3000, { escape: escapeMention }), stamp, url),
         entities: [{ type: 'bold', offset: 0, length: heading.length }],
         disable_notification: urgency === 'quiet',
         link_preview_options: { is_disabled: true },
       };
       const request = {
-        url: endpoint(apiUrl ?? telegramPolicy.apiUrl, `/bot${token}/sendMessage`),
+        url: joinUrl(apiUrl ?? telegramPolicy.apiUrl, `/bot${token}/sendMessage`),
         headers: JSON_HEADERS,
         secrets: [token, ...to],
       };
@@ -38,6 +38,6 @@ function judge(reply: HttpReply, chats: number): Sent {
   // 400: the chat does not exist or has a new id. 403: the bot was blocked or removed.
   const isChatError = reply.json['ok'] === false && (reply.status === 400 || reply.status === 403);
   if (!isChatError) return classifyReply(reply);
-  // Without its only chat, the channel reaches nobody.
+  // If the channel's only chat fails, the whole channel is failing.
   return failed(describeReply(reply), chats === 1 ? 'channel' : 'recipient', { isFinal: true });
 }

@@ -2,10 +2,10 @@ import { twilioPolicy } from '../../../contracts/operations/channel-types/twilio
 import { basicAuth } from '../../../platform/sending/basic-auth.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import { fit, lines, textOf } from './message-text.ts';
-import type { Message } from '../messages/message.ts';
-import { endpoint, FORM_HEADERS, sendToEach } from './requests.ts';
-import { FOR_PEOPLE, perMinute, type TypeDefinition } from './type-definition.ts';
+import { escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import { joinUrl, FORM_HEADERS, sendToEach } from './requests.ts';
+import { HUMAN_CHANNEL_TRAITS, perMinute, type ChannelTypeDefinition } from './type-definition.ts';
 
 /** By default Twilio would still send a queued warning ten hours later. */
 const VALIDITY_S = 600;
@@ -36,30 +36,30 @@ const escape = (character: string): string => GSM_SUBSTITUTES[character] ?? char
 
 const MAX_TEXT_LENGTH = 320;
 
-export function writeSms(message: Message): string {
-  const { title, text, stamp, url } = textOf(message);
-  return lines(fit(title, 140, { escape }), fitText(text, message), stamp, url);
+export function writeSms(message: OutgoingMessage): string {
+  const { title, text, stamp, url } = toPlainText(message);
+  return joinLines(escapeAndTruncate(title, 140, { escape }), fitText(text, message), stamp, url);
 }
 
-/** An earthquake loses whole lines, because half a countdown would be wrong, and keeps its disclaimer. */
-function fitText(text: string, { news }: Message): string {
+/** Truncates an earthquake text by whole lines, as half a countdown would mislead, and always keeps the disclaimer. */
+function fitText(text: string, { news }: OutgoingMessage): string {
   const disclaimer = news.length === 1 ? news[0]?.disclaimer : undefined;
-  if (disclaimer === undefined) return fit(text, MAX_TEXT_LENGTH, { escape });
-  const kept: string[] = [];
+  if (disclaimer === undefined) return escapeAndTruncate(text, MAX_TEXT_LENGTH, { escape });
+  const included: string[] = [];
   // A rule's long instruction must leave room for the warning itself.
   for (const line of text
     .split('\n')
     .slice(0, -1)
-    .map((each) => fit(each, MAX_TEXT_LENGTH / 2 - 20, { escape }))) {
-    if (lines(...kept, line, disclaimer).length > MAX_TEXT_LENGTH) break;
-    kept.push(line);
+    .map((each) => escapeAndTruncate(each, MAX_TEXT_LENGTH / 2 - 20, { escape }))) {
+    if (joinLines(...included, line, disclaimer).length > MAX_TEXT_LENGTH) break;
+    included.push(line);
   }
-  return lines(...kept, fit(disclaimer, MAX_TEXT_LENGTH, { escape }));
+  return joinLines(...included, escapeAndTruncate(disclaimer, MAX_TEXT_LENGTH, { escape }));
 }
 
-export const twilio: TypeDefinition<'twilio'> = {
+export const twilio: ChannelTypeDefinition<'twilio'> = {
   // A long number sends one segment a second, and each recipient costs one SMS.
-  traits: ({ to }) => ({ ...FOR_PEOPLE, concurrency: 2, rate: perMinute(Math.max(10, 60 / to.length)) }),
+  traits: ({ to }) => ({ ...HUMAN_CHANNEL_TRAITS, concurrency: 2, rate: perMinute(Math.max(10, 60 / to.length)) }),
   open: ({ poster }) => ({
     async send({ configuration: { account_sid: sid, token, from, to, api_url: apiUrl } }, message) {
       const fields = {
@@ -68,7 +68,7 @@ export const twilio: TypeDefinition<'twilio'> = {
         ValidityPeriod: String(VALIDITY_S),
       };
       const request = {
-        url: endpoint(apiUrl ?? twilioPolicy.apiUrl, `/2010-04-01/Accounts/${sid}/Messages.json`),
+        url: joinUrl(apiUrl ?? twilioPolicy.apiUrl, `/2010-04-01/Accounts/${sid}/Messages.json`),
         headers: { ...FORM_HEADERS, authorization: basicAuth(sid, token) },
         secrets: [token, ...to.map((number) => number.slice(1))],
       };
@@ -81,7 +81,7 @@ export const twilio: TypeDefinition<'twilio'> = {
   }),
 };
 
-/** Without its only recipient, the channel reaches nobody. */
+/** If the channel's only recipient fails, the whole channel is failing. */
 const judge = (reply: HttpReply, recipients: number): Sent =>
   RECIPIENT_ERRORS.has(reply.json['code'])
     ? failed(describeReply(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })

@@ -5,10 +5,10 @@ import { push } from './push.ts';
 import { pushover } from './pushover.ts';
 import { telegram } from './telegram.ts';
 import { twilio } from './twilio.ts';
-import type { TypeDefinition } from './type-definition.ts';
+import type { ChannelTypeDefinition } from './type-definition.ts';
 import { webhook } from './webhook.ts';
 
-const TYPES: { readonly [Kind in ChannelType]: TypeDefinition<Kind> } = {
+const TYPES: { readonly [Kind in ChannelType]: ChannelTypeDefinition<Kind> } = {
   email,
   webhook,
   push,
@@ -18,4 +18,5 @@ const TYPES: { readonly [Kind in ChannelType]: TypeDefinition<Kind> } = {
   twilio,
 };
 
-export const definitionOf = <Kind extends ChannelType>(kind: Kind): TypeDefinition<Kind> => TYPES[kind];
+export const channelTypeDefinitionOf = <Kind extends ChannelType>(kind: Kind): ChannelTypeDefinition<Kind> =>
+  TYPES[kind];

@@ -15,7 +15,7 @@ import { slack } from './presets/slack.ts';
 import { standard } from './presets/standard.ts';
 import { teams } from './presets/teams.ts';
 import { JSON_HEADERS } from './requests.ts';
-import type { TypeDefinition } from './type-definition.ts';
+import type { ChannelTypeDefinition } from './type-definition.ts';
 
 const PRESETS: Readonly<Record<Preset, WebhookPreset>> = {
   standard,
@@ -27,8 +27,8 @@ const PRESETS: Readonly<Record<Preset, WebhookPreset>> = {
   apprise,
 };
 
-/** Signed as in Standard Webhooks 1.0, whatever the preset. */
-export const webhook: TypeDefinition<'webhook'> = {
+/** Requests of every preset are signed according to Standard Webhooks 1.0. */
+export const webhook: ChannelTypeDefinition<'webhook'> = {
   traits: ({ preset }) => PRESETS[preset].traits,
   open({ poster }) {
     const quota = new NtfyQuota();
@@ -49,7 +49,7 @@ export const webhook: TypeDefinition<'webhook'> = {
         const post = () =>
           poster.post(
             { url: url.href, headers, body, ca, secrets: hidden },
-            (reply) => preset.judge?.(reply) ?? judge(reply),
+            (reply) => preset.classifyReply?.(reply) ?? judge(reply),
           );
         // Paid ntfy plans have larger quotas, and need a login.
         return await (preset === ntfy && authorization === undefined ? quota.send(id, url, message, post) : post());
@@ -64,14 +64,20 @@ const judge = (reply: HttpReply): Sent =>
     ? failed(`${describeReply(reply)}, which disables the channel`, 'channel', { isGone: true })
     : classifyReply(reply);
 
-/** Receivers put their secret in the password, the query, the last path segment or a long one, and may echo it. */
+/**
+ * URL parts to redact from errors, as receivers may echo them: the password, the query, and the last or any long path
+ * segment.
+ */
 function secretsIn({ password, pathname, searchParams }: URL): readonly string[] {
   const segments = pathname.split('/').filter(Boolean);
   const likely = segments.filter((segment, index) => index === segments.length - 1 || segment.length >= 12);
   return [...[password, ...likely].flatMap((part) => [part, unescape(part)]), ...searchParams.values()];
 }
 
-/** The standardwebhooks package hashes in JavaScript, which would be most of the cost of a message. */
+/**
+ * Signs with node:crypto: the standardwebhooks package hashes in JavaScript, which would dominate the cost of a
+ * message.
+ */
 function sign(secrets: readonly WebhookSecret[], id: string, body: string): Readonly<Record<string, string>> {
   const nowMs = Date.now();
   const timestamp = String(Math.floor(nowMs / 1000));

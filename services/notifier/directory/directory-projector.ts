@@ -3,14 +3,21 @@ import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
-import { AUDIT_HEAD, PART_QUERIES, REVISION, SUBSCRIBER_FINGERPRINTS, SUBSCRIBER_QUERY, SUBSCRIBERS } from './parts.ts';
+import {
+  AUDIT_HEAD_FIELD,
+  PART_QUERIES,
+  REVISION_FIELD,
+  SUBSCRIBER_FINGERPRINTS,
+  SUBSCRIBER_QUERY,
+  SUBSCRIBER_PART_PREFIX,
+} from './parts.ts';
 
-/** Every change by an operator moves the audit log's head. This period catches the few others. */
-const COMPARE_EVERY_MS = 5000;
+/** Interval of the full comparison, which catches the few changes that do not advance the audit log. */
+const COMPARE_INTERVAL_MS = 5000;
 
 type Write = readonly [part: string, fingerprint: string, json: string];
 
-/** Keeps the directory in Redis equal to PostgreSQL. */
+/** Replicates the notifier's directory from PostgreSQL to Redis. */
 export class DirectoryProjector {
   readonly #database: Pool;
   readonly #redis: Redis;
@@ -26,18 +33,18 @@ export class DirectoryProjector {
   async pass(): Promise<void> {
     const { rows } = await this.#database.query<{ hash: string }>('SELECT hash FROM audit_head');
     const auditHead = rows[0]?.hash ?? 'none';
-    const isProjected = auditHead === (await this.#redis.hget(redisKeys.notifyDirectoryVersions, AUDIT_HEAD));
-    if (isProjected && performance.now() - this.#comparedMs < COMPARE_EVERY_MS) return;
+    const isProjected = auditHead === (await this.#redis.hget(redisKeys.notifyDirectoryVersions, AUDIT_HEAD_FIELD));
+    if (isProjected && performance.now() - this.#comparedMs < COMPARE_INTERVAL_MS) return;
     const stored = new Map(Object.entries(await this.#redis.hgetall(redisKeys.notifyDirectoryVersions)));
     const writes = [...(await this.#changedSubscribers(stored)), ...(await this.#changedParts(stored))];
-    if (writes.length > 0) writes.push([REVISION, randomUUID(), '']);
-    if (!isProjected) writes.push([AUDIT_HEAD, auditHead, '']);
+    if (writes.length > 0) writes.push([REVISION_FIELD, randomUUID(), '']);
+    if (!isProjected) writes.push([AUDIT_HEAD_FIELD, auditHead, '']);
     const keys = [redisKeys.notifyDirectory, redisKeys.notifyDirectoryVersions];
     if (writes.length > 0) await this.#write(keys, writes.flat());
     this.#comparedMs = performance.now();
   }
 
-  /** One statement, so that all parts are of one snapshot. */
+  /** Uses one statement, so that all parts come from one snapshot. */
   async #changedParts(stored: ReadonlyMap<string, string>): Promise<readonly Write[]> {
     const columns = Object.entries(PART_QUERIES).map(
       ([part, query]) => `(SELECT coalesce(json_agg(t), '[]')::text FROM (${query}) t) AS "${part}"`,
@@ -51,11 +58,11 @@ export class DirectoryProjector {
   async #changedSubscribers(stored: ReadonlyMap<string, string>): Promise<readonly Write[]> {
     const { rows } = await this.#database.query<{ part: string; fingerprint: string }>(SUBSCRIBER_FINGERPRINTS);
     const writes = [...stored.keys()]
-      .filter((part) => part.startsWith(SUBSCRIBERS) && !rows.some((row) => row.part === part))
+      .filter((part) => part.startsWith(SUBSCRIBER_PART_PREFIX) && !rows.some((row) => row.part === part))
       .map((part): Write => [part, '', '']);
     for (const { part, fingerprint } of rows) {
       if (stored.get(part) === fingerprint) continue;
-      const subscribers = await this.#database.query(SUBSCRIBER_QUERY, [part.slice(SUBSCRIBERS.length)]);
+      const subscribers = await this.#database.query(SUBSCRIBER_QUERY, [part.slice(SUBSCRIBER_PART_PREFIX.length)]);
       writes.push([part, fingerprint, JSON.stringify(subscribers.rows)]);
     }
     return writes;

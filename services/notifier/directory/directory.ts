@@ -7,27 +7,29 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import {
   partOfSubscriber,
-  REVISION,
-  SUBSCRIBERS,
+  REVISION_FIELD,
+  SUBSCRIBER_PART_PREFIX,
   type AccountEntry,
   type DirectoryRows,
   type SubscriberEntry,
 } from './parts.ts';
 
-/** This process's copy of the directory in Redis. It keeps the last one that it read while Redis has none. */
-export class Directory {
-  /** Undefined until one has been read. */
+/**
+ * In-memory copy of the routes, channels, accounts and subscribers in Redis. Keeps the last copy if Redis loses them.
+ */
+export class NotifierDirectory {
+  /** Revision of the loaded directory; undefined before the first load. */
   revision: string | undefined;
   routes: ReadonlyMap<string, StoredRoute> = new Map();
   channels: ReadonlyMap<string, StoredChannel> = new Map();
-  /** Some enabled channel cannot be opened, usually because the key ring lacks its key. */
+  /** True if an enabled channel cannot be decrypted, usually because the key ring lacks its key. */
   hasUnreadableChannel = false;
   /** Enabled accounts by id. */
   accounts: ReadonlyMap<string, AccountEntry> = new Map();
   stoppedMails: ReadonlySet<string> = new Set();
-  /** Of active alerts, by id. */
+  /** Recorded causes of active alerts, by alert id. */
   causes: ReadonlyMap<string, Alert['cause']> = new Map();
-  /** By part. */
+  /** Subscribers by directory part. */
   readonly subscribers = new Map<string, readonly SubscriberEntry[]>();
   readonly #redis: Redis;
   readonly #keyRing: KeyRing;
@@ -45,7 +47,7 @@ export class Directory {
     return this.subscribers.get(partOfSubscriber(id))?.find((subscriber) => subscriber.id === id);
   }
 
-  /** Reads the parts that have changed. Calls take turns, so that an older read never replaces a newer one. */
+  /** Reloads the changed parts. Calls are serialised, so that an older read never overwrites a newer one. */
   async refresh(): Promise<void> {
     const refreshed = this.#refreshed.then(async () => await this.#read());
     this.#refreshed = refreshed.catch(() => undefined);
@@ -53,7 +55,7 @@ export class Directory {
   }
 
   async #read(): Promise<void> {
-    const revision = await this.#redis.hget(redisKeys.notifyDirectoryVersions, REVISION);
+    const revision = await this.#redis.hget(redisKeys.notifyDirectoryVersions, REVISION_FIELD);
     if (revision === null || revision === this.revision) return;
     const fingerprints = await this.#redis.hgetall(redisKeys.notifyDirectoryVersions);
     const parts = Object.keys(fingerprints).filter((part) => fingerprints[part] !== this.#fingerprints[part]);
@@ -61,11 +63,11 @@ export class Directory {
     for (const [index, part] of parts.entries()) this.#apply(part, JSON.parse(values[index] ?? '[]'));
     for (const part of this.subscribers.keys()) if (!(part in fingerprints)) this.subscribers.delete(part);
     this.#fingerprints = fingerprints;
-    this.revision = fingerprints[REVISION];
+    this.revision = fingerprints[REVISION_FIELD];
   }
 
   #apply(part: string, rows: unknown): void {
-    if (part.startsWith(SUBSCRIBERS)) this.subscribers.set(part, rows as readonly SubscriberEntry[]);
+    if (part.startsWith(SUBSCRIBER_PART_PREFIX)) this.subscribers.set(part, rows as readonly SubscriberEntry[]);
     const { routes, channels, accounts, stoppedMails, causes } = { [part]: rows } as Partial<DirectoryRows>;
     if (routes) this.routes = this.#openEach(routes, parseRouteRow);
     if (channels) {
@@ -79,7 +81,7 @@ export class Directory {
     if (causes) this.causes = new Map(causes.map(({ alert, cause }) => [alert, cause]));
   }
 
-  /** One unreadable row must not stop the others. */
+  /** Parses rows one by one, so that an unreadable row does not affect the others. */
   #openEach<Row extends { readonly id: string }, T>(
     rows: readonly Row[],
     open: (row: Row) => T,

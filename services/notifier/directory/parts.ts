@@ -5,7 +5,10 @@ import { ROUTE_COLUMNS, type RouteRow } from '../../../control/notifications/rou
 import type { RoutingAccount, Subscriber } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 
-/** The directory is what the notifier needs from PostgreSQL, projected into Redis as JSON rows. Secrets stay sealed. */
+/**
+ * The directory is the data that the notifier needs from PostgreSQL, projected into Redis as JSON rows. Secrets stay
+ * encrypted.
+ */
 
 export interface AccountEntry extends RoutingAccount {
   readonly language: Language | null;
@@ -42,15 +45,15 @@ export const PART_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = {
 };
 
 /** Subscribers are split into 256 parts by their id, so that one new subscriber rewrites little. */
-export const SUBSCRIBERS = 'subscribers:';
-export const partOfSubscriber = (id: string): string => `${SUBSCRIBERS}${id.slice(0, 2)}`;
+export const SUBSCRIBER_PART_PREFIX = 'subscribers:';
+export const partOfSubscriber = (id: string): string => `${SUBSCRIBER_PART_PREFIX}${id.slice(0, 2)}`;
 
-/** A confirmed subscriber's row changes only when its address is sealed again. */
+/** Fingerprint of each subscriber part. A confirmed subscriber's row changes only when its address is re-encrypted. */
 export const SUBSCRIBER_FINGERPRINTS = `
-  SELECT '${SUBSCRIBERS}' || left(id::text, 2) AS part, count(*) || ':' || sum(hashtextextended(email_sealed, 0)) AS fingerprint
+  SELECT '${SUBSCRIBER_PART_PREFIX}' || left(id::text, 2) AS part, count(*) || ':' || sum(hashtextextended(email_sealed, 0)) AS fingerprint
   FROM subscribers WHERE confirmed_at IS NOT NULL GROUP BY 1`;
 
-/** $1: the two leading digits of their ids. */
+/** Selects the subscribers of one part. $1: the first two hex digits of their ids. */
 export const SUBSCRIBER_QUERY = `
   SELECT id, json_build_object('lat', ST_Y(position::geometry), 'lon', ST_X(position::geometry)) AS position,
     radius_m AS "radiusM", min_intensity AS "minIntensity",
@@ -59,6 +62,6 @@ export const SUBSCRIBER_QUERY = `
     AND id BETWEEN ($1 || repeat('0', 30))::uuid AND ($1 || repeat('f', 30))::uuid ORDER BY id`;
 
 /** Field of the versions hash that changes with every write. */
-export const REVISION = 'revision';
+export const REVISION_FIELD = 'revision';
 /** Field of the versions hash: the directory includes every change up to this entry of the audit log. */
-export const AUDIT_HEAD = 'audit';
+export const AUDIT_HEAD_FIELD = 'audit';

@@ -16,7 +16,7 @@ export interface ProjectedRule {
   readonly json: string;
   /** The stored rule, not validated: another release may have written fields that this one rejects. */
   readonly definition: unknown;
-  /** Undefined if this release cannot parse it. */
+  /** The parsed rule; undefined if this release cannot parse it. */
   readonly rule: Rule | undefined;
 }
 
@@ -26,12 +26,12 @@ export interface ZoneShape {
 }
 
 /**
- * Rules, named places, zones and devices, from the worker's projection of the registry. On Redis Cluster that lies on another node, so
- * no read rejects: a message with less detail is better than none.
+ * Rules, named places, zones and devices from the registry in Redis. Reads never reject: in a cluster the registry's
+ * node may be down, and a less detailed notification is better than none.
  */
 export class RegistryView {
   rules: ReadonlyMap<string, ProjectedRule> = new Map();
-  /** By rule id. Replaced only when a mute changes. */
+  /** Mutes by rule id. The map is replaced only when a mute changes. */
   mutes: ReadonlyMap<string, readonly Mute[]> = new Map();
   places: readonly NamedPlace[] = [];
   readonly #redis: Redis;
@@ -74,7 +74,7 @@ export class RegistryView {
     return ids.length === 0 ? new Map() : await this.#orElse(readDevices(this.#redis, ids), new Map());
   }
 
-  /** Undefined for a zone that does not exist. Cached, because a zone's record holds its whole area. */
+  /** Zone names by id; undefined for unknown zones. Cached, because a zone's record includes its whole geometry. */
   async readZoneNames(ids: readonly string[]): Promise<ReadonlyMap<string, string | undefined>> {
     const unknown = [...new Set(ids)].filter((id) => !this.#zoneNames.has(id));
     const records = unknown.length === 0 ? [] : await this.#orElse(this.#redis.hmget(redisKeys.zones, ...unknown), []);
@@ -83,7 +83,7 @@ export class RegistryView {
     return new Map(ids.map((id) => [id, this.#zoneNames.get(id)]));
   }
 
-  /** Without the zones that do not exist or cannot be read. */
+  /** Zone shapes by id, omitting unknown and unreadable zones. */
   async readZoneShapes(ids: readonly string[]): Promise<ReadonlyMap<string, ZoneShape>> {
     const shapes = new Map([...new Set(ids)].map((id) => [id, this.#zoneShapes.get(id)]));
     const load = async (id: string): Promise<void> => {

@@ -13,9 +13,9 @@ import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
-import type { Directory } from '../directory/directory.ts';
+import type { NotifierDirectory } from '../directory/directory.ts';
 import type { RegistryView } from '../directory/registry-view.ts';
-import type { SendResult } from '../send-job.ts';
+import type { JobMessageResult } from '../send-job.ts';
 import type { Dispatcher, ClassifiedChange } from './dispatcher.ts';
 
 const READ_COUNT = 500;
@@ -25,24 +25,24 @@ export interface FeedContext {
   /** Dedicated connection: a blocking read would stall other commands. */
   readonly reader: Redis;
   readonly registry: RegistryView;
-  readonly directory: Directory;
+  readonly directory: NotifierDirectory;
   readonly log: Logger;
 }
 
 const ZERO = { ms: 0, seq: 0 };
-export const isAfter = (id: string, other: string): boolean =>
+export const isCursorAfter = (id: string, other: string): boolean =>
   compareCursors(parseCursor(id) ?? ZERO, parseCursor(other) ?? ZERO) > 0;
 
 /** Feeds the dispatcher from Redis: transitions from the alert stream, and results from the senders. */
 export class AlertFeed {
-  /** The last transition that was applied. */
+  /** Stream id of the last applied transition. */
   cursor: string;
-  /** The last result that was applied. */
+  /** Stream id of the last applied send result. */
   resultsCursor = FIRST_CURSOR;
   readonly #context: FeedContext;
   readonly #dispatcher: Dispatcher;
   #isBehind = false;
-  #holds = 0;
+  #pauses = 0;
 
   constructor(context: FeedContext, dispatcher: Dispatcher, cursor: string) {
     this.#context = context;
@@ -50,15 +50,18 @@ export class AlertFeed {
     this.cursor = cursor;
   }
 
-  /** The dispatcher may show an alert as active that has ended, so nothing must be sent. */
+  /**
+   * True while the dispatcher's state may be outdated, so nothing must be sent: an alert shown as active may have
+   * ended.
+   */
   get isIncomplete(): boolean {
-    return this.#isBehind || this.#holds > 0;
+    return this.#isBehind || this.#pauses > 0;
   }
 
-  /** Sends nothing until the work is done. It must not wait for PostgreSQL. */
-  async whileHeld(work: () => Promise<void>): Promise<void> {
-    this.#holds += 1;
-    await work().finally(() => (this.#holds -= 1));
+  /** Pauses sending while `work` runs. `work` must not wait for PostgreSQL. */
+  async whilePaused(work: () => Promise<void>): Promise<void> {
+    this.#pauses += 1;
+    await work().finally(() => (this.#pauses -= 1));
   }
 
   /** Waits briefly for new entries. Returns whether there were any. */
@@ -87,7 +90,7 @@ export class AlertFeed {
     this.#applyResults(results.map(([id, fields]) => ({ id, fields })));
   }
 
-  /** Applies the last transition of each alert that the alert log has a record of, for a gap in the stream. */
+  /** Recovers from a gap in the stream by applying each alert's latest transition from the alert records. */
   async applyRecords(): Promise<void> {
     const records = await this.#context.redis.hvals(redisKeys.alertRecords);
     const transitions = records
@@ -98,7 +101,7 @@ export class AlertFeed {
     for (const transition of transitions) this.#dispatcher.import([this.classify(transition)], Date.now());
   }
 
-  /** Catches up, then ends the tracked alerts that are active although the alert log has lost them. */
+  /** Catches up, then ends tracked alerts that are still active here but missing from the alert log. */
   async endOrphans(): Promise<void> {
     const active = [...this.#dispatcher.logs.series].flatMap(({ key, alerts }) =>
       alerts.flatMap(({ id, end }) => (end === null ? [{ key, id }] : [])),
@@ -139,23 +142,23 @@ export class AlertFeed {
     if (readable.length > 0) await Promise.all([this.#context.directory.refresh(), this.#context.registry.refresh()]);
     const nowMs = Date.now();
     for (const { id: entryId, transition } of readable) {
-      // Another read may have applied it meanwhile.
-      if (!isAfter(entryId, this.cursor)) continue;
+      // A concurrent read may have applied this entry already.
+      if (!isCursorAfter(entryId, this.cursor)) continue;
       const { alert_id: id, decided_us: decidedUs } = transition;
       const isOld = decidedUs / 1000 < nowMs - MAX_NOTIFICATION_AGE_MS;
       if (!isOld || this.#dispatcher.logs.findAlert(id) !== undefined)
         this.#dispatcher.receive(this.classify(transition), nowMs);
     }
     const last = entries.at(-1)?.id;
-    if (last !== undefined && isAfter(last, this.cursor)) this.cursor = last;
+    if (last !== undefined && isCursorAfter(last, this.cursor)) this.cursor = last;
     this.#isBehind = entries.length === READ_COUNT;
   }
 
   #applyResults(entries: readonly { readonly id: string; readonly fields: readonly string[] }[]): void {
     for (const { id, fields } of entries) {
-      for (const result of JSON.parse(fieldOf(fields, 'results') ?? '[]') as SendResult[])
+      for (const result of JSON.parse(fieldOf(fields, 'results') ?? '[]') as JobMessageResult[])
         this.#dispatcher.jobs.finish(result);
-      if (isAfter(id, this.resultsCursor)) this.resultsCursor = id;
+      if (isCursorAfter(id, this.resultsCursor)) this.resultsCursor = id;
     }
   }
 }

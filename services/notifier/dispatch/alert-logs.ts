@@ -4,20 +4,20 @@ import { FIXED_RECIPIENT } from '../../../core/notifications/routing.ts';
 import { endAsLost, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import { partOfSubscriber } from '../directory/parts.ts';
 import { logFields } from '../store/notifier-store.ts';
-import type { Changes } from './changes.ts';
-import { ROUTES } from './live-routing.ts';
+import type { UncommittedChanges } from './changes.ts';
+import { ROUTES_PARTITION } from './live-routing.ts';
 
-/** The alerts of one rule and subject. Their messages to a destination are sent in order. */
-export interface Series {
+/** The alerts of one rule and subject. Their notifications to a destination are sent in order. */
+export interface AlertSeries {
   readonly key: string;
   /** Oldest first. */
   alerts: readonly TrackedAlert[];
-  readonly partitions: Map<string, Partition>;
+  readonly partitions: Map<string, LogPartition>;
 }
 
-/** The part of a series' notification log that is reconciled at once. */
-export interface Partition {
-  readonly series: Series;
+/** The part of a series' notification log that is reconciled as a unit. */
+export interface LogPartition {
+  readonly series: AlertSeries;
   readonly name: string;
   readonly deliveries: Map<string, Delivery>;
   progress: Record<string, AlertProgress>;
@@ -28,25 +28,31 @@ export interface StoredProgress {
   readonly progress: AlertProgress;
 }
 
-/** An ended alert stays this long after its last message, so that history that arrives late is not taken for news. */
+/**
+ * How long an ended alert is retained after its last notification, so that late history is not mistaken for a new
+ * alert.
+ */
 const LINGER_MS = 60_000;
 
-export const hasWaiting = ({ deliveries }: Partition): boolean =>
+export const hasWaitingDeliveries = ({ deliveries }: LogPartition): boolean =>
   [...deliveries.values()].some(({ state }) => state === 'waiting');
 
-/** The coordinator's copy of the alerts and notification logs in Redis. Every write is also put into `Changes`. */
+/**
+ * The coordinator's in-memory copy of the alerts and notification logs in Redis. Every write is also recorded in
+ * `UncommittedChanges`.
+ */
 export class AlertLogs {
-  readonly #changes: Changes;
-  readonly #series = new Map<string, Series>();
-  readonly #byAlert = new Map<string, Series>();
+  readonly #changes: UncommittedChanges;
+  readonly #series = new Map<string, AlertSeries>();
+  readonly #byAlert = new Map<string, AlertSeries>();
   /** Since when each ended alert has had nothing to send. */
   readonly #idleSince = new Map<string, number>();
 
-  constructor(changes: Changes) {
+  constructor(changes: UncommittedChanges) {
     this.#changes = changes;
   }
 
-  get series(): Iterable<Series> {
+  get series(): Iterable<AlertSeries> {
     return this.#series.values();
   }
 
@@ -54,7 +60,7 @@ export class AlertLogs {
     return this.#byAlert.get(id)?.alerts.find((alert) => alert.id === id);
   }
 
-  /** The real earthquakes that have not ended. */
+  /** The actual earthquakes that are still active. */
   activeEarthquakes(): readonly TrackedAlert[] {
     return [...this.#series.values()].flatMap(({ alerts }) =>
       alerts.filter(({ end, isPublic }) => end === null && isPublic === true),
@@ -76,11 +82,14 @@ export class AlertLogs {
     return this.#series.get(`${rule}|${subject}`)?.alerts.at(-1);
   }
 
-  /** Adds or replaces an alert. An earlier one of its series that is still active has lost its end, and is ended. */
-  putAlert(alert: TrackedAlert, nowMs: number): Series {
-    // A past alert has no place in the order of the live ones.
+  /**
+   * Adds or replaces an alert. Any earlier alert of the series that is still active missed its end, and is ended as
+   * lost.
+   */
+  putAlert(alert: TrackedAlert, nowMs: number): AlertSeries {
+    // A past alert gets its own series, as it is not ordered with the live ones.
     const key = alert.isPast === true ? alert.id : `${alert.rule}|${alert.subject}`;
-    const series: Series = this.#series.get(key) ?? { key, alerts: [], partitions: new Map() };
+    const series: AlertSeries = this.#series.get(key) ?? { key, alerts: [], partitions: new Map() };
     this.#series.set(key, series);
     this.#byAlert.set(alert.id, series);
     this.#idleSince.delete(alert.id);
@@ -94,43 +103,44 @@ export class AlertLogs {
     return series;
   }
 
-  partition(series: Series, name: string): Partition {
+  partition(series: AlertSeries, name: string): LogPartition {
     const partition = series.partitions.get(name) ?? { series, name, deliveries: new Map(), progress: {} };
     series.partitions.set(name, partition);
     return partition;
   }
 
-  /** Undefined if its alert is not tracked. */
-  partitionOf({ alert, recipient }: Pick<Delivery, 'alert' | 'recipient'>): Partition | undefined {
+  /** The partition that holds a delivery; undefined if its alert is not tracked. */
+  partitionOf({ alert, recipient }: Pick<Delivery, 'alert' | 'recipient'>): LogPartition | undefined {
     const series = this.#byAlert.get(alert);
     const isPublic = recipient.startsWith('subscriber:');
     return (
-      series && this.partition(series, isPublic ? partOfSubscriber(recipient.slice('subscriber:'.length)) : ROUTES)
+      series &&
+      this.partition(series, isPublic ? partOfSubscriber(recipient.slice('subscriber:'.length)) : ROUTES_PARTITION)
     );
   }
 
-  putDelivery(partition: Partition, delivery: Delivery, isHistory = true): void {
+  putDelivery(partition: LogPartition, delivery: Delivery, isHistory = true): void {
     partition.deliveries.set(delivery.id, delivery);
     this.#changes.fields.set(logFields.delivery(delivery.id), delivery);
     if (isHistory) this.#changes.deliveries.set(delivery.id, delivery);
   }
 
-  dropDelivery(partition: Partition, id: string): void {
+  dropDelivery(partition: LogPartition, id: string): void {
     partition.deliveries.delete(id);
     this.#changes.fields.set(logFields.delivery(id), undefined);
   }
 
-  /** Only the partition of routes has progress. */
+  /** Stores an alert's route progress, which only the routes partition has. */
   putProgress({ alert, progress }: StoredProgress): void {
     const series = this.#byAlert.get(alert);
     if (series === undefined) return;
-    this.partition(series, ROUTES).progress[alert] = progress;
+    this.partition(series, ROUTES_PARTITION).progress[alert] = progress;
     this.#changes.fields.set(logFields.progress(alert), { alert, progress });
   }
 
-  /** Forgets ended alerts that have nothing left to send. Returns the emptied partitions. */
-  sweep(nowMs: number): readonly Partition[] {
-    const emptied: Partition[] = [];
+  /** Evicts ended alerts that have nothing left to send. Returns the emptied partitions. */
+  sweep(nowMs: number): readonly LogPartition[] {
+    const emptied: LogPartition[] = [];
     for (const series of this.#series.values()) {
       const waiting = new Set(
         [...series.partitions.values()]
@@ -144,7 +154,7 @@ export class AlertLogs {
         else if (nowMs - idleSinceMs < LINGER_MS) this.#idleSince.set(id, idleSinceMs);
         else expired.add(id);
       }
-      if (expired.size > 0) this.#forget(series, expired);
+      if (expired.size > 0) this.#evict(series, expired);
       if (series.alerts.length > 0) continue;
       this.#series.delete(series.key);
       emptied.push(...series.partitions.values());
@@ -152,7 +162,7 @@ export class AlertLogs {
     return emptied;
   }
 
-  #forget(series: Series, ids: ReadonlySet<string>): void {
+  #evict(series: AlertSeries, ids: ReadonlySet<string>): void {
     series.alerts = series.alerts.filter(({ id }) => !ids.has(id));
     for (const id of ids) {
       this.#byAlert.delete(id);

@@ -2,10 +2,10 @@ import type { Delivery } from '../../../core/notifications/delivery.ts';
 import type { HistoryEntry } from '../history/history-entry.ts';
 
 /** What the coordinator has changed in memory since its last commit. */
-export class Changes {
-  /** For the log hash; undefined deletes a field. */
+export class UncommittedChanges {
+  /** Pending writes to the Redis log hash; undefined deletes a field. */
   fields = new Map<string, unknown>();
-  /** For the history in PostgreSQL. */
+  /** Pending writes to the delivery history in PostgreSQL. */
   deliveries = new Map<string, Delivery>();
   attempts: HistoryEntry['attempts'][number][] = [];
   channels: HistoryEntry['channels'][number][] = [];
@@ -13,7 +13,7 @@ export class Changes {
 
   take(nowMs: number): { readonly fields: ReadonlyMap<string, unknown>; readonly history: HistoryEntry | undefined } {
     const { fields, deliveries, attempts, channels, realAlerts } = this;
-    Object.assign(this, new Changes());
+    Object.assign(this, new UncommittedChanges());
     const isEmpty = deliveries.size + attempts.length + channels.length + realAlerts.length === 0;
     const history = { atMs: nowMs, deliveries: [...deliveries.values()], attempts, channels, realAlerts };
     return { fields, history: isEmpty ? undefined : history };

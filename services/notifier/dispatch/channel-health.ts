@@ -1,20 +1,20 @@
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Sent } from '../../../core/notifications/delivery.ts';
 
-/** How one version of a channel's settings fares. Times are Unix milliseconds. */
+/** Health of a channel under one version of its settings. Times are Unix milliseconds. */
 export interface ChannelHealth {
   readonly channel: string;
   readonly version: number;
   readonly failure: {
     readonly reason: string;
     readonly sinceMs: number;
-    /** Failed sends in a row. */
+    /** Consecutive failed sends. */
     readonly count: number;
     readonly isAtConnect: boolean;
-    /** The receiver has asked for no more messages. */
+    /** True if the receiver responded 410 Gone. */
     readonly isGone: boolean;
   } | null;
-  /** When it recovered or was edited. */
+  /** When the channel last recovered or was edited. */
   readonly retryFromMs: number;
   readonly retryNotBeforeMs: number;
   readonly pausedUntilMs: number;
@@ -22,11 +22,13 @@ export interface ChannelHealth {
 
 /** Seconds between retries on a failing channel, however many messages wait for it. */
 const RETRY_GAPS_S = [1, 2, 5, 10] as const;
-/** A longer `Retry-After` binds only the recipient and alert that got it. */
+/**
+ * Maximum pause of a whole channel. A longer `Retry-After` applies only to the recipient and alert that received it.
+ */
 const MAX_PAUSE_S = 60;
 
-/** For a channel that the notifier has not seen in this version. */
-export function initialHealth(channel: StoredChannel, isEdited: boolean, nowMs: number): ChannelHealth {
+/** Initial health for a new channel, or a new version of its settings. */
+export function initialChannelHealth(channel: StoredChannel, isEdited: boolean, nowMs: number): ChannelHealth {
   const { id, version, failure: reason, failing_since: since } = channel;
   return {
     channel: id,
@@ -38,9 +40,9 @@ export function initialHealth(channel: StoredChannel, isEdited: boolean, nowMs: 
   };
 }
 
-/** Returns `health` itself if nothing changes. */
-export function afterSend(health: ChannelHealth, sent: Sent, nowMs: number): ChannelHealth {
-  // A server that refuses one recipient has at least let us in.
+/** The channel's health after a send. Returns the same object if nothing changes. */
+export function healthAfterSend(health: ChannelHealth, sent: Sent, nowMs: number): ChannelHealth {
+  // A rejected recipient still proves that connecting and authenticating work.
   if (sent.ok || sent.concerns === 'recipient') {
     return sent.ok || health.failure?.isAtConnect === true ? recover(health, nowMs) : health;
   }
@@ -60,8 +62,8 @@ export function afterSend(health: ChannelHealth, sent: Sent, nowMs: number): Cha
   };
 }
 
-/** A successful login does not show that the server accepts messages again. */
-export function afterCheck(health: ChannelHealth, checked: Sent, nowMs: number): ChannelHealth {
+/** The channel's health after a connection check. Success clears only connection failures, not send failures. */
+export function healthAfterCheck(health: ChannelHealth, checked: Sent, nowMs: number): ChannelHealth {
   const { failure } = health;
   if (checked.ok) return failure?.isAtConnect === true ? recover(health, nowMs) : health;
   if (failure !== null && (!failure.isAtConnect || failure.reason === checked.failure)) return health;

@@ -1,9 +1,9 @@
 import { SEND_PRIORITY, type SendPriority } from '../../../core/notifications/choose-sends.ts';
 import type { ChannelLimits } from '../channels/channel-type.ts';
-import { DeadlineQueue, type Queued } from './deadline-queue.ts';
+import { DeadlineQueue, type DeadlineEntry } from './deadline-queue.ts';
 
-/** A message that waits for its channel. */
-export interface Ready extends Queued {
+/** A message that is queued for its channel. */
+export interface QueuedMessage extends DeadlineEntry {
   readonly channel: string;
   readonly priority: SendPriority;
   readonly isRetry: boolean;
@@ -14,28 +14,28 @@ export interface Ready extends Queued {
 export interface ChannelState extends ChannelLimits {
   readonly concurrency: number;
   readonly isFailing: boolean;
-  /** While it is failing: no retry before this time, Unix milliseconds. */
+  /** While the channel is failing: earliest time of the next retry, in Unix milliseconds. */
   readonly retryNotBeforeMs: number;
-  /** The receiver has asked for a pause, which only an urgent first attempt ignores. */
+  /** End of the receiver's `Retry-After`. Only the first attempt of an urgent message ignores it. */
   readonly pausedUntilMs: number;
 }
 
-interface Lane<T extends Ready> {
-  /** By priority. */
+interface Lane<T extends QueuedMessage> {
+  /** One queue per priority. */
   readonly queues: readonly DeadlineQueue<T>[];
   inFlight: number;
   /** Start times within the rate limit's window, oldest first. */
   starts: number[];
 }
 
-/** Shares of a rate limit. The rest is kept for higher priorities. */
+/** Share of a channel's rate limit that lower priorities may use. The rest is reserved for higher ones. */
 const RATE_SHARE = { staff: 0.8, public: 0.7 };
 
 /** Releases messages by priority, within each channel's own concurrency and rate limit. */
-export class ChannelScheduler<T extends Ready> {
+export class ChannelScheduler<T extends QueuedMessage> {
   readonly #lanes = new Map<string, Lane<T>>();
 
-  /** A message that is already waiting keeps its place. */
+  /** Queues a message. One that is already queued keeps its position. */
   put(ready: T): void {
     for (const [priority, queue] of this.#laneOf(ready.channel).queues.entries()) {
       if (priority === ready.priority) queue.put(ready);
@@ -43,19 +43,19 @@ export class ChannelScheduler<T extends Ready> {
     }
   }
 
-  /** Returns whether it was waiting. */
-  remove({ id, channel, priority }: Ready): boolean {
+  /** Dequeues a message. Returns whether it was queued. */
+  remove({ id, channel, priority }: QueuedMessage): boolean {
     const queue = this.#laneOf(channel).queues[priority];
     return queue !== undefined && queue.delete(id);
   }
 
-  /** Counts a send in flight, or its end. */
+  /** Adjusts the channel's count of sends in flight. */
   count(channel: string, change: 1 | -1): void {
     this.#laneOf(channel).inFlight += change;
   }
 
   /**
-   * The messages that may start now, each as the entries that it carries. They count as in flight.
+   * Dequeues the messages that may start now, each as its group of entries, and counts them as in flight.
    *
    * @param isCurrent false for an entry that must first be reconciled again
    */
@@ -99,9 +99,12 @@ export class ChannelScheduler<T extends Ready> {
   }
 }
 
-/** When the channel has room for this priority; Infinity until a send ends. One slot is kept for urgent messages. */
+/**
+ * When the channel next has capacity for this priority; Infinity until a send ends. One slot is reserved for urgent
+ * messages.
+ */
 function openAtMs(
-  { inFlight, starts }: Lane<Ready>,
+  { inFlight, starts }: Lane<QueuedMessage>,
   { concurrency, isFailing, rate }: ChannelState,
   priority: SendPriority,
 ): number {
@@ -115,10 +118,10 @@ function openAtMs(
   return blocking === undefined ? 0 : blocking + rate.seconds * 1000;
 }
 
-const heldUntilMs = ({ retryNotBeforeMs, pausedUntilMs }: ChannelState, { priority, isRetry }: Ready): number =>
+const heldUntilMs = ({ retryNotBeforeMs, pausedUntilMs }: ChannelState, { priority, isRetry }: QueuedMessage): number =>
   isRetry ? Math.max(retryNotBeforeMs, pausedUntilMs) : priority === SEND_PRIORITY.urgent ? 0 : pausedUntilMs;
 
-const othersOfGroup = <T extends Ready>({ queues }: Lane<T>, { id, group }: T, nowMs: number): readonly T[] =>
+const othersOfGroup = <T extends QueuedMessage>({ queues }: Lane<T>, { id, group }: T, nowMs: number): readonly T[] =>
   group === undefined
     ? []
     : queues.flatMap((queue) => [...queue.inOrder(nowMs)]).filter((each) => each.group === group && each.id !== id);

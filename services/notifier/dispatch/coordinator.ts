@@ -1,27 +1,27 @@
 import { randomUUID } from 'node:crypto';
 import type { ChannelSender } from '../channels/channel-type.ts';
 import { DirectoryProjector } from '../directory/directory-projector.ts';
-import { toStorable } from '../send/job-runner.ts';
-import { LEASE_MS, type Heartbeat } from '../store/notifier-store.ts';
-import { Term, type TermContext } from './term.ts';
+import { sanitiseSendResult } from '../send/job-runner.ts';
+import { COORDINATOR_LEASE_MS, type HeartbeatResult } from '../store/notifier-store.ts';
+import { CoordinatorTerm, type TermContext } from './term.ts';
 
 export interface CoordinatorContext extends TermContext {
   /** Called when any process has begun a term. */
   readonly onNewTerm: () => void;
 }
 
-/** A process whose terms keep failing this soon leaves the next turn to another one. */
+/** A term that fails sooner counts as short. After several in a row, the process lets a standby take the lease. */
 const SHORT_TERM_MS = 10_000;
 const MAX_SHORT_TERMS = 3;
 
-/** One notifier process at a time decides what is sent; all of them send. This competes for that role. */
+/** Leader election for the notifier: one process at a time decides what to send, while all processes send. */
 export class Coordinator {
   readonly #context: CoordinatorContext;
   readonly #projector: DirectoryProjector;
   readonly #stop = new AbortController();
-  #term: Term | undefined;
+  #term: CoordinatorTerm | undefined;
   #running: Promise<void> | undefined;
-  #heartbeat: Heartbeat | undefined;
+  #heartbeat: HeartbeatResult | undefined;
   #shortTerms = 0;
   #abstainUntilMs = 0;
 
@@ -34,12 +34,12 @@ export class Coordinator {
     return this.#term !== undefined;
   }
 
-  /** Another process could take over. */
+  /** Whether another live process could take over. */
   get hasStandby(): boolean {
     return (this.#heartbeat?.liveProcesses.size ?? 0) > 1;
   }
 
-  /** Shows that this process is alive, follows the configuration, and begins a term if nobody coordinates. */
+  /** Reports this process as alive, refreshes the configuration, and begins a term if the lease is free. */
   async heartbeat(): Promise<void> {
     const { store, directory, registry } = this.#context;
     const isCandidate =
@@ -65,7 +65,7 @@ export class Coordinator {
     await this.#term?.syncDatabase();
   }
 
-  /** Finds a failing channel before anybody needs it. */
+  /** Checks all enabled channels, to detect failures before an alert needs them. */
   async checkChannels(sender: Required<ChannelSender>): Promise<boolean> {
     const term = this.#term;
     const { directory } = this.#context;
@@ -75,7 +75,7 @@ export class Coordinator {
       enabled.map(async (channel) => {
         const checked = await sender.check(channel);
         if (checked === undefined || this.#stop.signal.aborted) return;
-        term.dispatcher.routing.observe(channel.id, channel.version, 'check', toStorable(checked), Date.now());
+        term.dispatcher.routing.observe(channel.id, channel.version, 'check', sanitiseSendResult(checked), Date.now());
         term.wake();
       }),
     );
@@ -90,7 +90,7 @@ export class Coordinator {
 
   #begin(id: string, { revision, vacantMs }: { readonly revision: number; readonly vacantMs: number }): void {
     const { log } = this.#context;
-    const term = new Term(id, revision, this.#context);
+    const term = new CoordinatorTerm(id, revision, this.#context);
     log.info('this process now coordinates notifications');
     this.#term = term;
     const startedMs = performance.now();
@@ -100,7 +100,7 @@ export class Coordinator {
         log.warn({ err: error }, 'this process no longer coordinates notifications');
         this.#shortTerms = performance.now() - startedMs < SHORT_TERM_MS ? this.#shortTerms + 1 : 0;
         if (this.#shortTerms >= MAX_SHORT_TERMS && this.hasStandby)
-          this.#abstainUntilMs = performance.now() + 2 * LEASE_MS;
+          this.#abstainUntilMs = performance.now() + 2 * COORDINATOR_LEASE_MS;
       })
       .finally(() => (this.#term = undefined));
   }

@@ -1,9 +1,14 @@
 import type { Pool } from 'pg';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { Directory } from '../directory/directory.ts';
-import { findForeignAlerts, findUnfinishedAlerts, readHistories, skipUnknown } from '../history/read-history.ts';
+import type { NotifierDirectory } from '../directory/directory.ts';
+import {
+  findAlertsToImport,
+  findUnfinishedAlerts,
+  readHistories,
+  skipOrphanedDeliveries,
+} from '../history/read-history.ts';
 import { flushHistory } from '../history/write-history.ts';
-import { takeOutbox } from '../outbox/outbox-rows.ts';
+import { claimOutboxMessages } from '../outbox/outbox-rows.ts';
 import type { NotifierStore } from '../store/notifier-store.ts';
 import type { AlertFeed } from './alert-feed.ts';
 import type { Dispatcher } from './dispatcher.ts';
@@ -12,13 +17,13 @@ export interface SyncContext {
   readonly database: Pool;
   readonly redis: Redis;
   readonly store: NotifierStore;
-  readonly directory: Directory;
+  readonly directory: NotifierDirectory;
 }
 
-const IMPORT_AT_ONCE = 200;
-const POLL_EVERY_MS = 500;
+const IMPORT_BATCH_SIZE = 200;
+const POLL_INTERVAL_MS = 500;
 
-/** Everything between the coordinator and PostgreSQL. It runs beside the sending, which never waits for it. */
+/** Synchronises the coordinator with PostgreSQL in the background. Sending never waits for it. */
 export class DatabaseSync {
   readonly #context: SyncContext;
   readonly #dispatcher: Dispatcher;
@@ -34,7 +39,7 @@ export class DatabaseSync {
     this.#feed = feed;
   }
 
-  /** Once in a term: merges what PostgreSQL knows and Redis may have lost, or an earlier release has sent. */
+  /** Once per term: merges history from PostgreSQL that Redis may have lost, or that an earlier release wrote. */
   async rebuild(): Promise<void> {
     if (this.#isRebuilt) return;
     const { database, redis } = this.#context;
@@ -46,7 +51,7 @@ export class DatabaseSync {
 
   /** @param plannedCursor the last transition whose deliveries are all committed */
   async pass(plannedCursor: string | undefined): Promise<void> {
-    // Passes take turns: two at once could write an older state of a delivery over a newer one.
+    // Passes are serialised: concurrent ones could overwrite a delivery with an older state.
     const passing = this.#passing.then(async () => await this.#pass(plannedCursor));
     this.#passing = passing.catch(() => undefined);
     await passing;
@@ -63,22 +68,22 @@ export class DatabaseSync {
     ) {
       this.#recordedCursor = plannedCursor;
     }
-    if (performance.now() - this.#polledMs < POLL_EVERY_MS) return;
+    if (performance.now() - this.#polledMs < POLL_INTERVAL_MS) return;
     this.#polledMs = performance.now();
-    await this.#import(await findForeignAlerts(database));
-    for (const entry of await takeOutbox(database, [...this.#dispatcher.outbox.keys()]))
+    await this.#import(await findAlertsToImport(database));
+    for (const entry of await claimOutboxMessages(database, [...this.#dispatcher.outbox.keys()]))
       this.#dispatcher.offerOutbox(entry);
   }
 
   async #import(ids: readonly string[]): Promise<void> {
     const { database, directory } = this.#context;
-    for (let start = 0; start < ids.length; start += IMPORT_AT_ONCE) {
-      const histories = await readHistories(database, ids.slice(start, start + IMPORT_AT_ONCE), directory.routes);
+    for (let start = 0; start < ids.length; start += IMPORT_BATCH_SIZE) {
+      const histories = await readHistories(database, ids.slice(start, start + IMPORT_BATCH_SIZE), directory.routes);
       // An ended earthquake warns no new subscriber.
       const classified = histories.map(({ changes, isActive }) =>
         changes.map((change) => (isActive ? this.#feed.classify(change) : { change })),
       );
-      await this.#feed.whileHeld(async () => {
+      await this.#feed.whilePaused(async () => {
         // PostgreSQL can be ahead of the reader, and the stream decides the order of alerts.
         await this.#feed.catchUp();
         for (const changes of classified) this.#dispatcher.import(changes, Date.now());
@@ -86,7 +91,7 @@ export class DatabaseSync {
         await this.#feed.endOrphans();
       });
       const unknown = histories.filter(({ alert }) => this.#dispatcher.logs.findAlert(alert) === undefined);
-      await skipUnknown(
+      await skipOrphanedDeliveries(
         database,
         unknown.map(({ alert }) => alert),
       );

@@ -1,8 +1,8 @@
-export interface Queued {
+export interface DeadlineEntry {
   readonly id: string;
-  /** When a warning stops being early, Unix milliseconds. */
+  /** When the shaking reaches the recipient, in Unix milliseconds. */
   readonly deadlineMs?: number | undefined;
-  /** Its recipient has been warned before. */
+  /** True if the recipient has already been warned. */
   readonly isUpdate?: boolean | undefined;
 }
 
@@ -10,7 +10,7 @@ interface Bucket<T> {
   readonly key: string;
   readonly deadlineMs: number;
   readonly isUpdate: boolean;
-  /** In order of arrival. */
+  /** Entries in FIFO order. */
   readonly entries: Map<string, T>;
 }
 
@@ -22,7 +22,7 @@ const USEFUL_LEAD_MS = 5000;
  * First warnings go before updates. Entries are bucketed by the
  * second, so that a revised epicentre, which moves every deadline, needs no sort of all entries.
  */
-export class DeadlineQueue<T extends Queued> {
+export class DeadlineQueue<T extends DeadlineEntry> {
   readonly #buckets = new Map<string, Bucket<T>>();
   readonly #bucketById = new Map<string, Bucket<T>>();
 
@@ -30,7 +30,7 @@ export class DeadlineQueue<T extends Queued> {
     return this.#bucketById.size;
   }
 
-  /** An entry that is already queued keeps its place, unless its deadline has moved. */
+  /** Queues an entry. One that is already queued keeps its position unless its deadline changed. */
   put(entry: T): void {
     const deadlineMs = Math.floor((entry.deadlineMs ?? 0) / 1000) * 1000;
     const isUpdate = entry.isUpdate === true;

@@ -14,7 +14,7 @@ import type { NotifierMetrics } from '../metrics.ts';
 import type { OutboxEntry } from '../outbox/outbox-rows.ts';
 import type { SendJob } from '../send-job.ts';
 import { AlertLogs, type StoredProgress } from './alert-logs.ts';
-import { Changes } from './changes.ts';
+import { UncommittedChanges } from './changes.ts';
 import type { ChannelHealth } from './channel-health.ts';
 import { ChannelScheduler } from './channel-scheduler.ts';
 import { JobsInFlight, type JobRecord, type ReadyOutbox } from './jobs-in-flight.ts';
@@ -28,22 +28,22 @@ export interface DispatcherContext extends RoutingSources {
 
 export interface ClassifiedChange {
   readonly change: AlertChange;
-  /** It reports a real, active earthquake. */
+  /** True if the change reports an actual, active earthquake. */
   readonly isPublic?: boolean | undefined;
 }
 
 const MAX_MESSAGES_IN_JOB = 100;
-const SWEEP_EVERY_MS = 10_000;
+const SWEEP_INTERVAL_MS = 10_000;
 /** An urgent job needs several round trips to Redis, and each would wait for a slice of background work. */
 const YIELD_TO_URGENT_MS = 100;
 
 /** The coordinator's state in memory. It does no I/O: events go in, and `step` returns what to commit and send. */
 export class Dispatcher {
-  readonly changes = new Changes();
+  readonly changes = new UncommittedChanges();
   readonly logs = new AlertLogs(this.changes);
   readonly routing: LiveRouting;
   readonly jobs: JobsInFlight;
-  /** The outbox messages that wait or are in flight, by id. Undefined for one of an earlier term. */
+  /** Queued or in-flight outbox messages by id. The value is undefined for one from an earlier term. */
   readonly outbox = new Map<string, ReadyOutbox | undefined>();
   readonly #scheduler = new ChannelScheduler<ReadyAlert | ReadyOutbox>();
   readonly #reconciler: Reconciler;
@@ -62,7 +62,7 @@ export class Dispatcher {
     this.jobs = new JobsInFlight({ logs, routing, reconciler, scheduler, changes, metrics, onOutboxDone });
   }
 
-  /** Loads the log hash. */
+  /** Restores the state from the Redis log hash. */
   restore(fields: ReadonlyMap<string, string>, nowMs: number): void {
     const valuesOf = (type: string): readonly unknown[] =>
       [...fields].flatMap(([field, json]) => (field.startsWith(`${type}|`) ? [JSON.parse(json) as unknown] : []));
@@ -82,16 +82,16 @@ export class Dispatcher {
     for (const series of this.logs.series) this.#reconciler.markSeries(series);
   }
 
-  /** Applies stored transitions of one alert, oldest first. They may begin before, or end after, what is known of it. */
+  /** Applies an alert's stored transitions, oldest first. They may extend the known history at either end. */
   import(history: readonly ClassifiedChange[], nowMs: number): void {
     const known = this.logs.findAlert(history[0]?.change.alert_id ?? '');
-    const whole =
+    const backfilled =
       known &&
       withEarlierChanges(
         known,
         history.map(({ change }) => change),
       );
-    const alert = history.reduce(fold, whole);
+    const alert = history.reduce(fold, backfilled);
     if (alert !== undefined && alert !== known) this.#put(alert, nowMs);
   }
 
@@ -104,7 +104,7 @@ export class Dispatcher {
     const known = this.logs.findAlert(id);
     const alert = fold(known, classified);
     if (alert === known) return;
-    // The stream decides which alert is the newest, whatever the clock said.
+    // Stream order, not the clock, determines which alert is the newest.
     const order = known?.order ?? Math.max(alert.order, (this.logs.lastOf(rule, subject)?.order ?? 0) + 1);
     this.#put({ ...alert, order }, nowMs);
   }
@@ -114,7 +114,10 @@ export class Dispatcher {
     if (alert?.end === null) this.#put(endAsLost(alert, nowMs), nowMs);
   }
 
-  /** Merges what PostgreSQL knows of an alert's deliveries. Redis wins, except on what was delivered or asked for again. */
+  /**
+   * Merges an alert's deliveries from PostgreSQL. Redis takes precedence, except for completed deliveries and resend
+   * requests.
+   */
   merge({ alert, deliveries, progress }: StoredHistory, nowMs: number): void {
     const routes = this.logs.partitionOf({ alert, recipient: '' });
     if (routes === undefined) return;
@@ -151,7 +154,7 @@ export class Dispatcher {
     this.#scheduler.put(ready);
   }
 
-  /** For when PostgreSQL is down: each outbox message would occupy its channel until a timeout. */
+  /** Dequeues outbox messages while PostgreSQL is down, as each would block its channel until a timeout. */
   withdrawOutbox(): void {
     for (const [id, ready] of this.outbox)
       if (ready !== undefined && this.#scheduler.remove(ready)) this.outbox.delete(id);
@@ -161,12 +164,12 @@ export class Dispatcher {
   step(nowMs: number): {
     readonly jobs: readonly Pick<SendJob, 'id' | 'alerts' | 'messages'>[];
     readonly wakeMs: number;
-    /** Some partitions are not reconciled yet. */
+    /** True if some partitions are not reconciled yet. */
     readonly isBehind: boolean;
   } {
     const reconciler = this.#reconciler;
     reconciler.run(nowMs);
-    if (!reconciler.isBehind && nowMs - this.#sweptMs > SWEEP_EVERY_MS) {
+    if (!reconciler.isBehind && nowMs - this.#sweptMs > SWEEP_INTERVAL_MS) {
       this.#sweptMs = nowMs;
       for (const partition of this.logs.sweep(nowMs)) reconciler.forget(partition);
     }
@@ -175,7 +178,7 @@ export class Dispatcher {
     const take = () => this.#scheduler.take(nowMs, this.routing.stateOf, isCurrent);
     const first = take();
     const sinceYieldMs = Math.abs(nowMs - this.#yieldUntilMs);
-    // At most half of the time, so that a stream of urgent messages cannot starve subscribers.
+    // Yield at most half of the time, so that a stream of urgent messages cannot starve subscribers.
     if (
       sinceYieldMs > YIELD_TO_URGENT_MS &&
       first.messages.some(([{ priority }]) => priority === SEND_PRIORITY.urgent)
@@ -210,8 +213,8 @@ function mergeDelivery(own: Delivery, stored: Delivery, nowMs: number): Delivery
   const repeatedMs = stored.repeatedMs ?? 0;
   if (repeatedMs < (own.repeatedMs ?? 0)) return own;
   if (stored.state === 'delivered') return own.state === 'delivered' ? own : stored;
-  const isAskedAgain = stored.state === 'waiting' && repeatedMs > (own.repeatedMs ?? 0);
-  return isAskedAgain
+  const isResendRequested = stored.state === 'waiting' && repeatedMs > (own.repeatedMs ?? 0);
+  return isResendRequested
     ? requeueDelivery({ ...own, attempts: Math.max(own.attempts, stored.attempts) }, repeatedMs, nowMs)
     : own;
 }

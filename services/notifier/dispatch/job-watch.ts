@@ -1,15 +1,15 @@
 import type { NotifierStore } from '../store/notifier-store.ts';
 import type { JobsInFlight } from './jobs-in-flight.ts';
 
-/** A job that no process has claimed by then is withdrawn. */
-const CLAIM_WITHIN_MS = 1000;
-/** After an outage of Redis, every process needs a moment to show that it is alive. */
-const MISSING_FOR_MS = 1000;
+/** A job that no process claims within this time is revoked. */
+const CLAIM_TIMEOUT_MS = 1000;
+/** Grace period before a process counts as dead: after a Redis outage, each needs time for its next heartbeat. */
+const DEAD_AFTER_MS = 1000;
 /** Longer than any attempt, including its connect, reply and database timeouts. */
 const MAX_JOB_MS = 120_000;
 
-/** Finds the jobs that will never report, so that their messages are sent again. */
-export class JobWatch {
+/** Detects unclaimed, orphaned and timed-out jobs, so that their messages are sent again. */
+export class JobWatchdog {
   readonly #store: NotifierStore;
   readonly #jobs: JobsInFlight;
   readonly #startedMs = performance.now();
@@ -22,13 +22,13 @@ export class JobWatch {
   }
 
   /** Returns whether a job of this term was left unclaimed, which means that the queue does not work. */
-  async look(liveProcesses: ReadonlySet<string>): Promise<boolean> {
+  async check(liveProcesses: ReadonlySet<string>): Promise<boolean> {
     const nowMs = performance.now();
     for (const process of liveProcesses) this.#missingSince.delete(process);
     let isQueueStuck = false;
     await Promise.all(
       this.#jobs.all.map(async (job) => {
-        if (nowMs - job.sinceMs < CLAIM_WITHIN_MS) return;
+        if (nowMs - job.sinceMs < CLAIM_TIMEOUT_MS) return;
         job.claimedBy ??= await this.#store.revoke(job.id);
         const isOverdue = nowMs - Math.max(job.sinceMs, this.#startedMs) > MAX_JOB_MS;
         if (job.claimedBy === undefined) {
@@ -46,6 +46,6 @@ export class JobWatch {
     if (liveProcesses.has(process)) return false;
     const sinceMs = this.#missingSince.get(process) ?? nowMs;
     this.#missingSince.set(process, sinceMs);
-    return nowMs - sinceMs >= MISSING_FOR_MS;
+    return nowMs - sinceMs >= DEAD_AFTER_MS;
   }
 }

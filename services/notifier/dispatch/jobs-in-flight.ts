@@ -3,16 +3,16 @@ import { FALLBACK_AFTER_MS } from '../../../core/notifications/delivery-plan.ts'
 import { abandonAttempt, finishAttempt, startAttempt, type Delivery } from '../../../core/notifications/delivery.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { NotifierMetrics } from '../metrics.ts';
-import type { AlertMessage, SendJob, SendResult } from '../send-job.ts';
+import type { AlertJobMessage, SendJob, JobMessageResult } from '../send-job.ts';
 import { logFields } from '../store/notifier-store.ts';
 import type { AlertLogs } from './alert-logs.ts';
-import type { Changes } from './changes.ts';
-import type { ChannelScheduler, Ready } from './channel-scheduler.ts';
+import type { UncommittedChanges } from './changes.ts';
+import type { ChannelScheduler, QueuedMessage } from './channel-scheduler.ts';
 import type { LiveRouting } from './live-routing.ts';
 import type { ReadyAlert, Reconciler } from './reconciler.ts';
 
 /** A test, drill or account email, which its sender reads from PostgreSQL. */
-export interface ReadyOutbox extends Ready {
+export interface ReadyOutbox extends QueuedMessage {
   readonly dueMs: number;
 }
 
@@ -23,7 +23,7 @@ interface MessageInFlight {
   readonly deliveries: readonly Pick<Delivery, 'id' | 'alert' | 'recipient'>[];
 }
 
-/** What the log holds of a job until each of its messages has a result. */
+/** A job as stored in the Redis log until each of its messages has a result. */
 export interface JobRecord {
   readonly id: string;
   readonly messages: Readonly<Record<string, MessageInFlight>>;
@@ -32,9 +32,9 @@ export interface JobRecord {
 export interface JobInFlight {
   readonly id: string;
   readonly messages: Map<string, MessageInFlight>;
-  /** By `performance.now()` of this process. */
+  /** Monotonic time at which this process started the job. */
   readonly sinceMs: number;
-  /** The process that runs it, once known. */
+  /** The process that claimed the job, once known. */
   claimedBy?: string | undefined;
 }
 
@@ -42,8 +42,8 @@ export interface JobsContext {
   readonly logs: AlertLogs;
   readonly routing: LiveRouting;
   readonly reconciler: Reconciler;
-  readonly scheduler: Pick<ChannelScheduler<Ready>, 'count'>;
-  readonly changes: Changes;
+  readonly scheduler: Pick<ChannelScheduler<QueuedMessage>, 'count'>;
+  readonly changes: UncommittedChanges;
   readonly metrics: NotifierMetrics;
   readonly onOutboxDone: (id: string) => void;
 }
@@ -63,7 +63,7 @@ export class JobsInFlight {
     return [...this.#jobs.values()];
   }
 
-  /** A job of an earlier term: its result is still awaited, so that nothing overtakes it. */
+  /** Tracks a job from an earlier term, so that no later message overtakes it. */
   restore({ id, messages }: JobRecord): void {
     this.#jobs.set(id, { id, messages: new Map(Object.entries(messages)), sinceMs: -Infinity });
     for (const { channel } of Object.values(messages)) this.#context.scheduler.count(channel, 1);
@@ -96,8 +96,8 @@ export class JobsInFlight {
     return { id: job.id, alerts: this.#alertsOf(messages), messages };
   }
 
-  /** Ignores a result that is not awaited, so applying one twice is harmless. */
-  finish({ job: jobId, message: id, atMs, attempt, wasStarted }: SendResult): void {
+  /** Applies a send result. Idempotent: results for unknown messages are ignored. */
+  finish({ job: jobId, message: id, atMs, attempt, wasStarted }: JobMessageResult): void {
     const { logs, routing, reconciler, scheduler, changes, metrics, onOutboxDone } = this.#context;
     const job = this.#jobs.get(jobId);
     const message = job?.messages.get(id);
@@ -135,12 +135,14 @@ export class JobsInFlight {
     }
   }
 
-  /** For a job that will report nothing more. */
+  /** Gives up on a job that will report no more results. */
   abandon({ id, messages }: JobInFlight, wasStarted: boolean, nowMs: number): void {
     for (const message of messages.keys()) this.finish({ job: id, message, atMs: nowMs, wasStarted });
   }
 
-  /** With only the versions that the messages carry: an earthquake has many, of several kilobytes each. */
+  /**
+   * The messages' alerts, with only the versions that they carry: an earthquake has many, of several kilobytes each.
+   */
   #alertsOf(messages: SendJob['messages']): SendJob['alerts'] {
     const items = messages.flatMap((message) => ('items' in message ? message.items : []));
     const carried = new Set(items.map(({ alert, version }) => `${alert}|${version}`));
@@ -158,7 +160,7 @@ export class JobsInFlight {
     sends: readonly ReadyAlert[],
     nowMs: number,
     activeEarthquakes: () => readonly TrackedAlert[],
-  ): AlertMessage {
+  ): AlertJobMessage {
     const { logs, routing, reconciler } = this.#context;
     const { channel, recipient, route, purpose, dueMs, addresses, groupId = first.id } = first.send.delivery;
     const items = sends.map(({ partition, send: { delivery, version, kind, reason } }) => {
@@ -178,7 +180,7 @@ export class JobsInFlight {
   #save({ id, messages }: JobInFlight): void {
     const { fields } = this.#context.changes;
     if (messages.size > 0) {
-      // Serialized once, at the commit, however many results arrive before it.
+      // Serialised lazily, once per commit, however many results arrive before it.
       fields.set(logFields.job(id), { toJSON: (): JobRecord => ({ id, messages: Object.fromEntries(messages) }) });
       return;
     }

@@ -1,32 +1,32 @@
 import type { Sent } from '../../../core/notifications/delivery.ts';
 import type { Routing, RoutingChannel } from '../../../core/notifications/routing.ts';
-import { traitsOf } from '../channels/channel-type.ts';
-import type { Directory } from '../directory/directory.ts';
+import { channelTraitsOf } from '../channels/channel-type.ts';
+import type { NotifierDirectory } from '../directory/directory.ts';
 import type { RegistryView } from '../directory/registry-view.ts';
 import { logFields } from '../store/notifier-store.ts';
-import type { Changes } from './changes.ts';
-import { afterCheck, afterSend, initialHealth, type ChannelHealth } from './channel-health.ts';
+import type { UncommittedChanges } from './changes.ts';
+import { healthAfterCheck, healthAfterSend, initialChannelHealth, type ChannelHealth } from './channel-health.ts';
 import type { ChannelState } from './channel-scheduler.ts';
 
-/** The partition of a notification log that holds the deliveries of routes. The others each hold a part of the subscribers. */
-export const ROUTES = 'routes';
+/** Name of the log partition for route deliveries. Each other partition holds a share of the subscribers. */
+export const ROUTES_PARTITION = 'routes';
 
 export interface RoutingSources {
-  readonly directory: Directory;
+  readonly directory: NotifierDirectory;
   readonly registry: RegistryView;
   readonly defaultConcurrency: number;
 }
 
-/** The routing configuration as `reconcile` takes it: the directory, mutes and the health of each channel. */
+/** The current routing input for reconciliation: the directory, mutes and each channel's health. */
 export class LiveRouting {
   readonly #sources: RoutingSources;
-  readonly #changes: Changes;
+  readonly #changes: UncommittedChanges;
   readonly #health = new Map<string, ChannelHealth>();
   #routing: Routing | undefined;
   #inputs: readonly unknown[] = [];
   #isHealthChanged = false;
 
-  constructor(sources: RoutingSources, changes: Changes) {
+  constructor(sources: RoutingSources, changes: UncommittedChanges) {
     this.#sources = sources;
     this.#changes = changes;
   }
@@ -35,7 +35,10 @@ export class LiveRouting {
     this.#health.set(health.channel, health);
   }
 
-  /** Picks up changes. `configuration` may concern any alert, `health` only those with waiting deliveries. */
+  /**
+   * Picks up changes and returns their type. `configuration` may affect any alert, `health` only those with waiting
+   * deliveries.
+   */
   update(nowMs: number): 'configuration' | 'health' | undefined {
     const { directory, registry } = this.#sources;
     const inputs = [directory.revision, registry.mutes];
@@ -50,14 +53,14 @@ export class LiveRouting {
 
   of(partition: string): Routing {
     const routing = (this.#routing ??= this.#build());
-    if (partition === ROUTES) return routing;
+    if (partition === ROUTES_PARTITION) return routing;
     return { ...routing, routes: [], subscribers: this.#sources.directory.subscribers.get(partition) ?? [] };
   }
 
   readonly stateOf = (id: string): ChannelState => {
     const { directory, defaultConcurrency } = this.#sources;
     const configuration = directory.channels.get(id)?.configuration;
-    const traits = configuration && traitsOf(configuration);
+    const traits = configuration && channelTraitsOf(configuration);
     const health = this.#health.get(id);
     return {
       concurrency: traits?.concurrency ?? defaultConcurrency,
@@ -68,7 +71,7 @@ export class LiveRouting {
     };
   };
 
-  /** @param version of the channel's settings that were used */
+  /** @param version the version of the channel's settings that was used */
   observe(channel: string, version: number, source: 'send' | 'check', sent: Sent, nowMs: number): void {
     const known = this.#health.get(channel);
     if (version < (known?.version ?? 1)) return;
@@ -77,7 +80,7 @@ export class LiveRouting {
       known?.version === version
         ? known
         : { channel, version, failure: null, retryFromMs: nowMs, retryNotBeforeMs: 0, pausedUntilMs: 0 };
-    const after = (source === 'send' ? afterSend : afterCheck)(before, sent, nowMs);
+    const after = (source === 'send' ? healthAfterSend : healthAfterCheck)(before, sent, nowMs);
     if (after === known) return;
     this.#set(after);
     const [was, is] = [before.failure, after.failure];
@@ -90,9 +93,9 @@ export class LiveRouting {
     const { channels } = this.#sources.directory;
     for (const channel of channels.values()) {
       const known = this.#health.get(channel.id);
-      if ((known?.version ?? 0) < channel.version) this.#set(initialHealth(channel, known !== undefined, nowMs));
+      if ((known?.version ?? 0) < channel.version) this.#set(initialChannelHealth(channel, known !== undefined, nowMs));
       else if (known?.version === channel.version && (known.failure === null) !== (channel.failing_since === null)) {
-        // PostgreSQL is behind, or Redis lost the health that it was written from.
+        // Write the health again: PostgreSQL is behind, or Redis lost the state that it was written from.
         this.#changes.channels.push({ id: channel.id, version: channel.version, failure: known.failure });
       }
     }
@@ -114,7 +117,7 @@ export class LiveRouting {
     const disabledChannels = new Map<string, RoutingChannel>();
     for (const { id, zones, disabled, configuration } of directory.channels.values()) {
       const { failure = null, retryFromMs = 0 } = this.#health.get(id) ?? {};
-      const channel = { id, zones, ...traitsOf(configuration), isFailing: failure !== null, retryFromMs };
+      const channel = { id, zones, ...channelTraitsOf(configuration), isFailing: failure !== null, retryFromMs };
       if (disabled || failure?.isGone === true) disabledChannels.set(id, channel);
       else channels.push(channel);
     }

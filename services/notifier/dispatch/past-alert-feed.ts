@@ -5,11 +5,11 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { FeedContext } from './alert-feed.ts';
 import type { Dispatcher } from './dispatcher.ts';
 
-/** Field of the notifier's log: the last entry applied. It is committed together with the alerts. */
+/** Field of the notifier's log with the id of the last applied entry. Committed together with the alerts. */
 const CURSOR_FIELD = 'past-cursor';
 /** Small batches at a limited pace: a live alert must never wait behind a large backlog. */
 const READ_COUNT = 100;
-const READ_EVERY_MS = 400;
+const READ_INTERVAL_MS = 400;
 
 /** Feeds the dispatcher with past alerts. */
 export class PastAlertFeed {
@@ -30,7 +30,7 @@ export class PastAlertFeed {
 
   /** Returns whether there were new entries. */
   async read(): Promise<boolean> {
-    if (performance.now() - this.#readMs < READ_EVERY_MS) return false;
+    if (performance.now() - this.#readMs < READ_INTERVAL_MS) return false;
     this.#readMs = performance.now();
     const { redis, directory, registry, log } = this.#context;
     const entries = await redis.xrange(redisKeys.pastAlerts, `(${this.#cursor}`, '+', 'COUNT', READ_COUNT);

@@ -3,40 +3,40 @@ import { reconcileNotifications } from '../../../core/notifications/reconcile.ts
 import type { StormWindow } from '../../../core/notifications/storm.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { Directory } from '../directory/directory.ts';
+import type { NotifierDirectory } from '../directory/directory.ts';
 import type { NotifierMetrics } from '../metrics.ts';
-import { hasWaiting, type AlertLogs, type Partition, type Series } from './alert-logs.ts';
-import type { ChannelScheduler, Ready } from './channel-scheduler.ts';
-import { ROUTES, type LiveRouting } from './live-routing.ts';
+import { hasWaitingDeliveries, type AlertLogs, type LogPartition, type AlertSeries } from './alert-logs.ts';
+import type { ChannelScheduler, QueuedMessage } from './channel-scheduler.ts';
+import { ROUTES_PARTITION, type LiveRouting } from './live-routing.ts';
 
-export interface ReadyAlert extends Ready {
-  readonly partition: Partition;
+export interface ReadyAlert extends QueuedMessage {
+  readonly partition: LogPartition;
   readonly send: ReadySend;
 }
 
 export interface ReconcilerContext {
   readonly logs: AlertLogs;
   readonly routing: LiveRouting;
-  readonly directory: Directory;
+  readonly directory: NotifierDirectory;
   readonly scheduler: Pick<ChannelScheduler<ReadyAlert>, 'put' | 'remove'>;
   readonly metrics: NotifierMetrics;
   readonly log: Logger;
 }
 
-/** Work that can wait gets this long in each step, so that it never delays a new alert by more. */
+/** Time slice for background work in each step, which bounds the delay to a new alert. */
 const BACKGROUND_SLICE_MS = 10;
 const RETRY_AFTER_ERROR_MS = 10_000;
 
 const idOf = (name: readonly unknown[]): string => nameBasedId(JSON.stringify(name));
 
-/** Runs `reconcile` on the partitions that something has changed, and offers what they want sent to the scheduler. */
+/** Reconciles changed partitions and queues their due sends with the scheduler. */
 export class Reconciler {
   readonly #context: ReconcilerContext;
-  readonly #dirty = new Set<Partition>();
-  /** Subscribers, and everything after a configuration change. */
-  readonly #background = new Set<Partition>();
-  readonly #timers = new Map<Partition, number>();
-  readonly #offered = new Map<Partition, readonly ReadyAlert[]>();
+  readonly #dirty = new Set<LogPartition>();
+  /** Partitions to reconcile at low priority: those of subscribers, and all of them after a configuration change. */
+  readonly #background = new Set<LogPartition>();
+  readonly #timers = new Map<LogPartition, number>();
+  readonly #offered = new Map<LogPartition, readonly ReadyAlert[]>();
   readonly #storms = new Map<string, StormWindow>();
   #nextTimerMs = Infinity;
 
@@ -52,25 +52,25 @@ export class Reconciler {
     return this.#dirty.size + this.#background.size > 0;
   }
 
-  isCurrent(partition: Partition): boolean {
+  isCurrent(partition: LogPartition): boolean {
     return !this.#dirty.has(partition) && !this.#background.has(partition);
   }
 
-  mark(partition: Partition): void {
-    (partition.name === ROUTES ? this.#dirty : this.#background).add(partition);
+  mark(partition: LogPartition): void {
+    (partition.name === ROUTES_PARTITION ? this.#dirty : this.#background).add(partition);
   }
 
-  markSeries(series: Series): void {
+  markSeries(series: AlertSeries): void {
     for (const partition of this.#partitionsOf(series)) this.mark(partition);
   }
 
-  wakeAt(partition: Partition, atMs: number): void {
+  wakeAt(partition: LogPartition, atMs: number): void {
     if (atMs >= (this.#timers.get(partition) ?? Infinity)) return;
     this.#timers.set(partition, atMs);
     this.#nextTimerMs = Math.min(this.#nextTimerMs, atMs);
   }
 
-  forget(partition: Partition): void {
+  forget(partition: LogPartition): void {
     for (const collection of [this.#dirty, this.#background, this.#timers, this.#offered]) collection.delete(partition);
   }
 
@@ -80,7 +80,7 @@ export class Reconciler {
     for (const partition of this.#dirty) this.#reconcile(partition, nowMs);
   }
 
-  /** One time slice of the work that can wait. */
+  /** Runs one time slice of low-priority reconciliation. */
   runBackground(nowMs: number): void {
     const untilMs = performance.now() + BACKGROUND_SLICE_MS;
     for (const partition of this.#background) {
@@ -94,7 +94,7 @@ export class Reconciler {
     if (change === undefined) return;
     for (const series of this.#context.logs.series) {
       for (const partition of this.#partitionsOf(series)) {
-        if (!hasWaiting(partition)) {
+        if (!hasWaitingDeliveries(partition)) {
           if (change === 'configuration') this.#background.add(partition);
         } else this.mark(partition);
       }
@@ -113,14 +113,18 @@ export class Reconciler {
     }
   }
 
-  #partitionsOf(series: Series): readonly Partition[] {
+  #partitionsOf(series: AlertSeries): readonly LogPartition[] {
     const { logs, directory } = this.#context;
     const isPublic = series.alerts.some((alert) => alert.isPublic === true);
-    const names = new Set([ROUTES, ...series.partitions.keys(), ...(isPublic ? directory.subscribers.keys() : [])]);
+    const names = new Set([
+      ROUTES_PARTITION,
+      ...series.partitions.keys(),
+      ...(isPublic ? directory.subscribers.keys() : []),
+    ]);
     return [...names].map((name) => logs.partition(series, name));
   }
 
-  #reconcile(partition: Partition, nowMs: number): void {
+  #reconcile(partition: LogPartition, nowMs: number): void {
     const before = this.#offered.get(partition) ?? [];
     this.forget(partition);
     let sends: readonly ReadySend[] = [];
@@ -138,7 +142,7 @@ export class Reconciler {
     if (offered.length > 0) this.#offered.set(partition, offered);
   }
 
-  #apply(partition: Partition, nowMs: number): readonly ReadySend[] {
+  #apply(partition: LogPartition, nowMs: number): readonly ReadySend[] {
     const { logs, routing, metrics } = this.#context;
     const { series, name, deliveries, progress } = partition;
     const { log, sends, wakeMs, storms } = reconcileNotifications({
@@ -156,7 +160,7 @@ export class Reconciler {
       if (deliveries.get(delivery.id) !== delivery) logs.putDelivery(partition, delivery);
     }
     for (const [alert, next] of Object.entries(log.progress)) {
-      if (name === ROUTES && progress[alert] !== next) logs.putProgress({ alert, progress: next });
+      if (name === ROUTES_PARTITION && progress[alert] !== next) logs.putProgress({ alert, progress: next });
     }
     for (const [key, window] of storms) this.#storms.set(key, window);
     this.wakeAt(partition, wakeMs);
@@ -164,7 +168,7 @@ export class Reconciler {
   }
 }
 
-function toReady(partition: Partition, send: ReadySend): ReadyAlert {
+function toReady(partition: LogPartition, send: ReadySend): ReadyAlert {
   const { id, channel, attempts, purpose, route, recipient, addresses } = send.delivery;
   const group = purpose === 'summary' ? JSON.stringify([route, recipient, addresses]) : undefined;
   const { priority, deadlineMs, reason } = send;

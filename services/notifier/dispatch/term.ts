@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { within } from '../../../platform/lifecycle/within.ts';
 import type { SendJob } from '../send-job.ts';
-import { LEASE_MS, logFields, type Heartbeat } from '../store/notifier-store.ts';
-import { AlertFeed, isAfter, type FeedContext } from './alert-feed.ts';
+import { COORDINATOR_LEASE_MS, logFields, type HeartbeatResult } from '../store/notifier-store.ts';
+import { AlertFeed, isCursorAfter, type FeedContext } from './alert-feed.ts';
 import { DatabaseSync, type SyncContext } from './database-sync.ts';
 import { Dispatcher, type DispatcherContext } from './dispatcher.ts';
-import { JobWatch } from './job-watch.ts';
+import { JobWatchdog } from './job-watch.ts';
 import { PastAlertFeed } from './past-alert-feed.ts';
 
 export interface TermContext extends DispatcherContext, FeedContext, SyncContext {
@@ -13,21 +13,21 @@ export interface TermContext extends DispatcherContext, FeedContext, SyncContext
   readonly submit: (job: SendJob, isQueueStuck: boolean) => void;
 }
 
-const RENEW_EVERY_MS = 500;
+const RENEW_INTERVAL_MS = 500;
 /** Timers are wall-clock times, so the clock is read at least this often. */
 const MAX_SLEEP_MS = 250;
-/** A log that nobody has kept for this long may be a restored one, or from before a rollback. */
+/** After a longer vacancy of the lease, the log may come from a backup or from before a rollback. */
 const STALE_AFTER_MS = 10_000;
 /** How long a new term waits for PostgreSQL before it sends from Redis alone. */
 const REBUILD_WAIT_MS = { failover: 250, stale: 3000 };
 const BYPASS_QUEUE_FOR_MS = 10_000;
 
-/** One process's time as the coordinator. Any error ends it, and the next term starts from what was committed. */
-export class Term {
+/** One process's term as coordinator. Any error ends it, and the next term resumes from the last commit. */
+export class CoordinatorTerm {
   readonly dispatcher: Dispatcher;
   readonly #id: string;
   readonly #context: TermContext;
-  readonly #watch: JobWatch;
+  readonly #watchdog: JobWatchdog;
   readonly #past: PastAlertFeed;
   #revision: number;
   #sync: DatabaseSync | undefined;
@@ -42,7 +42,7 @@ export class Term {
     this.#revision = revision;
     this.#context = context;
     this.dispatcher = new Dispatcher(context);
-    this.#watch = new JobWatch(context.store, this.dispatcher.jobs);
+    this.#watchdog = new JobWatchdog(context.store, this.dispatcher.jobs);
     this.#past = new PastAlertFeed(context, this.dispatcher);
   }
 
@@ -51,13 +51,13 @@ export class Term {
     this.#onWake();
   }
 
-  async watchJobs({ liveProcesses }: Heartbeat): Promise<void> {
+  async watchJobs({ liveProcesses }: HeartbeatResult): Promise<void> {
     if (this.#plannedCursor === undefined) return;
-    if (await this.#watch.look(liveProcesses)) this.#bypassQueueUntilMs = performance.now() + BYPASS_QUEUE_FOR_MS;
+    if (await this.#watchdog.check(liveProcesses)) this.#bypassQueueUntilMs = performance.now() + BYPASS_QUEUE_FOR_MS;
     this.wake();
   }
 
-  /** Writes the history, and takes over what waits in PostgreSQL. */
+  /** Flushes the history to PostgreSQL and imports the deliveries that wait there. */
   async syncDatabase(): Promise<void> {
     try {
       await this.#sync?.pass(this.#plannedCursor);
@@ -108,10 +108,10 @@ export class Term {
     const feed = new AlertFeed(
       this.#context,
       this.dispatcher,
-      own === undefined || (isStale && isAfter(recorded, own)) ? recorded : own,
+      own === undefined || (isStale && isCursorAfter(recorded, own)) ? recorded : own,
     );
     const sync = new DatabaseSync(this.#context, this.dispatcher, feed);
-    // The stream first: history knows less of an alert than its transitions do.
+    // Read the stream first: its transitions are more complete than the stored history.
     await feed.catchUp();
     const rebuilt = sync.rebuild().catch(() => undefined);
     void rebuilt.then(() => (this.#sync = sync));
@@ -121,13 +121,13 @@ export class Term {
     return feed;
   }
 
-  /** Loading a large log can take longer than the lease lasts. */
+  /** Renews the lease while `work` runs, as loading a large log can outlast it. */
   async #whileRenewing<T>(work: Promise<T>): Promise<T> {
     const state = { isDone: false };
     const done = work.finally(() => (state.isDone = true));
     const settled = done.catch(() => undefined);
     while (!state.isDone) {
-      await within(RENEW_EVERY_MS, settled);
+      await within(RENEW_INTERVAL_MS, settled);
       await this.#write({ fields: new Map() });
     }
     return await done;
@@ -144,10 +144,10 @@ export class Term {
   async #step(feed: AlertFeed): Promise<number> {
     const { directory, submit } = this.#context;
     this.#isWoken = false;
-    if (performance.now() - this.#committed.atMs > LEASE_MS) await feed.catchUp();
+    if (performance.now() - this.#committed.atMs > COORDINATOR_LEASE_MS) await feed.catchUp();
     const { revision } = directory;
     if (feed.isIncomplete || revision === undefined) {
-      if (performance.now() - this.#committed.atMs >= RENEW_EVERY_MS) await this.#write({ fields: new Map() });
+      if (performance.now() - this.#committed.atMs >= RENEW_INTERVAL_MS) await this.#write({ fields: new Map() });
       return Infinity;
     }
     const { jobs, wakeMs, isBehind } = this.dispatcher.step(Date.now());
@@ -163,7 +163,7 @@ export class Term {
     if (cursor !== before.cursor) this.dispatcher.changes.fields.set(logFields.cursor, cursor);
     const { fields, history } = this.dispatcher.changes.take(Date.now());
     const isIdle = fields.size === 0 && history === undefined && results === before.results;
-    if (isIdle && !isLast && performance.now() - before.atMs < RENEW_EVERY_MS) return;
+    if (isIdle && !isLast && performance.now() - before.atMs < RENEW_INTERVAL_MS) return;
     await this.#write({ fields, history, isLast, resultsUpTo: results === before.results ? undefined : results });
     this.#committed = { ...this.#committed, cursor, results };
   }

@@ -21,16 +21,16 @@ const stateSchema = z.object({
 });
 
 export interface NoticeContext extends AdminSenderContext {
-  /** Fails fast. */
+  /** A connection without an offline queue, so that commands fail fast. */
   readonly redis: Redis;
   readonly log: Logger;
   readonly isCoordinator: () => boolean;
 }
 
-/** Notifies admins when health degrades and recovers. The coordinator does it, and goes on while Redis is down. */
+/** Notifies admins when health degrades and recovers. Runs on the coordinator, and continues while Redis is down. */
 export class AdminNotices {
   readonly #context: NoticeContext;
-  /** Undefined while another process is responsible. Redis has a copy for the next one. */
+  /** Undefined while another process coordinates. Saved in Redis for the next coordinator. */
   #state: NoticeState | undefined;
   #isUnreachable = false;
 
@@ -42,7 +42,7 @@ export class AdminNotices {
     const { redis, log, isCoordinator } = this.#context;
     const isRedisUp = snapshot.pipeline !== undefined;
     if (isRedisUp && !isCoordinator()) {
-      // After an outage nobody coordinates for a moment, and the next one must know what was sent meanwhile.
+      // After an outage the lease is briefly vacant. Save the state, so that the next coordinator knows what was sent.
       if (this.#state !== undefined) await this.#save(this.#state);
       this.#state = undefined;
       return;
@@ -65,7 +65,7 @@ export class AdminNotices {
   }
 
   async #save(state: NoticeState): Promise<void> {
-    // A Redis that is full must not stop the notices about it.
+    // Ignore write errors: a full Redis must not block the notices about it.
     await this.#context.redis.set(redisKeys.healthNotices, JSON.stringify(state)).catch(() => undefined);
   }
 }

@@ -4,32 +4,35 @@ import { openPushTarget } from '../../../control/notifications/channels/push-sub
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { traitsOf, type ChannelSender } from '../channels/channel-type.ts';
-import type { Directory } from '../directory/directory.ts';
+import { channelTraitsOf, type ChannelSender } from '../channels/channel-type.ts';
+import type { NotifierDirectory } from '../directory/directory.ts';
 import type { AccountEntry } from '../directory/parts.ts';
 import { writeHealthNotice } from './notice-text.ts';
 
 export interface AdminSenderContext {
-  readonly directory: Directory;
+  readonly directory: NotifierDirectory;
   readonly sender: ChannelSender;
   readonly keyRing: KeyRing;
   readonly publicUrl: string;
 }
 
 /**
- * Sends a health notice to each global admin, and to the chats of routes for admins. It goes by the directory in memory, past
- * the queue and both stores, since any of them may be what is broken. Machines get none: a notice must not switch a siren.
+ * Sends a health notice to each global admin and to the chats of admin routes. Uses the in-memory directory and
+ * bypasses the queue, Redis and PostgreSQL, since any of them may be down. Machine channels are excluded: a notice must
+ * not trigger a siren.
  *
  * @param problems empty for a recovery
- * @returns whether anybody got it
+ * @returns whether at least one send succeeded
  */
 export async function sendToAdmins(context: AdminSenderContext, problems: readonly Finding[]): Promise<boolean> {
   const { accounts, channels, routes } = context.directory;
   const shared = [...channels.values()]
-    .filter(({ disabled, zones, configuration }) => !disabled && zones === null && !traitsOf(configuration).isMachine)
+    .filter(
+      ({ disabled, zones, configuration }) => !disabled && zones === null && !channelTraitsOf(configuration).isMachine,
+    )
     .sort((a, b) => Number(a.failing_since !== null) - Number(b.failing_since !== null));
   const personal = shared.filter(
-    ({ configuration, needs_review }) => !traitsOf(configuration).hasRecipients && !needs_review,
+    ({ configuration, needs_review }) => !channelTraitsOf(configuration).hasRecipients && !needs_review,
   );
   const forAdmins = new Set(
     [...routes.values()]
@@ -45,7 +48,7 @@ export async function sendToAdmins(context: AdminSenderContext, problems: readon
       .filter(({ role, zones }) => role === 'admin' && zones === null)
       .map((admin) => sendFirst(personal, admin)),
     ...shared
-      .filter(({ id, configuration }) => forAdmins.has(id) && traitsOf(configuration).hasRecipients)
+      .filter(({ id, configuration }) => forAdmins.has(id) && channelTraitsOf(configuration).hasRecipients)
       .map((chat) => sendFirst([chat])),
   ]);
   return sent.includes(true);

@@ -2,18 +2,18 @@ import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
 import { FINDING_LEVELS } from '../../../core/health/finding.ts';
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
-import type { HealthReadings } from '../metrics.ts';
+import type { HealthGauges } from '../metrics.ts';
 import type { AdminNotices } from './admin-notices.ts';
-import type { Heartbeat } from './heartbeat.ts';
+import type { HeartbeatPinger } from './heartbeat.ts';
 
 /** Checks health periodically, for the metrics, the heartbeat and the admins. */
-export class HealthWatch implements HealthReadings {
+export class HealthWatch implements HealthGauges {
   readonly #monitor: HealthMonitor;
   readonly #notices: AdminNotices | undefined;
-  readonly #heartbeat: Heartbeat | undefined;
+  readonly #heartbeat: HeartbeatPinger | undefined;
   #report: HealthReport | undefined;
 
-  constructor(monitor: HealthMonitor, notices: AdminNotices | undefined, heartbeat: Heartbeat | undefined) {
+  constructor(monitor: HealthMonitor, notices: AdminNotices | undefined, heartbeat: HeartbeatPinger | undefined) {
     this.#monitor = monitor;
     this.#notices = notices;
     this.#heartbeat = heartbeat;

@@ -7,16 +7,19 @@ import type { NotifierConfig } from '../config.ts';
 const CHECKS_PER_CALL = 3;
 const TIMEOUT_MS = 5000;
 
-/** The probe has passed, nothing is stuck, and no rule depends on failing channels, by which admins could not be notified either. */
+/**
+ * True if the probe passed, nothing is stuck, and no rule depends on failing channels (which could not carry admin
+ * notices either).
+ */
 export const isPipelineWorking = ({ snapshot, findings }: HealthReport): boolean =>
   snapshot.platform.every(({ level }) => level === 'warning') &&
   !findings.some(({ code }) => code === 'channels-failing');
 
 /** A dead man's switch: the receiver raises the alarm when the calls stop. */
-export class Heartbeat {
+export class HeartbeatPinger {
   readonly #url: string;
   readonly #log: Logger;
-  /** The URL is a setting of whoever runs the server, so unlike a webhook it may be on a private network. */
+  /** Not subject to the webhook address guard: the URL is a server setting and may be on a private network. */
   readonly #agent: EnvHttpProxyAgent;
   #checksUntilCall = 0;
   #isFailing = false;
@@ -32,7 +35,7 @@ export class Heartbeat {
     this.#checksUntilCall -= 1;
     if (this.#checksUntilCall > 0 || !isPipelineWorking(report)) return;
     const failure = await this.#call();
-    // The URL is a secret.
+    // Do not log the URL: it is a secret.
     if (failure !== undefined && !this.#isFailing) this.#log.warn({ failure }, 'the heartbeat URL cannot be called');
     this.#isFailing = failure !== undefined;
     if (failure === undefined) this.#checksUntilCall = CHECKS_PER_CALL;

@@ -1,6 +1,6 @@
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 
-/** What one step of the coordinator changed, on its way from Redis to PostgreSQL. Times are Unix milliseconds. */
+/** The changes of one coordinator step, buffered in Redis for PostgreSQL. Times are Unix milliseconds. */
 export interface HistoryEntry {
   readonly atMs: number;
   readonly deliveries: readonly Delivery[];
@@ -18,7 +18,7 @@ export interface HistoryEntry {
     readonly version: number;
     readonly failure: { readonly reason: string; readonly sinceMs: number; readonly isGone: boolean } | null;
   }[];
-  /** Alerts that end any drill in progress. */
+  /** Newly raised actual alerts, which end any drill in progress. */
   readonly realAlerts: readonly { readonly id: string; readonly atMs: number }[];
 }
 

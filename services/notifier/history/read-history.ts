@@ -9,7 +9,7 @@ import type { DeliveryDetails } from './history-entry.ts';
 /** What PostgreSQL knows of one alert, whichever release wrote it. */
 export interface StoredHistory {
   readonly alert: string;
-  /** Oldest first; empty if the alert is not stored. */
+  /** The alert's transitions, oldest first; empty if it is not stored. */
   readonly changes: readonly AlertChange[];
   readonly isActive: boolean;
   readonly deliveries: readonly Delivery[];
@@ -23,9 +23,11 @@ type DeliveryRow = Omit<Delivery, keyof DeliveryDetails | 'note' | 'route' | 'in
   };
 
 const usOf = (column: string): string => `round(extract(epoch FROM ${column}) * 1000000)`;
-const wholeMsOf = (column: string): string => `round(${msOf(column)})`;
+const roundedMsOf = (column: string): string => `round(${msOf(column)})`;
 
-/** Of a long alert: its start, its peak, what operators did, and its last versions. */
+/**
+ * Selects the transitions that matter for notifications: the first of each severity, operator actions and the last 20.
+ */
 const SELECT_CHANGES = `
   SELECT json_strip_nulls(json_build_object(
     'alert_id', a.id, 'rule', a.rule_id, 'rule_kind', coalesce(a.rule_kind, 'unknown'), 'subject', a.subject, 'version', t.version,
@@ -44,12 +46,12 @@ const SELECT_DELIVERIES = `
     'id', id, 'alert', alert_id, 'route', route_id, 'channel', channel_id, 'recipient', recipient, 'purpose', purpose,
     'version', alert_version, 'kind', kind, 'severity', severity, 'fallbacks', next_channels, 'insteadOf', instead_of,
     'state', state, 'note', reason, 'attempts', attempts, 'groupId', told_as, 'about', about,
-    'createdMs', ${wholeMsOf('created_at')}, 'dueMs', ${wholeMsOf('wanted_at')},
-    'doneMs', ${wholeMsOf('done_at')}, 'repeatedMs', ${wholeMsOf('repeated_at')})) AS delivery
+    'createdMs', ${roundedMsOf('created_at')}, 'dueMs', ${roundedMsOf('wanted_at')},
+    'doneMs', ${roundedMsOf('done_at')}, 'repeatedMs', ${roundedMsOf('repeated_at')})) AS delivery
   FROM deliveries WHERE alert_id = ANY($1) AND (state <> 'skipped' OR attempts > 0 OR about ? 'isCovered')
   ORDER BY alert_version, wanted_at, id`;
 
-/** Alerts that are active or have waiting deliveries, and those that ended lately without anybody being told so. */
+/** Alerts that are active, have waiting deliveries, or ended within the last day without an end notification. */
 export async function findUnfinishedAlerts(database: Pool): Promise<readonly string[]> {
   const { rows } = await database.query<{ id: string }>(
     `SELECT id FROM alerts WHERE state = 'active'
@@ -60,16 +62,18 @@ export async function findUnfinishedAlerts(database: Pool): Promise<readonly str
   return rows.map(({ id }) => id);
 }
 
-/** Alerts with a waiting delivery that the coordinator has not written: a repeat, or one planned by an earlier release. */
-export async function findForeignAlerts(database: Pool): Promise<readonly string[]> {
+/**
+ * Alerts with a waiting delivery that the coordinator did not write: a resend, or one planned by an earlier release.
+ */
+export async function findAlertsToImport(database: Pool): Promise<readonly string[]> {
   const { rows } = await database.query<{ id: string }>(
     `SELECT DISTINCT alert_id AS id FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL AND alert_id IS NOT NULL`,
   );
   return rows.map(({ id }) => id);
 }
 
-/** For deliveries whose alert neither Redis nor PostgreSQL has. */
-export async function skipUnknown(database: Pool, alertIds: readonly string[]): Promise<void> {
+/** Skips the waiting deliveries of alerts that exist in neither Redis nor PostgreSQL. */
+export async function skipOrphanedDeliveries(database: Pool, alertIds: readonly string[]): Promise<void> {
   if (alertIds.length === 0) return;
   await database.query(
     `UPDATE deliveries SET state = 'skipped', reason = 'the alert no longer exists', queued_at = NULL, done_at = now()
@@ -122,7 +126,7 @@ function toHistory(
     );
     return delivery;
   });
-  // A route that has finished with an ended alert must not start again, for example because one message is repeated.
+  // A route that has finished with an ended alert must not restart, for example because one message is resent.
   const isOpen = (route: string): boolean =>
     last === undefined ||
     isActive ||
@@ -133,7 +137,10 @@ function toHistory(
   return { alert, changes, isActive, deliveries, progress: { evaluated: last?.version ?? 0, routes: open } };
 }
 
-/** Rows of release 38b2dba have no details; these defaults are what it meant. A retry that is taken over is due at once. */
+/**
+ * Rows written by release 38b2dba lack the details, so defaults reproduce its behaviour. An imported retry is due
+ * immediately.
+ */
 function toDelivery(row: DeliveryRow, step: number, status: Delivery['status']): Delivery {
   const { about, createdMs: _createdMs, route = null, note = null, insteadOf = null, ...columns } = row;
   const { purpose, kind, state, attempts, version } = columns;

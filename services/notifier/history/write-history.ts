@@ -6,14 +6,14 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DeliveryDetails, HistoryEntry } from './history-entry.ts';
 
-const ENTRIES_AT_ONCE = 200;
-const ROWS_AT_ONCE = 1000;
+const ENTRY_BATCH_SIZE = 200;
+const ROW_BATCH_SIZE = 1000;
 
 const timeOf = (column: string): string => `to_timestamp(${column} / 1000)`;
 
 /**
- * `queued_at` of a waiting row lies in the future. That keeps a notifier of release 38b2dba off it while this one runs, and
- * lets it send the row after a rollback.
+ * A waiting row gets a future `queued_at`. A notifier of release 38b2dba then ignores it while this one runs, but sends
+ * it after a rollback.
  */
 const UPSERT_DELIVERIES = `
   INSERT INTO deliveries AS old (id, purpose, alert_id, alert_version, kind, severity, route_id, channel_id, recipient, about, state,
@@ -38,17 +38,17 @@ const INSERT_ATTEMPTS = `
   FROM json_to_recordset($1) AS a (delivery uuid, attempt integer, channel text, "atMs" float8, "tookMs" integer, failure text)
   WHERE EXISTS (SELECT FROM deliveries d WHERE d.id = a.delivery FOR KEY SHARE) ON CONFLICT DO NOTHING`;
 
-/** Moves the history from Redis to PostgreSQL. Writing an entry twice changes nothing. */
+/** Moves the history from Redis to PostgreSQL. Idempotent. */
 export async function flushHistory(redis: Redis, database: Pool): Promise<void> {
   for (;;) {
-    const entries = await redis.xrange(redisKeys.notifyHistory, '-', '+', 'COUNT', ENTRIES_AT_ONCE);
+    const entries = await redis.xrange(redisKeys.notifyHistory, '-', '+', 'COUNT', ENTRY_BATCH_SIZE);
     if (entries.length === 0) return;
     await write(
       database,
       entries.map(([, fields]) => JSON.parse(fieldOf(fields, 'history') ?? '') as HistoryEntry),
     );
     await redis.xdel(redisKeys.notifyHistory, ...entries.map(([id]) => id));
-    if (entries.length < ENTRIES_AT_ONCE) return;
+    if (entries.length < ENTRY_BATCH_SIZE) return;
   }
 }
 
@@ -76,12 +76,12 @@ async function write(database: Pool, entries: readonly HistoryEntry[]): Promise<
 }
 
 async function inBatches(database: Pool | PoolClient, statement: string, rows: readonly object[]): Promise<void> {
-  for (let start = 0; start < rows.length; start += ROWS_AT_ONCE) {
-    await database.query(statement, [JSON.stringify(rows.slice(start, start + ROWS_AT_ONCE))]);
+  for (let start = 0; start < rows.length; start += ROW_BATCH_SIZE) {
+    await database.query(statement, [JSON.stringify(rows.slice(start, start + ROW_BATCH_SIZE))]);
   }
 }
 
-/** An edit of the channel makes what was found about its earlier version void. */
+/** Stores a channel's health, unless the channel has been edited since. */
 async function writeChannel(database: Pool, { id, version, failure }: HistoryEntry['channels'][number]): Promise<void> {
   await database.query(
     'UPDATE channels SET failing_since = $3, failure = $4, disabled = disabled OR $5 WHERE id = $1 AND version = $2',

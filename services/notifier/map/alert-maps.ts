@@ -3,7 +3,7 @@ import type { MapRequest } from './map-request.ts';
 
 interface CachedMap {
   png: Buffer | undefined;
-  /** Resolves when it is rendered, has failed, or has used up its budget. */
+  /** Resolves when the map is rendered, has failed or has timed out. */
   readonly waited: Promise<void>;
 }
 

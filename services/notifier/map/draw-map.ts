@@ -5,30 +5,30 @@ import { distanceM, wrapLongitude, type Position } from '../../../core/geo/posit
 import type { Place } from '../../../core/places/place.ts';
 import { romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { landWithin } from './land.ts';
-import { ringClasses, ringRadiusM, type MapRequest, type Vote } from './map-request.ts';
+import { ringClasses, ringRadiusM, type MapRequest, type TriggeredStation } from './map-request.ts';
 
-/** Twice as large as it is shown. */
+/** Image size in pixels: twice the display size, for high-density screens. */
 const MAP_SIZE = { width: 1040, height: 520 };
 const INK = '#b02a05';
 const LAND = '#f7f8f4';
 const WATER = '#e2e9f0';
 const COAST = '#9aabba';
-/** By intensity class, from III. */
+/** Fill colours by intensity class, starting at III. */
 const FILLS = ['#fdf0b4', '#fcdc7e', '#fbbc55', '#f68f3c', '#e85d2a', '#c9301c', '#9c1420', '#640c24'];
 const FILL_OPACITY = 0.6;
-/** Shown around the centre at least. */
+/** Minimum radius shown around the centre. */
 const MIN_AROUND_M = 60_000;
 const RING_POINTS = 72;
-const MOST_TOWNS = 5;
-const EARTH_M = 40_075_017;
+const MAX_TOWNS = 5;
+const EARTH_CIRCUMFERENCE_M = 40_075_017;
 const EDGE_PX = 24;
 const TOWN_SPACING_PX = 70;
 const LEGEND = { left: 16, width: 108, row: 34 };
-const VOTE_PX = 19;
-/** At a size of 24. */
+const STATION_RADIUS_PX = 19;
+/** Average character width at font size 24. */
 const LETTER_PX = 13;
-/** The fonts have these alone. */
-const READABLE = /^[\u0020-\u024f\u2010-\u2026]+$/;
+/** The characters that the bundled fonts cover. */
+const RENDERABLE = /^[\u0020-\u024f\u2010-\u2026]+$/;
 
 interface Point {
   readonly x: number;
@@ -46,11 +46,11 @@ export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRe
   }));
   const reachM = areas.flatMap(({ rings }) => rings.map((ring) => distanceM(centre, ring.centre) + ring.radiusM));
   const aroundM = Math.max(MIN_AROUND_M, ...reachM);
-  const view = new View(centre, [centre, ...votes.map(({ position }) => position)], aroundM);
+  const view = new Viewport(centre, [centre, ...votes.map(({ position }) => position)], aroundM);
   const towns = spreadOut(view, [...named, ...findTownsAround([centre], aroundM)]);
   const toPath = (corners: readonly Position[]): string =>
     `M${corners
-      .map((corner) => view.place(corner))
+      .map((corner) => view.project(corner))
       .map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`)
       .join('L')}Z`;
   const fills = areas.map(({ intensity, rings }) => {
@@ -58,7 +58,7 @@ export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRe
     return html`<path d="${path}" fill="${fillOf(intensity)}" stroke="${INK}" stroke-opacity="0.5" stroke-width="2" />`;
   });
   const land = landWithin(view.bounds).map((ring) => toPath(ring.map(([lon, lat]) => ({ lat, lon }))));
-  const at = isEpicentre ? view.place(centre) : undefined;
+  const at = isEpicentre ? view.project(centre) : undefined;
   const { width, height } = MAP_SIZE;
   return html`<svg
     xmlns="http://www.w3.org/2000/svg"
@@ -76,9 +76,9 @@ export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRe
 
 const fillOf = (intensity: number): string => FILLS[intensity - WARNING_INTENSITY] ?? INK;
 
-/** A circle on the globe, which is no circle on the map. */
+/** Points of a geodesic circle, which the projection distorts. */
 function circleAround({ lat, lon }: Position, radiusM: number): readonly Position[] {
-  const [arc, from] = [(radiusM / EARTH_M) * 2 * Math.PI, (lat * Math.PI) / 180];
+  const [arc, from] = [(radiusM / EARTH_CIRCUMFERENCE_M) * 2 * Math.PI, (lat * Math.PI) / 180];
   return Array.from({ length: RING_POINTS }, (_, index) => {
     const bearing = (index / RING_POINTS) * 2 * Math.PI;
     const sine = Math.sin(from) * Math.cos(arc) + Math.cos(from) * Math.sin(arc) * Math.cos(bearing);
@@ -88,16 +88,16 @@ function circleAround({ lat, lon }: Position, radiusM: number): readonly Positio
 }
 
 /** The first places that are in view and far enough apart to be labelled. */
-function spreadOut(view: View, places: readonly Place[]): readonly Place[] {
+function spreadOut(view: Viewport, places: readonly Place[]): readonly Place[] {
   const chosen: Place[] = [];
   for (const place of places) {
-    if (chosen.length === MOST_TOWNS) break;
-    const { x, y } = view.place(place.position);
+    if (chosen.length === MAX_TOWNS) break;
+    const { x, y } = view.project(place.position);
     const isApart = ({ position }: Place): boolean => {
-      const other = view.place(position);
+      const other = view.project(position);
       return Math.hypot(other.x - x, other.y - y) >= TOWN_SPACING_PX;
     };
-    if (READABLE.test(place.name) && view.shows(place.position) && chosen.every(isApart)) chosen.push(place);
+    if (RENDERABLE.test(place.name) && view.shows(place.position) && chosen.every(isApart)) chosen.push(place);
   }
   return chosen;
 }
@@ -126,36 +126,36 @@ function drawLegend(classes: readonly number[]): readonly Html[] {
 }
 
 interface Points {
-  /** The epicentre. */
+  /** Pixel position of the epicentre, if known. */
   readonly at: Point | undefined;
   readonly towns: readonly { readonly name: string; readonly position: Position }[];
-  readonly votes: readonly Vote[];
+  readonly votes: readonly TriggeredStation[];
 }
 
-function drawPoints(view: View, { at, towns, votes }: Points): readonly Html[] {
+function drawPoints(view: Viewport, { at, towns, votes }: Points): readonly Html[] {
   const taken: Box[] = at ? [boxAround(at, 20)] : [];
   const labels: Label[] = [];
   const marks: Html[] = [];
-  // Where two are next to each other the earlier one lies above.
+  // Draw in reverse, so that earlier stations are on top where markers overlap.
   for (const { name, position, order } of [...votes].reverse()) {
-    const { x, y } = view.place(position);
-    taken.push(boxAround({ x, y }, VOTE_PX));
-    if (READABLE.test(name))
-      labels.push({ id: `vote ${order}`, x: x / 2, y: y / 2, radius: VOTE_PX / 2, lines: [name] });
+    const { x, y } = view.project(position);
+    taken.push(boxAround({ x, y }, STATION_RADIUS_PX));
+    if (RENDERABLE.test(name))
+      labels.push({ id: `vote ${order}`, x: x / 2, y: y / 2, radius: STATION_RADIUS_PX / 2, lines: [name] });
     marks.push(
-      html`<circle cx="${x}" cy="${y}" r="${VOTE_PX}" fill="#bf310a" stroke="#ffffff" stroke-width="3" />
+      html`<circle cx="${x}" cy="${y}" r="${STATION_RADIUS_PX}" fill="#bf310a" stroke="#ffffff" stroke-width="3" />
         <text x="${x}" y="${y + 8}" text-anchor="middle" font-weight="600" font-size="22" fill="#ffffff"
           >${order}</text
         >`,
     );
   }
   for (const { name, position } of towns) {
-    const { x, y } = view.place(position);
+    const { x, y } = view.project(position);
     taken.push(boxAround({ x, y }, 6));
     labels.push({ id: name, x: x / 2, y: y / 2, radius: 2, lines: [name] });
     marks.push(html`<rect x="${x - 4}" y="${y - 4}" width="8" height="8" fill="#434d57" />`);
   }
-  // Labels are placed as on a screen, where everything is half as large.
+  // Labels are laid out in display pixels, which are half the image size.
   const size = { width: MAP_SIZE.width / 2, height: MAP_SIZE.height / 2 };
   const placed = placeLabels(labels, taken, size, (text) => (text.length * LETTER_PX) / 2);
   return [
@@ -171,7 +171,7 @@ function drawPoints(view: View, { at, towns, votes }: Points): readonly Html[] {
         ]
       : []),
     ...placed.map(({ label: { id }, lines: [text = ''], anchor, x, y }) => {
-      const look = id.startsWith('vote ')
+      const style = id.startsWith('vote ')
         ? html`font-weight="600" fill="#12161a"`
         : html`font-weight="500" fill="#434d57"`;
       return html`<text
@@ -182,14 +182,14 @@ function drawPoints(view: View, { at, towns, votes }: Points): readonly Html[] {
         stroke="${LAND}"
         stroke-width="6"
         stroke-linejoin="round"
-        ${look}
+        ${style}
         >${text}</text
       >`;
     }),
   ];
 }
 
-/** In the pixels of a screen. */
+/** Bounding box of a marker, in display pixels. */
 const boxAround = ({ x, y }: Point, radius: number): Box => ({
   ...{ x: (x - radius) / 2, y: (y - radius) / 2 },
   ...{ w: radius, h: radius },
@@ -198,17 +198,21 @@ const boxAround = ({ x, y }: Point, radius: number): Box => ({
 const mercator = (lat: number): number => Math.log(Math.tan(Math.PI / 4 + (lat * Math.PI) / 360)) / (2 * Math.PI);
 const latitudeOf = (y: number): number => (Math.atan(Math.exp(y * 2 * Math.PI)) * 360) / Math.PI - 90;
 
-/** A part of the world by Mercator's projection, with room around what has to be seen. */
-class View {
+/** A Mercator viewport that fits the given positions, with a margin. */
+class Viewport {
   readonly #scale: number;
   readonly #middle: Point;
 
-  /** @param aroundM of the centre, which is seen too */
-  constructor(centre: Position, seen: readonly Position[], aroundM: number) {
+  /** @param aroundM radius around the centre that must also be visible */
+  constructor(centre: Position, positions: readonly Position[], aroundM: number) {
     const x = (lon: number): number => (centre.lon + wrapLongitude(lon - centre.lon)) / 360;
-    const spread = aroundM / EARTH_M / Math.cos((centre.lat * Math.PI) / 180);
-    const xs = [x(centre.lon) - spread, x(centre.lon) + spread, ...seen.map(({ lon }) => x(lon))];
-    const ys = [mercator(centre.lat) - spread, mercator(centre.lat) + spread, ...seen.map(({ lat }) => mercator(lat))];
+    const spread = aroundM / EARTH_CIRCUMFERENCE_M / Math.cos((centre.lat * Math.PI) / 180);
+    const xs = [x(centre.lon) - spread, x(centre.lon) + spread, ...positions.map(({ lon }) => x(lon))];
+    const ys = [
+      mercator(centre.lat) - spread,
+      mercator(centre.lat) + spread,
+      ...positions.map(({ lat }) => mercator(lat)),
+    ];
     const extent = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
     const middle = (values: readonly number[]): number => (Math.max(...values) + Math.min(...values)) / 2;
     this.#middle = { x: middle(xs), y: middle(ys) };
@@ -221,7 +225,7 @@ class View {
     return [(x - width) * 360, latitudeOf(y - height), (x + width) * 360, latitudeOf(y + height)];
   }
 
-  place({ lat, lon }: Position): Point {
+  project({ lat, lon }: Position): Point {
     const from = this.#middle.x * 360;
     return {
       x: MAP_SIZE.width / 2 + (wrapLongitude(lon - from) / 360) * this.#scale,
@@ -230,7 +234,7 @@ class View {
   }
 
   shows(position: Position): boolean {
-    const { x, y } = this.place(position);
+    const { x, y } = this.project(position);
     return x > 20 && y > 20 && x < MAP_SIZE.width - 20 && y < MAP_SIZE.height - 20;
   }
 }

@@ -7,17 +7,17 @@ const WOFF = 0x774f4646;
 const HEADER = 44;
 const ENTRY = 20;
 
-/** Inter (SIL Open Font License), because servers have no fonts: what a drawing program reads. */
+/** Loads the bundled Inter fonts (SIL Open Font License) for the SVG renderer, as servers may have no fonts. */
 export function loadFonts(): readonly Buffer[] {
   const require = createRequire(import.meta.url);
   return FILES.map((file) =>
-    unpack(readFileSync(require.resolve(`@fontsource/inter/files/inter-${file}-normal.woff`))),
+    woffToSfnt(readFileSync(require.resolve(`@fontsource/inter/files/inter-${file}-normal.woff`))),
   );
 }
 
-/** The font in a file for the web (WOFF 1.0), as programs have it. */
-function unpack(woff: Buffer): Buffer {
-  if (woff.readUInt32BE(0) !== WOFF) throw new Error('this is no WOFF file');
+/** Converts a WOFF 1.0 font to the plain sfnt (TrueType) format. */
+function woffToSfnt(woff: Buffer): Buffer {
+  if (woff.readUInt32BE(0) !== WOFF) throw new Error('not a WOFF file');
   const count = woff.readUInt16BE(12);
   const head = Buffer.alloc(12 + 16 * count);
   woff.copy(head, 0, 4, 8);
@@ -33,15 +33,15 @@ function unpack(woff: Buffer): Buffer {
     const [start, packed, length] = [4, 8, 12].map((at) => woff.readUInt32BE(entry + at)) as [number, number, number];
     const content = woff.subarray(start, start + packed);
     const table = packed < length ? inflateSync(content) : content;
-    const place = 12 + 16 * index;
-    woff.copy(head, place, entry, entry + 4);
-    woff.copy(head, place + 4, entry + 16, entry + 20);
-    head.writeUInt32BE(offset, place + 8);
-    head.writeUInt32BE(length, place + 12);
-    const whole = Buffer.alloc(Math.ceil(length / 4) * 4);
-    table.copy(whole);
-    tables.push(whole);
-    offset += whole.length;
+    const recordOffset = 12 + 16 * index;
+    woff.copy(head, recordOffset, entry, entry + 4);
+    woff.copy(head, recordOffset + 4, entry + 16, entry + 20);
+    head.writeUInt32BE(offset, recordOffset + 8);
+    head.writeUInt32BE(length, recordOffset + 12);
+    const padded = Buffer.alloc(Math.ceil(length / 4) * 4);
+    table.copy(padded);
+    tables.push(padded);
+    offset += padded.length;
   }
   return Buffer.concat([head, ...tables]);
 }

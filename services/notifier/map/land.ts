@@ -11,19 +11,19 @@ interface Land {
   readonly bounds: Bounds;
 }
 
-let known: readonly Land[] | undefined;
+let cached: readonly Land[] | undefined;
 
-/** Of Natural Earth at 1:50,000,000; read when the first map is drawn. */
+/** Land polygons from Natural Earth at 1:50,000,000, loaded on first use. */
 function loadLand(): readonly Land[] {
-  if (known !== undefined) return known;
+  if (cached !== undefined) return cached;
   const file = createRequire(import.meta.url).resolve('world-atlas/land-50m.json');
   const world = JSON.parse(readFileSync(file, 'utf8')) as Topology<{ land: GeometryCollection }>;
   const shapes = feature(world, world.objects.land).features;
   const rings = shapes.flatMap(({ geometry }) =>
     geometry.type === 'MultiPolygon' ? (geometry.coordinates.flat() as unknown as Ring[]) : [],
   );
-  known = rings.map((ring) => ({ ring, bounds: boundsOf(ring) }));
-  return known;
+  cached = rings.map((ring) => ({ ring, bounds: boundsOf(ring) }));
+  return cached;
 }
 
 function boundsOf(ring: Ring): Bounds {
@@ -37,21 +37,21 @@ function boundsOf(ring: Ring): Bounds {
   return bounds;
 }
 
-/** The land within bounds, which may lie beyond 180 degrees. Its edges run along them. */
+/** Land polygons clipped to `bounds`, which may extend past the antimeridian. */
 export function landWithin(bounds: Bounds): readonly Ring[] {
   const [west, south, east, north] = bounds;
-  const turns = [-360, 0, 360].filter((turn) => west < 180 + turn && east > -180 + turn);
-  return turns.flatMap((turn) =>
+  const offsets = [-360, 0, 360].filter((offset) => west < 180 + offset && east > -180 + offset);
+  return offsets.flatMap((offset) =>
     loadLand().flatMap(({ ring, bounds: [left, bottom, right, top] }) => {
-      if (left + turn > east || right + turn < west || bottom > north || top < south) return [];
-      const moved = turn === 0 ? ring : ring.map(([lon, lat]) => [lon + turn, lat] as const);
+      if (left + offset > east || right + offset < west || bottom > north || top < south) return [];
+      const moved = offset === 0 ? ring : ring.map(([lon, lat]) => [lon + offset, lat] as const);
       const clipped = clip(moved, bounds);
       return clipped.length < 3 ? [] : [clipped];
     }),
   );
 }
 
-/** Sutherland and Hodgman: by one edge after the other. */
+/** Sutherland-Hodgman polygon clipping. */
 function clip(ring: Ring, bounds: Bounds): Ring {
   return bounds.reduce<Ring>((left, edge, side) => {
     const axis = side % 2;

@@ -10,28 +10,28 @@ import {
 } from '../../../core/seismology/shaking.ts';
 
 /** A triggered station. */
-export interface Vote {
+export interface TriggeredStation {
   readonly name: string;
   readonly position: Position;
-  /** 1 for the first to trigger. */
+  /** Trigger order: 1 for the first station. */
   readonly order: number;
 }
 
-/** Holds only what is drawn, so that versions of an alert that look the same share a map. */
+/** The input for one map. Holds only what is drawn, so that alert versions that look the same share a map. */
 export interface MapRequest {
   readonly centre: Position;
   /** If false, the centre is a site that shakes, and is not marked. */
   readonly isEpicentre: boolean;
   readonly footprints: readonly Footprint[];
-  /** None on a public map. */
-  readonly votes: readonly Vote[];
+  /** Triggered stations; empty on a public map. */
+  readonly votes: readonly TriggeredStation[];
   readonly named: readonly Place[];
 }
 
 /** Undefined if there is nothing to draw. */
 export function toMapRequest(
   { origin, shaking }: ShakingEvidence,
-  votes: readonly Vote[],
+  votes: readonly TriggeredStation[],
   named: readonly Place[],
 ): MapRequest | undefined {
   const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
@@ -48,7 +48,7 @@ export function ringClasses(footprints: readonly Footprint[]): readonly number[]
   return classes.filter((each) => footprints.some((footprint) => ringRadiusM(footprint, each) > 0));
 }
 
-/** Zero if the footprint has no area of just this class. */
+/** Radius of the ring for an intensity class; zero if no area has exactly this class. */
 export function ringRadiusM(footprint: Footprint, intensityClass: number): number {
   const radiusM = radiusOfClassM(footprint, intensityClass) ?? 0;
   return radiusM > (radiusOfClassM(footprint, intensityClass + 1) ?? 0) ? radiusM : 0;

@@ -1,7 +1,7 @@
 import type { MapRequest } from './map-request.ts';
 import { drawMap } from './draw-map.ts';
-import { paint } from './paint.ts';
+import { rasterise } from './paint.ts';
 
 export default async function render(request: MapRequest): Promise<Uint8Array> {
-  return await paint(drawMap(request));
+  return await rasterise(drawMap(request));
 }

@@ -1,19 +1,19 @@
 import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
 import type { ServiceContext } from '../../../platform/lifecycle/run-service.ts';
 import type { NotifierConfig } from '../config.ts';
-import type { Directory } from '../directory/directory.ts';
+import type { NotifierDirectory } from '../directory/directory.ts';
 import type { RegistryView } from '../directory/registry-view.ts';
 import { AlertMaps } from './alert-maps.ts';
 import type { MapRequest } from './map-request.ts';
 import { MapRenderer } from './map-renderer.ts';
 
 interface MapsContext extends Pick<ServiceContext<NotifierConfig>, 'config' | 'log' | 'resources'> {
-  readonly directory: Directory;
+  readonly directory: NotifierDirectory;
   readonly registry: RegistryView;
 }
 
-const CHECK_NEED_EVERY_MS = 5000;
-/** Has a coast, towns and a label, so that it loads everything that a real map needs. */
+const WARM_UP_CHECK_INTERVAL_MS = 5000;
+/** A warm-up map with a coast, towns and a label, so that it loads everything that a real map needs. */
 const WARM_UP: MapRequest = {
   centre: { lat: 16.4, lon: -98.4 },
   isEpicentre: true,
@@ -37,7 +37,7 @@ export function openMaps({ config, log, resources, directory, registry }: MapsCo
     await registry.refresh();
     if ([...registry.rules.values()].some(({ rule }) => rule && isEarthquakeRule(rule))) await render(WARM_UP);
   };
-  const timer = setInterval(() => void warmUpIfNeeded().catch(() => undefined), CHECK_NEED_EVERY_MS).unref();
+  const timer = setInterval(() => void warmUpIfNeeded().catch(() => undefined), WARM_UP_CHECK_INTERVAL_MS).unref();
   resources.defer('map renderer', async () => {
     clearInterval(timer);
     await renderer.close();

@@ -16,29 +16,29 @@ export interface Measurement {
 }
 
 /** A place that a message about an earthquake mentions. */
-export interface ReachedPlace {
-  /** Undefined for a subscriber's location outside any town. */
+export interface AffectedPlace {
+  /** Place name; undefined for a subscriber's location outside any town. */
   readonly name: string | undefined;
   readonly isOwn: boolean;
-  /** MMI by the current estimate; undefined without one. */
+  /** Modified Mercalli intensity from the current estimate; undefined without one. */
   readonly intensity: number | undefined;
-  /** Of the S wave, Unix milliseconds; undefined without an origin. */
+  /** S-wave arrival time in Unix milliseconds; undefined without an origin. */
   readonly arrivalMs: number | undefined;
 }
 
 export interface EarthquakeFacts {
-  /** By the platform's clock, which devices cannot skew. */
+  /** When the alert was raised, by the platform's clock, which devices cannot skew. */
   readonly raisedMs: number;
   readonly magnitude: number | undefined;
   /** The highest MMI anywhere, by the current estimate; undefined without a magnitude. */
   readonly peakIntensity?: number | undefined;
-  /** It has, or is about to get, an estimate of shaking. */
+  /** True if a shaking estimate exists or is pending. */
   readonly isEstimated: boolean;
   readonly isLocated: boolean;
   /** When the S wave reaches the edge of the warned area, Unix milliseconds; undefined if that is unknown. */
   readonly lastArrivalMs: number | undefined;
-  /** The recipient's own first. */
-  readonly places: readonly ReachedPlace[];
+  /** Places to mention, the recipient's own first. */
+  readonly places: readonly AffectedPlace[];
 }
 
 export interface AlertEnd {
@@ -48,17 +48,17 @@ export interface AlertEnd {
   readonly note: string | null;
   readonly change: 'rule-deleted' | 'rule-disabled' | 'device-disabled' | 'changed';
   readonly peakSeverity: Severity;
-  /** It was over when its readings arrived. */
+  /** True if the alert had already ended when its readings arrived. */
   readonly isPast?: boolean | undefined;
 }
 
 /** What a message says beyond the API's view of an alert, already limited to what its recipient may see. */
-export interface AlertFacts {
-  /** Undefined while it is active. */
+export interface NotificationFacts {
+  /** How the alert ended; undefined while it is active. */
   readonly end: AlertEnd | undefined;
-  /** The current one; for an ended alert, the one at its peak severity. */
+  /** The current measurement; for an ended alert, the one at its peak severity. */
   readonly measurement: Measurement | undefined;
   readonly instruction: string | undefined;
-  /** Undefined for other alerts. */
+  /** Undefined unless the alert is an earthquake. */
   readonly earthquake: EarthquakeFacts | undefined;
 }

@@ -1,13 +1,13 @@
 import type { Measurement } from './alert-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatDuration, formatMoment, formatValue, unitSymbol, type Locale } from './format.ts';
+import { formatDuration, formatTimestamp, formatValue, unitSymbol, type Locale } from './format.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import type { Language } from './texts.ts';
 
-/** All that a 32-bit float holds; further digits are noise from encoding or unit conversion. */
+/** Significant digits of a 32-bit float; further digits are noise from encoding or unit conversion. */
 const READING_DIGITS = 7;
-/** For rates, scores and peak accelerations. */
+/** Significant digits for rates, scores and peak accelerations. */
 const COMPUTED_DIGITS = 3;
 const ALL_DIGITS = 17;
 
@@ -19,7 +19,7 @@ export function describeMeasurement(measurement: Measurement, locale: Locale, no
   const { limit, measure } = evidence;
   if (when === 'inside' || when === 'outside') return texts.geofence(device, when, zoneName);
   if (limit === undefined) return undefined;
-  const compare = (value: number, unit: string | null, digits: number, say: typeof texts.measured): string => {
+  const compare = (value: number, unit: string | null, digits: number, phrase: typeof texts.measured): string => {
     const shownLimit = formatValue(limit, unit, language, READING_DIGITS);
     // Rounding must not produce "207 V, below 207 V".
     const shown = [digits, READING_DIGITS, ALL_DIGITS]
@@ -28,7 +28,7 @@ export function describeMeasurement(measurement: Measurement, locale: Locale, no
     // A repeated alert can be between its threshold and its recovery threshold.
     const holds = { above: value > limit, below: value < limit, beyond: Math.abs(value) > limit };
     const comparison = when !== undefined && holds[when] ? when : 'unknown';
-    return `${say(device, shown ?? shownLimit)}${texts.comparisons[comparison](shownLimit)}`;
+    return `${phrase(device, shown ?? shownLimit)}${texts.comparisons[comparison](shownLimit)}`;
   };
   if (ruleKind === 'threshold' && reading !== null) {
     return compare(reading.value, reading.unit, READING_DIGITS, texts.measured);
@@ -40,7 +40,7 @@ export function describeMeasurement(measurement: Measurement, locale: Locale, no
     case 'deviation':
       return compare(measure, null, COMPUTED_DIGITS, texts.deviated);
     case 'absence':
-      return texts.silent(device, formatMoment(atMs - measure * 1000, locale, nowMs), formatDuration(limit * 1000));
+      return texts.silent(device, formatTimestamp(atMs - measure * 1000, locale, nowMs), formatDuration(limit * 1000));
     default:
       return undefined;
   }

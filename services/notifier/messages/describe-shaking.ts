@@ -1,14 +1,17 @@
 import { intensityClass, romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import type { EarthquakeFacts, ReachedPlace } from './alert-facts.ts';
+import type { EarthquakeFacts, AffectedPlace } from './alert-facts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatTime, joinPresent, withoutControls, type Locale } from './format.ts';
+import { formatTime, joinPresent, stripControlCharacters, type Locale } from './format.ts';
 import type { Language } from './texts.ts';
 
-/** How long after the S wave a place is said to shake "now". Afterwards a message gives the time, and never says it is over. */
+/**
+ * How long after the S-wave arrival a message says "now". Later it gives the arrival time, and never claims that the
+ * shaking has ended.
+ */
 export const SHAKING_LASTS_MS = 60_000;
 
-export interface Timing extends Locale {
-  /** When the message leaves, Unix milliseconds. */
+export interface SendTiming extends Locale {
+  /** Send time, in Unix milliseconds. */
   readonly sentMs: number;
   /** Adds the clock time to a countdown, for a message that may be read late. */
   readonly withClock?: boolean;
@@ -19,7 +22,11 @@ export interface Timing extends Locale {
  *
  * @param isWarning false once the alert has ended or is stale, which leaves out all times
  */
-export function describeShaking(earthquake: EarthquakeFacts, isWarning: boolean, timing: Timing): readonly string[] {
+export function describeShaking(
+  earthquake: EarthquakeFacts,
+  isWarning: boolean,
+  timing: SendTiming,
+): readonly string[] {
   const [first, ...others] = earthquake.places.flatMap((place) => describePlace(place, isWarning, timing) ?? []);
   return [joinPresent([describeSize(earthquake, isWarning, timing.language), first], ' '), ...others];
 }
@@ -31,8 +38,8 @@ export function summariseShaking({ magnitude, places: [first] }: EarthquakeFacts
     first?.intensity === undefined
       ? undefined
       : texts.expected(
-          texts.shaking(levelOf(first.intensity, language)),
-          texts.inPlace(first.name && withoutControls(first.name)),
+          texts.shaking(intensityLabel(first.intensity, language)),
+          texts.inPlace(first.name && stripControlCharacters(first.name)),
         );
   const size = magnitude === undefined ? undefined : `M${magnitude.toFixed(1)}`;
   return joinPresent([size, claim && claim.charAt(0).toLowerCase() + claim.slice(1)], ', ');
@@ -51,34 +58,34 @@ function describeSize(
 }
 
 function describePlace(
-  { name, intensity, arrivalMs }: ReachedPlace,
+  { name, intensity, arrivalMs }: AffectedPlace,
   isWarning: boolean,
-  timing: Timing,
+  timing: SendTiming,
 ): string | undefined {
   const texts = EARTHQUAKE_TEXTS[timing.language];
-  const where = texts.inPlace(name && withoutControls(name));
+  const where = texts.inPlace(name && stripControlCharacters(name));
   const when = arrivalMs === undefined ? undefined : describeArrival(arrivalMs, timing);
   if (intensity === undefined) return isWarning ? toSentence(texts.possible(where), when) : undefined;
-  const shaking = texts.shaking(levelOf(intensity, timing.language));
+  const shaking = texts.shaking(intensityLabel(intensity, timing.language));
   if (!isWarning) return toSentence(texts.estimated(shaking, where));
   return toSentence(texts.expected(shaking, where), intensity < WARNING_INTENSITY ? undefined : when);
 }
 
-function describeArrival(arrivalMs: number, { language, timeZone, sentMs, withClock = false }: Timing): string {
+function describeArrival(arrivalMs: number, { language, timeZone, sentMs, withClock = false }: SendTiming): string {
   const texts = EARTHQUAKE_TEXTS[language];
   const clock = (): string => formatTime(arrivalMs, timeZone, language);
-  // Rounded down: a countdown must not promise time that is not there.
+  // Rounded down, so that a countdown never overstates the time left.
   const seconds = Math.floor((arrivalMs - sentMs) / 1000);
   if (sentMs - arrivalMs > SHAKING_LASTS_MS) return texts.from(clock());
   if (seconds < 1) return withClock ? `${texts.now} (${texts.from(clock())})` : texts.now;
   return withClock ? `${texts.inSeconds(seconds)} (${texts.at(clock())})` : texts.inSeconds(seconds);
 }
 
-/** `III weak, IV light` */
-export const describeLevels = (classes: readonly number[], language: Language): string =>
-  classes.map((each) => `${romanNumeral(each)} ${levelOf(each, language)}`).join(', ');
+/** Formats intensity classes, such as `III weak, IV light`. */
+export const describeIntensityClasses = (classes: readonly number[], language: Language): string =>
+  classes.map((each) => `${romanNumeral(each)} ${intensityLabel(each, language)}`).join(', ');
 
-export const levelOf = (intensity: number, language: Language): string =>
+export const intensityLabel = (intensity: number, language: Language): string =>
   EARTHQUAKE_TEXTS[language].levels[Math.max(0, intensityClass(intensity) - WARNING_INTENSITY + 1)] ?? '';
 
 function toSentence(claim: string, when?: string): string {

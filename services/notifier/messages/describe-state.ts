@@ -3,38 +3,38 @@ import type { EndCause } from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEnd } from './alert-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatDuration, joinPresent, withoutControls } from './format.ts';
-import { wordOf } from './notice.ts';
+import { formatDuration, joinPresent, stripControlCharacters } from './format.ts';
+import { statusLabel } from './notice.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
-import { TEXTS, type Language } from './texts.ts';
+import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-export type Outcome = EndCause | 'missed' | 'past';
+export type AlertOutcome = EndCause | 'missed' | 'past';
 
-export const outcomeOf = ({ cause, isPast }: AlertEnd, reason: SendReason): Outcome =>
+export const outcomeOf = ({ cause, isPast }: AlertEnd, reason: SendReason): AlertOutcome =>
   isPast === true ? 'past' : cause === 'resolved' && reason === 'missed' ? 'missed' : cause;
 
-/** `Exercise: Resolved: Too warm: Freezer 2`. Whether it is real always comes first. */
-export function titleOf(alert: RecipientAlert, prefix: string | undefined, language: Language): string {
+/** Builds a title such as `Exercise: Resolved: Too warm: Freezer 2`. An exercise or test label always comes first. */
+export function alertTitle(alert: RecipientAlert, prefix: string | undefined, language: Language): string {
   const texts = ALERT_TEXTS[language];
   const { status, near, wave, shaking } = alert;
   const headline = texts.headline(alert.headline);
   const device = isFullAlert(alert) ? alert.device : null;
   const parts = [
-    status === 'Actual' ? undefined : wordOf(status, language),
+    status === 'Actual' ? undefined : statusLabel(status, language),
     prefix,
     device === null && (wave !== null || shaking !== undefined) && near !== null
       ? texts.near(headline, near.name)
       : headline,
     device?.name,
   ];
-  return withoutControls(joinPresent(parts, ': '));
+  return stripControlCharacters(joinPresent(parts, ': '));
 }
 
 /** Why an active alert is sent again; undefined for its first message. */
 export function describeReason({ severity, shaking }: RecipientAlert, reason: SendReason, language: Language) {
   const texts = ALERT_TEXTS[language];
   if (reason === 'worsened' && shaking !== undefined) return EARTHQUAKE_TEXTS[language].worsened;
-  if (reason === 'worsened') return texts.worsened(TEXTS[language].severities[severity]);
+  if (reason === 'worsened') return texts.worsened(NOTIFICATION_TEXTS[language].severities[severity]);
   return reason === 'escalation' || reason === 'reminder' ? texts[reason] : undefined;
 }
 
@@ -44,11 +44,14 @@ export function describeEnd(end: AlertEnd, reason: SendReason, language: Languag
   if (outcome === 'unwatched') return texts.unwatched(texts.unwatchedBecause[end.change]);
   if (outcome !== 'false-alarm') return texts[outcome];
   if (!end.isByOperator) return texts.cancelledByRecount;
-  return joinPresent([texts.cancelledByOperator, end.note ? texts.reason(withoutControls(end.note)) : undefined], ' ');
+  return joinPresent(
+    [texts.cancelledByOperator, end.note ? texts.reason(stripControlCharacters(end.note)) : undefined],
+    ' ',
+  );
 }
 
-/** When an ended alert began. Only a resolved one has a known duration, and a false one has no peak. */
-export function describeCourse(alert: RecipientAlert, end: AlertEnd, began: string, language: Language): string {
+/** Describes an ended alert's timeline. Only a resolved alert has a known duration, and a false alarm has no peak. */
+export function describeTimeline(alert: RecipientAlert, end: AlertEnd, began: string, language: Language): string {
   const texts = ALERT_TEXTS[language];
   if (end.cause === 'false-alarm') return texts.began(began);
   // A quorum starts and ends at the event times of its triggers, which says nothing about how long it was active.
@@ -57,5 +60,5 @@ export function describeCourse(alert: RecipientAlert, end: AlertEnd, began: stri
     end.cause === 'resolved' && !isQuorum && alert.ended_at !== null
       ? texts.lasted(formatDuration(Math.max(0, Date.parse(alert.ended_at) - Date.parse(alert.began_at))), began)
       : texts.began(began);
-  return `${start} ${texts.peak(TEXTS[language].severities[end.peakSeverity])}`;
+  return `${start} ${texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity])}`;
 }

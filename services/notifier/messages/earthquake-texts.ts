@@ -6,7 +6,7 @@ const en = {
   noMagnitude: 'Magnitude not estimated.',
   notLocated: 'Shaking detected. Epicentre and magnitude not known yet.',
   notEstimated: 'Magnitude and intensity were not estimated.',
-  /** Below III, then III to X. */
+  /** Intensity labels: below III, then III to X. */
   levels: ['little or no', 'weak', 'light', 'moderate', 'strong', 'very strong', 'severe', 'violent', 'extreme'],
   shaking: (level: string) => `${level} shaking`,
   inPlace: (name: string | undefined) => (name === undefined ? 'at your location' : `in ${name}`),

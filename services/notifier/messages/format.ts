@@ -15,7 +15,7 @@ function formatterOf(language: string, options: Intl.DateTimeFormatOptions): Int
   return known;
 }
 
-/** `17:39:39 CST` */
+/** Formats a time of day, such as `17:39:39 CST`. */
 export function formatTime(ms: number, timeZone: string, language: Language, withZone = true): string {
   const options = { timeZone, hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' } as const;
   const time = formatterOf(language, options).format(ms);
@@ -23,7 +23,7 @@ export function formatTime(ms: number, timeZone: string, language: Language, wit
 }
 
 /** `17:39:39 CST`, followed by the date unless it is today in that time zone. */
-export function formatMoment(ms: number, { language, timeZone }: Locale, nowMs: number): string {
+export function formatTimestamp(ms: number, { language, timeZone }: Locale, nowMs: number): string {
   const dates = formatterOf(language, { timeZone, dateStyle: 'long' });
   const [time, date] = [formatTime(ms, timeZone, language), dates.format(ms)];
   return date === dates.format(nowMs) ? time : `${time} ${{ en: 'on', es: 'del' }[language]} ${date}`;
@@ -69,8 +69,8 @@ export function formatValue(value: number, unit: string | null, language: Langua
   return joinPresent([number, unitSymbol(unit ?? '')], ' ');
 }
 
-/** User text must not add lines to a message, or headers to an email. */
-export const withoutControls = (text: string): string => text.replace(/\p{Cc}+/gu, ' ').trim();
+/** Replaces control characters, so that user text cannot inject lines or email headers. */
+export const stripControlCharacters = (text: string): string => text.replace(/\p{Cc}+/gu, ' ').trim();
 
 export const joinPresent = (parts: readonly (string | undefined)[], separator: string): string =>
   parts.filter((part) => part !== undefined && part !== '').join(separator);

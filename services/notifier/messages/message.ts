@@ -1,19 +1,19 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
 import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
-import type { AlertNews } from './alert-news.ts';
+import type { AlertNews } from './alert-content.ts';
 import type { Notice } from './notice.ts';
 import type { Language } from './texts.ts';
 
 export interface DrawnMap {
   readonly png: Buffer;
-  /** The intensity classes that it has rings for. */
+  /** The intensity classes that the map has rings for. */
   readonly classes: readonly number[];
 }
 
 /** Everything that a channel needs to send one message. Sending it needs no database. */
-export interface Message {
-  /** The same at each attempt. */
+export interface OutgoingMessage {
+  /** Stable across attempts, so that receivers can deduplicate. */
   readonly id: string;
   readonly purpose: DeliveryPurpose;
   /** Unix milliseconds. */
@@ -21,16 +21,16 @@ export interface Message {
   readonly language: Language;
   readonly timeZone: string;
   readonly routeName: string | null;
-  /** Of the account or subscriber; null if there is none, as on a channel with a fixed destination. */
+  /** Address of the account or subscriber; null if there is none, as for a fixed destination. */
   readonly email: string | null;
   readonly pushTargets: readonly StoredPushTarget[];
   /** One alert, or several in a summary. Empty if there is a `notice`. */
   readonly news: readonly AlertNews[];
-  /** A test, a drill or an account email. */
+  /** Content that is not about an alert: a test, a drill or an account email. */
   readonly notice?: Notice | undefined;
   /** Unsubscribe link. */
   readonly leaveUrl?: string | undefined;
-  /** Addresses that earlier attempts have finished with. */
+  /** Addresses that earlier attempts completed or that were permanently rejected. */
   readonly addresses?: AddressResults | undefined;
   /** Resolves to undefined if the map is not ready in time. Never rejects. */
   readonly drawMap?: (() => Promise<DrawnMap | undefined>) | undefined;

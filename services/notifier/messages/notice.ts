@@ -1,9 +1,9 @@
 import type { CapStatus } from '../../../core/alerts/alert.ts';
-import { TEXTS, type Language } from './texts.ts';
+import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-/** A message that is about no alert: a test, a drill, a link for somebody. */
+/** A message that is not about an alert: a test, a drill, a health notice or an account link. */
 export interface Notice {
-  /** Said before anything else; undefined for what is meant. */
+  /** Label that prefixes the subject; undefined for a real message. */
   readonly status?: 'Exercise' | 'Test';
   readonly title: string;
   readonly text: string;
@@ -11,14 +11,14 @@ export interface Notice {
   readonly action?: { readonly text: string; readonly url: string };
 }
 
-export const wordOf = (status: 'Exercise' | 'Test', language: Language): string =>
-  status === 'Test' ? TEXTS[language].test : TEXTS[language].exercise;
+export const statusLabel = (status: 'Exercise' | 'Test', language: Language): string =>
+  status === 'Test' ? NOTIFICATION_TEXTS[language].test : NOTIFICATION_TEXTS[language].exercise;
 
 /** `Exercise. This is not a real alert.`; undefined for a real one. */
-export const warningOf = (status: CapStatus | undefined, language: Language): string | undefined =>
+export const exerciseDisclaimer = (status: CapStatus | undefined, language: Language): string | undefined =>
   status === undefined || status === 'Actual'
     ? undefined
-    : `${wordOf(status, language)}. ${TEXTS[language].nothingHappened}`;
+    : `${statusLabel(status, language)}. ${NOTIFICATION_TEXTS[language].notRealAlert}`;
 
-export const subjectOf = ({ status, title }: Notice, language: Language): string =>
-  status === undefined ? title : `${wordOf(status, language)}: ${title}`;
+export const noticeSubject = ({ status, title }: Notice, language: Language): string =>
+  status === undefined ? title : `${statusLabel(status, language)}: ${title}`;

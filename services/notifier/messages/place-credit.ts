@@ -1,8 +1,8 @@
 import { PLACE_CREDIT } from '../../../contracts/api/place-credit.ts';
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import type { AlertNews } from './alert-news.ts';
-import { link } from './mail-styles.ts';
-import { TEXTS, type Language } from './texts.ts';
+import type { AlertNews } from './alert-content.ts';
+import { link } from './email-layout.ts';
+import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 interface FooterLines {
   readonly text: readonly string[];
@@ -17,7 +17,7 @@ export const namesPlaces = ({ alert, title, earthquake }: AlertNews): boolean =>
 export function placeCredit(hasPlaceNames: boolean, language: Language): FooterLines {
   if (!hasPlaceNames) return { text: [], html: [] };
   const { source, licence } = PLACE_CREDIT;
-  const { placeNames } = TEXTS[language];
+  const { placeNames } = NOTIFICATION_TEXTS[language];
   return {
     text: [`${placeNames}: ${source.name} (${source.url}), ${licence.name} (${licence.url})`],
     html: [html`${placeNames}: ${link(source.name, source.url)}, ${link(licence.name, licence.url)}`],

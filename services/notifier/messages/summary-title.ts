@@ -1,6 +1,6 @@
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import type { RecipientAlert } from './recipient-alert.ts';
-import { TEXTS, type Language } from './texts.ts';
+import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 interface Titled {
   readonly alert: RecipientAlert;
@@ -8,8 +8,8 @@ interface Titled {
 }
 
 /** Real alerts before exercises, active before ended, then by severity, then the newest. */
-export const worstFirst = <T extends Titled>(news: readonly T[]): readonly T[] =>
-  news.toSorted(
+export const sortByImportance = <T extends Titled>(alerts: readonly T[]): readonly T[] =>
+  alerts.toSorted(
     ({ alert: a }, { alert: b }) =>
       Number(a.status !== 'Actual') - Number(b.status !== 'Actual') ||
       Number(a.state !== 'active') - Number(b.state !== 'active') ||
@@ -18,8 +18,8 @@ export const worstFirst = <T extends Titled>(news: readonly T[]): readonly T[] =
   );
 
 /** `Too warm: Freezer 2, and 3 more alerts`. It starts with "Exercise" or "Test" if no alert is real. */
-export function summaryTitle(news: readonly Titled[], language: Language): string {
-  const [worst] = worstFirst(news);
-  if (worst === undefined) return TEXTS[language].summary(0);
-  return news.length === 1 ? worst.title : TEXTS[language].andMore(worst.title, news.length - 1);
+export function summaryTitle(alerts: readonly Titled[], language: Language): string {
+  const [worst] = sortByImportance(alerts);
+  if (worst === undefined) return NOTIFICATION_TEXTS[language].summary(0);
+  return alerts.length === 1 ? worst.title : NOTIFICATION_TEXTS[language].andMore(worst.title, alerts.length - 1);
 }

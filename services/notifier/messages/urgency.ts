@@ -1,11 +1,14 @@
 import type { RecipientAlert } from './recipient-alert.ts';
 
-/** How loudly a channel should announce a message. */
+/** How intrusively a channel should announce a message; maps to each provider's priority. */
 export type Urgency = 'emergency' | 'high' | 'normal' | 'quiet';
 
 interface Circumstances {
   readonly isEarthquake: boolean;
-  /** An earthquake warning that comes after the shaking. A delayed alert whose condition still holds is not stale. */
+  /**
+   * True for an earthquake warning that arrives after the shaking. A delayed alert whose condition still holds is not
+   * stale.
+   */
   readonly isStale: boolean;
 }
 

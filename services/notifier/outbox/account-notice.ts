@@ -8,7 +8,7 @@ import type { OutboxMessage } from './load-outbox-message.ts';
 
 const HOUR_S = 3600;
 
-/** A pending address receives its confirmation link and nothing else. */
+/** The account's address for this message. An unconfirmed address receives only its confirmation link. */
 export function accountAddressOf({ purpose, about, person }: OutboxMessage): string | null | undefined {
   return purpose === 'account' && about?.['mail'] === 'confirm-email' ? person?.pending_email : person?.email;
 }

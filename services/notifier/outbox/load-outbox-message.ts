@@ -6,7 +6,7 @@ import type { AddressResults } from '../../../core/notifications/delivery.ts';
 import { accountIdOf } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 
-/** A waiting row of `deliveries` that is about no alert: a test, a drill, or an email about an account or subscription. */
+/** A waiting row of `deliveries` that is not about an alert: a test, a drill, or an account or subscription email. */
 export interface OutboxMessage {
   readonly id: string;
   readonly purpose: DeliveryPurpose;
@@ -19,7 +19,7 @@ export interface OutboxMessage {
   readonly wanted_ms: number;
   readonly time_zone: string;
   readonly language: Language;
-  /** Its preferred channel, or one of its fallbacks, has delivered it. */
+  /** True if the preferred channel or another fallback has already delivered the message. */
   readonly is_covered: boolean;
   readonly is_drill_over: boolean;
   /** Undefined for a channel with a fixed destination, and for a deleted account. */
@@ -31,7 +31,7 @@ type Row = Omit<OutboxMessage, 'person' | 'subscriber' | 'language'> & {
   readonly sealed: { readonly id: string; readonly email: string; readonly language: Language } | null;
 };
 
-/** Undefined unless it is still waiting. */
+/** Returns undefined unless the message is still waiting. */
 export async function loadOutboxMessage(
   { database, keyRing }: ChannelStores,
   id: string,

@@ -4,7 +4,7 @@ import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { OutboxMessage } from './load-outbox-message.ts';
 
-const TAKE_AT_ONCE = 500;
+const BATCH_SIZE = 500;
 
 export interface OutboxEntry {
   readonly id: string;
@@ -15,13 +15,16 @@ export interface OutboxEntry {
   readonly attempts: number;
 }
 
-/** Takes the due messages, including those that a dead process had taken. @param held ids that this process has already */
-export async function takeOutbox(database: Pool, held: readonly string[]): Promise<readonly OutboxEntry[]> {
+/**
+ * Claims the due outbox messages, including those left by a dead process.
+ * @param held ids that this process has already claimed
+ */
+export async function claimOutboxMessages(database: Pool, held: readonly string[]): Promise<readonly OutboxEntry[]> {
   const { rows } = await database.query<OutboxEntry>(
     `UPDATE deliveries SET queued_at = now() WHERE id IN (
        SELECT id FROM deliveries WHERE state = 'waiting' AND alert_id IS NULL AND due_at <= now() AND id <> ALL($1::uuid[])
          AND (queued_at IS NULL OR queued_at < now() - interval '5 seconds')
-       ORDER BY due_at LIMIT ${TAKE_AT_ONCE} FOR UPDATE SKIP LOCKED)
+       ORDER BY due_at LIMIT ${BATCH_SIZE} FOR UPDATE SKIP LOCKED)
      RETURNING id, channel_id AS channel, purpose = 'subscription' AS "isPublic", attempts,
        extract(epoch FROM wanted_at)::float8 * 1000 AS "dueMs"`,
     [held],

@@ -7,8 +7,8 @@ import {
 } from '../../../control/notifications/channels/stored-channel.ts';
 import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { failed } from '../../../platform/sending/sent.ts';
-import type { Message } from '../messages/message.ts';
-import type { Attempt, AttemptSend } from '../send-job.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import type { SendAttempt, AttemptSend } from '../send-job.ts';
 import { accountAddressOf } from './account-notice.ts';
 import { loadOutboxMessage, type OutboxMessage } from './load-outbox-message.ts';
 import { addFallback, closeUnsent, recordAttempt } from './outbox-rows.ts';
@@ -21,7 +21,7 @@ export interface OutboxContext {
 }
 
 /** Sends a test, drill or account email and records the outcome in its row. Undefined if no attempt was made. */
-export async function sendOutboxMessage(context: OutboxContext, id: string): Promise<Attempt | undefined> {
+export async function sendOutboxMessage(context: OutboxContext, id: string): Promise<SendAttempt | undefined> {
   const { database, keyRing } = context.stores;
   const message = await loadOutboxMessage(context.stores, id);
   const [channel] = message === undefined ? [] : await loadChannels(database, keyRing, [message.channel_id]);
@@ -31,7 +31,7 @@ export async function sendOutboxMessage(context: OutboxContext, id: string): Pro
     await closeUnsent(database, id, 'skipped', obsolete);
     return undefined;
   }
-  // The next channel starts at once, while a failing one is tried beside it.
+  // Start the fallback immediately; a failing channel is still tried in parallel.
   if (channel.disabled || channel.failing_since !== null) await addFallback(database, message);
   if (channel.disabled) {
     await closeUnsent(database, id, 'failed', 'the channel is disabled');
@@ -64,14 +64,14 @@ function explainObsolete({
   if (is_covered) return 'another channel delivered it';
   if (recipient.startsWith('account:') && person?.disabled !== false) return 'the account is deleted or disabled';
   if (recipient.startsWith('subscriber:') && subscriber === undefined) return 'the recipient has unsubscribed';
-  return is_drill_over ? 'the drill was over' : undefined;
+  return is_drill_over ? 'the drill had ended' : undefined;
 }
 
 async function compose(
   { stores, publicUrl }: OutboxContext,
   message: OutboxMessage,
   { configuration }: StoredChannel,
-): Promise<Message> {
+): Promise<OutgoingMessage> {
   const { id, purpose, language, person, subscriber } = message;
   const { database, keyRing } = stores;
   const isPush = configuration.kind === 'push' && person !== undefined;

@@ -9,11 +9,11 @@ import type { Place } from '../../../core/places/place.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { expectedFootprints, intensityBy, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import type { ZoneShape } from '../directory/registry-view.ts';
-import type { EarthquakeFacts, ReachedPlace } from '../messages/alert-facts.ts';
+import type { EarthquakeFacts, AffectedPlace } from '../messages/alert-facts.ts';
 
 /** Where a recipient is, and the named places that they may see. */
-export interface Whereabouts {
-  /** Of a subscriber. */
+export interface RecipientLocation {
+  /** A subscriber's location; undefined for other recipients. */
   readonly home: Position | undefined;
   readonly zones: readonly ZoneShape[];
   readonly named: readonly Place[];
@@ -24,7 +24,7 @@ const MAX_OWN_ZONES = 2;
 /** A subscriber this close to a town or a named place is said to be in it. */
 const IN_PLACE_M = 6000;
 
-/** Of a recipient's zones, those that a message names: the most strongly shaken that the earthquake concerns. */
+/** The recipient's zones to name in a message: the affected ones with the highest intensity. */
 export function chooseOwnZones({ zones, evidence: { shaking } }: AlertSnapshot, own: Zones): readonly string[] {
   if (own === null || shaking === undefined) return [];
   return own
@@ -35,12 +35,12 @@ export function chooseOwnZones({ zones, evidence: { shaking } }: AlertSnapshot, 
     .map(({ id }) => id);
 }
 
-/** @param evidence as the recipient may see it */
+/** @param evidence already restricted to what the recipient may see */
 export function findEarthquakeFacts(
   raisedMs: number,
   evidence: ShakingEvidence,
   wave: Alert['wave'],
-  { home, zones, named }: Whereabouts,
+  { home, zones, named }: RecipientLocation,
 ): EarthquakeFacts {
   const { origin, shaking } = evidence;
   const speedMS = shaking?.s_wave_m_s ?? wave?.slow_m_s;
@@ -48,9 +48,9 @@ export function findEarthquakeFacts(
     origin && speedMS ? origin.time_us / 1000 + (Math.hypot(awayM, origin.depth_m) / speedMS) * 1000 : undefined;
   const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
   /** An area has the intensity and the arrival time of its nearest point. */
-  const ownPlace = (name: string | undefined, distanceToM: (from: Position) => number): ReachedPlace => {
+  const ownPlace = (name: string | undefined, distanceToM: (from: Position) => number): AffectedPlace => {
     const intensity = footprints.length === 0 ? undefined : intensityBy(footprints, distanceToM);
-    // Without a magnitude, nothing is known beyond the surroundings of the sites that shake.
+    // Without a magnitude, the intensity is known only near the sites that measured shaking.
     const isKnown = shaking?.source !== undefined || (intensity ?? 0) >= WARNING_INTENSITY;
     return {
       name,
@@ -94,7 +94,9 @@ export function findEarthquakeFacts(
   };
 }
 
-/** The zone "Foggia city" and the town Foggia are one place to a reader, who would get two figures for it. */
+/**
+ * Detects duplicates such as the zone "Foggia city" and the town Foggia, which would show two estimates for one place.
+ */
 const isNamedAfter = ({ name, outline }: ZoneShape, place: Place): boolean =>
   toWords(name).includes(toWords(place.name)) && outline.distanceM(place.position) < IN_PLACE_M;
 

@@ -14,28 +14,28 @@ import { accountIdOf, locationZonesOf } from '../../../core/notifications/routin
 import { snapshotAt } from '../../../core/notifications/tracked-alert.ts';
 import { visiblePlaces } from '../../../core/places/place.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import type { Directory } from '../directory/directory.ts';
+import type { NotifierDirectory } from '../directory/directory.ts';
 import type { RegistryView, ZoneShape } from '../directory/registry-view.ts';
 import type { AlertMaps } from '../map/alert-maps.ts';
 import { ringClasses, toMapRequest } from '../map/map-request.ts';
-import { describeNews, type AlertNews } from '../messages/alert-news.ts';
+import { buildAlertContent, type AlertNews } from '../messages/alert-content.ts';
 import type { Locale } from '../messages/format.ts';
-import type { Message } from '../messages/message.ts';
-import type { AlertMessage, JobItem, SendJob } from '../send-job.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import type { AlertJobMessage, JobItem, SendJob } from '../send-job.ts';
 import { chooseOwnZones, findEarthquakeFacts } from './earthquake-facts.ts';
-import { findFacts } from './recipient-facts.ts';
+import { findNotificationFacts } from './recipient-facts.ts';
 import {
-  devicesOf,
-  findVotes,
+  deviceIdsOfAlert,
+  findTriggeredStations,
   publicViewOf,
   toSubscriberView,
   toWarnedView,
   toZoneView,
-  type AlertSurroundings,
+  type AlertContext,
 } from './recipient-view.ts';
 
 export interface ComposerContext {
-  readonly directory: Directory;
+  readonly directory: NotifierDirectory;
   readonly registry: RegistryView;
   readonly maps: AlertMaps;
   readonly keyRing: KeyRing;
@@ -43,28 +43,28 @@ export interface ComposerContext {
   readonly publicUrl: string;
 }
 
-interface ReaderZones {
-  /** Whose alerts the reader may see in full; null for all. */
+interface RecipientZones {
+  /** Zones whose alerts the recipient may see in full; null for all. */
   readonly rights: Zones;
-  /** Those that a message about an earthquake names as the reader's own. */
+  /** Zones that an earthquake message names as the recipient's own. */
   readonly ownZones: readonly string[];
 }
 
-interface Reader extends Locale, ReaderZones {
+interface Recipient extends Locale, RecipientZones {
   readonly isSubscriber: boolean;
   /** A subscriber's own location. */
   readonly home: Position | undefined;
 }
 
-interface Written {
+interface Rendered {
   readonly news: AlertNews;
-  readonly drawMap: Message['drawMap'];
+  readonly drawMap: OutgoingMessage['drawMap'];
 }
 
-/** A message that is delayed by more than this says so. */
+/** Beyond this delay, a message states that it is late. */
 const LATE_AFTER_MS = 60_000;
 
-type Registry = Pick<AlertSurroundings, 'devices' | 'zoneNames'> & { readonly shapes: ReadonlyMap<string, ZoneShape> };
+type Registry = Pick<AlertContext, 'devices' | 'zoneNames'> & { readonly shapes: ReadonlyMap<string, ZoneShape> };
 
 /** Turns the messages of one job into what their recipients may see. Recipients who see the same share one rendering. */
 export class JobComposer {
@@ -72,7 +72,7 @@ export class JobComposer {
   readonly #alerts: SendJob['alerts'];
   readonly #registry: Registry;
   readonly #nowMs = Date.now();
-  readonly #written = new Map<string, Written>();
+  readonly #rendered = new Map<string, Rendered>();
 
   private constructor(context: ComposerContext, alerts: SendJob['alerts'], registry: Registry) {
     this.#context = context;
@@ -88,7 +88,7 @@ export class JobComposer {
         : [],
     );
     const [devices, zoneNames, shapes] = await Promise.all([
-      context.registry.readDevices(all.flatMap(devicesOf)),
+      context.registry.readDevices(all.flatMap(deviceIdsOfAlert)),
       context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones.concat(latest.evidence.zone ?? []))),
       context.registry.readZoneShapes(ownZones),
       context.registry.refresh(),
@@ -96,7 +96,7 @@ export class JobComposer {
     return new JobComposer(context, alerts, { devices, zoneNames, shapes });
   }
 
-  compose(message: AlertMessage, channel: StoredChannel): Message {
+  compose(message: AlertJobMessage, channel: StoredChannel): OutgoingMessage {
     const { directory, keyRing, publicUrl } = this.#context;
     const { id, purpose, dueMs, recipient, addresses } = message;
     const account = directory.accounts.get(accountIdOf(recipient) ?? '');
@@ -105,17 +105,17 @@ export class JobComposer {
     const route = directory.routes.get(message.route ?? '');
     const language = (account ?? subscriber)?.language ?? 'en';
     const timeZone = route?.route.time_zone ?? subscriber?.time_zone ?? 'UTC';
-    const written = message.items.map((item) => {
+    const rendered = message.items.map((item) => {
       const zones = zonesOf(directory, this.#alerts, message, item, channel);
-      return this.#write(item, message, { ...zones, isSubscriber, language, timeZone, home: subscriber?.position });
+      return this.#render(item, message, { ...zones, isSubscriber, language, timeZone, home: subscriber?.position });
     });
-    const leaveToken = subscriber
+    const unsubscribeToken = subscriber
       ? createSubscriberToken(keyRing, subscriber.id)
       : account && route && createOptOutToken(keyRing, route.id, account.id);
     return {
       id,
-      // A repeated escalation or reminder reports the end of an alert that is over.
-      purpose: purpose !== 'summary' && written[0]?.news.alert.state !== 'active' ? 'alert' : purpose,
+      // A resent escalation or reminder reports the end instead, if the alert has ended.
+      purpose: purpose !== 'summary' && rendered[0]?.news.alert.state !== 'active' ? 'alert' : purpose,
       dueMs,
       language,
       timeZone,
@@ -128,24 +128,24 @@ export class JobComposer {
           : null,
       pushTargets:
         channel.configuration.kind === 'push' ? (account?.push ?? []).map((row) => openPushTarget(row, keyRing)) : [],
-      news: written.map(({ news }) => news),
-      leaveUrl: leaveToken && `${publicUrl}/leave/${leaveToken}`,
-      drawMap: purpose === 'summary' ? undefined : written[0]?.drawMap,
+      news: rendered.map(({ news }) => news),
+      leaveUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
+      drawMap: purpose === 'summary' ? undefined : rendered[0]?.drawMap,
     };
   }
 
-  #write(item: JobItem, message: AlertMessage, reader: Reader): Written {
+  #render(item: JobItem, message: AlertJobMessage, viewer: Recipient): Rendered {
     const { kind, reason, version, hasOtherEarthquake } = item;
     const alert = this.#alerts[item.alert];
     if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
     const snapshot = snapshotAt(alert, version);
     const nowMs = this.#nowMs;
     const lateByMs = latenessMs(message, snapshot.decidedMs, nowMs);
-    const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, hasOtherEarthquake, reader]);
-    const known = this.#written.get(key);
+    const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, hasOtherEarthquake, viewer]);
+    const known = this.#rendered.get(key);
     if (known !== undefined) return known;
     const { directory, registry, maps, publicUrl } = this.#context;
-    const { rights, ownZones, isSubscriber, language, timeZone, home } = reader;
+    const { rights, ownZones, isSubscriber, language, timeZone, home } = viewer;
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
     const named = visiblePlaces(registry.places, isSubscriber ? null : rights);
     const around = { ...this.#registry, rule, parsedRule, named, cause: directory.causes.get(alert.id) ?? null };
@@ -157,32 +157,36 @@ export class JobComposer {
         ? toWarnedView(alert, snapshot, around)
         : toZoneView(alert, snapshot, around, rights);
     const { evidence } = zones === 'public' ? publicViewOf(alert, snapshot) : snapshot;
-    const whereabouts = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };
+    const recipientLocation = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };
     const earthquake = isEarthquake({ rule_kind: alert.ruleKind, kind: snapshot.kind, evidence }, parsedRule)
-      ? findEarthquakeFacts(alert.raisedMs, evidence, view.wave, whereabouts)
+      ? findEarthquakeFacts(alert.raisedMs, evidence, view.wave, recipientLocation)
       : undefined;
-    const facts = { ...findFacts(alert, snapshot, around, zones), earthquake };
+    const facts = { ...findNotificationFacts(alert, snapshot, around, zones), earthquake };
     const context = { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs, hasOtherEarthquake };
-    const news = describeNews(view, facts, context);
+    const news = buildAlertContent(view, facts, context);
     const drawMap = news.isWarning
       ? async () => {
-          const request = toMapRequest(evidence, zones === 'public' ? [] : findVotes(snapshot, around, zones), named);
+          const request = toMapRequest(
+            evidence,
+            zones === 'public' ? [] : findTriggeredStations(snapshot, around, zones),
+            named,
+          );
           const png = request && (await maps.find(JSON.stringify([alert.id, isSubscriber, rights]), request));
           return png && { png, classes: ringClasses(request.footprints) };
         }
       : undefined;
-    this.#written.set(key, { news, drawMap });
+    this.#rendered.set(key, { news, drawMap });
     return { news, drawMap };
   }
 }
 
 function zonesOf(
-  { accounts, routes, channels }: Directory,
+  { accounts, routes, channels }: NotifierDirectory,
   alerts: SendJob['alerts'],
-  message: AlertMessage,
+  message: AlertJobMessage,
   { alert: id, version, reach }: JobItem,
   channel = channels.get(message.channel),
-): ReaderZones {
+): RecipientZones {
   const alert = alerts[id];
   if (alert === undefined || channel === undefined || message.recipient.startsWith('subscriber:'))
     return { rights: [], ownZones: [] };
@@ -192,8 +196,8 @@ function zonesOf(
   return { rights, ownZones: chooseOwnZones(snapshotAt(alert, version), locationZonesOf(rights, routeZones)) };
 }
 
-/** Zero if it is on time. Summaries, escalations and reminders are meant to follow their transition later. */
-function latenessMs({ purpose, dueMs }: AlertMessage, decidedMs: number, nowMs: number): number {
+/** The message's delay, or zero if it is on time. Summaries, escalations and reminders count from their due time. */
+function latenessMs({ purpose, dueMs }: AlertJobMessage, decidedMs: number, nowMs: number): number {
   const delayMs = nowMs - (purpose === 'alert' ? Math.min(dueMs, decidedMs) : dueMs);
   return delayMs > LATE_AFTER_MS ? delayMs : 0;
 }

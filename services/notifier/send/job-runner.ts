@@ -6,7 +6,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
 import { sendOutboxMessage } from '../outbox/send-outbox-message.ts';
-import type { AlertMessage, Attempt, AttemptSend, SendJob, SendResult } from '../send-job.ts';
+import type { AlertJobMessage, SendAttempt, AttemptSend, SendJob, JobMessageResult } from '../send-job.ts';
 import type { NotifierStore } from '../store/notifier-store.ts';
 import { JobComposer, type ComposerContext } from './job-composer.ts';
 
@@ -17,7 +17,7 @@ export interface RunnerContext extends ComposerContext {
   readonly log: Logger;
 }
 
-const REPORT_AGAIN_MS = 250;
+const REPORT_RETRY_MS = 250;
 const REMEMBERED_RESULTS = 1000;
 
 /** Runs send jobs: one attempt for each message, reported to the coordinator as soon as it ends. */
@@ -26,9 +26,9 @@ export class JobRunner {
   /** Messages without a result, as job and message id. */
   readonly #running = new Set<readonly [string, string]>();
   readonly #jobs = new Set<Promise<void>>();
-  #results: SendResult[] = [];
+  #results: JobMessageResult[] = [];
   /** The latest results that Redis has acknowledged. */
-  #reported: SendResult[] = [];
+  #reported: JobMessageResult[] = [];
   #reporting: Promise<void> | undefined;
   #isStopping = false;
   #isStopped = false;
@@ -44,7 +44,7 @@ export class JobRunner {
     await running.finally(() => this.#jobs.delete(running));
   }
 
-  /** For a new term: a failover of Redis may have lost results that it had acknowledged. Applying one twice is harmless. */
+  /** Reports recent results again for a new term, as a Redis failover may have lost them. Results are idempotent. */
   reportAgain(): void {
     for (const result of this.#reported.splice(0)) this.#report(result);
   }
@@ -55,7 +55,7 @@ export class JobRunner {
     await Promise.allSettled(this.#jobs);
   }
 
-  /** Hands back what has no reply yet; the coordinator sends it again with the same id. */
+  /** Reports unfinished sends as abandoned; the coordinator retries them with the same id. */
   async abandon(): Promise<void> {
     for (const [job, message] of this.#running) this.#report({ job, message, atMs: Date.now(), wasStarted: true });
     this.#isStopped = true;
@@ -87,14 +87,14 @@ export class JobRunner {
     );
   }
 
-  async #send(message: SendJob['messages'][number], composer: JobComposer): Promise<Attempt | undefined> {
+  async #send(message: SendJob['messages'][number], composer: JobComposer): Promise<SendAttempt | undefined> {
     const { stores, publicUrl } = this.#context;
     return 'isOutbox' in message
       ? await sendOutboxMessage({ stores, publicUrl, attempt: this.#attempt }, message.id)
       : await this.#sendAlert(message, composer);
   }
 
-  async #sendAlert(message: AlertMessage, composer: JobComposer): Promise<Attempt | undefined> {
+  async #sendAlert(message: AlertJobMessage, composer: JobComposer): Promise<SendAttempt | undefined> {
     const { directory } = this.#context;
     const { channels, accounts } = directory;
     const channel = channels.get(message.channel);
@@ -118,7 +118,7 @@ export class JobRunner {
     const startedMs = performance.now();
     let sent: Sent;
     try {
-      // A zone admin controls the server, and would learn the address of an account that they may not see.
+      // A zone admin controls the channel's server, and must not learn the addresses of accounts in other zones.
       sent = coversZones(channel.zones, accountZones)
         ? await sender.send(channel, await compose())
         : failed('a zone’s channel reaches only accounts within its zones: use a shared channel', 'recipient', {
@@ -128,22 +128,22 @@ export class JobRunner {
       log.error({ err: error, channel: channel.id }, 'a message could not be composed');
       sent = failed('the message could not be composed: see the notifier’s log', 'recipient');
     }
-    // This process is closing its connections, which is no fault of the channel.
+    // A failure during shutdown must not count against the channel.
     if (this.#isStopped && !sent.ok) return undefined;
     return {
-      sent: toStorable(sent),
+      sent: sanitiseSendResult(sent),
       tookMs: Math.round(performance.now() - startedMs),
       channelVersion: channel.version,
     };
   };
 
-  #report(result: SendResult): void {
+  #report(result: JobMessageResult): void {
     if (this.#isStopped) return;
     this.#results.push(result);
     this.#reporting ??= this.#flush();
   }
 
-  /** Results of one turn share a write. While Redis is down they wait here. */
+  /** Writes results in batches, one per event-loop tick. Buffers them while Redis is down. */
   async #flush(): Promise<void> {
     await nextTurn();
     while (this.#results.length > 0) {
@@ -155,15 +155,18 @@ export class JobRunner {
       } catch {
         if (this.#isStopped) break;
         this.#results = [...results, ...this.#results];
-        await delay(REPORT_AGAIN_MS);
+        await delay(REPORT_RETRY_MS);
       }
     }
     this.#reporting = undefined;
   }
 }
 
-/** A failure quotes a remote server, and PostgreSQL rejects NUL and lone surrogates. */
-export const toStorable = (sent: Sent): Sent =>
+/**
+ * Strips control characters and lone surrogates: errors quote remote servers, and PostgreSQL rejects NUL and invalid
+ * Unicode.
+ */
+export const sanitiseSendResult = (sent: Sent): Sent =>
   JSON.parse(JSON.stringify(sent), (_key, value: unknown) =>
     typeof value === 'string' ? value.replace(/[\p{Cc}\p{Cs}]+/gu, ' ') : value,
   ) as Sent;

@@ -2,20 +2,20 @@ import type { Zones } from '../../../control/zone-scope.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import type { AlertSnapshot, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
-import type { AlertEnd, AlertFacts, Measurement } from '../messages/alert-facts.ts';
-import { toZoneView, type AlertSurroundings } from './recipient-view.ts';
+import type { AlertEnd, NotificationFacts, Measurement } from '../messages/alert-facts.ts';
+import { toZoneView, type AlertContext } from './recipient-view.ts';
 
-interface Sources extends AlertSurroundings {
-  /** Undefined if it is deleted, or this release cannot parse it. */
+interface Sources extends AlertContext {
+  /** Undefined if the rule is deleted or this release cannot parse it. */
   readonly parsedRule: Rule | undefined;
 }
 
-export function findFacts(
+export function findNotificationFacts(
   alert: TrackedAlert,
   snapshot: AlertSnapshot,
   sources: Sources,
   zones: Zones | 'public',
-): Omit<AlertFacts, 'earthquake'> {
+): Omit<NotificationFacts, 'earthquake'> {
   const { kind } = snapshot;
   // A machine that gets every transition may be sent an active version of an alert that has ended since.
   const hasEnded = kind === 'cleared' || kind === 'cancelled';

@@ -9,10 +9,10 @@ import { toPublicView, type PublicView } from '../../../core/alerts/public-view.
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { toAlertChange, type AlertSnapshot, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
-import type { Vote } from '../map/map-request.ts';
+import type { TriggeredStation } from '../map/map-request.ts';
 
-/** What Redis knows around an alert. */
-export interface AlertSurroundings {
+/** Registry data that is needed to describe an alert. */
+export interface AlertContext {
   /** The rule's definition; undefined once it is deleted. */
   readonly rule: unknown;
   readonly devices: ReadonlyMap<string, DeviceRecord>;
@@ -22,18 +22,13 @@ export interface AlertSurroundings {
   readonly named: readonly Place[];
 }
 
-export const devicesOf = ({ subject, latest, recent, peak }: TrackedAlert): readonly string[] => [
+export const deviceIdsOfAlert = ({ subject, latest, recent, peak }: TrackedAlert): readonly string[] => [
   subject,
   ...[latest, peak, ...recent].flatMap(({ evidence }) => evidence.readings.map(({ device }) => device)),
 ];
 
 /** The alert as the API would show it to an account of these zones. */
-export function toZoneView(
-  alert: TrackedAlert,
-  snapshot: AlertSnapshot,
-  around: AlertSurroundings,
-  zones: Zones,
-): Alert {
+export function toZoneView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext, zones: Zones): Alert {
   const { kind, evidence, acknowledged } = snapshot;
   const visible = [...around.devices.values()].filter((device) => overlapsZones(zones, device.zones));
   const seen: SeenDevices = new Map(
@@ -41,7 +36,7 @@ export function toZoneView(
   );
   const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';
   const { position } = alert;
-  // Without an origin, a quorum has the position of its first voter, who may be in another zone.
+  // Without an origin, a quorum alert has the position of its first triggered station, which may be in another zone.
   const isCoarse =
     zones !== null &&
     alert.ruleKind === 'quorum' &&
@@ -96,7 +91,7 @@ export function toZoneView(
 }
 
 /** The public view in the shape of a full alert, so that a webhook that is only in the warned area gets every field. */
-export function toWarnedView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertSurroundings): Alert {
+export function toWarnedView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext): Alert {
   const { position, evidence, subject } = publicViewOf(alert, snapshot);
   const view = toZoneView(
     { ...alert, position, subject },
@@ -110,15 +105,15 @@ export function toWarnedView(alert: TrackedAlert, snapshot: AlertSnapshot, aroun
 export const publicViewOf = (alert: TrackedAlert, snapshot: AlertSnapshot): PublicView =>
   toPublicView({ ...toAlertChange(alert, snapshot), zones: [] });
 
-export const toSubscriberView = (
-  alert: TrackedAlert,
-  snapshot: AlertSnapshot,
-  around: AlertSurroundings,
-): PublicAlert =>
+export const toSubscriberView = (alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext): PublicAlert =>
   toPublicAlert({ ...toAlertChange(alert, snapshot), zones: [...snapshot.zones] }, around.rule, around.named);
 
 /** The triggered stations in these zones, numbered in the order of their triggers. */
-export function findVotes({ evidence }: AlertSnapshot, { devices }: AlertSurroundings, zones: Zones): readonly Vote[] {
+export function findTriggeredStations(
+  { evidence }: AlertSnapshot,
+  { devices }: AlertContext,
+  zones: Zones,
+): readonly TriggeredStation[] {
   return [...evidence.readings]
     .sort((a, b) => a.time_us - b.time_us)
     .flatMap(({ device: id }, index) => {

@@ -11,7 +11,10 @@ import type { JobRunner } from './job-runner.ts';
 
 /** The coordinator retries messages, so a job has one attempt. Finished jobs are kept for the queue page. */
 const JOB_OPTIONS = { removeOnComplete: { count: 200 }, removeOnFail: { count: 5000, age: 30 * 86_400 } };
-/** The coordinator applies each channel's limits; this only has to exceed the jobs that wait for a hanging receiver. */
+/**
+ * Worker concurrency. The coordinator enforces channel limits, so this only has to exceed the number of jobs stuck on
+ * hanging receivers.
+ */
 const MAX_JOBS = 1000;
 
 /** Spreads send jobs over the notifier processes with BullMQ. While the queue does not work, they run in this process. */
@@ -23,7 +26,7 @@ export class SendQueue {
   constructor(server: JobServer, runner: JobRunner, log: Logger) {
     this.#runner = runner;
     this.#queue = openJobQueue('notifications', server, JOB_OPTIONS, log);
-    // A stalled job that is delivered again finds itself claimed, and does nothing.
+    // A redelivered stalled job is already claimed, so it does nothing.
     const options = { concurrency: MAX_JOBS, mostDeaths: 1 };
     this.#worker = openJobWorker<SendJob>(
       'notifications',
@@ -34,7 +37,7 @@ export class SendQueue {
     );
   }
 
-  /** The claim keeps a job from running twice if it was queued after all. */
+  /** Queues a job, or runs it locally if the queue fails. The claim prevents it from running twice. */
   readonly submit = (job: SendJob, isQueueStuck: boolean): void => {
     const runHere = async (): Promise<void> => await this.#runner.run(job);
     void (isQueueStuck ? runHere() : this.#queue.queue.add('deliver', job).catch(runHere));
@@ -45,7 +48,7 @@ export class SendQueue {
     this.#worker.worker.pause(true).catch(() => undefined);
   }
 
-  /** Rejects if the queue does not answer. */
+  /** Rejects if the queue's Redis does not respond. */
   async ping(): Promise<void> {
     await this.#queue.queue.getWaitingCount();
   }

@@ -5,10 +5,10 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
-import type { SendResult } from '../send-job.ts';
+import type { JobMessageResult } from '../send-job.ts';
 
-/** After a crash, another process coordinates within this time. */
-export const LEASE_MS = 3000;
+/** TTL of the coordinator's lease, which bounds the failover time after a crash. */
+export const COORDINATOR_LEASE_MS = 3000;
 const PROCESS_TTL_MS = 4000;
 const SCAN_COUNT = 2000;
 const REVOKED = 'revoked';
@@ -24,18 +24,18 @@ export const logFields = {
   claim: (job: string) => `claim|${job}`,
 } as const;
 
-export interface Heartbeat {
-  /** Undefined unless the lease was acquired. `vacantMs`: how long nobody held it. */
+export interface HeartbeatResult {
+  /** Undefined unless the lease was acquired. `vacantMs`: how long it had been vacant. */
   readonly lease: { readonly revision: number; readonly vacantMs: number } | undefined;
   readonly liveProcesses: ReadonlySet<string>;
   /** The latest term, of any process. */
   readonly term: string;
 }
 
-export interface Commit {
+export interface CoordinatorCommit {
   readonly term: string;
   readonly revision: number;
-  /** Undefined deletes a field. */
+  /** Log fields to write; undefined deletes a field. */
   readonly fields: ReadonlyMap<string, unknown>;
   readonly history?: unknown;
   readonly resultsUpTo?: string | undefined;
@@ -66,18 +66,25 @@ export class NotifierStore {
   }
 
   /** @param term id for a new term, if this process wants the lease */
-  async heartbeat(term = ''): Promise<Heartbeat> {
+  async heartbeat(term = ''): Promise<HeartbeatResult> {
     const keys = [redisKeys.notifyLease, redisKeys.notifyProcesses];
-    const reply = await this.#heartbeat(keys, [this.process, PROCESS_TTL_MS, term, LEASE_MS]);
+    const reply = await this.#heartbeat(keys, [this.process, PROCESS_TTL_MS, term, COORDINATOR_LEASE_MS]);
     const [revision, vacantMs, live, latest] = heartbeatSchema.parse(reply);
     return { lease: revision < 0 ? undefined : { revision, vacantMs }, liveProcesses: new Set(live), term: latest };
   }
 
-  /** False if the term is over. */
-  async commit({ term, revision, fields, history, resultsUpTo = '', isLast = false }: Commit): Promise<boolean> {
+  /** Commits a step and renews the lease. Returns false if the term has ended. */
+  async commit({
+    term,
+    revision,
+    fields,
+    history,
+    resultsUpTo = '',
+    isLast = false,
+  }: CoordinatorCommit): Promise<boolean> {
     const keys = [redisKeys.notifyLease, redisKeys.notifyLog, redisKeys.notifyHistory, redisKeys.notifyResults];
     const pairs = [...fields].flatMap(([field, value]) => [field, toJson(value)]);
-    const head = [term, revision, isLast ? 0 : LEASE_MS, toJson(history), resultsUpTo];
+    const head = [term, revision, isLast ? 0 : COORDINATOR_LEASE_MS, toJson(history), resultsUpTo];
     return (await this.#commit(keys, [...head, pairs])) === 1;
   }
 
@@ -92,7 +99,7 @@ export class NotifierStore {
     return fields;
   }
 
-  /** Whether this process may run the job. */
+  /** Claims a job. Returns whether this process may run it. */
   async claim(job: string, term: string): Promise<boolean> {
     return (await this.#claimAs(job, this.process, term))[0] === 1;
   }
@@ -103,7 +110,7 @@ export class NotifierStore {
     return holder === REVOKED || holder === '' ? undefined : holder;
   }
 
-  async appendResults(results: readonly SendResult[]): Promise<void> {
+  async appendResults(results: readonly JobMessageResult[]): Promise<void> {
     await this.#appendResults([redisKeys.notifyResults], [JSON.stringify(results)]);
   }
 

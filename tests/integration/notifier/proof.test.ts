@@ -7,7 +7,7 @@ import { toProof } from '../../../control/system/health/present.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { WORKER_STREAMS } from '../../../core/health/finding.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { Prover, type ProverOptions } from '../../../services/notifier/prove/prove-links.ts';
+import { HealthProbe, type HealthProbeOptions } from '../../../services/notifier/probe/health-probe.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
@@ -23,11 +23,11 @@ after(async () => {
 const go = new AbortController().signal;
 
 /** Where nobody has named an ingest, as in a test of a part: the parts are looked at. */
-const prover = (options: Partial<ProverOptions> = {}): Prover =>
-  new Prover({
+const prover = (options: Partial<HealthProbeOptions> = {}): HealthProbe =>
+  new HealthProbe({
     stores: { database: stores.database, keyRing: KeyRing.parse(KeyRing.createKey('test')) },
     ...{ redis: stores.redis, ingestUrl: undefined, broadcasterUrl: undefined },
-    ...{ askQueue: () => Promise.resolve(0), patientForMs: 0, ...options },
+    ...{ pingQueue: () => Promise.resolve(0), gracePeriodMs: 0, ...options },
   });
 /** As a worker holds them. */
 async function work(ms: number): Promise<void> {
@@ -44,7 +44,7 @@ test('the first part that does not do its work is named', async () => {
   await work(60_000);
   await prover(options).pass(go);
   assert.equal(await broken(), undefined);
-  await prover({ ...options, askQueue: () => Promise.reject(new Error('away')) }).pass(go);
+  await prover({ ...options, pingQueue: () => Promise.reject(new Error('away')) }).pass(go);
   assert.equal(await broken(), 'notifier');
   await broadcaster[Symbol.asyncDispose]();
   await prover(options).pass(go);
@@ -68,7 +68,7 @@ test('a notifier that has stopped probing is named, and one that starts waits fo
   const askQueue = async (): Promise<void> => {
     if (published.push(await stores.redis.get(redisKeys.probe)) === 2) await work(60_000);
   };
-  await prover({ patientForMs: 60_000, askQueue }).pass(go);
+  await prover({ gracePeriodMs: 60_000, pingQueue: askQueue }).pass(go);
   assert.ok(published.length >= 2);
   assert.deepEqual(new Set(published), new Set([null]));
   assert.equal(await broken(), undefined);

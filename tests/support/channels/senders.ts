@@ -14,8 +14,8 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import type { SendFailure, Sent } from '../../../platform/sending/sent.ts';
 import { openSenders } from '../../../services/notifier/channels/open-senders.ts';
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
-import type { AlertNews } from '../../../services/notifier/messages/alert-news.ts';
-import type { Message } from '../../../services/notifier/messages/message.ts';
+import type { AlertNews } from '../../../services/notifier/messages/alert-content.ts';
+import type { OutgoingMessage } from '../../../services/notifier/messages/message.ts';
 
 export const ALERT_ID = 'daf9823d-0319-8a07-99e7-7676e891eaf2';
 
@@ -96,7 +96,7 @@ export function newsOf(alert: Partial<Alert> = {}, news: Partial<AlertNews> = {}
   };
 }
 
-export const messageOf = (fields: Partial<Message> = {}): Message => ({
+export const messageOf = (fields: Partial<OutgoingMessage> = {}): OutgoingMessage => ({
   id: randomUUID(),
   purpose: 'alert',
   dueMs: 0,

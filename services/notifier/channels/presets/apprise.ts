@@ -1,25 +1,25 @@
 import { failed } from '../../../../platform/sending/sent.ts';
-import { defuseMention, fit, lines, textOf } from '../message-text.ts';
-import { FOR_PEOPLE } from '../type-definition.ts';
+import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
+import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
 const TYPES = { emergency: 'failure', high: 'failure', normal: 'warning', quiet: 'info' } as const;
 
 /** Apprise forwards the text to chats that read `@name` and `<!channel>` as mentions. */
-const escape = (character: string): string => (character === '<' ? '<\u200b' : defuseMention(character));
+const escape = (character: string): string => (character === '<' ? '<\u200b' : escapeMention(character));
 
 /** `POST /notify/<key>` of an Apprise API server. */
 export const apprise: WebhookPreset = {
-  traits: { ...FOR_PEOPLE, concurrency: 4 },
+  traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 4 },
   write(message) {
-    const { title, text, stamp, url, urgency } = textOf(message);
+    const { title, text, stamp, url, urgency } = toPlainText(message);
     return JSON.stringify({
-      title: fit(title, 250, { escape }),
-      body: lines(fit(text, 3000, { escape }), stamp, url),
+      title: escapeAndTruncate(title, 250, { escape }),
+      body: joinLines(escapeAndTruncate(text, 3000, { escape }), stamp, url),
       type: message.notice === undefined ? TYPES[urgency] : 'info',
       format: 'text',
     });
   },
-  judge: ({ host, status }) =>
+  classifyReply: ({ host, status }) =>
     status === 204 ? failed(`${host} has no configuration for this key (204)`, 'channel') : undefined,
 };

@@ -1,17 +1,17 @@
-import { fit, textOf } from '../message-text.ts';
-import { FOR_MACHINES } from '../type-definition.ts';
+import { escapeAndTruncate, toPlainText } from '../message-text.ts';
+import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 import { expectedShaking, testBody } from './standard.ts';
 
 /** A flat object, for `trigger.json` in an automation. */
 export const homeAssistant: WebhookPreset = {
-  traits: FOR_MACHINES,
+  traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
     const [news] = message.news;
     if (news === undefined) return JSON.stringify(testBody(message));
     const { alert, title, url, kind: event, reason } = news;
     const { id, status, severity, state, version } = alert;
-    const text = fit(textOf(message).text, 3000);
+    const text = escapeAndTruncate(toPlainText(message).text, 3000);
     return JSON.stringify({
       status,
       title,

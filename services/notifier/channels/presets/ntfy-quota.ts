@@ -1,5 +1,5 @@
 import { failed, type Sent } from '../../../../platform/sending/sent.ts';
-import type { Message } from '../../messages/message.ts';
+import type { OutgoingMessage } from '../../messages/message.ts';
 
 const REMINDER_GAP_MINUTES = 30;
 
@@ -8,7 +8,7 @@ export class NtfyQuota {
   /** Channel id to the Unix milliseconds of its last delivered reminder. */
   readonly #remindedMs = new Map<string, number>();
 
-  async send(channel: string, url: URL, message: Message, send: () => Promise<Sent>): Promise<Sent> {
+  async send(channel: string, url: URL, message: OutgoingMessage, send: () => Promise<Sent>): Promise<Sent> {
     if (url.hostname !== 'ntfy.sh' || message.purpose !== 'reminder') return await send();
     if (Date.now() - (this.#remindedMs.get(channel) ?? -Infinity) < REMINDER_GAP_MINUTES * 60_000) {
       const why = `not sent: ntfy.sh allows 250 messages a day, so it gets one reminder in ${REMINDER_GAP_MINUTES} minutes`;

@@ -1,7 +1,7 @@
 import { unescape } from 'node:querystring';
-import type { AlertNews } from '../../messages/alert-news.ts';
-import { fit, lines, textOf } from '../message-text.ts';
-import { FOR_PEOPLE } from '../type-definition.ts';
+import type { AlertNews } from '../../messages/alert-content.ts';
+import { escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
+import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
 const PRIORITIES = { Extreme: 5, Severe: 5, Moderate: 4, Minor: 3, Unknown: 3 } as const;
@@ -16,15 +16,15 @@ const priorityOf = (news: AlertNews): number =>
 
 /** JSON is posted to the server's root and names the topic (https://docs.ntfy.sh/publish/#publish-as-json). */
 export const ntfy: WebhookPreset = {
-  traits: FOR_PEOPLE,
+  traits: HUMAN_CHANNEL_TRAITS,
   write(message, url) {
     const topic = unescape(url.pathname.replace(/\/+$/, '').split('/').at(-1) ?? '');
     url.pathname = url.pathname.replace(/[^/]*\/*$/, '');
-    const { title, text, stamp, url: click } = textOf(message);
+    const { title, text, stamp, url: click } = toPlainText(message);
     const content = {
       topic,
-      title: fit(title, 400, { unit: 'bytes' }),
-      message: lines(fit(text, MAX_TEXT_BYTES, { unit: 'bytes' }), stamp),
+      title: escapeAndTruncate(title, 400, { unit: 'bytes' }),
+      message: joinLines(escapeAndTruncate(text, MAX_TEXT_BYTES, { unit: 'bytes' }), stamp),
     };
     const { news } = message;
     if (news.length === 0) return JSON.stringify({ ...content, priority: DEFAULT });

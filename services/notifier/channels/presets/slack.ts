@@ -1,5 +1,5 @@
-import { fit, lines, textOf } from '../message-text.ts';
-import { FOR_PEOPLE } from '../type-definition.ts';
+import { escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
+import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
 const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
@@ -7,18 +7,18 @@ const escape = (character: string): string => ENTITIES[character] ?? character;
 
 const plain = (text: string, limit: number) => ({
   type: 'plain_text',
-  text: fit(text, limit, { escape }),
+  text: escapeAndTruncate(text, limit, { escape }),
   emoji: false,
 });
 
 /** An incoming webhook. Phone notifications show `text`; the channel shows `blocks`. */
 export const slack: WebhookPreset = {
-  traits: { ...FOR_PEOPLE, concurrency: 1, rate: { count: 1, seconds: 1 } },
+  traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: { count: 1, seconds: 1 } },
   write(message) {
-    const { title, text, stamp, url } = textOf(message);
+    const { title, text, stamp, url } = toPlainText(message);
     const footer = [stamp, url && `<${url}|Telltale>`].filter(Boolean).join(' · ');
     return JSON.stringify({
-      text: fit(lines(title, text), 3000, { escape }),
+      text: escapeAndTruncate(joinLines(title, text), 3000, { escape }),
       mrkdwn: false,
       unfurl_links: false,
       blocks: [

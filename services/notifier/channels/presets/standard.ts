@@ -1,15 +1,15 @@
-import type { AlertNews } from '../../messages/alert-news.ts';
-import type { Message } from '../../messages/message.ts';
+import type { AlertNews } from '../../messages/alert-content.ts';
+import type { OutgoingMessage } from '../../messages/message.ts';
 import { isFullAlert } from '../../messages/recipient-alert.ts';
-import { textOf } from '../message-text.ts';
-import { FOR_MACHINES } from '../type-definition.ts';
+import { toPlainText } from '../message-text.ts';
+import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
-/** In a storm, many receivers get the same body. */
+/** Cache of serialised bodies: in an alert storm, many receivers get the same one. */
 const cache = new WeakMap<AlertNews, { readonly event: string; readonly body: string }>();
 
 export const standard: WebhookPreset = {
-  traits: FOR_MACHINES,
+  traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
     const [news] = message.news;
     const due = new Date(message.dueMs).toISOString();
@@ -37,7 +37,7 @@ export const standard: WebhookPreset = {
   },
 };
 
-/** Of an earthquake: the magnitude, and what the receiver's own zone is to expect. Unknown values are left out. */
+/** For an earthquake: the magnitude and the shaking expected in the receiver's zone. Unknown values are omitted. */
 export function expectedShaking({ earthquake }: AlertNews): object {
   const { intensity, arrivalMs } = earthquake?.places.find(({ isOwn }) => isOwn) ?? {};
   return {
@@ -47,7 +47,7 @@ export function expectedShaking({ earthquake }: AlertNews): object {
   };
 }
 
-export function testBody(message: Message): object {
-  const { title, text } = textOf(message);
+export function testBody(message: OutgoingMessage): object {
+  const { title, text } = toPlainText(message);
   return { status: message.notice?.status, title, message: text };
 }

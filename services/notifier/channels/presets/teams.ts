@@ -1,8 +1,8 @@
-import { fit, textOf } from '../message-text.ts';
-import { FOR_PEOPLE } from '../type-definition.ts';
+import { escapeAndTruncate, toPlainText } from '../message-text.ts';
+import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
-/** With the markup of each line, this stays below the 28 kB that a card may have. */
+/** Keeps a card, including per-line markup, below Teams' 28 kB limit. */
 const MAX_TEXT_LENGTH = 4000;
 const MAX_LINES = 60;
 
@@ -14,16 +14,16 @@ const paragraph = (text: string, style: object = {}) => ({
 
 /** An Adaptive Card for a workflow with the trigger "When a Teams webhook request is received". */
 export const teams: WebhookPreset = {
-  traits: { ...FOR_PEOPLE, concurrency: 1, rate: { count: 25, seconds: 300 } },
+  traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: { count: 25, seconds: 300 } },
   write(message) {
-    const { title, text, stamp, url } = textOf(message);
-    const rows = fit(text, MAX_TEXT_LENGTH).split('\n').filter(Boolean);
+    const { title, text, stamp, url } = toPlainText(message);
+    const rows = escapeAndTruncate(text, MAX_TEXT_LENGTH).split('\n').filter(Boolean);
     const shown = rows.length > MAX_LINES ? [...rows.slice(0, MAX_LINES), '...'] : rows;
     const content = {
       type: 'AdaptiveCard',
       version: '1.4',
       body: [
-        paragraph(fit(title, 300), { weight: 'Bolder', size: 'Medium' }),
+        paragraph(escapeAndTruncate(title, 300), { weight: 'Bolder', size: 'Medium' }),
         ...shown.map((row) => paragraph(row)),
         ...(stamp === '' ? [] : [paragraph(stamp, { isSubtle: true })]),
       ],

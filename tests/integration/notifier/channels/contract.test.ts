@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { PRESETS } from '../../../../contracts/operations/channel-types/webhook.ts';
 import { CHANNEL_TYPES } from '../../../../contracts/operations/channels.ts';
-import type { Message } from '../../../../services/notifier/messages/message.ts';
+import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, newsOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { eventually } from '../../../support/eventually.ts';
@@ -16,7 +16,7 @@ const REASON = 'quota exhausted';
 
 /** A channel and the local server that it sends to. */
 interface Subject extends AsyncDisposable {
-  send(fields?: Partial<Message>): ReturnType<typeof senders.send>;
+  send(fields?: Partial<OutgoingMessage>): ReturnType<typeof senders.send>;
   /** The last request, decoded. */
   received(): string;
   /** The parts of the last request in which the receiver would find markup. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { Message } from '../../../../services/notifier/messages/message.ts';
+import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
 import {
   ALERT_ID,
@@ -18,7 +18,7 @@ after(() => senders[Symbol.asyncDispose]());
 async function open(provider: Provider, more: (origin: string) => object = () => ({})) {
   const server = await startProvider(provider);
   const channel = channelOf({ ...provider.channel(server.url), ...more(server.url) });
-  const send = (fields: Partial<Message> = {}) => senders.send(channel, messageOf({ id: ALERT_ID, ...fields }));
+  const send = (fields: Partial<OutgoingMessage> = {}) => senders.send(channel, messageOf({ id: ALERT_ID, ...fields }));
   return Object.assign(server, { send });
 }
 const json = (status: number, body: object) => ({ status, body: JSON.stringify(body) });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
-import { traitsOf } from '../../../../services/notifier/channels/channel-type.ts';
+import { channelTraitsOf } from '../../../../services/notifier/channels/channel-type.ts';
 import { openCertificates } from '../../../support/certificates.ts';
 import { formOf } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
@@ -214,7 +214,7 @@ test('checks log in rarely, back off when throttled, and notice a dead server at
 
 test("limits default to Microsoft's for its servers, and a channel's own bind its pool", async () => {
   const limitsOf = (more: object) => {
-    const { concurrency, rate } = traitsOf(mailChannel({ port: 587 }, more).configuration);
+    const { concurrency, rate } = channelTraitsOf(mailChannel({ port: 587 }, more).configuration);
     return [concurrency, rate?.count];
   };
   assert.deepEqual(limitsOf({}), [4, undefined]);

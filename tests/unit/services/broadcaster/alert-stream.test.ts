@@ -12,13 +12,13 @@ import type { RedisConnection } from '../../../../platform/redis/open-redis.ts';
 import { createBroadcasterMetrics } from '../../../../services/broadcaster/metrics.ts';
 import type { AlertEntry } from '../../../../services/broadcaster/stream/alert-entry.ts';
 import { AlertStream } from '../../../../services/broadcaster/stream/alert-stream.ts';
-import type { RawEntry, StreamEnd } from '../../../../services/broadcaster/stream/stream-reader.ts';
+import type { RawStreamEntry, StreamEnd } from '../../../../services/broadcaster/stream/stream-reader.ts';
 import { transitionRequest } from '../../../support/alert-requests.ts';
 import { eventually } from '../../../support/eventually.ts';
 
 /** A stream in memory to which something is appended while it is read. */
 class BusyStream {
-  entries: RawEntry[] = [];
+  entries: RawStreamEntry[] = [];
   #added = 0;
   readonly #records = new Map<string, Transition>();
   /** Called after the end was read, once. */
@@ -41,11 +41,11 @@ class BusyStream {
     return Promise.resolve({ epoch: 'e', end, added, length });
   }
 
-  after(cursor: Cursor): Promise<readonly RawEntry[]> {
+  after(cursor: Cursor): Promise<readonly RawStreamEntry[]> {
     return Promise.resolve(this.entries.filter(({ at }) => compareCursors(at, cursor) > 0));
   }
 
-  last(count: number): Promise<readonly RawEntry[]> {
+  last(count: number): Promise<readonly RawStreamEntry[]> {
     return Promise.resolve(this.entries.slice(-count));
   }
 
@@ -73,7 +73,7 @@ function createStream(
     reader,
     lookup: { find: () => Promise.resolve({ rules: new Map(), devices: new Map() }) },
     window: { count, ageMs: Infinity },
-    gatherMs: () => gatherMs,
+    batchMs: () => gatherMs,
     onEntry,
     onReset: () => undefined,
     metrics: createBroadcasterMetrics(new Registry()),

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { endAsLost } from '../../../../core/notifications/tracked-alert.ts';
-import { summaryTitle } from '../../../../services/notifier/messages/alert-news.ts';
-import { formatMoment, formatValue } from '../../../../services/notifier/messages/format.ts';
+import { summaryTitle } from '../../../../services/notifier/messages/alert-content.ts';
+import { formatTimestamp, formatValue } from '../../../../services/notifier/messages/format.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
 
 const COMMON = { id: 'mains', version: 1, severity: 'Minor', headline: 'Low voltage', scope: { metrics: ['v'] } };
@@ -170,10 +170,10 @@ test('the all-clear of a quorum gives no duration', async () => {
 
 test('a time has its date unless it is today for the recipient', () => {
   const [ms, nowMs] = [Date.parse('2026-11-21T23:30:00Z'), Date.parse('2026-11-22T01:00:00Z')];
-  assert.equal(formatMoment(ms, { language: 'en', timeZone: 'America/Mexico_City' }, nowMs), '17:30:00 CST');
-  assert.equal(formatMoment(ms, { language: 'en', timeZone: 'UTC' }, nowMs), '23:30:00 UTC on November 21, 2026');
+  assert.equal(formatTimestamp(ms, { language: 'en', timeZone: 'America/Mexico_City' }, nowMs), '17:30:00 CST');
+  assert.equal(formatTimestamp(ms, { language: 'en', timeZone: 'UTC' }, nowMs), '23:30:00 UTC on November 21, 2026');
   assert.equal(
-    formatMoment(ms, { language: 'es', timeZone: 'UTC' }, nowMs),
+    formatTimestamp(ms, { language: 'es', timeZone: 'UTC' }, nowMs),
     '23:30:00 UTC del 21 de noviembre de 2026',
   );
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ChannelScheduler, type Ready } from '../../../../services/notifier/dispatch/channel-scheduler.ts';
+import { ChannelScheduler, type QueuedMessage } from '../../../../services/notifier/dispatch/channel-scheduler.ts';
 import { NotificationWorld, OUTAGE } from '../../../support/notification-world.ts';
 
 function open(route: object): NotificationWorld {
@@ -154,7 +154,7 @@ test('an earthquake that is found hours later is not announced as live, but repo
 });
 
 test('a rate limit holds in every window, and lower priorities leave a part of it to higher ones', () => {
-  const scheduler = new ChannelScheduler<Ready>();
+  const scheduler = new ChannelScheduler<QueuedMessage>();
   const state = {
     concurrency: 100,
     rate: { count: 30, seconds: 60 },
@@ -162,7 +162,7 @@ test('a rate limit holds in every window, and lower priorities leave a part of i
     retryNotBeforeMs: 0,
     pausedUntilMs: 0,
   };
-  const offer = (prefix: string, priority: Ready['priority']) => {
+  const offer = (prefix: string, priority: QueuedMessage['priority']) => {
     for (let index = 0; index < 40; index += 1)
       scheduler.put({ id: `${prefix}${index}`, channel: 'mail', priority, isRetry: false });
   };

@@ -1,56 +1,56 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import { writeBody, type AlertNews } from './alert-news.ts';
+import { writeBody, type AlertNews } from './alert-content.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { describeLevels, describeShaking, summariseShaking } from './describe-shaking.ts';
-import { titleOf } from './describe-state.ts';
+import { describeIntensityClasses, describeShaking, summariseShaking } from './describe-shaking.ts';
+import { alertTitle } from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatTime, joinPresent } from './format.ts';
 import {
   button,
   buttons,
-  FONT,
+  EMAIL_FONT,
   emphasis,
-  ENDED,
+  ENDED_STYLE,
   footer,
   heading,
-  inkOf,
+  alertStyleOf,
   link,
-  mailPage,
-  notRealBand,
+  renderEmailPage,
+  exerciseBanner,
   paragraph,
-} from './mail-styles.ts';
-import { warningOf } from './notice.ts';
+} from './email-layout.ts';
+import { exerciseDisclaimer } from './notice.ts';
 import { namesPlaces, placeCredit } from './place-credit.ts';
-import { TEXTS, type Language } from './texts.ts';
+import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 const PREVIEW_LENGTH = 200;
 
-export interface WrittenMail {
+export interface RenderedEmail {
   readonly subject: string;
   readonly text: string;
   readonly html: string;
 }
 
 export interface AttachedMap {
-  /** Its Content-ID. */
+  /** Content-ID of the attached image. */
   readonly id: string;
-  /** The intensity classes that it has rings for. */
+  /** The intensity classes that the map has rings for. */
   readonly classes: readonly number[];
 }
 
-export interface MailFrame {
+export interface EmailContext {
   readonly language: Language;
   readonly timeZone: string;
   readonly sentMs: number;
-  /** Why the recipient gets it. */
+  /** Footer text that explains why the recipient gets the email. */
   readonly reason: string;
   /** Unsubscribe link, if there is one. */
   readonly leaveUrl: string | undefined;
   readonly map?: AttachedMap | undefined;
 }
 
-/** Countdowns count from `sentMs`, and have the clock time beside them: an email may be read late. */
-export function writeAlertMail(news: AlertNews, frame: MailFrame): WrittenMail {
+/** Renders an alert email. Countdowns start at `sentMs` and include the clock time, as an email may be read late. */
+export function renderAlertEmail(news: AlertNews, frame: EmailContext): RenderedEmail {
   const timed = news.isWarning ? { ...news, text: writeBody(news, { ...frame, withClock: true }) } : news;
   return { subject: writeSubject(news, frame.language), text: writeText(timed, frame), html: writeHtml(timed, frame) };
 }
@@ -60,54 +60,68 @@ function writeSubject(news: AlertNews, language: Language): string {
   if (alert.state !== 'active') return joinPresent([title, otherActive], '. ');
   const subject =
     reason === 'reminder' || reason === 'escalation'
-      ? titleOf(alert, ALERT_TEXTS[language].subjectPrefixes[reason], language)
+      ? alertTitle(alert, ALERT_TEXTS[language].subjectPrefixes[reason], language)
       : title;
   const estimate = isWarning && earthquake ? summariseShaking(earthquake, language) : '';
   if (estimate !== '') return `${subject}: ${estimate}`;
-  // Beside an intensity, "severe" would be read as the shaking to expect.
+  // Omit the severity next to an intensity: "severe" would be read as the expected shaking.
   return alert.status === 'Actual' && alert.shaking === undefined ? `${subject}, ${severity.toLowerCase()}` : subject;
 }
 
-function writeText(news: AlertNews, { language, timeZone, sentMs, reason, leaveUrl }: MailFrame): string {
-  const texts = TEXTS[language];
-  const { title, text, url, canTake } = news;
+function writeText(
+  news: AlertNews,
+  { language, timeZone, sentMs, reason, leaveUrl: unsubscribeUrl }: EmailContext,
+): string {
+  const texts = NOTIFICATION_TEXTS[language];
+  const { title, text, url, canTake: canAcknowledge } = news;
   const blocks = [
     title,
     text,
-    canTake ? `${texts.acknowledge}:\n${url}#take` : undefined,
+    canAcknowledge ? `${texts.acknowledge}:\n${url}#take` : undefined,
     `${texts.details}:\n${url}`,
     [
       '-- ',
       `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`,
-      ...(leaveUrl === undefined ? [] : [`${texts.stop}: ${leaveUrl}`]),
+      ...(unsubscribeUrl === undefined ? [] : [`${texts.unsubscribe}: ${unsubscribeUrl}`]),
       ...placeCredit(namesPlaces(news), language).text,
     ].join('\n'),
   ];
   return `${joinPresent(blocks, '\n\n')}\n`;
 }
 
-function writeHtml(news: AlertNews, frame: MailFrame): string {
-  const { language, timeZone, sentMs, reason, leaveUrl, map } = frame;
-  const texts = TEXTS[language];
-  const { title, proof, remark, course, instruction, url, canTake, earthquake, isWarning, disclaimer } = news;
+function writeHtml(news: AlertNews, frame: EmailContext): string {
+  const { language, timeZone, sentMs, reason, leaveUrl: unsubscribeUrl, map } = frame;
+  const texts = NOTIFICATION_TEXTS[language];
+  const {
+    title,
+    proof: evidenceText,
+    remark,
+    course: timeline,
+    instruction,
+    url,
+    canTake: canAcknowledge,
+    earthquake,
+    isWarning,
+    disclaimer,
+  } = news;
   const [headline, ...places] = earthquake ? describeShaking(earthquake, isWarning, { ...frame, withClock: true }) : [];
   const paragraphs = (...all: readonly (string | undefined)[]) => all.flatMap((text) => (text ? paragraph(text) : []));
   const action = instruction ? [emphasis(instruction)] : [];
   const body = isWarning
-    ? [...action, emphasis(headline ?? ''), ...paragraphs(remark, ...places, proof)]
-    : [...paragraphs(remark, headline, ...places, course, proof), ...action];
-  return mailPage({
+    ? [...action, emphasis(headline ?? ''), ...paragraphs(remark, ...places, evidenceText)]
+    : [...paragraphs(remark, headline, ...places, timeline, evidenceText), ...action];
+  return renderEmailPage({
     language,
     title,
     preview: news.text.slice(0, PREVIEW_LENGTH),
     rows: [
-      band(news, language),
+      banner(news, language),
       html`<tr>
         <td style="padding:20px 20px 0">${heading(title)}${body}</td>
       </tr>`,
       buttons([
-        ...(canTake ? [button(texts.acknowledge, `${url}#take`, true)] : []),
-        button(texts.details, url, !canTake),
+        ...(canAcknowledge ? [button(texts.acknowledge, `${url}#take`, true)] : []),
+        button(texts.details, url, !canAcknowledge),
       ]),
       ...(map === undefined
         ? []
@@ -126,19 +140,19 @@ function writeHtml(news: AlertNews, frame: MailFrame): string {
           ]),
       footer([
         ...(disclaimer === undefined ? [] : [html`${disclaimer}`]),
-        html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${texts.later}`,
-        html`${reason} ${leaveUrl === undefined ? undefined : link(texts.stop, leaveUrl)}`,
+        html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${texts.notUpdated}`,
+        html`${reason} ${unsubscribeUrl === undefined ? undefined : link(texts.unsubscribe, unsubscribeUrl)}`,
         ...placeCredit(namesPlaces(news), language).html,
       ]),
     ],
   });
 }
 
-function band(news: AlertNews, language: Language): Html {
+function banner(news: AlertNews, language: Language): Html {
   const { alert, severity, began, outcome } = news;
-  const { fill, shape } = outcome === undefined ? inkOf(alert.status, alert.severity) : ENDED;
-  const warning = warningOf(alert.status, language);
-  if (warning !== undefined) return notRealBand(warning);
+  const { fill, shape } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_STYLE;
+  const warning = exerciseDisclaimer(alert.status, language);
+  if (warning !== undefined) return exerciseBanner(warning);
   const label =
     outcome ??
     html`<span aria-hidden="true">${shape}</span>&nbsp; ${severity} &nbsp;<span style="font-weight:400"
@@ -147,7 +161,7 @@ function band(news: AlertNews, language: Language): Html {
   return html`<tr>
     <td
       bgcolor="${fill}"
-      style="padding:8px 20px;background:${fill};color:#ffffff;${FONT}font-size:14px;line-height:20px;font-weight:600"
+      style="padding:8px 20px;background:${fill};color:#ffffff;${EMAIL_FONT}font-size:14px;line-height:20px;font-weight:600"
     >
       ${label}
     </td>
@@ -156,6 +170,6 @@ function band(news: AlertNews, language: Language): Html {
 
 function captionOf({ classes }: AttachedMap, { earthquake }: AlertNews, language: Language): string {
   const texts = EARTHQUAKE_TEXTS[language];
-  const rings = classes.length > 0 ? texts.mapRings(describeLevels(classes, language)) : undefined;
+  const rings = classes.length > 0 ? texts.mapRings(describeIntensityClasses(classes, language)) : undefined;
   return joinPresent([rings, earthquake?.isLocated === true ? texts.mapEpicentre : undefined], ' ');
 }

@@ -1,10 +1,10 @@
 import { Html, html } from '../../../platform/sending/mail/html.ts';
 import type { CapStatus, Severity } from '../../../core/alerts/alert.ts';
 
-/** The look of mails: inline, because many readers drop all else. */
-export const FONT = new Html("font-family:system-ui,-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;");
+/** Email styles are inline, because many email clients strip style sheets. */
+export const EMAIL_FONT = new Html("font-family:system-ui,-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;");
 
-const SEVERITY_INK: Readonly<
+const SEVERITY_STYLES: Readonly<
   Record<Severity, { readonly fill: string; readonly ink: string; readonly shape: string }>
 > = {
   Extreme: { fill: '#8f1d1d', ink: '#8f1d1d', shape: '◆' },
@@ -14,27 +14,27 @@ const SEVERITY_INK: Readonly<
   Unknown: { fill: '#5a6570', ink: '#434d57', shape: '●' },
 };
 /** Neutral, because an ended alert is not necessarily good news. */
-export const ENDED = { fill: '#5a6570', ink: '#434d57', shape: '' };
-const NOT_REAL = { fill: '#f1edfb', ink: '#5b3fa8', shape: '' };
+export const ENDED_STYLE = { fill: '#5a6570', ink: '#434d57', shape: '' };
+const EXERCISE_STYLE = { fill: '#f1edfb', ink: '#5b3fa8', shape: '' };
 
-export const inkOf = (status: CapStatus, severity: Severity) =>
-  status === 'Actual' ? SEVERITY_INK[severity] : NOT_REAL;
+export const alertStyleOf = (status: CapStatus, severity: Severity) =>
+  status === 'Actual' ? SEVERITY_STYLES[severity] : EXERCISE_STYLE;
 
-const DARK = html`@media (prefers-color-scheme: dark) { .back { background: #0d1013 !important; } .card { background:
-#14181c !important; } .t1 { color: #e8ecef !important; } .t2 { color: #b3bdc6 !important; } .ink { color: #ff8d66
-!important; } .rule { border-color: #272d33 !important; } .link { color: #7ab5ff !important; } .plain { background:
-#14181c !important; color: #e8ecef !important; border-color: #6b7681 !important; } }`;
+const DARK_MODE_CSS = html`@media (prefers-color-scheme: dark) { .back { background: #0d1013 !important; } .card {
+background: #14181c !important; } .t1 { color: #e8ecef !important; } .t2 { color: #b3bdc6 !important; } .ink { color:
+#ff8d66 !important; } .rule { border-color: #272d33 !important; } .link { color: #7ab5ff !important; } .plain {
+background: #14181c !important; color: #e8ecef !important; border-color: #6b7681 !important; } }`;
 
-export interface MailPage {
+export interface EmailPage {
   readonly language: string;
   readonly title: string;
-  /** What a list of mails shows beside the subject. */
+  /** Preheader text, which inboxes show next to the subject. */
   readonly preview: string;
-  /** Rows of the card. */
+  /** Table rows of the email body. */
   readonly rows: readonly Html[];
 }
 
-export function mailPage({ language, title, preview, rows }: MailPage): string {
+export function renderEmailPage({ language, title, preview, rows }: EmailPage): string {
   return html`<!doctype html>
     <html lang="${language}">
       <head>
@@ -43,7 +43,7 @@ export function mailPage({ language, title, preview, rows }: MailPage): string {
         <meta name="color-scheme" content="light dark" />
         <title>${title}</title>
         <style>
-          ${DARK}
+          ${DARK_MODE_CSS}
         </style>
       </head>
       <body class="back" style="margin:0;padding:0;background:#f4f5f7">
@@ -79,27 +79,27 @@ export function mailPage({ language, title, preview, rows }: MailPage): string {
     </html>`.text;
 }
 
-/** An exercise is made of another material, and its word comes first. */
-export const notRealBand = (text: string): Html =>
+/** Banner for exercises and tests, styled so that it cannot be mistaken for an actual alert. */
+export const exerciseBanner = (text: string): Html =>
   html`<tr>
     <td
-      bgcolor="${NOT_REAL.fill}"
-      style="padding:10px 20px;background:${NOT_REAL.fill};border:2px dashed ${NOT_REAL.ink};color:${NOT_REAL.ink};${FONT}font-size:16px;line-height:24px;font-weight:700"
+      bgcolor="${EXERCISE_STYLE.fill}"
+      style="padding:10px 20px;background:${EXERCISE_STYLE.fill};border:2px dashed ${EXERCISE_STYLE.ink};color:${EXERCISE_STYLE.ink};${EMAIL_FONT}font-size:16px;line-height:24px;font-weight:700"
     >
       ${text}
     </td>
   </tr>`;
 
 export const heading = (title: string): Html =>
-  html`<h1 class="t1" style="margin:0;color:#12161a;${FONT}font-size:22px;line-height:28px;font-weight:600">
+  html`<h1 class="t1" style="margin:0;color:#12161a;${EMAIL_FONT}font-size:22px;line-height:28px;font-weight:600">
     ${title}
   </h1>`;
 
 export const paragraph = (text: string): Html =>
-  html`<p class="t2" style="margin:8px 0 0;color:#434d57;${FONT}font-size:15px;line-height:22px">${text}</p>`;
+  html`<p class="t2" style="margin:8px 0 0;color:#434d57;${EMAIL_FONT}font-size:15px;line-height:22px">${text}</p>`;
 
 export const emphasis = (text: string): Html =>
-  html`<p class="t1" style="margin:12px 0 0;color:#12161a;${FONT}font-size:18px;line-height:24px;font-weight:700">
+  html`<p class="t1" style="margin:12px 0 0;color:#12161a;${EMAIL_FONT}font-size:18px;line-height:24px;font-weight:700">
     ${text}
   </p>`;
 
@@ -108,7 +108,7 @@ export const button = (text: string, url: string, isMain: boolean): Html =>
     ? html`<td bgcolor="#0a5cad" style="background:#0a5cad;border-radius:6px">
           <a
             href="${url}"
-            style="display:inline-block;padding:12px 24px;color:#ffffff;${FONT}font-size:15px;line-height:20px;font-weight:600;text-decoration:none"
+            style="display:inline-block;padding:12px 24px;color:#ffffff;${EMAIL_FONT}font-size:15px;line-height:20px;font-weight:600;text-decoration:none"
             >${text}</a
           >
         </td>
@@ -117,7 +117,7 @@ export const button = (text: string, url: string, isMain: boolean): Html =>
         <a
           href="${url}"
           class="t1"
-          style="display:inline-block;padding:11px 16px;color:#12161a;${FONT}font-size:15px;line-height:20px;font-weight:500;text-decoration:none"
+          style="display:inline-block;padding:11px 16px;color:#12161a;${EMAIL_FONT}font-size:15px;line-height:20px;font-weight:500;text-decoration:none"
           >${text}</a
         >
       </td>`;
@@ -135,7 +135,7 @@ export const buttons = (cells: readonly Html[]): Html =>
 
 export const footer = (lines: readonly Html[]): Html =>
   html`<tr>
-    <td class="t2" style="padding:20px;color:#5a6570;${FONT}font-size:12px;line-height:18px">
+    <td class="t2" style="padding:20px;color:#5a6570;${EMAIL_FONT}font-size:12px;line-height:18px">
       ${lines.map((line, index) => (index === 0 ? line : html`<br />${line}`))}
     </td>
   </tr>`;

@@ -1,17 +1,17 @@
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import type { SendReason } from '../../../core/notifications/delivery.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import type { AlertFacts, EarthquakeFacts } from './alert-facts.ts';
+import type { NotificationFacts, EarthquakeFacts } from './alert-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeMeasurement, describeQuorum, describeRecovery } from './describe-evidence.ts';
-import { describeShaking, SHAKING_LASTS_MS, type Timing } from './describe-shaking.ts';
-import { describeCourse, describeEnd, describeReason, outcomeOf, titleOf } from './describe-state.ts';
+import { describeShaking, SHAKING_LASTS_MS, type SendTiming } from './describe-shaking.ts';
+import { describeTimeline, describeEnd, describeReason, outcomeOf, alertTitle } from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatDuration, formatMoment, joinPresent, withoutControls } from './format.ts';
+import { formatDuration, formatTimestamp, joinPresent, stripControlCharacters } from './format.ts';
 import type { Locale } from './format.ts';
-import { warningOf } from './notice.ts';
+import { exerciseDisclaimer } from './notice.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
-import { TEXTS } from './texts.ts';
+import { NOTIFICATION_TEXTS } from './texts.ts';
 import { urgencyOf, type Urgency } from './urgency.ts';
 
 export { summaryTitle } from './summary-title.ts';
@@ -19,7 +19,7 @@ export { summaryTitle } from './summary-title.ts';
 /** The localized content of a notification about one alert. Each channel type formats it. */
 export interface AlertNews {
   readonly alert: RecipientAlert;
-  /** The event for a machine: `raised` for the first that it gets, whatever the version. */
+  /** The event type for machine receivers: `raised` for the first one that they get, whatever the version. */
   readonly kind: TransitionKind;
   readonly reason: SendReason;
   readonly title: string;
@@ -27,24 +27,26 @@ export interface AlertNews {
   readonly text: string;
   readonly urgency: Urgency;
   readonly severity: string;
-  /** How it ended, such as "Resolved"; undefined while it is active. */
+  /** How the alert ended, such as "Resolved"; undefined while it is active. */
   readonly outcome: string | undefined;
-  /** Whether the message is late, and why it is sent if it is not the first. */
+  /** Notes on a delay, and on the reason for a follow-up notification. */
   readonly remark: string | undefined;
-  /** Of an ended earthquake: that another one is still active for this recipient. Also part of `remark`. */
+  /** For an ended earthquake: a note that another one is still active for this recipient. Also part of `remark`. */
   readonly otherActive?: string | undefined;
   /** Start, duration and peak severity of an ended alert. */
   readonly course: string | undefined;
-  /** What was measured. */
+  /** A description of what was measured. */
   readonly proof: string | undefined;
-  /** What to do now. */
+  /** What the recipient should do. */
   readonly instruction: string | undefined;
   readonly began: string;
-  /** An active earthquake whose waves may still be travelling: only then are there arrival times and a map. */
+  /**
+   * True for an active earthquake whose waves may still be travelling. Only then are arrival times and a map included.
+   */
   readonly isWarning: boolean;
-  /** Undefined for other alerts, and for a false alarm. */
+  /** Undefined for other kinds of alert, and for a false alarm. */
   readonly earthquake: EarthquakeFacts | undefined;
-  /** Of an earthquake: the last line of `text`, which no channel may cut off. */
+  /** For an earthquake: the last line of `text`, which channels must not truncate. */
   readonly disclaimer: string | undefined;
   /** The alert's page in the console, or the public page. */
   readonly url: string;
@@ -52,7 +54,7 @@ export interface AlertNews {
   readonly canTake: boolean;
 }
 
-export interface NewsContext extends Locale {
+export interface ContentContext extends Locale {
   /** The console's base URL. */
   readonly publicUrl: string;
   readonly kind: TransitionKind;
@@ -63,12 +65,12 @@ export interface NewsContext extends Locale {
   readonly hasOtherEarthquake?: boolean | undefined;
 }
 
-/** An earthquake is a warning for at least this long, in which S waves travel more than 600 km. */
+/** Minimum time that an earthquake counts as a live warning. S waves travel over 600 km in it. */
 const WAVES_TRAVEL_MS = 180_000;
 /** Rule kinds whose evidence is a value, which could be mistaken for the current one after the alert has ended. */
 const VALUE_RULE_KINDS: ReadonlySet<string> = new Set(['threshold', 'rate', 'deviation']);
 
-export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: NewsContext): AlertNews {
+export function buildAlertContent(alert: RecipientAlert, facts: NotificationFacts, context: ContentContext): AlertNews {
   const { language, publicUrl, kind, reason, nowMs, lateByMs } = context;
   const { end, earthquake } = facts;
   const texts = ALERT_TEXTS[language];
@@ -76,7 +78,7 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
   const isStale = end === undefined && earthquake !== undefined && nowMs > warningEndsMs(earthquake);
   const isWarning = end === undefined && earthquake !== undefined && !isStale;
   const outcome = end && outcomeOf(end, reason);
-  const began = formatMoment(Date.parse(alert.began_at), context, nowMs);
+  const began = formatTimestamp(Date.parse(alert.began_at), context, nowMs);
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const remarks = [
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
@@ -85,20 +87,20 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
     otherActive,
     earthquake && end?.cause === 'resolved' ? earthquakeTexts.aftershocks : undefined,
   ];
-  const advice = isWarning && !isSpared(earthquake) ? earthquakeTexts.advice : undefined;
-  const instruction = facts.instruction === undefined ? advice : withoutControls(facts.instruction);
+  const advice = isWarning && !isBelowWarningLevel(earthquake) ? earthquakeTexts.advice : undefined;
+  const instruction = facts.instruction === undefined ? advice : stripControlCharacters(facts.instruction);
   const content = {
     alert,
     kind,
     reason,
-    title: titleOf(alert, outcome && texts.outcomes[outcome], language),
+    title: alertTitle(alert, outcome && texts.outcomes[outcome], language),
     urgency: urgencyOf(alert, { isEarthquake: earthquake !== undefined, isStale: isStale && lateByMs > 0 }),
-    severity: TEXTS[language].severities[alert.severity],
+    severity: NOTIFICATION_TEXTS[language].severities[alert.severity],
     outcome: outcome && texts.outcomes[outcome],
     remark: joinPresent(remarks, ' ') || undefined,
     otherActive,
-    course: end && describeCourse(alert, end, began, language),
-    proof: proofOf(alert, facts, context),
+    course: end && describeTimeline(alert, end, began, language),
+    proof: describeEvidence(alert, facts, context),
     instruction: end ? undefined : instruction,
     began,
     isWarning,
@@ -113,14 +115,14 @@ export function describeNews(alert: RecipientAlert, facts: AlertFacts, context: 
 const warningEndsMs = ({ raisedMs, lastArrivalMs = 0 }: EarthquakeFacts): number =>
   Math.max(raisedMs + WAVES_TRAVEL_MS, lastArrivalMs + SHAKING_LASTS_MS);
 
-/** Hardly any shaking is expected at the recipient's place or, if they have none, anywhere. */
-const isSpared = ({ places: [first], peakIntensity }: EarthquakeFacts): boolean =>
+/** Whether the expected intensity is below III at the recipient's location or, without one, everywhere. */
+const isBelowWarningLevel = ({ places: [first], peakIntensity }: EarthquakeFacts): boolean =>
   ((first?.isOwn === true ? first.intensity : peakIntensity) ?? Infinity) < WARNING_INTENSITY;
 
-function proofOf(
+function describeEvidence(
   alert: RecipientAlert,
-  { end, measurement, earthquake }: AlertFacts,
-  context: NewsContext,
+  { end, measurement, earthquake }: NotificationFacts,
+  context: ContentContext,
 ): string | undefined {
   if (end?.cause === 'false-alarm') return undefined;
   const { language, nowMs } = context;
@@ -132,21 +134,32 @@ function proofOf(
     end?.cause === 'resolved' ? describeRecovery(alert, language) : undefined,
     isPeakValue && evidence !== undefined ? ALERT_TEXTS[language].atPeak(evidence) : evidence,
   ];
-  return withoutControls(joinPresent(sentences, ' ')) || undefined;
+  return stripControlCharacters(joinPresent(sentences, ' ')) || undefined;
 }
 
 /** Channels truncate long texts and lock screens show few lines, so a warning starts with what to do. */
-export function writeBody(news: Omit<AlertNews, 'text'>, timing: Timing): string {
-  const { alert, severity, began, remark, course, proof, instruction, earthquake, isWarning, disclaimer } = news;
+export function writeBody(news: Omit<AlertNews, 'text'>, timing: SendTiming): string {
+  const {
+    alert,
+    severity,
+    began,
+    remark,
+    course: timeline,
+    proof: evidenceText,
+    instruction,
+    earthquake,
+    isWarning,
+    disclaimer,
+  } = news;
   const texts = ALERT_TEXTS[timing.language];
   const start =
     earthquake?.isEstimated === true
       ? `${texts.began(began)} ${EARTHQUAKE_TEXTS[timing.language].severity(severity)}`
       : `${severity}, ${texts.beganAt(began)}.`;
-  const lead = course ?? start;
+  const lead = timeline ?? start;
   const [headline, ...places] = earthquake === undefined ? [] : describeShaking(earthquake, isWarning, timing);
   const lines = isWarning
-    ? [instruction, headline, remark, ...places, lead, proof]
-    : [remark, headline, ...places, lead, proof, instruction];
-  return joinPresent([warningOf(alert.status, timing.language), ...lines, disclaimer], '\n');
+    ? [instruction, headline, remark, ...places, lead, evidenceText]
+    : [remark, headline, ...places, lead, evidenceText, instruction];
+  return joinPresent([exerciseDisclaimer(alert.status, timing.language), ...lines, disclaimer], '\n');
 }

@@ -14,12 +14,12 @@ const UNWRITABLE = new Set(['53100', '25006', '58030']);
 /** Each probed link, with its failure or null. */
 export type LinkResults = readonly (readonly [ProvedLink, string | null])[];
 
-/** Publishes probe results: to Redis for the health model, and to PostgreSQL for release 38b2dba and as a test that it stores. */
+/** Publishes probe results to Redis for the health model, and to PostgreSQL for release 38b2dba and as a write test. */
 export class ProbeLog {
   readonly #database: Pool;
   readonly #redis: Redis;
   readonly #isStreamOnly: boolean;
-  /** At most one, so that a database that hangs does not collect them. */
+  /** The write in progress. At most one, so that writes do not pile up while the database hangs. */
   #storing: Promise<string | null> | undefined;
 
   constructor(database: Pool, redis: Redis, isStreamOnly: boolean) {
@@ -45,7 +45,7 @@ export class ProbeLog {
     await this.#redis.set(redisKeys.probe, JSON.stringify(record));
   }
 
-  /** Returns why the database refuses writes. One that is down is reported by whoever reads it. */
+  /** Returns the error if the database rejects writes. Connection failures are left to the health monitor. */
   async #store(results: LinkResults): Promise<string | null> {
     try {
       await this.#database.query(

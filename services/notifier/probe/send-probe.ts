@@ -6,42 +6,45 @@ import type { ProverIdentity } from '../../../control/system/health/open-prover.
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-const ANSWER_WITHIN_MS = 5000;
+const REQUEST_TIMEOUT_MS = 5000;
 const ACCEPTED = 202;
 const problemSchema = z.object({ code: z.string() });
 
-export interface ProofWay {
+export interface ProbeTarget {
   readonly identity: ProverIdentity;
   readonly redis: Redis;
   readonly ingestUrl: string;
 }
 
-export type SentProof =
-  /** Taken, and known by its nonce further on. */
+export type ProbeSendResult =
+  /** Accepted; the nonce identifies the reading downstream. */
   | { readonly nonce: string }
-  /** `isRefused`: ingest is there and does not take it. `isUnknown`: it has not been asked, because it does not know us. */
-  | { readonly failure: string; readonly isRefused: boolean; readonly isUnknown?: boolean };
+  /**
+   * `isRejected`: ingest is up but did not accept the reading. `isUnknown`: not sent, because the API key is missing
+   * from Redis.
+   */
+  | { readonly failure: string; readonly isRejected: boolean; readonly isUnknown?: boolean };
 
-/** One reading, as any device sends it. */
-export async function sendProof({ identity, redis, ingestUrl }: ProofWay): Promise<SentProof> {
+/** Posts one signed test reading to ingest, like any device. */
+export async function sendProbeReading({ identity, redis, ingestUrl }: ProbeTarget): Promise<ProbeSendResult> {
   const { signer, apiKey, apiKeyId } = identity;
   const url = new URL(TELEMETRY_PATH, ingestUrl);
-  // An API key that ingest does not know would count as an attempt to guess one.
+  // Check first: ingest would count an unknown API key as a brute-force attempt.
   if ((await redis.hexists(redisKeys.apiKeys, apiKeyId)) === 0) {
-    return { failure: 'it has not heard of the platform’s own key', isRefused: true, isUnknown: true };
+    return { failure: 'the API key of the probe is not registered yet', isRejected: true, isUnknown: true };
   }
   const nowUs = Math.floor((performance.timeOrigin + performance.now()) * 1000);
   const body = JSON.stringify([{ n: PROOF_METRIC, u: PROOF_UNIT, t: nowUs / 1e6, v: 1 }]);
   const { nonce, headers } = signPack(body, signer, nowUs);
   try {
-    const signal = AbortSignal.timeout(ANSWER_WITHIN_MS);
+    const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
     const all = { ...headers, 'X-API-Key': apiKey };
     const reply = await fetch(url, { method: TELEMETRY_METHOD, headers: all, body, signal });
     const text = await reply.text();
     if (reply.status === ACCEPTED) return { nonce: String(nonce) };
-    return { failure: `${url.host} answers ${codeOf(text) ?? reply.status}`, isRefused: true };
+    return { failure: `${url.host} returned ${codeOf(text) ?? reply.status}`, isRejected: true };
   } catch {
-    return { failure: `${url.host} does not answer`, isRefused: false };
+    return { failure: `${url.host} is not responding`, isRejected: false };
   }
 }
 

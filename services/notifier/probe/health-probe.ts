@@ -1,0 +1,173 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { proofPath } from '../../../contracts/redis/probe-device.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
+import { openProver, type ProverIdentity } from '../../../control/system/health/open-prover.ts';
+import { askService } from '../../../platform/http/request-service.ts';
+import { SERVICE_FIELD, signRequest } from '../../../platform/http/service-signature.ts';
+import type { ServiceTrust } from '../../../platform/lifecycle/open-service-trust.ts';
+import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { ProbeLog, type LinkResults } from './probe-log.ts';
+import { sendProbeReading } from './send-probe.ts';
+
+const REQUEST_TIMEOUT_MS = 5000;
+/** Timeout for a worker to evaluate the probe reading. It normally takes under a second. */
+const WORKER_TIMEOUT_MS = 8000;
+const BROADCASTER_TIMEOUT_MS = 2000;
+const POLL_INTERVAL_MS = 50;
+const STARTUP_RETRY_MS = 2000;
+const IDENTITY_TIMEOUT_MS = 2000;
+const MAX_KEY_MISSES = 12;
+
+export interface HealthProbeOptions {
+  readonly stores: AccountStores;
+  /** A connection without an offline queue, so that commands fail fast. */
+  readonly redis: Redis;
+  /** Where probe readings are sent. If undefined, the services are only checked individually. */
+  readonly ingestUrl: string | undefined;
+  readonly broadcasterUrl: string | undefined;
+  /** Credentials for authenticating to the broadcaster. */
+  readonly trust?: ServiceTrust;
+  /** Rejects if the job queue is unavailable. */
+  readonly pingQueue: () => Promise<unknown>;
+  /** Startup grace period, in which failures are retried rather than reported: services start at different speeds. */
+  readonly gracePeriodMs: number;
+  /** Returns a local fault that would keep this notifier from sending. */
+  readonly findOwnFault?: () => string | undefined;
+  readonly isStreamOnly?: boolean;
+}
+
+/**
+ * End-to-end health probe: sends a signed test reading through ingest, worker and broadcaster, to detect a broken link
+ * before an earthquake does.
+ */
+export class HealthProbe {
+  readonly #options: HealthProbeOptions;
+  #graceUntilMs: number;
+  readonly #log: ProbeLog;
+  /** The last identity loaded from PostgreSQL, cached so that probing continues during a database outage. */
+  #identity: ProverIdentity | undefined;
+  /** Consecutive probes for which the probe's API key was missing from Redis. */
+  #keyMisses = 0;
+  /** The key is replaced after this many misses. The threshold doubles each time that does not help. */
+  #renewAfter = MAX_KEY_MISSES;
+
+  constructor(options: HealthProbeOptions) {
+    this.#options = options;
+    this.#log = new ProbeLog(options.stores.database, options.redis, options.isStreamOnly ?? false);
+    this.#graceUntilMs = performance.now() + options.gracePeriodMs;
+  }
+
+  async pass(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      const findings = await this.#checkLinks();
+      const isHealthy = findings.every(([, failure]) => failure === null);
+      if (signal.aborted) return;
+      // All services are up, so the grace period ends.
+      if (isHealthy) this.#graceUntilMs = 0;
+      if (isHealthy || performance.now() >= this.#graceUntilMs) return await this.#log.write(findings);
+      await delay(STARTUP_RETRY_MS, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  async #checkLinks(): Promise<LinkResults> {
+    const { broadcasterUrl, ingestUrl } = this.#options;
+    const [pipeline, notifier] = await Promise.all([
+      (ingestUrl === undefined ? this.#checkServices() : this.#probeEndToEnd(ingestUrl)).catch((): LinkResults => [
+        ['ingest', 'Redis is not responding'],
+      ]),
+      this.#options.pingQueue().then(
+        () => null,
+        () => 'the job queue is not responding',
+      ),
+    ]);
+    const known = pipeline.filter(([link]) => link !== 'broadcaster' || broadcasterUrl !== undefined);
+    return [...known, ['notifier', notifier ?? this.#options.findOwnFault?.() ?? null]];
+  }
+
+  async #probeEndToEnd(ingestUrl: string): Promise<LinkResults> {
+    const { stores, redis, broadcasterUrl } = this.#options;
+    // A worker of an earlier release may remove the probe's key from Redis, and nothing restores it, so issue a new
+    // one.
+    const isLost = this.#keyMisses >= this.#renewAfter;
+    if (isLost) this.#renewAfter *= 2;
+    const opening = openProver(stores, isLost).catch(() => undefined);
+    this.#identity = (await waitAtMost(IDENTITY_TIMEOUT_MS, opening)) ?? this.#identity;
+    if (this.#identity === undefined) return await this.#checkServices();
+    const sent = await sendProbeReading({ identity: this.#identity, redis, ingestUrl });
+    if ('isUnknown' in sent) this.#keyMisses += 1;
+    else [this.#keyMisses, this.#renewAfter] = [0, MAX_KEY_MISSES];
+    if ('failure' in sent) {
+      const parts = await this.#checkServices();
+      // Without a worker, ingest eventually applies backpressure. Attribute that to the worker.
+      const isWorkerFault = sent.isRejected && parts.some(([link, failure]) => link === 'worker' && failure !== null);
+      return [['ingest', isWorkerFault ? null : sent.failure], ...parts];
+    }
+    const wasEvaluated = await until(async () => (await redis.get(redisKeys.proof)) === sent.nonce, WORKER_TIMEOUT_MS);
+    if (!wasEvaluated) {
+      const late = 'no worker evaluated the test reading in time';
+      return [
+        ['ingest', null],
+        ['worker', (await this.#checkWorker()) ?? late],
+        ['broadcaster', await this.#checkBroadcaster()],
+      ];
+    }
+    const hasReachedBroadcaster = async (): Promise<boolean> =>
+      broadcasterUrl === undefined ||
+      (await this.#requestBroadcaster(new URL(proofPath(sent.nonce), broadcasterUrl))) === 200;
+    const wasBroadcast = await until(hasReachedBroadcaster, BROADCASTER_TIMEOUT_MS);
+    return [
+      ...([
+        ['ingest', null],
+        ['worker', null],
+      ] as const),
+      ['broadcaster', wasBroadcast ? null : ((await this.#checkBroadcaster()) ?? 'it does not receive alerts')],
+    ];
+  }
+
+  /** Checks the worker and the broadcaster individually, for when no probe reading can be sent. */
+  async #checkServices(): Promise<LinkResults> {
+    return [
+      ['worker', await this.#checkWorker()],
+      ['broadcaster', await this.#checkBroadcaster()],
+    ];
+  }
+
+  async #checkBroadcaster(): Promise<string | null> {
+    const { broadcasterUrl } = this.#options;
+    if (broadcasterUrl === undefined) return null;
+    const url = new URL('/v1/alerts/active', broadcasterUrl);
+    const status = await this.#requestBroadcaster(url);
+    // A 4xx status, such as a request for a token, still shows that the broadcaster is up.
+    return status === undefined
+      ? `${url.host} is not responding`
+      : status < 500
+        ? null
+        : `${url.host} returned ${status}`;
+  }
+
+  async #requestBroadcaster(url: URL): Promise<number | undefined> {
+    const { keys, certificate } = this.#options.trust ?? {};
+    const request = { method: 'GET', path: url.pathname, forwardedFor: '' };
+    const headers = keys && { [SERVICE_FIELD]: signRequest(keys, 'notifier', 'broadcaster', request) };
+    return await askService(url, { ...(headers && { headers }), withinMs: REQUEST_TIMEOUT_MS }, certificate);
+  }
+
+  /** A running worker holds a shard lease. Its expiry is by the Redis clock. */
+  async #checkWorker(): Promise<string | null> {
+    const { redis } = this.#options;
+    const [seconds] = await redis.time();
+    const until = Number((await redis.hget(redisKeys.lease(0), 'until')) ?? 0);
+    return until > Number(seconds) * 1000 ? null : 'no worker is running: nothing is stored and no alert is raised';
+  }
+}
+
+async function until(holds: () => Promise<boolean>, withinMs: number): Promise<boolean> {
+  const deadlineMs = performance.now() + withinMs;
+  while (!(await holds())) {
+    if (performance.now() > deadlineMs) return false;
+    await delay(POLL_INTERVAL_MS);
+  }
+  return true;
+}
