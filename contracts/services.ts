@@ -1,20 +1,20 @@
-type Need = 'redis' | 'database' | 'broker';
+type ServiceDependency = 'redis' | 'database' | 'broker';
 
 interface ServiceEntry {
-  /** Where devices, subscribers or people connect; none where nobody does. */
+  /** Public port, if the service has one. */
   readonly port?: number;
-  /** Metrics and health. */
+  /** Port for metrics and health checks. */
   readonly adminPort: number;
-  /** Who it runs as in its container; each reads its own secrets alone. */
+  /** Container user id. Each service has its own, so that it can read only its own secrets. */
   readonly user: number;
-  readonly needs: readonly Need[];
-  /** Whether readings and alerts need it. What is for people may be away without a reading or an alert being late. */
+  readonly needs: readonly ServiceDependency[];
+  /** `data`: required for readings and alerts. `people`: user-facing; its outage delays no reading or alert. */
   readonly plane: 'data' | 'people';
 }
 
 /**
- * Every service of the platform, in the order in which a reading meets them, which is the order in which they are stopped. The folder
- * `services/<name>` has what is said nowhere else: its settings in `config.ts`, what it measures in `metrics.ts`, its program in `main.ts`.
+ * All services, in the order of a reading's path, which is also the shutdown order. Each has a folder `services/<name>`
+ * with its settings (`config.ts`), metrics (`metrics.ts`) and entry point (`main.ts`).
  */
 const ENTRIES = {
   ingest: { port: 8080, adminPort: 9101, user: 10_001, needs: ['redis', 'broker'], plane: 'data' },
@@ -29,9 +29,9 @@ export type ServiceName = keyof typeof ENTRIES;
 
 export interface Service extends ServiceEntry {
   readonly name: ServiceName;
-  /** In the compiled tree. */
+  /** Path of the entry point in the build output. */
   readonly program: string;
-  /** What the names of its own settings begin with. */
+  /** Prefix of the service's environment variables. */
   readonly settingsPrefix: string;
 }
 
@@ -49,14 +49,14 @@ export const SERVICES = Object.fromEntries(
   ]),
 ) as { readonly [Name in ServiceName]: Service & Omit<(typeof ENTRIES)[Name], 'needs'> };
 
-/** What readings and alerts go through. */
+/** The services that readings and alerts pass through. */
 export const DATA_PLANE: readonly ServiceName[] = SERVICE_NAMES.filter((name) => SERVICES[name].plane === 'data');
 
 export function mapServices<Value>(map: (service: Service) => Value): Readonly<Record<ServiceName, Value>> {
   return Object.fromEntries(SERVICE_NAMES.map((name) => [name, map(SERVICES[name])])) as Record<ServiceName, Value>;
 }
 
-/** Every port that the platform listens on, by the setting that changes it. */
+/** Default of every listening port, by the name of its setting. */
 export const SERVICE_PORTS: Readonly<Record<string, number>> = Object.fromEntries(
   Object.values<Service>(SERVICES).flatMap(({ settingsPrefix, port, adminPort }) => [
     ...(port === undefined ? [] : [[`${settingsPrefix}PORT`, port] as const]),

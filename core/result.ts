@@ -1,4 +1,4 @@
-/** An expected outcome as a value: what a `parseX` or `decideX` answers. Faults are thrown, rejections are returned. */
+/** Success or an expected failure, as returned by parsers and checks. Unexpected errors are thrown instead. */
 export type Result<T, E> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: E };
 
 export function accept<T>(value: T): { readonly ok: true; readonly value: T } {

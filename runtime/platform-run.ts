@@ -10,7 +10,7 @@ import { startDemoFleet, type DemoFleet } from './demo/demo-fleet.ts';
 import { prepareDemo, type DemoChoice, type DemoPlan } from './demo/prepare-demo.ts';
 import type { StackConnections } from './settings/environment.ts';
 import { writeRunFile } from '../platform/config/run-file.ts';
-import { readValues } from '../platform/config/read-values.ts';
+import { readSettingValues } from '../platform/config/read-values.ts';
 import { digestSettingsFile } from '../platform/config/settings-file.ts';
 import type { PlatformStack } from './stack.ts';
 import { listenUrl } from './settings/urls.ts';
@@ -42,7 +42,7 @@ export class PlatformRun {
     const access = await findAlertAccess(process.env, stores);
     const alerts = await this.#listen(alertsUrl, access);
     const consoleUrl = listenUrl('http', settings.services.api);
-    const publicUrl = readValues(['TELLTALE_API_PUBLIC_URL'], process.env).values['TELLTALE_API_PUBLIC_URL'];
+    const publicUrl = readSettingValues(['TELLTALE_API_PUBLIC_URL'], process.env).values['TELLTALE_API_PUBLIC_URL'];
     const urls = { ingest_url: ingestUrl, alerts_url: alertsUrl, console_url: consoleUrl };
     this.#stack.onClose(
       await writeRunFile(settings.TELLTALE_DEV_DIR, {
@@ -102,7 +102,7 @@ export class PlatformRun {
 }
 
 function resolvePathSettings(env: NodeJS.ProcessEnv): Record<string, string> {
-  const { values } = readValues(
+  const { values } = readSettingValues(
     Object.keys(env).filter((name) => /^TELLTALE_\w+_PATH$/.test(name)),
     env,
   );

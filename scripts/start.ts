@@ -11,7 +11,7 @@ import { parseStartOptions, type StartOptions } from '../runtime/settings/start-
 import { StatusLine } from '../runtime/terminal/status-line.ts';
 import { runMain } from '../runtime/process/failure.ts';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
-import { explainUnreadFile } from '../platform/config/unread-file.ts';
+import { explainIgnoredDotenv } from '../platform/config/dotenv-warning.ts';
 import { describeFault, loadBinding } from '../platform/http/load-binding.ts';
 import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
 
@@ -67,7 +67,7 @@ await runMain(async () => {
   assertDataNotMoved(settings);
   const stop = createStopRequest();
   const stack = new PlatformStack(settings, options.json ? console.error : console.log);
-  for (const note of [explainUnreadFile(), describeFault(loadBinding())]) {
+  for (const note of [explainIgnoredDotenv(), describeFault(loadBinding())]) {
     if (note !== undefined) console.error(`Note: ${note}.`);
   }
   try {

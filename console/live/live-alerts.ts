@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { AlertClient, type AlertMessage } from '../../clients/js/src/index.ts';
 import { alertsTokenSchema } from '../../contracts/api/sessions.ts';
-import { forgetOldest } from '../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../core/memory/evict-oldest.ts';
 import { ask } from '../api/api.ts';
 import { nowMs } from '../api/clock.ts';
 import { signedSocket } from './signed-socket.ts';
@@ -90,7 +90,7 @@ export function listen(): void {
   });
   listening.on('alert', (alert) => {
     latestFrames.delete(alert.alert_id);
-    forgetOldest(latestFrames, MAX_FRAMES);
+    evictOldest(latestFrames, MAX_FRAMES);
     latestFrames.set(alert.alert_id, alert);
     newest.value = alert;
     changed();

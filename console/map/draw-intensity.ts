@@ -1,4 +1,4 @@
-import type { Box } from '../../core/geo/place-labels.ts';
+import type { PixelBox } from '../../core/geo/place-labels.ts';
 import { numeralOf } from '../components/earthquake.ts';
 import { CLASS_OPACITY, labelledRings, type Disc, type IntensityArea } from './intensity-rings.ts';
 import { lineOf, type Spot, type View } from './ring-stroke.ts';
@@ -27,9 +27,9 @@ export function drawNumerals(
   areas: readonly IntensityArea[],
   project: Project,
   { width, height }: View,
-  taken: Box[],
+  taken: PixelBox[],
 ): void {
-  const isFree = ({ x, y, w, h }: Box): boolean =>
+  const isFree = ({ x, y, w, h }: PixelBox): boolean =>
     x > 0 &&
     y > 0 &&
     x + w < width &&

@@ -10,7 +10,7 @@ import { baseLayers, paintBase, worldSource } from './base-map.ts';
 import { CrowdLayer } from './crowd-layer.ts';
 import { IntensityLegend } from './intensity-legend.tsx';
 import { Overlay } from './overlay.ts';
-import type { Box } from '../../core/geo/place-labels.ts';
+import type { PixelBox } from '../../core/geo/place-labels.ts';
 import type { Scene } from './scene.ts';
 import './map.css';
 
@@ -229,7 +229,7 @@ function createDrawing(host: HTMLElement, isStill: boolean, latest: () => Latest
 }
 
 /** What floats above the map. */
-function obstaclesIn(host: HTMLElement): readonly Box[] {
+function obstaclesIn(host: HTMLElement): readonly PixelBox[] {
   const own = host.getBoundingClientRect();
   return [...document.querySelectorAll('.over, .needs')].map((node) => {
     const { x, y, width, height } = node.getBoundingClientRect();

@@ -5,7 +5,7 @@ import { BADGE_RADIUS, placeBadges } from './badges.ts';
 import { drawIntensityAreas, drawNumerals } from './draw-intensity.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { texts } from '../i18n/texts.ts';
-import { placeLabels, type Box, type Label } from '../../core/geo/place-labels.ts';
+import { placeLabels, type PixelBox, type MapLabel } from '../../core/geo/place-labels.ts';
 import { repeatsName } from './repeated-name.ts';
 import { ringAround } from './ring.ts';
 import type { Scene, SceneAlert, SceneArea, Vote } from './scene.ts';
@@ -65,7 +65,7 @@ export class Overlay {
     return nowMs() < untilMs + 2000;
   }
 
-  show(scene: Scene, obstacles: readonly Box[]): void {
+  show(scene: Scene, obstacles: readonly PixelBox[]): void {
     this.#scene = scene;
     this.draw(obstacles);
   }
@@ -80,7 +80,7 @@ export class Overlay {
   }
 
   /** @param obstacles where no label may be */
-  draw(obstacles: readonly Box[]): void {
+  draw(obstacles: readonly PixelBox[]): void {
     const { wave, intensity = [], votes, alerts, places, devices, isSmall, isExercise, area } = this.#scene;
     const svg = this.#svg;
     const size = svg.getBoundingClientRect();
@@ -89,9 +89,9 @@ export class Overlay {
     svg.classList.toggle('is-exercise', isExercise);
     const at = ({ lat, lon }: Position): Point => this.#project([lon, lat]);
     const taken = [...obstacles];
-    const labels: Label[] = [];
+    const labels: MapLabel[] = [];
     const looks = new Map<string, readonly [name: string, second: string]>();
-    const label = (look: readonly [string, string], item: Label): void => {
+    const label = (look: readonly [string, string], item: MapLabel): void => {
       labels.push(item);
       looks.set(item.id, look);
     };
@@ -176,7 +176,7 @@ export class Overlay {
 
 const countdown = (period: ShakingPeriod): string => countdownOf(period, now.peek(), texts.value);
 
-function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Project, taken: Box[]): void {
+function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Project, taken: PixelBox[]): void {
   const points = ringAround(position, radiusM).map(project);
   add(svg, 'path', {
     class: 'area-ring',
@@ -190,7 +190,7 @@ function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Pr
   taken.push({ x: x - width / 2, y: top - 12, w: width, h: 16 });
 }
 
-function drawOrigin(svg: SVGElement, { x, y }: Point): Box {
+function drawOrigin(svg: SVGElement, { x, y }: Point): PixelBox {
   const cross = add(svg, 'g', { class: 'epicentre', transform: `translate(${x} ${y})` });
   const d = 'M-7-7 7 7M7-7-7 7';
   add(cross, 'path', { d, stroke: 'var(--land)', 'stroke-width': 6, 'stroke-linecap': 'round' });
@@ -209,7 +209,13 @@ function drawStation(svg: SVGElement, { severity }: Vote, { x, y }: Point): void
   add(svg, 'circle', { cx: x, cy: y, r: 4.5, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
 }
 
-function drawBadge(svg: SVGElement, { order, severity }: Vote, station: Point, { x, y }: Point, taken: Box[]): void {
+function drawBadge(
+  svg: SVGElement,
+  { order, severity }: Vote,
+  station: Point,
+  { x, y }: Point,
+  taken: PixelBox[],
+): void {
   const level = severity.toLowerCase();
   const fill = `var(--${level}-fill)`;
   add(svg, 'path', { d: `M${station.x} ${station.y}L${x} ${y}`, stroke: fill, 'stroke-width': 1.5 });

@@ -1,9 +1,9 @@
-import type { Label } from '../../core/geo/place-labels.ts';
+import type { MapLabel } from '../../core/geo/place-labels.ts';
 
 const SAME_SPOT_PX = 24;
 
 /** Whether a label would only repeat the name of one at the same spot, as for a station that is named after its town. */
-export function repeatsName(label: Label, others: readonly Label[]): boolean {
+export function repeatsName(label: MapLabel, others: readonly MapLabel[]): boolean {
   return (
     label.lines.length === 1 &&
     others.some(({ x, y, lines }) => lines[0] === label.lines[0] && Math.hypot(x - label.x, y - label.y) < SAME_SPOT_PX)

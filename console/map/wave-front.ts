@@ -1,4 +1,4 @@
-import type { Box } from '../../core/geo/place-labels.ts';
+import type { PixelBox } from '../../core/geo/place-labels.ts';
 import { frontM, positionOf, type Wave } from '../components/arrivals.ts';
 import { texts } from '../i18n/texts.ts';
 import { lineOf, strokeOf, type Spot, type View } from './ring-stroke.ts';
@@ -46,7 +46,7 @@ export class WaveFront {
   }
 
   /** Returns the box of its label. */
-  draw(atMs: number, project: Project): Box {
+  draw(atMs: number, project: Project): PixelBox {
     const centre = positionOf(this.#wave.origin);
     const radiusM = frontM(this.#wave, atMs);
     const spots = radiusM === 0 ? [] : ringAround(centre, radiusM).map(project);

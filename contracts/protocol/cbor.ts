@@ -1,16 +1,17 @@
 import { decode, Tokenizer, Type, type DecodeOptions } from 'cborg';
 
 export interface CborStrictness {
-  /** Floats would let 1.0 pass for 1. */
+  /** Whether floats are allowed. Where they are, 1.0 is indistinguishable from 1. */
   readonly floats: boolean;
-  /** Indefinite lengths, and integers and lengths that are longer than they need be. */
+  /** Whether indefinite lengths and non-minimal integer and length encodings are allowed. */
   readonly loose: boolean;
   readonly tags?: DecodeOptions['tags'];
 }
 
 /**
- * Decodes exactly one CBOR item (RFC 8949), maps as Map. Undefined for anything that two readers could read differently:
- * duplicate keys, keys that are neither integers nor text, text that is not UTF-8, integers beyond 2^53, unknown tags, bytes after the item.
+ * Decodes exactly one CBOR item (RFC 8949), with maps as Map. Returns undefined for anything that decoders could
+ * interpret differently: duplicate keys, keys other than integers or text, invalid UTF-8, integers beyond 2^53, unknown
+ * tags and trailing bytes.
  */
 export function parseCbor(bytes: Uint8Array, { floats, loose, tags }: CborStrictness): { value: unknown } | undefined {
   const options: DecodeOptions = {
@@ -28,7 +29,7 @@ export function parseCbor(bytes: Uint8Array, { floats, loose, tags }: CborStrict
     const value: unknown = decode(bytes, { ...options, tokenizer });
     return { value };
   } catch {
-    // The decoder has no error class of its own, and nesting too deep is a RangeError.
+    // Catch everything: the decoder has no error class, and excessive nesting throws a RangeError.
     return undefined;
   }
 }
@@ -37,17 +38,17 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 type Token = ReturnType<Tokenizer['next']>;
 
-/** An array, a map or a tag that is being read. */
-interface Open {
+/** An array, map or tag whose items are still being read. */
+interface OpenContainer {
   readonly isMap: boolean;
-  /** Items that are due, keys and values of a map each counted; infinite where a break ends them. */
-  readonly due: number;
+  /** Expected item count, counting map keys and values separately; Infinity for indefinite length. */
+  readonly expected: number;
   read: number;
 }
 
 class StrictTokenizer extends Tokenizer {
   readonly #floats: boolean;
-  readonly #open: Open[] = [];
+  readonly #open: OpenContainer[] = [];
 
   constructor(bytes: Uint8Array, options: DecodeOptions, floats: boolean) {
     super(bytes, options);
@@ -57,28 +58,32 @@ class StrictTokenizer extends Tokenizer {
   override next(): Token {
     const token = super.next();
     if (Type.equals(token.type, Type.float) && !this.#floats) throw new Error('a float');
-    // The decoder replaces what is not UTF-8 and drops a byte order mark; this throws, and keeps it.
+    // The library replaces invalid UTF-8 and strips a byte order mark. Decode again to throw on the former and keep the
+    // latter.
     if (Type.equals(token.type, Type.string) && token.byteValue !== undefined) {
       token.value = utf8.decode(token.byteValue);
     }
-    this.#place(token);
+    this.#trackNesting(token);
     return token;
   }
 
-  /** Keeps track of where the token stands: the decoder takes 2.0 for the key 2, and two equal byte strings for two keys. */
-  #place(token: Token): void {
-    const around = this.#open.at(-1);
+  /**
+   * Tracks nesting to validate map keys: the library would accept 2.0 as key 2, and miss duplicate byte-string keys.
+   */
+  #trackNesting(token: Token): void {
+    const parent = this.#open.at(-1);
     if (Type.equals(token.type, Type.break)) {
-      // The decoder would let it stand for the value of a key.
-      if (around?.due !== Infinity || (around.isMap && around.read % 2 === 1)) throw new Error('a break out of place');
+      // The library would accept a break code as a map value.
+      if (parent?.expected !== Infinity || (parent.isMap && parent.read % 2 === 1))
+        throw new Error('a break out of place');
       this.#open.pop();
     } else {
-      if (around?.isMap === true && around.read % 2 === 0 && !isKey(token)) throw new Error('a key of another type');
-      if (around !== undefined) around.read += 1;
-      const due = itemsWithin(token);
-      if (due > 0) this.#open.push({ isMap: Type.equals(token.type, Type.map), due, read: 0 });
+      if (parent?.isMap === true && parent.read % 2 === 0 && !isKey(token)) throw new Error('a key of another type');
+      if (parent !== undefined) parent.read += 1;
+      const expected = itemsWithin(token);
+      if (expected > 0) this.#open.push({ isMap: Type.equals(token.type, Type.map), expected, read: 0 });
     }
-    for (let last = this.#open.at(-1); last !== undefined && last.read === last.due; last = this.#open.at(-1)) {
+    for (let last = this.#open.at(-1); last !== undefined && last.read === last.expected; last = this.#open.at(-1)) {
       this.#open.pop();
     }
   }

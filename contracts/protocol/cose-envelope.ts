@@ -10,7 +10,7 @@ import {
   statedOriginOf,
   type EnvelopeClaim,
   type EnvelopeHeader,
-  type EnvelopeRefusal,
+  type EnvelopeRejection,
   type StatedOrigin,
 } from './envelope-claim.ts';
 
@@ -31,8 +31,8 @@ const sign1Schema = z.tuple([
   bytes,
 ]);
 
-/** Reads an envelope as COSE_Sign1 (RFC 9052 section 4.2): tagged, ES256, payload attached, nothing unprotected. */
-export function parseCoseEnvelope(message: Uint8Array): Result<EnvelopeClaim, EnvelopeRefusal> {
+/** Parses a COSE_Sign1 envelope (RFC 9052 section 4.2): tagged, ES256, attached payload, empty unprotected header. */
+export function parseCoseEnvelope(message: Uint8Array): Result<EnvelopeClaim, EnvelopeRejection> {
   const tags = Tagged.preserve(COSE_SIGN1_TAG);
   const outer = parseCbor(message, { floats: false, loose: false, tags })?.value;
   if (!(outer instanceof Tagged) || outer.tag !== COSE_SIGN1_TAG) return malformed('not a tagged COSE_Sign1');
@@ -40,9 +40,9 @@ export function parseCoseEnvelope(message: Uint8Array): Result<EnvelopeClaim, En
   const sign1 = sign1Schema.safeParse(outer.value);
   if (!sign1.success) return invalid('COSE_Sign1 must have protected bytes, an empty map, a payload and a signature');
   const [protectedBytes, , content, signature] = sign1.data;
-  const members = parseMembers(protectedBytes);
-  const origin = statedOriginOf(members?.kid, members?.created);
-  const header = members === undefined ? undefined : parseHeader(members);
+  const fields = parseHeaderFields(protectedBytes);
+  const origin = statedOriginOf(fields?.kid, fields?.created);
+  const header = fields === undefined ? undefined : parseHeader(fields);
   const { keyName, createdS } = origin;
   if (header === undefined || keyName === undefined || createdS === undefined) {
     return invalid(
@@ -64,14 +64,14 @@ export function parseCoseEnvelope(message: Uint8Array): Result<EnvelopeClaim, En
   });
 }
 
-interface Members {
+interface HeaderFields {
   readonly header: ReadonlyMap<unknown, unknown>;
   readonly claims: ReadonlyMap<unknown, unknown> | undefined;
   readonly kid: string | undefined;
   readonly created: unknown;
 }
 
-function parseMembers(encoded: Uint8Array): Members | undefined {
+function parseHeaderFields(encoded: Uint8Array): HeaderFields | undefined {
   if (encoded.length > MAX_PROTECTED_BYTES) return undefined;
   const header = parseCbor(encoded, { floats: false, loose: false })?.value;
   if (!(header instanceof Map)) return undefined;
@@ -92,7 +92,7 @@ interface ProtectedHeader {
 
 const unsigned = z.int().nonnegative();
 
-function parseHeader({ header, claims }: Members): ProtectedHeader | undefined {
+function parseHeader({ header, claims }: HeaderFields): ProtectedHeader | undefined {
   if (header.size !== Object.keys(LABEL).length - 1 || claims?.size !== 1) return undefined;
   const mediaType = mediaTypeOf(header.get(LABEL.contentType));
   const nonce = unsigned.safeParse(header.get(LABEL.nonce));
@@ -105,7 +105,7 @@ function mediaTypeOf(contentFormat: unknown): EnvelopeHeader['mediaType'] | unde
   return contentFormat === CONTENT_FORMATS[SENML_CBOR] ? SENML_CBOR : undefined;
 }
 
-/** The device's side: the protected header, encoded. */
+/** Device side: encodes the protected header. */
 export function formatCoseProtected(header: EnvelopeHeader): Uint8Array {
   return encode(
     new Map<number | string, unknown>([
@@ -128,10 +128,10 @@ export function formatCoseEnvelope(protectedBytes: Uint8Array, content: Uint8Arr
   return encode(new Tagged(COSE_SIGN1_TAG, [protectedBytes, new Map(), content, signature]));
 }
 
-function malformed(detail: string): Result<never, EnvelopeRefusal> {
+function malformed(detail: string): Result<never, EnvelopeRejection> {
   return reject({ code: 'malformed-body', detail });
 }
 
-function invalid(detail: string, origin?: StatedOrigin): Result<never, EnvelopeRefusal> {
+function invalid(detail: string, origin?: StatedOrigin): Result<never, EnvelopeRejection> {
   return reject({ code: 'signature-invalid', detail, ...(origin !== undefined && { origin }) });
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { parseDeviceId, parseDeviceKeyId, type DeviceId, type DeviceKeyId } from '../../core/identity/ids.ts';
 import { PROVER } from '../redis/probe-device.ts';
 
-/** What a device sends to enrol, and what every request to change the registry is answered. */
+/** Request schemas for device enrolment and key rotation. */
 
 const branded = <T extends string>(parse: (text: string) => T | undefined, message: string) =>
   z.string().transform((text, context): T => {
@@ -19,28 +19,28 @@ export const deviceIdSchema = branded<DeviceId>(
 export const deviceKeyIdSchema = branded<DeviceKeyId>(parseDeviceKeyId, 'letters, digits, _ and -, at most 32');
 /** Unix seconds. */
 const secondsSchema = z.int().min(0);
-/** r and s, 64 bytes. */
+/** ECDSA signature as r and s, 64 bytes, base64url. */
 const signatureSchema = z.string().regex(/^[A-Za-z0-9_-]{86}$/, 'r and s, 64 bytes, base64url');
-/** Judged by what reads it: an unusable key is a problem of its own. */
+/** Only length-checked here: an invalid key has its own problem code, `key-invalid`. */
 const publicKeySchema = z.string().max(1024);
 
-const newKeyMembers = { key_id: deviceKeyIdSchema, public_key: publicKeySchema, signature: signatureSchema };
+const newKeyFields = { key_id: deviceKeyIdSchema, public_key: publicKeySchema, signature: signatureSchema };
 
 export const enrolmentRequestSchema = z.strictObject({
-  /** Judged by what reads it: a text that is no token is one that nobody knows. */
+  /** Only length-checked here: a malformed token is rejected like an unknown one. */
   token: z.string().max(1024),
   device_id: deviceIdSchema,
   created: secondsSchema,
-  ...newKeyMembers,
+  ...newKeyFields,
 });
 export type EnrolmentRequest = z.output<typeof enrolmentRequestSchema>;
 
-/** A request to the registry is a few hundred bytes. */
-export const MAX_REQUEST_BYTES = 4096;
+/** Body limit for registry requests, which are normally a few hundred bytes. */
+export const MAX_REGISTRY_REQUEST_BYTES = 4096;
 export const REQUEST_MEDIA_TYPE = 'application/json';
 
 export const keyRequestSchema = z.strictObject({
-  ...newKeyMembers,
+  ...newKeyFields,
   not_before: secondsSchema.nullable().default(null),
   not_after: secondsSchema.nullable().default(null),
 });

@@ -6,7 +6,7 @@ export const SENML_JSON = 'application/senml+json';
 export const SENML_CBOR = 'application/senml+cbor';
 export type PackMediaType = typeof SENML_JSON | typeof SENML_CBOR;
 
-/** What an envelope claims, in whichever form it came; nothing of it is proved yet. */
+/** The unverified contents of an envelope, independent of its wire format. */
 export interface EnvelopeClaim {
   readonly keyName: SigningKeyName;
   /** Unix seconds. */
@@ -15,15 +15,15 @@ export interface EnvelopeClaim {
   readonly nonce: Nonce;
   /** The bytes that the device signed. */
   readonly signed: Uint8Array;
-  /** r and s, big-endian, 64 bytes. */
+  /** ECDSA signature as r and s, big-endian, 64 bytes. */
   readonly signature: Uint8Array;
-  /** SHA-256 that the content must have, base64, where the device signed the digest in its place. */
+  /** Expected SHA-256 of the content, base64. Set when the signature covers the digest instead of the content. */
   readonly digestBase64?: string;
   readonly mediaType: PackMediaType;
   readonly content: Uint8Array;
 }
 
-/** Key and time that a claim states. They are judged before the claim is checked against the profile. */
+/** Key name and time that an envelope states. These are checked before the rest of the signature profile. */
 export interface StatedOrigin {
   readonly keyName: SigningKeyName | undefined;
   /** Unix seconds. */
@@ -31,15 +31,18 @@ export interface StatedOrigin {
   readonly expiresS?: number | undefined;
 }
 
-/** `malformed-body`: not an envelope of this kind at all. `signature-invalid`: one, but not of our profile. */
-export interface EnvelopeRefusal {
+/**
+ * Why an envelope could not be parsed. `malformed-body`: wrong format. `signature-invalid`: violates the signature
+ * profile.
+ */
+export interface EnvelopeRejection {
   readonly code: 'payload-too-large' | 'malformed-body' | 'signature-invalid';
   readonly detail: string;
-  /** What can be read without doubt of a claim that breaks a rule of the profile. */
+  /** Key name and time, if they could be parsed unambiguously despite the profile violation. */
   readonly origin?: StatedOrigin;
 }
 
-/** Of the members of an envelope's header. */
+/** Extracts key name and creation time from unvalidated header fields. */
 export function statedOriginOf(keyId: unknown, created: unknown): StatedOrigin {
   return {
     keyName: typeof keyId === 'string' ? parseSigningKeyName(keyId) : undefined,
@@ -47,7 +50,7 @@ export function statedOriginOf(keyId: unknown, created: unknown): StatedOrigin {
   };
 }
 
-/** What a device puts into an envelope beside its content. */
+/** The metadata that a device signs together with the content. */
 export interface EnvelopeHeader {
   readonly createdS: number;
   /** `<device id>/<key id>`. */

@@ -4,16 +4,16 @@ import { accept, reject, type Result } from '../../core/result.ts';
 import {
   statedOriginOf,
   type EnvelopeClaim,
-  type EnvelopeRefusal,
+  type EnvelopeRejection,
   type PackMediaType,
   type StatedOrigin,
 } from './envelope-claim.ts';
 import { parseDictionary, type BareItem, type DictionaryMember } from './structured-fields.ts';
 
 /**
- * The profile of HTTP Message Signatures (RFC 9421) and Digest Fields (RFC 9530) that a device signs with. The covered
- * components are fixed, so a device fills a five-line template and needs no parser. Packs and new keys are signed alike;
- * the path, which is covered, tells them apart.
+ * The profile of HTTP Message Signatures (RFC 9421) and Digest Fields (RFC 9530) that devices use. The covered
+ * components are fixed, so a device fills in a five-line template and needs no parser. Packs and key requests are
+ * signed the same way; the covered path distinguishes them.
  */
 export const TELEMETRY_METHOD = 'POST';
 export const TELEMETRY_PATH = '/v1/telemetry';
@@ -29,14 +29,14 @@ const PARAMETERS: ReadonlySet<string> = new Set(['created', 'expires', 'keyid', 
 const SIGNATURE_BASE64 = /^[A-Za-z0-9+/]{86}==$/;
 const SHA256_BASE64 = /^[A-Za-z0-9+/]{43}=$/;
 
-/** What the header fields of a request claim; nothing of it is proved yet. */
+/** The unverified claim in a request's signature headers. */
 export interface SignatureClaim {
   readonly keyName: SigningKeyName;
   /** Unix seconds. */
   readonly createdS: number;
   readonly expiresS: number | undefined;
   readonly nonce: Nonce;
-  /** Value of the Signature-Input member as received: the last line of the signature base repeats it. */
+  /** The Signature-Input value as received, which the last line of the signature base must repeat. */
   readonly signatureParams: string;
   readonly signatureBase64: string;
   /** SHA-256 of the content, base64. */
@@ -51,15 +51,15 @@ export interface SignatureFields {
 }
 
 /**
- * Nearly every device fills the template of docs/protocol.md, for which three expressions take a third of the time that the
- * general grammar takes. What they match, the grammar reads alike: tests/unit/contracts/protocol/http-signature.test.ts.
+ * Fast path for the template in docs/protocol.md, which nearly all devices use: three times as fast as the full parser.
+ * tests/unit/contracts/protocol/http-signature.test.ts checks that both agree.
  */
 const TEMPLATE =
   /^([a-z][a-z0-9_-]{0,31})=(\("@method" "@path" "content-type" "content-digest"\);created=(0|[1-9][0-9]{0,14});keyid="([A-Za-z0-9:._-]+\/[A-Za-z0-9_-]+)";nonce="([0-9]{1,16})";alg="ecdsa-p256-sha256";tag="telemetry")$/;
 const TEMPLATE_SIGNATURE = /^([a-z][a-z0-9_-]{0,31})=:([A-Za-z0-9+/]{86}==):$/;
 const TEMPLATE_DIGEST = /^sha-256=:([A-Za-z0-9+/]{43}=):$/;
 
-/** The rejection says what is wrong, for the problem's `detail`. */
+/** Parses the signature headers. An error is the text for the problem's `detail`. */
 export function parseSignatureClaim(fields: SignatureFields): Result<SignatureClaim, string> {
   const claim = parseTemplateClaim(fields);
   return claim === undefined ? parseGeneralClaim(fields) : accept(claim);
@@ -86,7 +86,7 @@ function parseTemplateClaim({ signatureInput, signature, contentDigest }: Signat
   };
 }
 
-/** By the grammar of structured fields alone. */
+/** Parses the signature headers with the full structured-fields grammar. */
 export function parseGeneralClaim(fields: SignatureFields): Result<SignatureClaim, string> {
   const inputs = parseDictionary(fields.signatureInput);
   if (inputs === undefined) return reject('Signature-Input is not a structured dictionary');
@@ -132,7 +132,7 @@ export function parseGeneralClaim(fields: SignatureFields): Result<SignatureClai
   });
 }
 
-/** Of a claim that breaks a rule of the profile: what can be read of it without doubt. */
+/** Extracts the key name and times, where unambiguous, from a claim that violates the profile. */
 function parseStatedOrigin(signatureInput: string): StatedOrigin {
   const [input, ...others] = (parseDictionary(signatureInput) ?? []).filter(hasTag);
   const soleOf = (name: string): BareItem | undefined => {
@@ -147,9 +147,9 @@ export function parseHttpEnvelope(
   request: SignedRequest,
   mediaType: PackMediaType,
   content: Uint8Array,
-): Result<EnvelopeClaim, EnvelopeRefusal> {
+): Result<EnvelopeClaim, EnvelopeRejection> {
   const claim = parseSignedRequest(request, TELEMETRY_PATH);
-  // A spread would make a hidden class of its own for every request.
+  // Object.assign: a spread would create a new V8 hidden class for every request.
   return claim.ok ? accept(Object.assign(claim.value, { mediaType, content })) : claim;
 }
 
@@ -158,11 +158,14 @@ export interface SignedRequest extends SignatureFields {
   readonly contentType: string;
 }
 
-/** What a signed request claims about itself, whatever its content is. */
+/** The unverified claim of a signed request, without its content. */
 export type SignedRequestClaim = Omit<EnvelopeClaim, 'mediaType' | 'content'>;
 
-/** @param path where the request was posted: a signature for another path proves nothing here */
-export function parseSignedRequest(request: SignedRequest, path: string): Result<SignedRequestClaim, EnvelopeRefusal> {
+/** @param path the request path; a signature made for another path will not verify */
+export function parseSignedRequest(
+  request: SignedRequest,
+  path: string,
+): Result<SignedRequestClaim, EnvelopeRejection> {
   const claim = parseSignatureClaim(request);
   if (!claim.ok) {
     const origin = parseStatedOrigin(request.signatureInput);
@@ -193,7 +196,7 @@ export interface SignatureParams {
   readonly nonce: number;
 }
 
-/** The device's side: the value of Signature-Input after its label. */
+/** Device side: formats the Signature-Input value that follows the label. */
 export function formatSignatureParams({ createdS, keyId, nonce }: SignatureParams): string {
   const components = COVERED.map((name) => `"${name}"`).join(' ');
   return `(${components});created=${createdS};keyid="${keyId}";nonce="${nonce}";alg="${ALGORITHM}";tag="${TAG}"`;

@@ -9,7 +9,7 @@ import {
   statedOriginOf,
   type EnvelopeClaim,
   type EnvelopeHeader,
-  type EnvelopeRefusal,
+  type EnvelopeRejection,
 } from './envelope-claim.ts';
 
 export const JWS_MEDIA_TYPE = 'application/jose';
@@ -17,7 +17,7 @@ export const JWS_MEDIA_TYPE = 'application/jose';
 const COMPACT = /^([A-Za-z0-9_-]+)\.([A-Za-z0-9_-]+)\.([A-Za-z0-9_-]+)$/;
 const MAX_HEADER_CHARACTERS = 1024;
 
-/** Exactly these members: one that is not understood (`crit`, `b64`, `jwk`, …) must not be ignored. */
+/** Strict: unsupported header parameters (`crit`, `b64`, `jwk`, …) must be rejected, not ignored. */
 const headerSchema = z.strictObject({
   alg: z.literal('ES256'),
   kid: z.string(),
@@ -26,13 +26,16 @@ const headerSchema = z.strictObject({
   cty: z.enum([SENML_JSON, SENML_CBOR]),
   typ: z.literal('telemetry'),
 });
-/** What a header may still state that is wrong otherwise. */
+/** Extracts key id and time from a header that is otherwise invalid. */
 const statedSchema = z.object({ kid: z.unknown(), created: z.unknown() });
-/** JSON.parse makes 1.0 and 1e0 the number 1; `created` is written as an integer. An escaped quote cannot match. */
+/**
+ * Checks that `created` is an integer literal, since JSON.parse also accepts 1.0 and 1e0. An escaped quote cannot
+ * match.
+ */
 const CREATED_AS_INTEGER = /"created"[ \t\r\n]*:[ \t\r\n]*(?:0|[1-9][0-9]*)[ \t\r\n]*[,}]/;
 
 /** Reads an envelope in JWS compact serialisation (RFC 7515) with ES256 (RFC 7518 section 3.4); RFC 7797 is not used. */
-export function parseJwsEnvelope(message: Uint8Array): Result<EnvelopeClaim, EnvelopeRefusal> {
+export function parseJwsEnvelope(message: Uint8Array): Result<EnvelopeClaim, EnvelopeRejection> {
   const text = latin1(message);
   const match = COMPACT.exec(text);
   const [, header = '', payload = '', signatureText = ''] = match ?? [];
@@ -70,9 +73,9 @@ export function parseJwsEnvelope(message: Uint8Array): Result<EnvelopeClaim, Env
   });
 }
 
-/** The device's side: the bytes to sign. A full stop and the base64url signature complete the envelope. */
+/** Device side: formats the JWS signing input. A full stop and the base64url signature complete the envelope. */
 export function formatJwsSigningInput(header: EnvelopeHeader, content: Uint8Array): string {
-  const members = {
+  const fields = {
     alg: 'ES256',
     kid: header.keyId,
     created: header.createdS,
@@ -80,7 +83,7 @@ export function formatJwsSigningInput(header: EnvelopeHeader, content: Uint8Arra
     cty: header.mediaType,
     typ: 'telemetry',
   };
-  return `${Buffer.from(JSON.stringify(members)).toString('base64url')}.${Buffer.from(content).toString('base64url')}`;
+  return `${Buffer.from(JSON.stringify(fields)).toString('base64url')}.${Buffer.from(content).toString('base64url')}`;
 }
 
 export function formatJwsEnvelope(signingInput: string, signature: Uint8Array): string {
@@ -91,7 +94,7 @@ function latin1(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
 }
 
-/** Only the one spelling: a length that base64 cannot have and stray bits at the end are refused. */
+/** Accepts only canonical base64url: no impossible lengths and no non-zero trailing bits. */
 function parseBase64url(text: string): Uint8Array | undefined {
   const bytes = Buffer.from(text, 'base64url');
   return bytes.toString('base64url') === text ? bytes : undefined;
@@ -106,6 +109,6 @@ function parseJson(text: string): { readonly json: unknown } | undefined {
   }
 }
 
-function malformed(detail: string): Result<never, EnvelopeRefusal> {
+function malformed(detail: string): Result<never, EnvelopeRejection> {
   return reject({ code: 'malformed-body', detail });
 }

@@ -1,6 +1,6 @@
 /**
- * The name that a device logs in to the broker by: its id, with `%3A` for each colon, because a name ends at a colon in
- * Mosquitto's password file. No id has a percent sign, so no two devices have one name.
+ * Returns a device's broker username: its id with colons as `%3A`, because Mosquitto's password file uses the colon as
+ * a separator. Device ids contain no percent sign, so usernames are unique.
  */
 export function mqttUserName(deviceId: string): string {
   return deviceId.replaceAll(':', '%3A');

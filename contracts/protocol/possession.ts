@@ -2,9 +2,8 @@ import type { DeviceId, DeviceKeyId } from '../../core/identity/ids.ts';
 import { KEYS_PATH } from './http-signature.ts';
 
 /**
- * The texts that a device signs to prove that it holds the private half of a key which it brings. Lines with LF between
- * them and none at the end; no field can contain one. The first line keeps these signatures apart from those of packs and
- * from each other.
+ * Proof-of-possession challenges that a device signs with a new private key. Lines are joined by LF, which no field can
+ * contain, with none at the end. The first line provides domain separation from pack signatures and between challenges.
  */
 export const ENROLMENT_PATH = '/v1/enrolments';
 
@@ -27,19 +26,19 @@ export function enrolmentChallenge(challenge: EnrolmentChallenge): string {
 
 export interface KeyChallenge {
   readonly deviceId: DeviceId;
-  /** Of the new key. */
+  /** Id of the new key. */
   readonly keyId: DeviceKeyId;
   /** Uncompressed SEC 1 point, base64url. */
   readonly publicKey: string;
   /** Unix seconds. */
   readonly notBeforeS: number | null;
   readonly notAfterS: number | null;
-  /** Those of the request's signature: the proof holds for no other request. */
+  /** `created` and nonce of the request's signature, which bind the proof to that request. */
   readonly createdS: number;
   readonly nonce: number;
 }
 
-/** A limit that is not set is a hyphen. */
+/** Builds the challenge for a new key. An unset validity bound is written as a hyphen. */
 export function keyChallenge(challenge: KeyChallenge): string {
   const { deviceId, keyId, publicKey, notBeforeS, notAfterS, createdS, nonce } = challenge;
   const limits = [notBeforeS, notAfterS].map((limit) => (limit === null ? '-' : String(limit)));

@@ -1,9 +1,6 @@
-/**
- * Every outcome but success: one stable code, the same word in the reply, the metric label and the log. The order is the
- * precedence: the first that applies wins.
- */
+/** The stable error codes of ingest, used in responses, metric labels and logs. Listed in order of precedence. */
 const PROBLEMS = {
-  /** The request is not HTTP as this service reads it: repeated fields, a query string, a bad length. */
+  /** Repeated headers, a query string or an invalid Content-Length. */
   'malformed-request': { status: 400, title: 'Malformed request' },
   'not-found': { status: 404, title: 'No such resource' },
   'method-not-allowed': { status: 405, title: 'Method not allowed' },
@@ -12,11 +9,13 @@ const PROBLEMS = {
   /** More than 262,144 bytes of content. */
   'payload-too-large': { status: 413, title: 'Payload too large' },
   'unsupported-media-type': { status: 415, title: 'Unsupported media type' },
-  /** Unknown or wrong API key, or unknown device: one answer for all, so that nobody learns which. */
+  /** Unknown or wrong API key, or unknown device. One code for all, to prevent enumeration. */
   unauthorized: { status: 401, title: 'Unauthorized' },
-  /** Unknown, used or expired enrolment token, or one for another device: one answer for all. */
+  /** The enrolment token is unknown, used, expired or for another device. One code for all, to prevent enumeration. */
   'enrolment-token-invalid': { status: 401, title: 'Enrolment token invalid' },
-  /** An operator refuses the network, or too many failures came from the address or from this device at this address. */
+  /**
+   * An operator blocked the network, or too many failures came from the address or from this device at this address.
+   */
   blocked: { status: 403, title: 'Blocked' },
   'device-disabled': { status: 403, title: 'Device disabled' },
   'key-not-yet-valid': { status: 403, title: 'Device key not yet valid' },
@@ -24,27 +23,27 @@ const PROBLEMS = {
   'key-revoked': { status: 403, title: 'Device key revoked' },
   /** `created` lies outside the freshness window, or `expires` has passed. */
   'timestamp-skew': { status: 403, title: 'Timestamp outside the accepted window' },
-  /** A device, an address or everybody together asks too often; `violated-policies` says whose limit it was. */
+  /** A per-device, per-address or overall rate limit was exceeded; `violated-policies` names it. */
   'quota-exceeded': { status: 429, title: 'Quota exceeded' },
-  /** Digest, covered components, key or signature do not prove the content. */
+  /** The digest, covered components, key or signature failed verification. */
   'signature-invalid': { status: 401, title: 'Signature invalid' },
-  /** The content is not what its media type says. */
+  /** The content cannot be parsed as its media type. */
   'malformed-body': { status: 400, title: 'Malformed body' },
-  /** The content parses and is not an acceptable pack; `errors` says where. */
+  /** The content parses but is not a valid pack; `errors` gives the locations. */
   'schema-invalid': { status: 422, title: 'Schema invalid' },
-  /** The public key that a request brings is not a point on P-256, uncompressed. */
+  /** The submitted public key is not an uncompressed P-256 point. */
   'key-invalid': { status: 422, title: 'Public key invalid' },
-  /** Nobody can move or re-key a device by enrolling it again. */
+  /** The device is already enrolled. Enrolling again must not move it or replace its key. */
   'device-exists': { status: 409, title: 'Device exists' },
-  /** The key id has been used by this device, or the public key by any device: neither is ever used again. */
+  /** This device has used the key id, or any device has used the public key. Neither can be reused. */
   'key-exists': { status: 409, title: 'Key exists' },
   /** The device has two keys that are or will be active: one has to expire or be revoked first. */
   'too-many-keys': { status: 409, title: 'Too many keys' },
-  /** The nonce was accepted before: a device that lost its 202 treats the pack as delivered. */
+  /** The nonce was already accepted. A device that missed the 202 treats the pack as delivered. */
   'replay-detected': { status: 409, title: 'Replay detected' },
-  /** The nonce lies below the replay window, or the log is younger than the envelope: not stored, sign again. */
+  /** The nonce is below the replay window, or the envelope predates the log. Not stored: the device must sign again. */
   'nonce-too-old': { status: 409, title: 'Nonce too old' },
-  /** The log cannot take the pack now. */
+  /** The service is overloaded or cannot write the log; the device should retry. */
   'temporary-reduced-capacity': { status: 503, title: 'Temporarily reduced capacity' },
 } as const satisfies Record<string, { status: number; title: string }>;
 

@@ -25,7 +25,9 @@ const INTEGER_LABELS: ReadonlyMap<string, number> = new Map([...LABELS].map(([la
 const DECIMAL_FRACTION_TAG = 4;
 const decimalFractionSchema = z.tuple([z.int().min(-400).max(400), z.int()]);
 
-/** A decimal fraction (RFC 8949 section 3.4.4) as the nearest number: 27315 and -2 are 273.15. */
+/**
+ * Decodes a decimal fraction (RFC 8949 section 3.4.4) to the nearest double: mantissa 27315, exponent -2 gives 273.15.
+ */
 const DECIMAL_FRACTION: NonNullable<DecodeOptions['tags']> = {
   [DECIMAL_FRACTION_TAG]: (decodeContent): number => {
     const [exponent, mantissa] = decimalFractionSchema.parse(decodeContent());
@@ -34,8 +36,8 @@ const DECIMAL_FRACTION: NonNullable<DecodeOptions['tags']> = {
 };
 
 /**
- * A pack in CBOR as the same pack in JSON would be: records with the names of their members. Undefined when the bytes are
- * not CBOR that everybody reads alike, or name a member by its text where its integer is due.
+ * Decodes a CBOR pack into its JSON equivalent. Returns undefined for invalid or ambiguous CBOR, and for a text label
+ * where SenML requires the integer label.
  */
 export function parseSenmlCbor(content: Uint8Array): { readonly json: unknown } | undefined {
   const decoded = parseCbor(content, { floats: true, loose: true, tags: DECIMAL_FRACTION });
@@ -50,28 +52,28 @@ export function parseSenmlCbor(content: Uint8Array): { readonly json: unknown } 
   return { json: records };
 }
 
-/** Integer labels that SenML does not define are ignored, like text labels that it does not define. */
+/** Unknown integer labels are ignored, like unknown text labels. */
 function recordOf(map: ReadonlyMap<unknown, unknown>): Record<string, unknown> | undefined {
-  const members: [string, unknown][] = [];
+  const fields: [string, unknown][] = [];
   for (const [label, value] of map) {
     if (typeof label === 'number') {
       const name = LABELS.get(label);
-      if (name !== undefined) members.push([name, value]);
+      if (name !== undefined) fields.push([name, value]);
     } else if (typeof label !== 'string' || INTEGER_LABELS.has(label)) {
       return undefined;
     } else {
-      members.push([label, value]);
+      fields.push([label, value]);
     }
   }
-  return Object.fromEntries(members);
+  return Object.fromEntries(fields);
 }
 
-/** What is no record stays wrong for the schema to say so; a Map would look like an object to it. */
+/** Converts a Map to a plain object and passes other values through, for validation to report. */
 function plain(value: unknown): unknown {
   return value instanceof Map ? Object.fromEntries(value) : value;
 }
 
-/** The device's side: a pack of SenML records with their JSON member names. */
+/** Device side: encodes SenML records, given with JSON field names, as CBOR. */
 export function encodeSenmlCbor(records: readonly Readonly<Record<string, unknown>>[]): Uint8Array {
   return encode(
     records.map(

@@ -1,7 +1,7 @@
 /**
- * Structured Field Dictionaries (RFC 9651 section 4.2.2), as the signature fields need them: strict, members and
- * parameters in order with duplicates kept (the standard lets the last one win; a verifier must refuse them), and the
- * text of each member as it was received. Dates and display strings are not part of RFC 9421 and are refused.
+ * Strict parser for Structured Field Dictionaries (RFC 9651 section 4.2.2). It preserves order, duplicates (the RFC
+ * lets the last one win, but a verifier must reject them) and each member's original text. Dates and display strings
+ * are not part of RFC 9421 and are rejected.
  */
 export type BareItem =
   | { readonly type: 'integer' | 'decimal'; readonly value: number }
@@ -9,11 +9,11 @@ export type BareItem =
   | { readonly type: 'bytes'; readonly base64: string }
   | { readonly type: 'boolean'; readonly value: boolean };
 
-export type Parameters = readonly (readonly [name: string, value: BareItem])[];
+export type ItemParameters = readonly (readonly [name: string, value: BareItem])[];
 
-export interface Item {
+export interface StructuredItem {
   readonly bare: BareItem;
-  readonly parameters: Parameters;
+  readonly parameters: ItemParameters;
 }
 
 export interface DictionaryMember {
@@ -22,8 +22,8 @@ export interface DictionaryMember {
   readonly text: string;
   readonly value:
     | { readonly kind: 'item'; readonly bare: BareItem }
-    | { readonly kind: 'inner-list'; readonly items: readonly Item[] };
-  readonly parameters: Parameters;
+    | { readonly kind: 'inner-list'; readonly items: readonly StructuredItem[] };
+  readonly parameters: ItemParameters;
 }
 
 /** Undefined when the text is not a dictionary. */
@@ -43,7 +43,7 @@ const KEY = /[a-z*][a-z0-9_\-.*]*/y;
 const NUMBER = /-?[0-9]+(?:\.[0-9]+)?/y;
 const STRING = /"((?:[\x20-\x21\x23-\x5b\x5d-\x7e]|\\["\\])*)"/y;
 const TOKEN = /[A-Za-z*][!#$%&'*+\-.^_`|~0-9A-Za-z:/]*/y;
-/** Base64 with or without its padding, but with none of another length. */
+/** Base64, either unpadded or correctly padded. */
 const BYTES = /:((?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?):/y;
 const BOOLEAN = /\?([01])/y;
 const OWS = /[ \t]*/y;
@@ -51,7 +51,7 @@ const SP = / */y;
 
 class DictionaryParser {
   readonly #text: string;
-  #at = 0;
+  #offset = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -60,57 +60,57 @@ class DictionaryParser {
   parse(): readonly DictionaryMember[] {
     const members: DictionaryMember[] = [];
     this.#match(SP);
-    while (this.#at < this.#text.length) {
+    while (this.#offset < this.#text.length) {
       members.push(this.#member());
       this.#match(OWS);
-      if (this.#at === this.#text.length) break;
+      if (this.#offset === this.#text.length) break;
       this.#expect(',');
       this.#match(OWS);
-      if (this.#at === this.#text.length) throw new SyntaxMismatch();
+      if (this.#offset === this.#text.length) throw new SyntaxMismatch();
     }
     return members;
   }
 
   #member(): DictionaryMember {
     const key = this.#match(KEY)[0];
-    if (this.#text[this.#at] !== '=') {
-      const start = this.#at;
+    if (this.#text[this.#offset] !== '=') {
+      const start = this.#offset;
       const parameters = this.#parameters();
       const value = { kind: 'item', bare: { type: 'boolean', value: true } } as const;
-      return { key, text: this.#text.slice(start, this.#at), value, parameters };
+      return { key, text: this.#text.slice(start, this.#offset), value, parameters };
     }
-    this.#at += 1;
-    const start = this.#at;
+    this.#offset += 1;
+    const start = this.#offset;
     const value =
-      this.#text[this.#at] === '('
+      this.#text[this.#offset] === '('
         ? ({ kind: 'inner-list', items: this.#innerList() } as const)
         : ({ kind: 'item', bare: this.#bareItem() } as const);
     const parameters = this.#parameters();
-    return { key, text: this.#text.slice(start, this.#at), value, parameters };
+    return { key, text: this.#text.slice(start, this.#offset), value, parameters };
   }
 
-  #innerList(): Item[] {
+  #innerList(): StructuredItem[] {
     this.#expect('(');
-    const items: Item[] = [];
+    const items: StructuredItem[] = [];
     for (;;) {
       this.#match(SP);
-      if (this.#text[this.#at] === ')') break;
+      if (this.#text[this.#offset] === ')') break;
       items.push({ bare: this.#bareItem(), parameters: this.#parameters() });
-      const next = this.#text[this.#at];
+      const next = this.#text[this.#offset];
       if (next !== ' ' && next !== ')') throw new SyntaxMismatch();
     }
     this.#expect(')');
     return items;
   }
 
-  #parameters(): Parameters {
+  #parameters(): ItemParameters {
     const parameters: [string, BareItem][] = [];
-    while (this.#text[this.#at] === ';') {
-      this.#at += 1;
+    while (this.#text[this.#offset] === ';') {
+      this.#offset += 1;
       this.#match(SP);
       const name = this.#match(KEY)[0];
-      if (this.#text[this.#at] === '=') {
-        this.#at += 1;
+      if (this.#text[this.#offset] === '=') {
+        this.#offset += 1;
         parameters.push([name, this.#bareItem()]);
       } else {
         parameters.push([name, { type: 'boolean', value: true }]);
@@ -120,7 +120,7 @@ class DictionaryParser {
   }
 
   #bareItem(): BareItem {
-    const first = this.#text[this.#at] ?? '';
+    const first = this.#text[this.#offset] ?? '';
     if (first === '"') {
       return { type: 'string', value: (this.#match(STRING)[1] ?? '').replaceAll(/\\(["\\])/g, '$1') };
     }
@@ -133,25 +133,25 @@ class DictionaryParser {
   /** Integers have at most 15 digits, decimals at most 12 and 3 (RFC 9651 section 3.3). */
   #number(): BareItem {
     const text = this.#match(NUMBER)[0];
-    const [whole = '', fraction] = text.replace('-', '').split('.');
+    const [integerPart = '', fraction] = text.replace('-', '').split('.');
     if (fraction === undefined) {
-      if (whole.length > 15) throw new SyntaxMismatch();
+      if (integerPart.length > 15) throw new SyntaxMismatch();
       return { type: 'integer', value: Number(text) };
     }
-    if (whole.length > 12 || fraction.length > 3) throw new SyntaxMismatch();
+    if (integerPart.length > 12 || fraction.length > 3) throw new SyntaxMismatch();
     return { type: 'decimal', value: Number(text) };
   }
 
   #match(pattern: RegExp): RegExpExecArray {
-    pattern.lastIndex = this.#at;
+    pattern.lastIndex = this.#offset;
     const match = pattern.exec(this.#text);
     if (match === null) throw new SyntaxMismatch();
-    this.#at += match[0].length;
+    this.#offset += match[0].length;
     return match;
   }
 
   #expect(character: string): void {
-    if (this.#text[this.#at] !== character) throw new SyntaxMismatch();
-    this.#at += 1;
+    if (this.#text[this.#offset] !== character) throw new SyntaxMismatch();
+    this.#offset += 1;
   }
 }

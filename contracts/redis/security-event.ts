@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ANOMALIES } from '../../core/access/visitor-anomalies.ts';
+import { ANOMALIES } from '../../core/access/client-anomalies.ts';
 import { parseDeviceId } from '../../core/identity/ids.ts';
 import { PROBLEM_CODES } from '../protocol/problem.ts';
 
@@ -34,7 +34,7 @@ export const securityEventKindSchema = z.enum([
   'operator-unblocked',
   /** A refresh token that was replaced long ago came again: the session has ended. */
   'session-stolen',
-  /** Of visitors of the API, who are blocked for a time: core/access/visitor-anomalies.ts. */
+  /** Of visitors of the API, who are blocked for a time: core/access/client-anomalies.ts. */
   ...ANOMALIES,
 ]);
 export type SecurityEventKind = z.infer<typeof securityEventKindSchema>;

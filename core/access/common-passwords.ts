@@ -1,6 +1,6 @@
 /**
- * The most common passwords that are long enough to be asked for, from the ten million that Mark Burnett put into the public
- * domain (ranked by zxcvbn-ts). In lower case.
+ * The most common passwords that meet the minimum length, in lower case. From Mark Burnett's public-domain list of ten
+ * million, as ranked by zxcvbn-ts.
  */
 export const COMMON_PASSWORDS: ReadonlySet<string> = new Set(
   `

@@ -1,22 +1,24 @@
-/** An old refresh token still answers its successor for this long: two tabs, or a reply that got lost. */
+/**
+ * Grace period in which a replaced refresh token still returns its successor, for concurrent tabs and lost responses.
+ */
 export const REFRESH_GRACE_MS = 30_000;
-/** More rotations than happen within the grace; older ones need no time of their own. */
-const MOST_KEPT = 64;
+/** More rotations than can occur within the grace period; older timestamps are not needed. */
+const MAX_TRACKED_ROTATIONS = 64;
 
-/** Where the refresh tokens of a session stand. Each token has the number of its generation. */
+/** Rotation state of a session's refresh tokens. Each token carries its generation number. */
 export interface RefreshState {
-  /** Of the newest token. */
+  /** Generation of the current token. */
   readonly generation: number;
-  /** When the tokens before the newest were replaced, the newest first; Unix milliseconds. */
+  /** When each earlier token was replaced, newest first, in Unix milliseconds. */
   readonly replacedAtMs: readonly number[];
 }
 
 export type RefreshDecision =
-  /** The newest token was used: the next one takes its place. */
+  /** The current token was used and is replaced by the next generation. */
   | { readonly kind: 'rotated'; readonly state: RefreshState }
-  /** A token was used that has just been replaced: it gets the newest one. */
+  /** A token within its grace period was used; the client gets the current one. */
   | { readonly kind: 'repeated' }
-  /** A token was used that was replaced long ago: somebody else has it. */
+  /** A token was reused after its grace period, which indicates theft. */
   | { readonly kind: 'stolen' };
 
 export function decideRefresh(state: RefreshState, used: number, nowMs: number): RefreshDecision {
@@ -24,11 +26,11 @@ export function decideRefresh(state: RefreshState, used: number, nowMs: number):
     const replacedAtMs = [nowMs, ...state.replacedAtMs.filter((at) => at >= nowMs - REFRESH_GRACE_MS)];
     return {
       kind: 'rotated',
-      state: { generation: state.generation + 1, replacedAtMs: replacedAtMs.slice(0, MOST_KEPT) },
+      state: { generation: state.generation + 1, replacedAtMs: replacedAtMs.slice(0, MAX_TRACKED_ROTATIONS) },
     };
   }
   const replacedAtMs = state.replacedAtMs[state.generation - 1 - used];
-  // A clock that was set back makes a replacement lie in the future: it is as good as new.
+  // A replacement time in the future (the clock was set back) counts as within the grace period.
   return replacedAtMs !== undefined && nowMs - replacedAtMs <= REFRESH_GRACE_MS
     ? { kind: 'repeated' }
     : { kind: 'stolen' };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { boxContains, boxesAround, distanceToBoxM, splitAtAntimeridian, type Box } from '../geo/box.ts';
+import { boxContains, boxesAround, distanceToBoxM, splitAtAntimeridian, type BoundingBox } from '../geo/box.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import { WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { capStatusSchema, severitySchema, type CapStatus, type Severity } from './alert.ts';
@@ -152,7 +152,7 @@ function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, a
 }
 
 /** Bounding boxes of the filter's area; undefined if it has neither `bbox` nor `near`. */
-export function filterBoundingBoxes({ bbox, near }: AlertFilter): readonly Box[] | undefined {
+export function filterBoundingBoxes({ bbox, near }: AlertFilter): readonly BoundingBox[] | undefined {
   if (bbox !== undefined) return splitAtAntimeridian(...bbox);
   return near && boxesAround(near, near.radius_m);
 }

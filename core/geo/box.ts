@@ -1,7 +1,7 @@
 import { distanceM, wrapLongitude, type Position } from './position.ts';
 
-/** Degrees; west is not above east. */
-export interface Box {
+/** Bounding box in degrees, with west <= east. */
+export interface BoundingBox {
   readonly west: number;
   readonly south: number;
   readonly east: number;
@@ -13,8 +13,8 @@ const METRES_PER_DEGREE = 111_194;
 const ROUNDING = 1 + 1e-9;
 const RADIANS = Math.PI / 180;
 
-/** One box, or two if west is above east, which means across the antimeridian. */
-export function splitAtAntimeridian(west: number, south: number, east: number, north: number): readonly Box[] {
+/** Returns one box, or two if it crosses the antimeridian (west > east). */
+export function splitAtAntimeridian(west: number, south: number, east: number, north: number): readonly BoundingBox[] {
   if (west <= east) return [{ west, south, east, north }];
   return [
     { west, south, east: 180, north },
@@ -23,7 +23,7 @@ export function splitAtAntimeridian(west: number, south: number, east: number, n
 }
 
 /** Bounding boxes of a circle. */
-export function boxesAround(centre: Position, radiusM: number): readonly Box[] {
+export function boxesAround(centre: Position, radiusM: number): readonly BoundingBox[] {
   const degrees = (radiusM / METRES_PER_DEGREE) * ROUNDING;
   const [south, north] = [centre.lat - degrees, centre.lat + degrees];
   // A circle around a pole touches every meridian.
@@ -35,12 +35,12 @@ export function boxesAround(centre: Position, radiusM: number): readonly Box[] {
   return splitAtAntimeridian(west, south, east, north);
 }
 
-export function boxContains({ west, south, east, north }: Box, { lat, lon }: Position): boolean {
+export function boxContains({ west, south, east, north }: BoundingBox, { lat, lon }: Position): boolean {
   return lat >= south && lat <= north && lon >= west && lon <= east;
 }
 
 /** Great-circle distance to the nearest point of the box; 0 inside it. */
-export function distanceToBoxM({ west, south, east, north }: Box, from: Position): number {
+export function distanceToBoxM({ west, south, east, north }: BoundingBox, from: Position): number {
   const clampLat = (lat: number): number => Math.min(north, Math.max(south, lat));
   if (from.lon >= west && from.lon <= east) return distanceM(from, { lat: clampLat(from.lat), lon: from.lon });
   const lon = Math.abs(wrapLongitude(west - from.lon)) <= Math.abs(wrapLongitude(east - from.lon)) ? west : east;
@@ -51,9 +51,9 @@ export function distanceToBoxM({ west, south, east, north }: Box, from: Position
   return distanceM(from, { lat: clampLat(nearestLat), lon });
 }
 
-/** Covers the same and more with fewer boxes: a box that overlaps an earlier one extends it. */
-export function mergeOverlapping(boxes: readonly Box[]): readonly Box[] {
-  const merged: Box[] = [];
+/** Reduces the number of boxes by merging overlapping ones. The result may cover a larger area. */
+export function mergeOverlapping(boxes: readonly BoundingBox[]): readonly BoundingBox[] {
+  const merged: BoundingBox[] = [];
   for (const box of boxes) {
     const index = merged.findIndex(
       ({ west, south, east, north }) =>

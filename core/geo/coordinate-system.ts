@@ -1,20 +1,23 @@
-import { memberOf } from './geojson-member.ts';
+import { geoJsonField } from './geojson-field.ts';
 
-/** What to do about any other than WGS 84. */
-export const OTHER_SYSTEM =
+/** Advice for a file that is not in WGS 84. */
+export const CONVERT_TO_WGS84_HINT =
   'export it as WGS 84 (EPSG:4326), or convert it: ogr2ogr -t_srs EPSG:4326 new.geojson old.geojson';
 
-/** WGS 84 under its names and codes, and what differs from it by less than two metres: ETRS89 and NAD 83. */
-const DEGREES = /(CRS:?84h?|(?:^|EPSG:(?:[\d.]*:)?)(4326|4979|4258|4269))$/i;
+/** Names and codes of WGS 84, and of ETRS89 and NAD 83, which differ from it by under two metres. */
+const WGS84_COMPATIBLE = /(CRS:?84h?|(?:^|EPSG:(?:[\d.]*:)?)(4326|4979|4258|4269))$/i;
 
-/** What is wrong with the coordinate system that a file names, as GeoJSON had it before RFC 7946 and QGIS still writes it. */
+/**
+ * Returns an error message if the object's `crs` field (pre-RFC 7946, still written by QGIS) names an unsupported
+ * system.
+ */
 export function explainCoordinateSystem(input: unknown): string | undefined {
-  const crs = memberOf(input, 'crs');
-  const properties = memberOf(crs, 'properties');
-  const name = memberOf(properties, 'name') ?? memberOf(properties, 'code');
+  const crs = geoJsonField(input, 'crs');
+  const properties = geoJsonField(crs, 'properties');
+  const name = geoJsonField(properties, 'name') ?? geoJsonField(properties, 'code');
   const isLabel = typeof name === 'string' || typeof name === 'number';
-  if (crs === undefined || (isLabel && DEGREES.test(String(name)))) return undefined;
+  if (crs === undefined || (isLabel && WGS84_COMPATIBLE.test(String(name)))) return undefined;
   const [, code] = /EPSG:(?:[\d.]*:)?(\d+)$/i.exec(String(name)) ?? [];
   const system = code === undefined ? JSON.stringify(name ?? crs) : `EPSG:${code}`;
-  return `its coordinates are in another system, ${system}: ${OTHER_SYSTEM}`;
+  return `its coordinates are in another system, ${system}: ${CONVERT_TO_WGS84_HINT}`;
 }

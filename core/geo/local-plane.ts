@@ -2,7 +2,10 @@ import { wrapLongitude, type Position } from './position.ts';
 
 const METRES_PER_DEGREE = 111_195;
 
-/** Metres east and north of a reference; good to a hundredth up to some hundred kilometres outside the polar regions. */
+/**
+ * Flat projection to metres east and north of an origin. Accurate to 1 % within a few hundred kilometres, except near
+ * the poles.
+ */
 export class LocalPlane {
   readonly #origin: Position;
   readonly #metresPerLon: number;

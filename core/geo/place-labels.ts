@@ -1,54 +1,54 @@
-/** Labels beside points, where there is room: the most important first. What finds none is left to the pointer and the list. */
+/** Greedy placement of map labels next to their points, in priority order. Labels that do not fit are omitted. */
 
-export interface Box {
+export interface PixelBox {
   readonly x: number;
   readonly y: number;
   readonly w: number;
   readonly h: number;
 }
 
-export interface Label {
+export interface MapLabel {
   readonly id: string;
   readonly x: number;
   readonly y: number;
-  /** Of what it stands beside. */
+  /** Radius of the marker that the label belongs to, in pixels. */
   readonly radius: number;
   readonly lines: readonly string[];
-  /** Without a free spot, it may cover marks, though no other label. */
+  /** If there is no free spot, a required label may cover markers, but never another label. */
   readonly isRequired?: boolean;
 }
 
 export interface PlacedLabel {
-  readonly label: Label;
+  readonly label: MapLabel;
   readonly lines: readonly string[];
-  readonly box: Box;
+  readonly box: PixelBox;
   readonly anchor: 'start' | 'middle' | 'end';
-  /** Of the anchor, and of the first baseline. */
+  /** Text position: x of the anchor, y of the first baseline. */
   readonly x: number;
   readonly y: number;
 }
 
-const LINE = 15;
+const LINE_HEIGHT = 15;
 const MARGIN = 6;
 const GAP = 5;
 
 /**
- * @param labels the most important first
- * @param taken where none may be
- * @param widthOf of a text in pixels
- * @param reserved where not even a required label may be
+ * @param labels in descending priority
+ * @param taken areas to avoid, such as markers
+ * @param widthOf measures a text in pixels
+ * @param reserved areas that even required labels must avoid
  */
 export function placeLabels(
-  labels: readonly Label[],
-  taken: readonly Box[],
+  labels: readonly MapLabel[],
+  taken: readonly PixelBox[],
   size: { readonly width: number; readonly height: number },
   widthOf: (text: string) => number,
-  reserved: readonly Box[] = [],
+  reserved: readonly PixelBox[] = [],
 ): readonly PlacedLabel[] {
   const boxes = [...taken, ...reserved];
   const placed: PlacedLabel[] = [];
   for (const label of labels) {
-    // Its name alone is better than nothing.
+    // Fall back to the first line only.
     const attempts = [label.lines, label.lines.slice(0, 1)].map((lines) => ({ lines, avoid: boxes }));
     if (label.isRequired === true)
       attempts.push({ lines: label.lines, avoid: [...reserved, ...placed.map(({ box }) => box)] });
@@ -64,19 +64,19 @@ export function placeLabels(
 }
 
 interface Spot {
-  readonly box: Box;
+  readonly box: PixelBox;
   readonly text: Pick<PlacedLabel, 'anchor' | 'x' | 'y'>;
 }
 
 function findSpot(
-  { x, y, radius }: Label,
+  { x, y, radius }: MapLabel,
   lines: readonly string[],
-  taken: readonly Box[],
+  taken: readonly PixelBox[],
   { width, height }: { readonly width: number; readonly height: number },
   widthOf: (text: string) => number,
 ): Spot | undefined {
   const w = Math.max(...lines.map(widthOf)) + 4;
-  const h = lines.length * LINE + 1;
+  const h = lines.length * LINE_HEIGHT + 1;
   const r = radius + GAP;
   const spots = [
     ['start', r, -h / 2],
@@ -98,6 +98,6 @@ function findSpot(
   return undefined;
 }
 
-function overlap(a: Box, b: Box): boolean {
+function overlap(a: PixelBox, b: PixelBox): boolean {
   return a.x < b.x + b.w && b.x < a.x + a.w && a.y < b.y + b.h && b.y < a.y + a.h;
 }

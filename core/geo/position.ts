@@ -1,4 +1,6 @@
-/** WGS 84, degrees; altitude in metres above the ellipsoid. GeoJSON and PostGIS order is lon, lat: name the fields. */
+/**
+ * WGS 84 position in degrees, altitude in metres above the ellipsoid. Note that GeoJSON and PostGIS order it lon, lat.
+ */
 export interface Position {
   readonly lat: number;
   readonly lon: number;
@@ -16,14 +18,14 @@ export function distanceM(a: Position, b: Position): number {
   return 2 * EARTH_RADIUS_M * Math.asin(Math.min(1, Math.sqrt(h)));
 }
 
-/** From -180, inclusive, to 180. */
+/** Normalises a longitude to [-180, 180). */
 export function wrapLongitude(lon: number): number {
   return ((((lon + 180) % 360) + 360) % 360) - 180;
 }
 
 /** The point at a great-circle distance from another. @param bearing degrees clockwise from north */
-export function destination(from: Position, bearing: number, awayM: number): Position {
-  const [lat, angle, arc] = [from.lat * RADIANS, bearing * RADIANS, awayM / EARTH_RADIUS_M];
+export function destination(from: Position, bearing: number, rangeM: number): Position {
+  const [lat, angle, arc] = [from.lat * RADIANS, bearing * RADIANS, rangeM / EARTH_RADIUS_M];
   const sine = Math.sin(lat) * Math.cos(arc) + Math.cos(lat) * Math.sin(arc) * Math.cos(angle);
   const east = Math.atan2(Math.sin(angle) * Math.sin(arc) * Math.cos(lat), Math.cos(arc) - Math.sin(lat) * sine);
   return { lat: Math.asin(sine) / RADIANS, lon: wrapLongitude(from.lon + east / RADIANS) };

@@ -1,23 +1,23 @@
 import { distanceM, type Position } from './position.ts';
 
-interface Placed<T> {
+interface IndexedItem<T> {
   readonly position: Position;
   readonly item: T;
 }
 
 const METRES_PER_DEGREE = 111_195;
-/** From here on a circle may reach around it. */
-const POLE = 89;
-/** The distance of two positions is not computed to the last digit. */
+/** Latitude above which a search circle may enclose the pole. */
+const POLAR_LATITUDE = 89;
+/** Margin for floating-point error in distances. */
 const ROUNDING = 1 + 1e-9;
 
-/** Finds what lies within a radius by cells of latitude and longitude: cost grows with what is near, not with all there is. */
+/** Grid index for radius queries. A query's cost depends on the number of nearby items, not on the total. */
 export class SpatialIndex<T> {
   readonly #cellDegrees: number;
   readonly #columns: number;
-  readonly #cells = new Map<number, Placed<T>[]>();
+  readonly #cells = new Map<number, IndexedItem<T>[]>();
 
-  /** @param cellM about the radius that is asked for */
+  /** @param cellM cell size; choose about the typical query radius */
   constructor(items: Iterable<readonly [Position, T]>, cellM: number) {
     this.#cellDegrees = Math.min(90, Math.max(1e-4, cellM / METRES_PER_DEGREE));
     this.#columns = Math.ceil(360 / this.#cellDegrees);
@@ -29,20 +29,20 @@ export class SpatialIndex<T> {
     }
   }
 
-  /** In no order. */
+  /** Yields the items within the radius, in no particular order. */
   *within(centre: Position, radiusM: number): Generator<T> {
     for (const cell of this.#cellsAround(centre, radiusM)) {
       for (const { position, item } of cell) if (distanceM(centre, position) <= radiusM) yield item;
     }
   }
 
-  *#cellsAround(centre: Position, radiusM: number): Generator<readonly Placed<T>[]> {
+  *#cellsAround(centre: Position, radiusM: number): Generator<readonly IndexedItem<T>[]> {
     const degrees = (radiusM / METRES_PER_DEGREE) * ROUNDING;
-    const lonDegrees = degrees / Math.cos((Math.min(POLE, Math.abs(centre.lat) + degrees) * Math.PI) / 180);
+    const lonDegrees = degrees / Math.cos((Math.min(POLAR_LATITUDE, Math.abs(centre.lat) + degrees) * Math.PI) / 180);
     const columns = Math.min(this.#columns, 2 * Math.ceil(lonDegrees / this.#cellDegrees) + 3);
     const firstRow = this.#row(Math.max(-90, centre.lat - degrees));
     const lastRow = this.#row(Math.min(90, centre.lat + degrees));
-    if (Math.abs(centre.lat) + degrees > POLE || (lastRow - firstRow + 1) * columns > this.#cells.size) {
+    if (Math.abs(centre.lat) + degrees > POLAR_LATITUDE || (lastRow - firstRow + 1) * columns > this.#cells.size) {
       yield* this.#cells.values();
       return;
     }

@@ -1,49 +1,49 @@
 /** Longitude and latitude, degrees. */
-export type Corner = [number, number];
+export type LonLat = [number, number];
 
-const TURN = 360;
+const FULL_CIRCLE = 360;
 
 /**
- * The polygon with longitudes that go on past 180° where it lies across the antimeridian, from -180° on: what is beyond 180° is still to be cut
- * off. An edge of more than half a turn is meant to go the short way, unless the polygon is as wide as the world. Undefined for one around a pole
- * that does not go along it.
+ * Makes a polygon's longitudes continuous: they start at or above -180° and exceed 180° where it crosses the
+ * antimeridian, so the caller must still split it. An edge spanning over 180° takes the short way, unless the polygon
+ * spans the globe. Returns undefined for a ring that encloses a pole without running along it.
  */
-export function unwrapPolygon([outside = [], ...holes]: readonly (readonly Corner[])[]): Corner[][] | undefined {
-  const outer = unwrapRing(outside);
+export function unwrapPolygon([exterior = [], ...holes]: readonly (readonly LonLat[])[]): LonLat[][] | undefined {
+  const outer = unwrapRing(exterior);
   const inner = holes.map(unwrapRing);
   if (outer === undefined || inner.some((hole) => hole === undefined)) return undefined;
   const west = Math.min(...outer.map(([lon]) => lon));
-  const moved = shift(outer, -TURN * Math.floor((west + 180) / TURN));
+  const moved = shift(outer, -FULL_CIRCLE * Math.floor((west + 180) / FULL_CIRCLE));
   const middle = middleOf(moved);
-  return [moved, ...inner.flatMap((hole) => (hole === undefined ? [] : [toward(hole, middle)]))];
+  return [moved, ...inner.flatMap((hole) => (hole === undefined ? [] : [alignHole(hole, middle)]))];
 }
 
-function unwrapRing(ring: readonly Corner[]): readonly Corner[] | undefined {
-  const unwrapped: Corner[] = [];
+function unwrapRing(ring: readonly LonLat[]): readonly LonLat[] | undefined {
+  const unwrapped: LonLat[] = [];
   let turns = 0;
-  let isAsWideAsTheWorld = false;
+  let spansGlobe = false;
   for (const [index, [lon, lat]] of ring.entries()) {
     const step = lon - (ring[index - 1]?.[0] ?? lon);
-    if (Math.abs(step) > TURN / 2) turns -= Math.sign(step);
-    if (Math.abs(step) === TURN) isAsWideAsTheWorld = true;
-    unwrapped.push([lon + turns * TURN, lat]);
+    if (Math.abs(step) > FULL_CIRCLE / 2) turns -= Math.sign(step);
+    if (Math.abs(step) === FULL_CIRCLE) spansGlobe = true;
+    unwrapped.push([lon + turns * FULL_CIRCLE, lat]);
   }
   const longitudes = unwrapped.map(([lon]) => lon);
   const isClosed = longitudes[0] === longitudes.at(-1);
   if (isClosed && Math.max(...longitudes) > Math.min(...longitudes)) return unwrapped;
-  return isAsWideAsTheWorld ? ring : undefined;
+  return spansGlobe ? ring : undefined;
 }
 
-function middleOf(ring: readonly Corner[]): number {
+function middleOf(ring: readonly LonLat[]): number {
   const longitudes = ring.map(([lon]) => lon);
   return (Math.min(...longitudes) + Math.max(...longitudes)) / 2;
 }
 
-/** Where the outside is. */
-function toward(hole: readonly Corner[], middle: number): Corner[] {
-  return shift(hole, TURN * Math.round((middle - middleOf(hole)) / TURN));
+/** Shifts a hole by multiples of 360° to lie near the outer ring's centre longitude. */
+function alignHole(hole: readonly LonLat[], middle: number): LonLat[] {
+  return shift(hole, FULL_CIRCLE * Math.round((middle - middleOf(hole)) / FULL_CIRCLE));
 }
 
-function shift(ring: readonly Corner[], degrees: number): Corner[] {
+function shift(ring: readonly LonLat[], degrees: number): LonLat[] {
   return ring.map(([lon, lat]) => [lon + degrees, lat]);
 }

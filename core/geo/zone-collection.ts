@@ -1,48 +1,48 @@
 import { accept, reject, type Result } from '../result.ts';
 import { explainCoordinateSystem } from './coordinate-system.ts';
-import { memberOf } from './geojson-member.ts';
+import { geoJsonField } from './geojson-field.ts';
 import type { ZoneArea } from './zone-area.ts';
 import { parseZoneGeometry } from './zone-geometry.ts';
-import { labelOf, makeZoneId } from './zone-name.ts';
+import { readLabelProperty, makeZoneId } from './zone-name.ts';
 
-/** A zone as somebody has drawn it. */
-export interface DrawnZone {
+/** A zone parsed from a GeoJSON file. */
+export interface ParsedZone {
   readonly id: string;
   readonly name: string;
-  /** With longitudes beyond 180 where it lies across the antimeridian: see `unwrapPolygon`. */
+  /** Longitudes exceed 180 where the area crosses the antimeridian; see `unwrapPolygon`. */
   readonly area: ZoneArea;
 }
 
 export interface ZoneNaming {
-  /** The property that ids are made of, in place of the id or the name of a feature. */
+  /** Property to derive zone ids from, instead of the feature's id or name. */
   readonly idProperty?: string | undefined;
-  /** What a single area is called that has neither: the name of its file. */
+  /** Fallback name for a file with a single unnamed area. */
   readonly fileName?: string | undefined;
 }
 
-const LONGEST_NAME = 200;
+const MAX_NAME_LENGTH = 200;
 const CONTROL_CHARACTER = /\p{Cc}/u;
 const GEOMETRIES: ReadonlySet<unknown> = new Set(['Polygon', 'MultiPolygon', 'GeometryCollection']);
 
 /**
- * Zones of a GeoJSON file (RFC 7946) as tools write it: a FeatureCollection, a Feature or a bare geometry. Each feature is a Polygon or
- * MultiPolygon; its id is made of its id, or else of its name, and its name is its property `name`, or else what its id was made of. All of them,
- * or one line for each feature that is wrong, with what to change. Whether borders cross is not looked at.
+ * Parses zones from a GeoJSON (RFC 7946) FeatureCollection, Feature or bare geometry of polygons. A zone's id comes
+ * from the feature's id, or else its name; its name from the `name` property, or else the id's source. Returns all
+ * zones, or one error message per invalid feature. Self-intersections are not checked.
  */
 export function parseZoneCollection(
   input: unknown,
   naming: ZoneNaming = {},
-): Result<readonly DrawnZone[], readonly string[]> {
+): Result<readonly ParsedZone[], readonly string[]> {
   const features = featuresOf(input);
   if (typeof features === 'string') return reject([features]);
   if (features.length === 0) return reject(['the FeatureCollection has no features']);
   const system = explainCoordinateSystem(input);
   if (system !== undefined) return reject([system]);
-  const [alone] = features.length === 1 ? [labelOf(input, 'name') ?? naming.fileName] : [];
-  const zones: DrawnZone[] = [];
+  const [fallbackLabel] = features.length === 1 ? [readLabelProperty(input, 'name') ?? naming.fileName] : [];
+  const zones: ParsedZone[] = [];
   const problems: string[] = [];
   for (const [index, feature] of features.entries()) {
-    const zone = parseFeature(feature, naming.idProperty, alone);
+    const zone = parseFeature(feature, naming.idProperty, fallbackLabel);
     if (typeof zone === 'string') problems.push(`${nameFeature(feature, index)}: ${zone}`);
     else if (zones.some(({ id }) => id === zone.id)) {
       problems.push(`${nameFeature(feature, index)}: another feature has this id; give each its own`);
@@ -51,29 +51,34 @@ export function parseZoneCollection(
   return problems.length === 0 ? accept(zones) : reject(problems);
 }
 
-/** Or what the file is instead. */
+/** Returns the features, or an error message naming the file's actual format. */
 function featuresOf(input: unknown): readonly unknown[] | string {
-  const type = memberOf(input, 'type');
+  const type = geoJsonField(input, 'type');
   if (type === 'Feature') return [input];
   if (GEOMETRIES.has(type)) return [{ type: 'Feature', geometry: input }];
-  const features: unknown = type === 'FeatureCollection' ? memberOf(input, 'features') : input;
+  const features: unknown = type === 'FeatureCollection' ? geoJsonField(input, 'features') : input;
   if (Array.isArray(features)) return features.map((feature: unknown) => feature);
   if (type === 'Topology')
     return 'this is TopoJSON: export it as GeoJSON, or convert it: mapshaper old.json -o format=geojson new.geojson';
-  if (memberOf(input, 'geometryType') !== undefined || memberOf(input, 'spatialReference') !== undefined) {
+  if (geoJsonField(input, 'geometryType') !== undefined || geoJsonField(input, 'spatialReference') !== undefined) {
     return 'this is the JSON of ArcGIS: export it as GeoJSON, or convert it: ogr2ogr -t_srs EPSG:4326 new.geojson old.json';
   }
   return 'not a GeoJSON Feature or FeatureCollection: "type" must be one of these, with its members';
 }
 
-/** Or what is wrong. */
-function parseFeature(feature: unknown, idProperty: string | undefined, alone: string | undefined): DrawnZone | string {
-  if (memberOf(feature, 'type') !== 'Feature') return 'its "type" is not "Feature"';
-  const system = explainCoordinateSystem(feature) ?? explainCoordinateSystem(memberOf(feature, 'geometry'));
+/** Returns the zone, or an error message. */
+function parseFeature(
+  feature: unknown,
+  idProperty: string | undefined,
+  fallbackLabel: string | undefined,
+): ParsedZone | string {
+  if (geoJsonField(feature, 'type') !== 'Feature') return 'its "type" is not "Feature"';
+  const system = explainCoordinateSystem(feature) ?? explainCoordinateSystem(geoJsonField(feature, 'geometry'));
   if (system !== undefined) return system;
-  const properties = memberOf(feature, 'properties');
-  const title = labelOf(properties, 'name');
-  const label = idProperty === undefined ? (idOf(feature) ?? title ?? alone) : labelOf(properties, idProperty);
+  const properties = geoJsonField(feature, 'properties');
+  const title = readLabelProperty(properties, 'name');
+  const label =
+    idProperty === undefined ? (idOf(feature) ?? title ?? fallbackLabel) : readLabelProperty(properties, idProperty);
   if (label === undefined) {
     return idProperty === undefined
       ? 'it has neither an id nor a name: give it an "id" such as "harbour", or name the property that has one with --id-property'
@@ -84,19 +89,19 @@ function parseFeature(feature: unknown, idProperty: string | undefined, alone: s
     return `no id can be made of ${JSON.stringify(label)}: give it an "id" of small letters, digits and -, such as "harbour"`;
   }
   const name = title ?? label;
-  if (name.length > LONGEST_NAME || CONTROL_CHARACTER.test(name)) {
-    return `its property "name" must be one line of at most ${LONGEST_NAME} characters`;
+  if (name.length > MAX_NAME_LENGTH || CONTROL_CHARACTER.test(name)) {
+    return `its property "name" must be one line of at most ${MAX_NAME_LENGTH} characters`;
   }
-  const area = parseZoneGeometry(memberOf(feature, 'geometry'));
+  const area = parseZoneGeometry(geoJsonField(feature, 'geometry'));
   return typeof area === 'string' ? area : { id, name, area: { type: 'MultiPolygon', coordinates: area } };
 }
 
 function idOf(feature: unknown): string | undefined {
-  return labelOf(feature, 'id') ?? labelOf(memberOf(feature, 'properties'), 'id');
+  return readLabelProperty(feature, 'id') ?? readLabelProperty(geoJsonField(feature, 'properties'), 'id');
 }
 
 function nameFeature(feature: unknown, index: number): string {
-  const label = idOf(feature) ?? labelOf(memberOf(feature, 'properties'), 'name');
+  const label = idOf(feature) ?? readLabelProperty(geoJsonField(feature, 'properties'), 'name');
   return label !== undefined && label.length <= 64 && !CONTROL_CHARACTER.test(label)
     ? `feature ${index + 1} ("${label}")`
     : `feature ${index + 1}`;

@@ -1,9 +1,9 @@
-import { memberOf } from './geojson-member.ts';
+import { geoJsonField } from './geojson-field.ts';
 
 const ZONE_ID = /^[a-z0-9][a-z0-9-]{0,63}$/;
-const LONGEST_ID = 64;
+const MAX_ID_LENGTH = 64;
 const ACCENT = /\p{M}/gu;
-/** Letters that Unicode does not take apart. */
+/** Letters that Unicode normalisation does not decompose to ASCII. */
 const LETTERS = new Map([
   ['ß', 'ss'],
   ['æ', 'ae'],
@@ -16,7 +16,9 @@ const LETTERS = new Map([
   ['þ', 'th'],
 ]);
 
-/** An id of a text in any form, such as `old-harbour` of "Old Harbour" and `relation-118976` of "relation/118976". Undefined when nothing is left of it. */
+/**
+ * Slugifies text into a zone id: "Old Harbour" becomes `old-harbour`. Returns undefined if no usable characters remain.
+ */
 export function makeZoneId(text: string): string | undefined {
   if (ZONE_ID.test(text)) return text;
   const id = Array.from(text.toLowerCase(), (letter) => LETTERS.get(letter) ?? letter)
@@ -24,16 +26,16 @@ export function makeZoneId(text: string): string | undefined {
     .normalize('NFKD')
     .replace(ACCENT, '')
     .replace(/[^a-z0-9]+/g, '-')
-    .slice(0, LONGEST_ID)
+    .slice(0, MAX_ID_LENGTH)
     .replace(/^-+|-+$/g, '');
   return ZONE_ID.test(id) ? id : undefined;
 }
 
-/** A text or a number of an object, by its name in any case: tools write NAME, Name and name. */
-export function labelOf(value: unknown, name: string): string | undefined {
-  const exact = memberOf(value, name);
+/** Reads a string or number property as text. The name is case-insensitive, because tools write NAME, Name or name. */
+export function readLabelProperty(value: unknown, name: string): string | undefined {
+  const exact = geoJsonField(value, name);
   const key = exact === undefined ? keysOf(value).find((each) => each.toLowerCase() === name.toLowerCase()) : name;
-  const label = key === undefined ? undefined : memberOf(value, key);
+  const label = key === undefined ? undefined : geoJsonField(value, key);
   return typeof label === 'string' || typeof label === 'number' ? String(label).trim() || undefined : undefined;
 }
 

@@ -1,6 +1,6 @@
-import { boxContains, distanceToBoxM, type Box } from './box.ts';
+import { boxContains, distanceToBoxM, type BoundingBox } from './box.ts';
 import { distanceM, EARTH_RADIUS_M, type Position } from './position.ts';
-import { covers, type ZoneArea } from './zone-area.ts';
+import { areaCovers, type ZoneArea } from './zone-area.ts';
 
 const RADIANS = Math.PI / 180;
 /** Edges are straight in longitude and latitude. Pieces this short are within about 50 m of a straight line in space. */
@@ -11,7 +11,7 @@ const TOLERANCE_M = 500;
 type Ring = ZoneArea['coordinates'][number][number];
 
 interface Part {
-  readonly box: Box;
+  readonly box: BoundingBox;
   readonly area: ZoneArea;
   /** Each ring as x, y, z on the unit sphere, which has no antimeridian and no poles. */
   readonly rings: readonly Float64Array[];
@@ -28,12 +28,14 @@ export class ZoneOutline {
     });
   }
 
-  /** To the nearest point of the zone; 0 inside it. May return Infinity instead of a distance above `limitM`. */
+  /**
+   * Distance to the nearest point of the zone; 0 inside it. May return Infinity instead of a distance above `limitM`.
+   */
   distanceM(from: Position, limitM = Infinity): number {
     let nearestM = Infinity;
     for (const { box, area, rings } of this.#parts) {
       if (distanceToBoxM(box, from) > Math.min(limitM, nearestM)) continue;
-      if (boxContains(box, from) && covers(area, from)) return 0;
+      if (boxContains(box, from) && areaCovers(area, from)) return 0;
       const point = toVector(from.lon, from.lat);
       for (const ring of rings) nearestM = Math.min(nearestM, distanceToRingM(ring, point));
     }
@@ -42,19 +44,19 @@ export class ZoneOutline {
 }
 
 function simplify(ring: Ring): Ring {
-  const kept: Ring = [];
+  const simplified: Ring = [];
   let last: Position | undefined;
   for (const [index, [lon, lat]] of ring.entries()) {
-    // Longitudes -180 and 180 are the same place, but not the same corner.
+    // Longitudes -180 and 180 are the same location, but must stay separate vertices.
     const isClose = last && Math.abs(lon - last.lon) < 1 && distanceM(last, { lat, lon }) < TOLERANCE_M;
     if (isClose === true && index < ring.length - 1) continue;
-    kept.push([lon, lat]);
+    simplified.push([lon, lat]);
     last = { lat, lon };
   }
-  return kept;
+  return simplified;
 }
 
-function boundsOf(ring: Ring): Box {
+function boundsOf(ring: Ring): BoundingBox {
   let [west, south, east, north] = [180, 90, -180, -90];
   for (const [lon, lat] of ring) {
     [west, east] = [Math.min(west, lon), Math.max(east, lon)];
@@ -81,7 +83,7 @@ function toVectors(ring: Ring): Float64Array {
 }
 
 function distanceToRingM(ring: Float64Array, [x, y, z]: readonly [number, number, number]): number {
-  let leastSquared = Infinity;
+  let minSquared = Infinity;
   for (let at = 3; at < ring.length; at += 3) {
     const ax = (ring[at - 3] ?? 0) - x;
     const ay = (ring[at - 2] ?? 0) - y;
@@ -90,7 +92,7 @@ function distanceToRingM(ring: Float64Array, [x, y, z]: readonly [number, number
     const dy = (ring[at + 1] ?? 0) - y - ay;
     const dz = (ring[at + 2] ?? 0) - z - az;
     const along = Math.min(1, Math.max(0, -(ax * dx + ay * dy + az * dz) / (dx * dx + dy * dy + dz * dz || 1)));
-    leastSquared = Math.min(leastSquared, (ax + along * dx) ** 2 + (ay + along * dy) ** 2 + (az + along * dz) ** 2);
+    minSquared = Math.min(minSquared, (ax + along * dx) ** 2 + (ay + along * dy) ** 2 + (az + along * dz) ** 2);
   }
-  return 2 * EARTH_RADIUS_M * Math.asin(Math.min(1, Math.sqrt(leastSquared) / 2));
+  return 2 * EARTH_RADIUS_M * Math.asin(Math.min(1, Math.sqrt(minSquared) / 2));
 }

@@ -1,8 +1,8 @@
 import { BASE62, randomBase62 } from './random-base62.ts';
 
 /**
- * `tt_<id>_<secret>`: id 12 base62 characters, secret 30 base62 characters and 6 more that are the CRC-32 of all before
- * them. The checksum lets a typing error be told from a wrong key without a look-up, and secret scanners recognise it.
+ * A device API key, `tt_<id>_<secret>`: a 12-character base62 id, a 30-character secret and a 6-character CRC-32 of
+ * everything before it. The checksum detects typos without a lookup and lets secret scanners recognise the key.
  */
 export interface ApiKey {
   readonly id: string;
@@ -22,7 +22,7 @@ export function parseApiKey(text: string): ApiKey | undefined {
   return checksum(text.slice(0, split)) === text.slice(split) ? { id, text } : undefined;
 }
 
-/** @param random answers as many unpredictable bytes */
+/** @param random returns that many cryptographically secure random bytes */
 export function createApiKey(random: (length: number) => Uint8Array): ApiKey {
   const id = randomBase62(ID_LENGTH, random);
   const body = `tt_${id}_${randomBase62(SECRET_LENGTH, random)}`;

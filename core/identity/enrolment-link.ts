@@ -1,4 +1,4 @@
-/** What a QR code on a device's box says: all that the device needs to enrol, beside the address of ingest. */
+/** Builds the content of a device's enrolment QR code. The device also needs the ingest URL. */
 export function enrolmentLink(device: string, token: string): string {
   return `telltale:enrol?device=${encodeURIComponent(device)}&token=${token}`;
 }

@@ -1,6 +1,6 @@
-/** Names the device, its keys and its metrics; see the glossary in docs/architecture.md. */
+/** A validated device id. */
 export type DeviceId = string & { readonly __brand: 'DeviceId' };
-/** Names one P-256 key of one device. */
+/** Id of one of a device's P-256 keys. */
 export type DeviceKeyId = string & { readonly __brand: 'DeviceKeyId' };
 /** Base64url SHA-256 of a public key's canonical JWK (RFC 7638). */
 export type KeyThumbprint = string & { readonly __brand: 'KeyThumbprint' };

@@ -1,15 +1,15 @@
-/** When a key may be used. Unix milliseconds; null for no limit. */
+/** A key's validity period and revocation time, in Unix milliseconds; null if unset. */
 export interface KeyValidity {
   readonly not_before_ms: number | null;
   readonly not_after_ms: number | null;
   readonly revoked_at_ms: number | null;
 }
 
-/** One to sign with and one to change to. */
+/** The current key and its successor during a rotation. */
 export const MAX_ACTIVE_KEYS = 2;
 
-/** Whether the key can be used now or later. */
-export function hasFuture(
+/** Whether the key is neither expired nor revoked. It may not be valid yet. */
+export function isActiveOrPending(
   { not_after_ms: notAfterMs, revoked_at_ms: revokedAtMs }: KeyValidity,
   nowMs: number,
 ): boolean {

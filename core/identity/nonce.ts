@@ -2,7 +2,7 @@
 export type Nonce = number & { readonly __brand: 'Nonce' };
 
 const NONCE = /^(?:0|[1-9][0-9]{0,15})$/;
-/** Seconds are shifted by this factor, so that a device that lost its counter still moves forward: one million envelopes a second. */
+/** Nonces start from the time multiplied by this, so that they still increase after a device loses its counter. */
 const NONCES_PER_SECOND = 2 ** 20;
 
 export function parseNonce(text: string): Nonce | undefined {

@@ -1,6 +1,6 @@
 export const BASE62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 
-/** `random(n)` answers n unpredictable bytes; bytes of 248 and above are skipped, so that no character is likelier. */
+/** Generates random base62 text. Bytes of 248 and above are skipped to avoid modulo bias. */
 export function randomBase62(length: number, random: (length: number) => Uint8Array): string {
   let text = '';
   while (text.length < length) {

@@ -1,12 +1,12 @@
-/** How much was let through by when, and so how much of it was dealt with by when: up to the lag, everything. */
+/** Cumulative admitted load over time. Its value at `now - lag` is the load that has been processed. */
 export class AdmittedCurve {
-  /** Times, and the sums by then. Both only grow. */
+  /** Samples in ascending order of time. */
   readonly #points: [atMs: number, sum: number][] = [];
-  readonly #keepMs: number;
+  readonly #retentionMs: number;
   #sum = 0;
 
-  constructor(keepMs: number) {
-    this.#keepMs = keepMs;
+  constructor(retentionMs: number) {
+    this.#retentionMs = retentionMs;
   }
 
   add(weight: number): void {
@@ -15,10 +15,10 @@ export class AdmittedCurve {
 
   mark(nowMs: number): void {
     this.#points.push([nowMs, this.#sum]);
-    while ((this.#points[1]?.[0] ?? Infinity) < nowMs - this.#keepMs) this.#points.shift();
+    while ((this.#points[1]?.[0] ?? Infinity) < nowMs - this.#retentionMs) this.#points.shift();
   }
 
-  /** The sum at a time, even between two marks; the oldest that is known for what is older. */
+  /** Cumulative load at a time, linearly interpolated and clamped to the retained samples. */
   at(timeMs: number): number {
     const next = this.#points.findIndex(([atMs]) => atMs >= timeMs);
     const after = this.#points[next];

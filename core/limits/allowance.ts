@@ -1,9 +1,9 @@
-import { decideRate, intervalUsOf, type LimitPolicy } from './gcra.ts';
+import { checkRateLimit, emissionIntervalUs, type LimitPolicy } from './gcra.ts';
 
-/** What one device or address has used. */
-export interface Passed {
+/** Usage of one device's or address's allowance since the last report. */
+export interface AllowanceUsage {
   readonly key: string;
-  /** Of the allowance under each policy: microseconds until it has come back. */
+  /** Usage per policy, as the microseconds it takes to refill. */
   readonly usedUs: readonly number[];
 }
 
@@ -11,13 +11,13 @@ export type LimitVerdict =
   | { readonly allowed: true; readonly scarcest: LimitPolicy; readonly remaining: number }
   | { readonly allowed: false; readonly refusedBy: LimitPolicy; readonly waitUs: number };
 
-/** Of a quota. */
-const MUCH = 1 / 8;
+/** Fraction of a quota above which an allowance counts as heavily used. */
+const HEAVY_USE_FRACTION = 1 / 8;
 
-/** What one device or address may still ask, as far as this process knows. */
+/** This process's view of the remaining rate-limit quota of one device or address. */
 export class Allowance {
   readonly key: string;
-  /** What has the same number has the same hash tag. */
+  /** Keys with the same slot number share a cluster hash tag. */
   readonly slot: number;
   readonly policies: readonly LimitPolicy[];
   readonly #intervalsUs: readonly number[];
@@ -29,59 +29,59 @@ export class Allowance {
     this.key = key;
     this.slot = slot;
     this.policies = policies;
-    this.#intervalsUs = policies.map(intervalUsOf);
+    this.#intervalsUs = policies.map(emissionIntervalUs);
     this.#arrivalsUs = policies.map(() => 0);
   }
 
-  /** What a request would meet now. Nothing is counted. */
-  ask(nowUs: number): LimitVerdict {
+  /** Returns the verdict for a request now, without consuming quota. */
+  check(nowUs: number): LimitVerdict {
     let refusedBy: LimitPolicy | undefined;
     let waitUs = 0;
     let scarcest = this.policies[0];
-    let least = Infinity;
+    let minRemaining = Infinity;
     let index = 0;
     for (const policy of this.policies) {
-      const { allowed, remaining, retryAfterUs } = decideRate(policy, this.#arrivalsUs[index] ?? 0, nowUs);
+      const { allowed, remaining, retryAfterUs } = checkRateLimit(policy, this.#arrivalsUs[index] ?? 0, nowUs);
       index += 1;
       if (!allowed) {
         refusedBy ??= policy;
         waitUs = Math.max(waitUs, retryAfterUs);
-      } else if (remaining < least) {
+      } else if (remaining < minRemaining) {
         scarcest = policy;
-        least = remaining;
+        minRemaining = remaining;
       }
     }
     if (refusedBy !== undefined) return { allowed: false, refusedBy, waitUs };
     if (scarcest === undefined) throw new Error('an allowance without a policy');
-    return { allowed: true, scarcest, remaining: least };
+    return { allowed: true, scarcest, remaining: minRemaining };
   }
 
-  count(nowUs: number): void {
+  consume(nowUs: number): void {
     this.#unreported += 1;
     for (let index = 0; index < this.#arrivalsUs.length; index += 1) {
       this.#arrivalsUs[index] = Math.max(this.#arrivalsUs[index] ?? 0, nowUs) + (this.#intervalsUs[index] ?? 0);
     }
   }
 
-  /** Whether so much of it is used that other processes have to know soon. */
-  isMuchUsed(nowUs: number): boolean {
+  /** Whether usage is high enough that other processes should learn of it soon. */
+  isHeavilyUsed(nowUs: number): boolean {
     for (let index = 0; index < this.#arrivalsUs.length; index += 1) {
       const quota = this.policies[index]?.quota ?? 0;
       const usedUs = (this.#arrivalsUs[index] ?? 0) - nowUs;
-      if (usedUs > (this.#intervalsUs[index] ?? 0) * quota * MUCH) return true;
+      if (usedUs > (this.#intervalsUs[index] ?? 0) * quota * HEAVY_USE_FRACTION) return true;
     }
     return false;
   }
 
-  isWhole(nowUs: number): boolean {
+  isFull(nowUs: number): boolean {
     return this.#arrivalsUs.every((arrivalUs) => arrivalUs <= nowUs);
   }
 
   /**
-   * What passed since the last report, at most a quota. All of it, also what has come back here meanwhile: of what comes back
-   * in a second other processes may have let through as much, and together they get it once.
+   * Returns and resets the usage since the last report, capped at one quota. Usage that has refilled locally is
+   * included: other processes may have spent the same refill, and it must be granted only once.
    */
-  takeReport(): Passed {
+  takeReport(): AllowanceUsage {
     const requests = this.#unreported;
     this.#unreported = 0;
     const usedUs = this.#intervalsUs.map(
@@ -91,10 +91,9 @@ export class Allowance {
   }
 
   /**
-   * Takes over what all processes together have let through.
-   *
-   * @param arrivalsUs of the policies, from when Redis had the report
-   * @param sentUs when it was sent, so that a slow reply makes nobody wait longer
+   * Merges the combined usage of all processes.
+   * @param arrivalsUs theoretical arrival time per policy, relative to when Redis received the report
+   * @param sentUs when the report was sent; used as the base so that a slow reply does not extend the wait
    */
   merge(arrivalsUs: readonly number[], sentUs: number): void {
     for (const [index, relativeUs] of arrivalsUs.entries()) {
@@ -105,14 +104,16 @@ export class Allowance {
   }
 }
 
-/** All must allow; then the request counts for all of them, and the answer is the last one's. */
-export function judge(allowances: readonly Allowance[], nowUs: number): LimitVerdict {
+/**
+ * Charges a request to all allowances if every one permits it. Returns the first rejection, or else the last verdict.
+ */
+export function consumeAllowances(allowances: readonly Allowance[], nowUs: number): LimitVerdict {
   let verdict: LimitVerdict | undefined;
   for (const allowance of allowances) {
-    verdict = allowance.ask(nowUs);
+    verdict = allowance.check(nowUs);
     if (!verdict.allowed) return verdict;
   }
-  if (verdict === undefined) throw new Error('nobody was asked');
-  for (const allowance of allowances) allowance.count(nowUs);
+  if (verdict === undefined) throw new Error('no allowance to check');
+  for (const allowance of allowances) allowance.consume(nowUs);
   return verdict;
 }

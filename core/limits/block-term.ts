@@ -1,22 +1,22 @@
-/** How long somebody is blocked: each time in a row twice as long as the time before. */
+/** Block durations: each consecutive block is twice as long as the previous one. */
 export interface BlockPolicy {
   readonly firstMs: number;
   readonly longestMs: number;
-  /** After the end of a block, until the next one would be a first one again. */
+  /** Time after a block ends until the offence count resets. */
   readonly quietMs: number;
 }
 
 export interface BlockTerm {
-  /** 1 for the first block, one more for each that follows without a quiet time between them. */
+  /** 1 for a first block, incremented for each consecutive one. */
   readonly offence: number;
-  /** Unix milliseconds. */
+  /** End of the block, in Unix milliseconds. */
   readonly untilMs: number;
 }
 
-/** The block that follows on what came before; one that has not ended stays as it is. */
-export function decideTerm(before: BlockTerm | undefined, policy: BlockPolicy, nowMs: number): BlockTerm {
-  if (before !== undefined && before.untilMs > nowMs) return before;
-  const isRepeated = before !== undefined && nowMs - before.untilMs < policy.quietMs;
-  const offence = isRepeated ? before.offence + 1 : 1;
+/** Returns the next block after `previous`. A block that is still active is returned unchanged. */
+export function nextBlockTerm(previous: BlockTerm | undefined, policy: BlockPolicy, nowMs: number): BlockTerm {
+  if (previous !== undefined && previous.untilMs > nowMs) return previous;
+  const isRepeated = previous !== undefined && nowMs - previous.untilMs < policy.quietMs;
+  const offence = isRepeated ? previous.offence + 1 : 1;
   return { offence, untilMs: nowMs + Math.min(policy.longestMs, policy.firstMs * 2 ** (offence - 1)) };
 }

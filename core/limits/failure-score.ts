@@ -1,32 +1,32 @@
-/** How many failures are too many. Points leak away evenly: who fails now and then is never over the limit. */
+/** Leaky bucket for failures. The score decays linearly, so occasional failures never reach the limit. */
 export interface FailurePolicy {
-  /** Points at which somebody is blocked. */
+  /** Score at which a source is blocked. */
   readonly limit: number;
-  /** A score at the limit is forgotten after this time. */
+  /** Time for a score at the limit to decay to zero. */
   readonly forgetMs: number;
 }
 
 export interface FailureScore {
   readonly points: number;
-  /** When it had that many, Unix milliseconds. */
+  /** Time of the last update, in Unix milliseconds. */
   readonly atMs: number;
 }
 
-/** A clock that was set back forgets nothing. */
-export function pointsAt(score: FailureScore, policy: FailurePolicy, nowMs: number): number {
+/** Returns the decayed score. No decay is applied if the clock was set back. */
+export function failurePointsAt(score: FailureScore, policy: FailurePolicy, nowMs: number): number {
   const elapsedMs = Math.max(0, nowMs - score.atMs);
   return Math.max(0, score.points - (elapsedMs * policy.limit) / policy.forgetMs);
 }
 
-/** Never above the limit, so that whoever is spared today is not blocked for it tomorrow. */
-export function addPoints(
-  before: FailureScore | undefined,
+/** Adds to a score, capped at the limit so that a source that is exempt now is not blocked later for old failures. */
+export function addFailurePoints(
+  previous: FailureScore | undefined,
   points: number,
   policy: FailurePolicy,
   nowMs: number,
 ): FailureScore {
-  const known = before === undefined ? 0 : pointsAt(before, policy, nowMs);
-  return { points: Math.min(policy.limit, known + points), atMs: nowMs };
+  const current = previous === undefined ? 0 : failurePointsAt(previous, policy, nowMs);
+  return { points: Math.min(policy.limit, current + points), atMs: nowMs };
 }
 
 export function isOverLimit(score: FailureScore, policy: FailurePolicy): boolean {

@@ -1,6 +1,6 @@
 /**
- * Max-min fairness: whoever asks for less than an even share gets all of it, and the others share the rest evenly. Answers the
- * most that anybody gets; Infinity when there is enough for all.
+ * Max-min fairness: demands below an equal share are met in full, and the others split the remainder equally. Returns
+ * the largest allocation, or Infinity if capacity covers all demands.
  */
 export function fairShare(demands: readonly number[], capacity: number): number {
   const ascending = Float64Array.from(demands).sort();

@@ -1,7 +1,6 @@
 /**
- * A rate limit by the generic cell rate algorithm (ITU-T I.371): one number of state, the theoretical arrival time of the
- * next request. `quota` requests pass in any `windowS` seconds, all of them at once if need be, and the allowance comes
- * back evenly.
+ * A rate limit under the generic cell rate algorithm (GCRA, ITU-T I.371), whose only state is the next request's
+ * theoretical arrival time. It allows a burst of `quota` requests and refills evenly over `windowS` seconds.
  */
 export interface LimitPolicy {
   readonly name: string;
@@ -11,20 +10,20 @@ export interface LimitPolicy {
 
 export interface LimitDecision {
   readonly allowed: boolean;
-  /** Requests that would pass now, after this one. */
+  /** Further requests that would be allowed immediately. */
   readonly remaining: number;
-  /** When the next request passes, microseconds from now; 0 when it would now. */
+  /** Microseconds until a request would be allowed; 0 if this one is. */
   readonly retryAfterUs: number;
-  /** Theoretical arrival time afterwards, Unix microseconds; unchanged by a refusal. */
+  /** New theoretical arrival time in Unix microseconds; unchanged by a rejection. */
   readonly arrivalUs: number;
 }
 
-export function intervalUsOf(policy: LimitPolicy): number {
+export function emissionIntervalUs(policy: LimitPolicy): number {
   return Math.ceil((policy.windowS * 1e6) / policy.quota);
 }
 
-export function decideRate(policy: LimitPolicy, arrivalUs: number, nowUs: number): LimitDecision {
-  const intervalUs = intervalUsOf(policy);
+export function checkRateLimit(policy: LimitPolicy, arrivalUs: number, nowUs: number): LimitDecision {
+  const intervalUs = emissionIntervalUs(policy);
   const windowUs = intervalUs * policy.quota;
   const current = Math.max(arrivalUs, nowUs);
   const next = current + intervalUs;

@@ -1,48 +1,48 @@
 import { AdmittedCurve } from './admitted-curve.ts';
 import { fairShare } from './fair-share.ts';
 
-interface Sender {
-  /** Of all that it sent, a second: an average that forgets with `MEMORY_MS`. */
+interface SenderLoad {
+  /** Offered load per second, as an exponential moving average with time constant `RATE_WINDOW_MS`. */
   rate: number;
   atMs: number;
-  /** Below 0 it has had more than its share; undefined since nobody was refused. */
+  /** Negative when the sender has exceeded its share; undefined while it is not throttled. */
   credit: number | undefined;
 }
 
-/** Who sends every few seconds has a steady rate by it, and who has stopped is soon forgotten. */
-const MEMORY_MS = 4000;
-const FORGET_AFTER_MS = 10 * MEMORY_MS;
-/** Over which it is measured what gets done. */
+/** Long enough to smooth a sender that sends every few seconds, short enough to forget one that has stopped. */
+const RATE_WINDOW_MS = 4000;
+const SENDER_TTL_MS = 10 * RATE_WINDOW_MS;
+/** Window over which throughput is measured. */
 const MEASURE_MS = 1000;
-const LEARN_MS = 2 * MEASURE_MS;
-const LONGEST_LAG_MS = 10_000;
-/** Part of what gets done that is let through while more waits: less, the longer it waits. */
-const MOST_PART = 0.95;
-const LEAST_PART = 0.2;
-const NO_PART_AT_MS = 2000;
-/** Spreads those who are cut over time: without it all of them pass at once and are refused at once. */
+const WARM_UP_MS = 2 * MEASURE_MS;
+const MAX_LAG_MS = 10_000;
+/** Fraction of the measured throughput to admit during overload. It falls as the lag grows. */
+const MAX_ADMIT_FRACTION = 0.95;
+const MIN_ADMIT_FRACTION = 0.2;
+const ZERO_FRACTION_LAG_MS = 2000;
+/** Golden-ratio offsets stagger throttled senders, which would otherwise all pass and be rejected in step. */
 const GOLDEN = 0.618_034;
 
 /**
- * Who may send how much while more comes than gets done. Loads are weights of the caller's choice; times are monotonic
- * milliseconds. What gets done is not known beforehand: what was let through up to the lag is done, and so is measured.
+ * Allocates fair shares of throughput to senders during overload. Throughput is measured: whatever was admitted before
+ * `now - lag` has been processed. Loads are in the caller's unit; times are monotonic milliseconds.
  */
 export class LoadShares {
-  readonly #mostHarmless: number;
-  readonly #senders = new Map<string, Sender>();
-  readonly #admitted = new AdmittedCurve(LONGEST_LAG_MS + MEASURE_MS);
-  /** When this much was done, oldest first. */
+  readonly #unthrottledRate: number;
+  readonly #senders = new Map<string, SenderLoad>();
+  readonly #admitted = new AdmittedCurve(MAX_LAG_MS + MEASURE_MS);
+  /** Samples of cumulative processed load, oldest first. */
   readonly #done: [atMs: number, sum: number][] = [];
-  #beganAtMs: number | undefined;
+  #startedAtMs: number | undefined;
   #share = Infinity;
-  #turn = 0;
+  #phase = 0;
 
-  /** @param mostHarmless load of all together, a second, that cannot be why something is behind */
-  constructor(mostHarmless = 0) {
-    this.#mostHarmless = mostHarmless;
+  /** @param unthrottledRate total load per second that is too low to cause lag, and so is never throttled */
+  constructor(unthrottledRate = 0) {
+    this.#unthrottledRate = unthrottledRate;
   }
 
-  /** The most that one sender gets, a second; Infinity while nobody is refused. */
+  /** Maximum load per second for one sender; Infinity while none is throttled. */
   get share(): number {
     return this.#share;
   }
@@ -51,57 +51,59 @@ export class LoadShares {
     return this.#senders.size;
   }
 
-  /** Whether this may pass. It counts as sent either way. */
-  ask(name: string, weight: number, nowMs: number): boolean {
+  /** Returns whether the load is admitted. It counts towards the sender's offered rate either way. */
+  tryAdmit(name: string, weight: number, nowMs: number): boolean {
     let sender = this.#senders.get(name);
     if (sender === undefined) {
       sender = { rate: 0, atMs: nowMs, credit: undefined };
       this.#senders.set(name, sender);
     }
     const isAllowed = this.#share === Infinity || this.#take(sender, weight, nowMs);
-    sender.rate = rateAt(sender, nowMs) + (weight * 1000) / MEMORY_MS;
+    sender.rate = rateAt(sender, nowMs) + (weight * 1000) / RATE_WINDOW_MS;
     sender.atMs = nowMs;
     if (isAllowed) this.#admitted.add(weight);
     return isAllowed;
   }
 
   /**
-   * To be called several times a second.
-   *
-   * @param lagMs how old the oldest of what is not done yet is
-   * @param mayRefuse whether it is so old that somebody has to wait
+   * Recomputes the share. Call several times a second.
+   * @param lagMs age of the oldest unprocessed load
+   * @param mayThrottle whether the lag justifies throttling
    */
-  adjust(lagMs: number, mayRefuse: boolean, nowMs: number): void {
-    this.#beganAtMs ??= nowMs;
+  adjust(lagMs: number, mayThrottle: boolean, nowMs: number): void {
+    this.#startedAtMs ??= nowMs;
     this.#admitted.mark(nowMs);
-    // What is older than is remembered has not moved on since.
-    const done = lagMs > LONGEST_LAG_MS ? (this.#done.at(-1)?.[1] ?? 0) : this.#admitted.at(nowMs - lagMs);
+    // If the lag exceeds the retained history, assume no progress.
+    const done = lagMs > MAX_LAG_MS ? (this.#done.at(-1)?.[1] ?? 0) : this.#admitted.at(nowMs - lagMs);
     this.#done.push([nowMs, done]);
-    while ((this.#done[1]?.[0] ?? Infinity) <= nowMs - MEMORY_MS) this.#done.shift();
-    if (!mayRefuse) {
+    while ((this.#done[1]?.[0] ?? Infinity) <= nowMs - RATE_WINDOW_MS) this.#done.shift();
+    if (!mayThrottle) {
       if (this.#share !== Infinity) for (const sender of this.#senders.values()) sender.credit = undefined;
       this.#share = Infinity;
-      this.#forget(nowMs);
+      this.#evictIdle(nowMs);
       return;
     }
-    // Right after a start there is nothing to measure by.
-    if (nowMs - this.#beganAtMs < LEARN_MS) return;
-    const part = Math.max(LEAST_PART, MOST_PART * (1 - lagMs / NO_PART_AT_MS));
-    // Rules may be busy in other shards for a second: that leaves nobody without a share.
-    const allowed = Math.max(part * this.#donePerS(MEASURE_MS), LEAST_PART * this.#donePerS(MEMORY_MS));
+    // Throughput cannot be measured yet just after startup.
+    if (nowMs - this.#startedAtMs < WARM_UP_MS) return;
+    const fraction = Math.max(MIN_ADMIT_FRACTION, MAX_ADMIT_FRACTION * (1 - lagMs / ZERO_FRACTION_LAG_MS));
+    // The longer window keeps shares above zero when rules spend a second on other shards.
+    const allowed = Math.max(
+      fraction * this.#throughputPerS(MEASURE_MS),
+      MIN_ADMIT_FRACTION * this.#throughputPerS(RATE_WINDOW_MS),
+    );
     const rates = this.#ratesAt(nowMs);
-    const isOverload = rates.reduce((sum, rate) => sum + rate, 0) > this.#mostHarmless;
+    const isOverload = rates.reduce((sum, rate) => sum + rate, 0) > this.#unthrottledRate;
     this.#share = isOverload ? fairShare(rates, allowed) : Infinity;
   }
 
-  /** In so long up to the last look, or since the first one. */
-  #donePerS(overMs: number): number {
+  /** Processed load per second over the last `overMs`, or since the first sample. */
+  #throughputPerS(overMs: number): number {
     const [nowMs, done] = this.#done.at(-1) ?? [0, 0];
     const [sinceMs, before] = this.#done.findLast(([atMs], index) => index === 0 || atMs <= nowMs - overMs) ?? [0, 0];
     return ((done - before) * 1000) / (nowMs - sinceMs);
   }
 
-  #take(sender: Sender, weight: number, nowMs: number): boolean {
+  #take(sender: SenderLoad, weight: number, nowMs: number): boolean {
     const share = this.#share;
     const isBelowShare = rateAt(sender, nowMs) <= share;
     if (isBelowShare) {
@@ -109,8 +111,8 @@ export class LoadShares {
       return true;
     }
     if (sender.credit === undefined) {
-      this.#turn = (this.#turn + GOLDEN) % 1;
-      sender.credit = -weight * this.#turn;
+      this.#phase = (this.#phase + GOLDEN) % 1;
+      sender.credit = -weight * this.#phase;
     }
     sender.credit = Math.min(0, sender.credit + ((nowMs - sender.atMs) / 1000) * share);
     if (sender.credit < 0) return false;
@@ -119,16 +121,16 @@ export class LoadShares {
   }
 
   #ratesAt(nowMs: number): number[] {
-    // Averages that began at 0 are too low by this at first.
-    const known = 1 - Math.exp(-(nowMs - (this.#beganAtMs ?? nowMs)) / MEMORY_MS);
-    return [...this.#senders.values()].map((sender) => rateAt(sender, nowMs) / known);
+    // Bias correction for moving averages that started at zero.
+    const bias = 1 - Math.exp(-(nowMs - (this.#startedAtMs ?? nowMs)) / RATE_WINDOW_MS);
+    return [...this.#senders.values()].map((sender) => rateAt(sender, nowMs) / bias);
   }
 
-  #forget(nowMs: number): void {
-    for (const [name, { atMs }] of this.#senders) if (nowMs - atMs > FORGET_AFTER_MS) this.#senders.delete(name);
+  #evictIdle(nowMs: number): void {
+    for (const [name, { atMs }] of this.#senders) if (nowMs - atMs > SENDER_TTL_MS) this.#senders.delete(name);
   }
 }
 
-function rateAt({ rate, atMs }: Sender, nowMs: number): number {
-  return rate * Math.exp(-Math.max(0, nowMs - atMs) / MEMORY_MS);
+function rateAt({ rate, atMs }: SenderLoad, nowMs: number): number {
+  return rate * Math.exp(-Math.max(0, nowMs - atMs) / RATE_WINDOW_MS);
 }

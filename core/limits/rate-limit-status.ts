@@ -1,20 +1,20 @@
 import type { LimitVerdict } from './allowance.ts';
-import { intervalUsOf, type LimitPolicy } from './gcra.ts';
+import { emissionIntervalUs, type LimitPolicy } from './gcra.ts';
 
-/** What the RateLimit fields of a reply say (draft-ietf-httpapi-ratelimit-headers-11). */
+/** Values of a response's RateLimit headers (draft-ietf-httpapi-ratelimit-headers-11). */
 export interface RateLimitStatus {
   readonly policy: LimitPolicy;
   readonly remaining: number;
-  /** Until the quota is whole again or, when nothing remains, until the next request passes. */
+  /** Seconds until the quota has fully refilled or, if none remains, until the next request is allowed. */
   readonly resetS: number;
 }
 
-export function allowanceOf({ scarcest, remaining }: Extract<LimitVerdict, { allowed: true }>): RateLimitStatus {
-  const usedUs = (scarcest.quota - remaining) * intervalUsOf(scarcest);
+export function rateLimitStatusOf({ scarcest, remaining }: Extract<LimitVerdict, { allowed: true }>): RateLimitStatus {
+  const usedUs = (scarcest.quota - remaining) * emissionIntervalUs(scarcest);
   return { policy: scarcest, remaining, resetS: Math.ceil(usedUs / 1e6) };
 }
 
-export function formatPolicy({ name, quota, windowS }: LimitPolicy): string {
+export function formatRateLimitPolicy({ name, quota, windowS }: LimitPolicy): string {
   return `"${name}";q=${quota};w=${windowS}`;
 }
 

@@ -1,18 +1,18 @@
-/** Of a word that somebody has mistyped: the one of these that differs least; undefined when none is like it. */
+/** Returns the candidate closest to a mistyped word, or undefined if none is similar. */
 export function closestWord(typed: string, words: Iterable<string>): string | undefined {
   const plain = typed.toLowerCase();
   let best: { readonly word: string; readonly edits: number } | undefined;
   for (const word of words) {
-    const most = Math.min(best?.edits ?? Infinity, Math.ceil(Math.min(typed.length, word.length) / 3));
-    if (Math.abs(word.length - typed.length) > most) continue;
-    const edits = countEdits(plain, word.toLowerCase());
-    if (edits <= most && edits < (best?.edits ?? Infinity)) best = { word, edits };
+    const maxEdits = Math.min(best?.edits ?? Infinity, Math.ceil(Math.min(typed.length, word.length) / 3));
+    if (Math.abs(word.length - typed.length) > maxEdits) continue;
+    const edits = editDistance(plain, word.toLowerCase());
+    if (edits <= maxEdits && edits < (best?.edits ?? Infinity)) best = { word, edits };
   }
   return best?.word;
 }
 
-/** Characters that are added, left out, changed or, two beside each other, swapped (Damerau 1964, optimal string alignment). */
-function countEdits(a: string, b: string): number {
+/** Damerau-Levenshtein distance (optimal string alignment): insertions, deletions, substitutions and transpositions. */
+export function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, column) => column);
   for (let row = 1; row <= a.length; row += 1) {

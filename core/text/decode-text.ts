@@ -4,22 +4,27 @@ type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 const LINE_END = 0x0a;
 
-/** Text that somebody has saved: UTF-8 with or without a byte order mark, UTF-16 with one. Or what it is instead, and what to do. */
+/**
+ * Decodes UTF-8, or UTF-16 with a byte order mark. An error says what the bytes appear to be and how to convert them.
+ */
 export function decodeText(bytes: Uint8Array): Result<string, string> {
   const encoding = encodingOf(bytes);
   let text: string;
   try {
-    text = createDecoder(bytes).decode(bytes);
+    text = createTextDecoder(bytes).decode(bytes);
   } catch {
-    return reject(encoding === 'utf-8' ? refuseBytes(bytes) : 'damaged UTF-16: save it as UTF-8');
+    return reject(encoding === 'utf-8' ? explainInvalidUtf8(bytes) : 'damaged UTF-16: save it as UTF-8');
   }
   return text.includes('\0')
-    ? reject(`not UTF-8: it has zero bytes; ${sourceOf(bytes)}save it as UTF-8`)
+    ? reject(`not UTF-8: it has zero bytes; ${fileTypeHint(bytes)}save it as UTF-8`)
     : accept(text);
 }
 
-/** For text that comes in pieces. @param start its first bytes, at least two where there are so many */
-export function createDecoder(start: Uint8Array): InstanceType<typeof TextDecoder> {
+/**
+ * Creates a decoder for streamed text.
+ * @param start the first bytes; at least two, if available
+ */
+export function createTextDecoder(start: Uint8Array): InstanceType<typeof TextDecoder> {
   return new TextDecoder(encodingOf(start), { fatal: true });
 }
 
@@ -28,8 +33,8 @@ function encodingOf([first, second]: Uint8Array): Encoding {
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-/** Where the first byte is that another encoding has written: up to there it is read well. */
-function refuseBytes(bytes: Uint8Array): string {
+/** Builds an error message naming the first line that is not valid UTF-8. */
+function explainInvalidUtf8(bytes: Uint8Array): string {
   const decoder = new TextDecoder('utf-8', { fatal: true });
   let line = 1;
   for (let from = 0; from < bytes.length; line += 1) {
@@ -42,10 +47,10 @@ function refuseBytes(bytes: Uint8Array): string {
     }
     from = to;
   }
-  return `not UTF-8: ${sourceOf(bytes)}save it as UTF-8 (line ${line} is the first that cannot be read)`;
+  return `not UTF-8: ${fileTypeHint(bytes)}save it as UTF-8 (line ${line} is the first that cannot be read)`;
 }
 
 /** Excel workbooks are ZIP archives. */
-function sourceOf([first, second]: Uint8Array): string {
+function fileTypeHint([first, second]: Uint8Array): string {
   return first === 0x50 && second === 0x4b ? 'it is a ZIP archive or an Excel workbook; ' : '';
 }

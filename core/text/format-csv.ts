@@ -1,23 +1,23 @@
 import { printable } from './printable.ts';
 
-/** What makes a formula of a text that somebody opens in a spreadsheet. */
+/** Leading characters that make a spreadsheet treat a cell as a formula. */
 const FORMULA = '[=+\\-@\\t\\r\\uff1d\\uff0b\\uff0d\\uff20]';
 const BEGINS_FORMULA = new RegExp(`^'*${FORMULA}`);
 const MARKED_FORMULA = new RegExp(`^'+${FORMULA}`);
 
 type Cell = string | number | boolean | null;
 
-/** Lines of CSV (RFC 4180). A text that a spreadsheet would run as a formula begins with an apostrophe; numbers are numbers. */
-export function formatCsv(heads: readonly string[], rows: readonly (readonly Cell[])[]): readonly string[] {
-  return [heads, ...rows].map(formatCsvLine);
+/** Formats CSV lines (RFC 4180). Text that a spreadsheet would run as a formula is prefixed with an apostrophe. */
+export function formatCsv(headers: readonly string[], rows: readonly (readonly Cell[])[]): readonly string[] {
+  return [headers, ...rows].map(formatCsvLine);
 }
 
 export function formatCsvLine(cells: readonly Cell[]): string {
   return cells.map(cellOf).join(',');
 }
 
-/** The text of a cell that `formatCsv` has written. */
-export function textOfCell(cell: string): string {
+/** Reverses the formula escaping of `formatCsv`. */
+export function unescapeCsvCell(cell: string): string {
   return MARKED_FORMULA.test(cell) ? cell.slice(1) : cell;
 }
 

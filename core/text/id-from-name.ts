@@ -1,4 +1,4 @@
-/** An id that reads as a name does: `Sirens of Ometepec` is `sirens-of-ometepec`. */
+/** Slugifies a name: `Sirens of Ometepec` becomes `sirens-of-ometepec`. */
 export function idFromName(name: string): string {
   const plain = name
     .normalize('NFKD')

@@ -1,9 +1,9 @@
 import { accept, reject, type Result } from '../result.ts';
 
-/** Less than a secret is long. */
-const MOST_SHOWN = 10;
+/** Quoted excerpts are kept shorter than any secret. */
+const MAX_EXCERPT_LENGTH = 10;
 
-/** What a JSON text says, or where it stops being JSON: `line 3, column 7: ...`. */
+/** Parses JSON. An error gives the position of the syntax error: `line 3, column 7: ...`. */
 export function parseJsonText(text: string): Result<unknown, string> {
   try {
     return accept(JSON.parse(text));
@@ -14,29 +14,29 @@ export function parseJsonText(text: string): Result<unknown, string> {
 
 function explainJson(text: string): string {
   if (text.trim() === '') return 'it is empty';
-  const at = endOfJson(text);
+  const at = validPrefixLength(text);
   if (at >= text.trimEnd().length) return 'it ends too early: its end is missing, or a quote or a bracket';
   const before = text.slice(0, at);
   const line = before.split('\n').length;
   const column = at - before.lastIndexOf('\n');
   const rest = text.slice(at).split(/[\r\n]/, 1)[0] ?? '';
   if (rest === '') return `line ${line}: the line ends within a text; write \\n there`;
-  const shown = rest.length > MOST_SHOWN ? `${rest.slice(0, MOST_SHOWN)}…` : rest;
-  return `line ${line}, column ${column}: not JSON from ${JSON.stringify(shown)} on${adviceFor(before, rest)}`;
+  const excerpt = rest.length > MAX_EXCERPT_LENGTH ? `${rest.slice(0, MAX_EXCERPT_LENGTH)}…` : rest;
+  return `line ${line}, column ${column}: not JSON from ${JSON.stringify(excerpt)} on${adviceFor(before, rest)}`;
 }
 
-/** How much of the text could be the begin of JSON: the longest part that fails for nothing but its end. */
-function endOfJson(text: string): number {
+/** Finds, by binary search, the length of the longest prefix that could start valid JSON. */
+function validPrefixLength(text: string): number {
   let [good, bad] = [0, text.length + 1];
   while (bad - good > 1) {
     const middle = Math.floor((good + bad) / 2);
-    if (couldGoOn(text.slice(0, middle))) good = middle;
+    if (isValidPrefix(text.slice(0, middle))) good = middle;
     else bad = middle;
   }
   return good;
 }
 
-function couldGoOn(text: string): boolean {
+function isValidPrefix(text: string): boolean {
   try {
     JSON.parse(text);
     return true;

@@ -1,22 +1,25 @@
 export interface TableRow {
-  /** Where it begins in the file, from 1. */
+  /** 1-based line number at which the row starts. */
   readonly line: number;
   readonly cells: readonly string[];
 }
 
-/** Excel writes and obeys it. */
-const TOLD_SEPARATOR = /^"?sep=(.)"?(?:\r\n|\n|\r|$)/i;
+/** Excel's `sep=` directive on the first line. */
+const SEPARATOR_DIRECTIVE = /^"?sep=(.)"?(?:\r\n|\n|\r|$)/i;
 const LINE_END = /\r\n|\n|\r/;
 
-/** Cells (RFC 4180) between commas, semicolons or tabs, whichever the first line has most of; rows without any text are left out. */
+/**
+ * Parses CSV (RFC 4180), skipping blank rows. The separator is whichever of comma, semicolon and tab the first line has
+ * most.
+ */
 export function parseTable(text: string): readonly TableRow[] {
-  const [told = '', given] = TOLD_SEPARATOR.exec(text) ?? [];
-  const separator = given ?? mostOf(text.split(LINE_END).find((line) => line.trim() !== '') ?? '');
+  const [directive = '', given] = SEPARATOR_DIRECTIVE.exec(text) ?? [];
+  const separator = given ?? detectSeparator(text.split(LINE_END).find((line) => line.trim() !== '') ?? '');
   const pattern = cellPattern(separator);
   const rows: TableRow[] = [];
-  let line = told === '' ? 1 : 2;
+  let line = directive === '' ? 1 : 2;
   let row = { line, cells: [] as string[] };
-  for (let at = told.length; at <= text.length; at += 1) {
+  for (let at = directive.length; at <= text.length; at += 1) {
     pattern.lastIndex = at;
     const [cell = '', quoted, plain = ''] = pattern.exec(text) ?? [];
     row.cells.push((quoted?.replaceAll('""', '"') ?? plain).trim());
@@ -31,14 +34,16 @@ export function parseTable(text: string): readonly TableRow[] {
   return rows;
 }
 
-function mostOf(line: string): string {
+function detectSeparator(line: string): string {
   const count = (separator: string): number => line.split(separator).length;
   return [',', ';', '\t'].reduce((best, each) => (count(each) > count(best) ? each : best));
 }
 
-/** In quotes, with line ends and separators in it, or as it stands: a quote that nothing ends is a character. */
+/**
+ * Matches a quoted cell, which may contain separators and newlines, or a plain one. An unclosed quote is literal text.
+ */
 function cellPattern(separator: string): RegExp {
-  const own = `\\u{${(separator.codePointAt(0) ?? 0).toString(16)}}`;
-  const space = `[^\\S\\r\\n${own}]*`;
-  return new RegExp(`${space}"([^"]*(?:""[^"]*)*)"${space}(?=[${own}\\r\\n]|$)|([^${own}\\r\\n]*)`, 'uy');
+  const escaped = `\\u{${(separator.codePointAt(0) ?? 0).toString(16)}}`;
+  const space = `[^\\S\\r\\n${escaped}]*`;
+  return new RegExp(`${space}"([^"]*(?:""[^"]*)*)"${space}(?=[${escaped}\\r\\n]|$)|([^${escaped}\\r\\n]*)`, 'uy');
 }

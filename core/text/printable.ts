@@ -1,24 +1,27 @@
-/** They would move the cursor of whoever reads it, begin a line of their own or worse. */
+/** Control characters could move the cursor, forge a line or inject terminal commands. */
 const CONTROL_CHARACTERS = /\p{Cc}/gu;
-/** Those that JSON leaves as they are: a terminal may take U+009B for the begin of a command. */
+/**
+ * Control characters that JSON.stringify leaves unescaped. A terminal may treat U+009B as the start of an escape
+ * sequence.
+ */
 const UNESCAPED_IN_JSON = /[\u007f-\u009f]/g;
-const SHORT = new Map([
+const SHORT_ESCAPES = new Map([
   ['\n', '\\n'],
   ['\r', '\\r'],
   ['\t', '\\t'],
 ]);
 
-/** One line of text that a terminal shows and does not obey, whoever it is from: control characters are `\x1b`, `\n`. */
+/** Escapes control characters (as `\x1b`, for example), so that untrusted text prints safely as one terminal line. */
 export function printable(text: string): string {
-  return text.replace(CONTROL_CHARACTERS, (each) => SHORT.get(each) ?? `\\x${hexOf(each, 2)}`);
+  return text.replace(CONTROL_CHARACTERS, (each) => SHORT_ESCAPES.get(each) ?? `\\x${hexOf(each, 2)}`);
 }
 
-/** The same of a text of several lines. */
+/** Like `printable`, but preserves line breaks. */
 export function printableLines(text: string): string {
   return text.split('\n').map(printable).join('\n');
 }
 
-/** JSON that means the same as always. */
+/** JSON.stringify that also escapes DEL and C1 control characters, for safe printing. */
 export function formatJson(value: unknown, indent?: number): string {
   return JSON.stringify(value, null, indent).replace(UNESCAPED_IN_JSON, (each) => `\\u${hexOf(each, 4)}`);
 }

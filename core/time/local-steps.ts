@@ -1,18 +1,18 @@
-/** Stretches of time as people count them, in a time zone. Unix milliseconds. */
+/** Splits time ranges into local hours or days of a time zone. Times are Unix milliseconds. */
 
 const QUARTER_MS = 900_000;
 const HOUR_MS = 3_600_000;
 const WEEK_MS = 7 * 24 * HOUR_MS;
-/** From the first quarter of a day to the last one that may be its end. */
-const SHORTEST_DAY_MS = 22 * HOUR_MS;
+/** Lower bound on the length of a local day, with a margin. */
+const MIN_DAY_MS = 22 * HOUR_MS;
 
-export type StepLength = 'hour' | 'day';
+export type BucketSize = 'hour' | 'day';
 
-/** Hours up to a week; a day may be longer where clocks are set back. */
-export const stepLengthOf = (fromMs: number, toMs: number): StepLength =>
+/** Hourly buckets for ranges up to a week (plus an hour for a DST change), daily buckets beyond that. */
+export const bucketSizeForRange = (fromMs: number, toMs: number): BucketSize =>
   toMs - fromMs <= WEEK_MS + HOUR_MS ? 'hour' : 'day';
 
-/** Undefined for a name that nobody knows. */
+/** Returns undefined for an unknown time zone. */
 export function openTimeZone(name: string): LocalTime | undefined {
   try {
     return new LocalTime(name);
@@ -29,29 +29,29 @@ export class LocalTime {
   }
 
   /**
-   * When each hour or day begins that is in a range; the first one is the beginning of the range. Days have 23 to 25 hours, and an
-   * hour that comes twice is two. All of them begin with a quarter of an hour of UTC: that holds everywhere since 1972.
+   * Returns the start of each local hour or day in the range, beginning with `fromMs`. Days have 23 to 25 hours, and a
+   * repeated hour counts twice. Assumes UTC offsets are multiples of 15 minutes, which holds everywhere since 1972.
    */
-  stepsOf(fromMs: number, toMs: number, length: StepLength): readonly number[] {
+  bucketStarts(fromMs: number, toMs: number, length: BucketSize): readonly number[] {
     const steps = [fromMs];
     for (let ms = this.#next(fromMs, length); ms < toMs; ms = this.#next(ms, length)) steps.push(ms);
     return steps;
   }
 
-  #next(ms: number, length: StepLength): number {
+  #next(ms: number, length: BucketSize): number {
     let next = Math.floor(ms / QUARTER_MS) * QUARTER_MS + QUARTER_MS;
     if (length === 'hour') {
       while (this.#clock(next).slice(-2) !== '00') next += QUARTER_MS;
       return next;
     }
     const day = this.#day(ms);
-    // Most days are looked at near their end alone.
-    if (this.#day(next + SHORTEST_DAY_MS) === day) next += SHORTEST_DAY_MS;
+    // Skip most of the day instead of testing every quarter hour.
+    if (this.#day(next + MIN_DAY_MS) === day) next += MIN_DAY_MS;
     while (this.#day(next) === day) next += QUARTER_MS;
     return next;
   }
 
-  /** `2026-12-18 17:05` */
+  /** Formats as `2026-12-18 17:05`. */
   #clock(ms: number): string {
     return this.#format.format(ms);
   }

@@ -1,12 +1,11 @@
 const MINUTE_MS = 60_000;
 const DAY_MIN = 24 * 60;
-/** No clock is set by more, and no zone is further from another one. */
-const LONGEST_MIN = 2 * DAY_MIN;
+/** Search limit; exceeds any clock change or difference between time zones. */
+const MAX_SEARCH_MIN = 2 * DAY_MIN;
 
 /**
- * When a clock on the wall shows a time of day next, Unix milliseconds; a time that is left out when clocks are set forward is the first
- * one after it.
- *
+ * Returns the next occurrence of a local time of day, in Unix milliseconds. A time skipped by DST resolves to the first
+ * minute after the gap.
  * @param time such as `08:00`
  */
 export function nextTimeOfDay(afterMs: number, time: string, timeZone: string): number {
@@ -18,8 +17,8 @@ export function nextTimeOfDay(afterMs: number, time: string, timeZone: string): 
   };
   const startMs = Math.floor(afterMs / MINUTE_MS) * MINUTE_MS;
   const guess = (wanted - minuteAt(startMs) + DAY_MIN) % DAY_MIN || DAY_MIN;
-  // A change of the clocks in between moves it by minutes up to some hours.
-  for (let minutes = Math.max(1, guess - 180); minutes < LONGEST_MIN; minutes += 1) {
+  // A DST change in between can shift the result by up to a few hours.
+  for (let minutes = Math.max(1, guess - 180); minutes < MAX_SEARCH_MIN; minutes += 1) {
     const [before, at] = [minuteAt(startMs + (minutes - 1) * MINUTE_MS), minuteAt(startMs + minutes * MINUTE_MS)];
     const passed = (at - before + DAY_MIN) % DAY_MIN;
     const isForward = passed > 0 && passed < DAY_MIN / 2;

@@ -5,24 +5,19 @@ const SLOTS = 1024;
 interface Timer {
   /** Unix microseconds. */
   readonly dueUs: number;
-  /** That of its time, or of the moment when it was set too late. */
+  /** The slot for the due time, or the current slot if the timer was already overdue when set. */
   readonly slot: Set<string>;
 }
 
 /**
- * Timers of many keys, one of each: a hashed timing wheel. To set one costs the same however many there are; one that is due in more
- * than a turn of the wheel (102 s) is passed over once in each turn.
- *
- *      slots   │  │  │▼ │  │  │  │      time goes on to the right, and around
- *                     │
- *                     ├─ dev-1, due in this turn
- *                     └─ dev-7, due in the third
+ * Hashed timing wheel with one timer per key. Setting a timer is O(1). A timer due more than one revolution (102 s)
+ * ahead is skipped once per revolution.
  */
 export class TimerWheel {
-  /** Made when they are first needed: a wheel may have few timers. */
+  /** Slots are allocated lazily, because a wheel may hold few timers. */
   readonly #slots: (Set<string> | undefined)[] = Array.from({ length: SLOTS });
   readonly #timers = new Map<string, Timer>();
-  /** Up to here all that was due has fired. */
+  /** Every timer due before this time has fired. */
   #nowUs = -Infinity;
 
   get size(): number {
@@ -32,7 +27,7 @@ export class TimerWheel {
   /** @param dueUs Unix microseconds; a timer in the past fires with the next advance */
   set(key: string, dueUs: number): void {
     this.delete(key);
-    const slot = (this.#slots[placeOf(tickOf(Math.max(dueUs, this.#nowUs)))] ??= new Set());
+    const slot = (this.#slots[slotIndex(tickOf(Math.max(dueUs, this.#nowUs)))] ??= new Set());
     this.#timers.set(key, { dueUs, slot });
     slot.add(key);
   }
@@ -43,8 +38,7 @@ export class TimerWheel {
   }
 
   /**
-   * Takes out those that are due before `nowUs`, in the order of their times; those of one time in that of their keys. Nothing
-   * while time is behind what it was.
+   * Removes and returns the keys due before `nowUs`, ordered by time and then key. Returns none if time went backwards.
    */
   advance(nowUs: number): readonly string[] {
     if (nowUs < this.#nowUs) return [];
@@ -53,7 +47,7 @@ export class TimerWheel {
     this.#nowUs = nowUs;
     const due: (readonly [string, number])[] = [];
     for (let tick = first; tick <= last; tick += 1) {
-      for (const key of this.#slots[placeOf(tick)] ?? []) {
+      for (const key of this.#slots[slotIndex(tick)] ?? []) {
         const dueUs = this.#timers.get(key)?.dueUs ?? Infinity;
         if (dueUs < nowUs) due.push([key, dueUs]);
       }
@@ -63,7 +57,7 @@ export class TimerWheel {
   }
 }
 
-function placeOf(tick: number): number {
+function slotIndex(tick: number): number {
   return ((tick % SLOTS) + SLOTS) % SLOTS;
 }
 

@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { z } from 'zod';
-import { createDecoder } from '../../core/text/decode-text.ts';
+import { createTextDecoder } from '../../core/text/decode-text.ts';
 import { parseJsonText } from '../../core/text/parse-json-text.ts';
 import { UsageError } from '../usage-error.ts';
 
@@ -63,9 +63,9 @@ function explainUnreadable(error: unknown): string {
 /** Splits a stream into lines. Unlike node:readline, this propagates input errors. */
 async function* linesOf(input: Readable): AsyncGenerator<string> {
   let rest = '';
-  let decoder: ReturnType<typeof createDecoder> | undefined;
+  let decoder: ReturnType<typeof createTextDecoder> | undefined;
   for await (const chunk of input as AsyncIterable<Uint8Array>) {
-    decoder ??= createDecoder(chunk);
+    decoder ??= createTextDecoder(chunk);
     const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
     rest = lines.pop() ?? '';
     yield* lines;

@@ -3,7 +3,7 @@ import { importZones } from '../../control/fleet/zones/import-zones.ts';
 import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
 import { readRules } from '../../cli/rules-file.ts';
 import { untilProjected } from '../../cli/stores/with-stores.ts';
-import type { DrawnZone } from '../../core/geo/zone-collection.ts';
+import type { ParsedZone } from '../../core/geo/zone-collection.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { ADMIN, valueOf } from '../../tests/support/control.ts';
@@ -50,7 +50,7 @@ const ZONES = {
   'Valle de México': [-99.6, 19, -98.8, 19.8],
 } as const;
 
-function drawZones(): readonly DrawnZone[] {
+function drawZones(): readonly ParsedZone[] {
   return Object.entries(ZONES).map(([name, [west, south, east, north]]) => {
     const ring: [number, number][] = [
       [west, south],

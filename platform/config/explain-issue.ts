@@ -1,16 +1,16 @@
 import type { z } from 'zod';
 
-/** They may hold a password. */
+/** Settings whose URL may contain a password. */
 const MAY_BE_SECRET = /^(REDIS|DATABASE|MQTT)_URL$|_(HTTP|SMTP)_PROXY$/;
 
-/** What is wrong with a setting, with its value unless that may be a secret. */
-export function explainIssue(issue: z.core.$ZodIssue, values: Readonly<Record<string, string>>): string {
+/** Describes an invalid setting, quoting its value unless that may be secret. */
+export function explainSettingIssue(issue: z.core.$ZodIssue, values: Readonly<Record<string, string>>): string {
   const name = issue.path.join('.');
   const value = values[name];
   if (value === undefined) return `${name}: it is not set`;
   const problem = describe(issue);
-  const isShown = MAY_BE_SECRET.test(name) || problem.startsWith('"');
-  return `${name}: ${problem}${isShown ? '' : `, and it is ${JSON.stringify(value)}`}`;
+  const omitValue = MAY_BE_SECRET.test(name) || problem.startsWith('"');
+  return `${name}: ${problem}${omitValue ? '' : `, and it is ${JSON.stringify(value)}`}`;
 }
 
 function describe(issue: z.core.$ZodIssue): string {

@@ -3,18 +3,18 @@ import { SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
 import { parseNetwork } from '../http/client-address.ts';
 
-/** Settings that several services have, composed into each service's own schema. Every value is text in the environment. */
-export const integer = (min: number, max: number) =>
+/** Setting schemas shared between services. Every input is an environment string. */
+export const integerSetting = (min: number, max: number) =>
   z
     .string()
     .regex(/^-?\d+$/, 'must be a whole number')
     .transform(Number)
     .pipe(z.int().min(min).max(max));
 
-export const port = integer(1, 65_535);
+export const portSetting = integerSetting(1, 65_535);
 
-/** Addresses and networks, with commas between. */
-export const networks = z.string().transform((text, context) =>
+/** Comma-separated IP addresses and CIDR networks. */
+export const networksSetting = z.string().transform((text, context) =>
   text.split(',').flatMap((part) => {
     const network = parseNetwork(part.trim());
     if (network === undefined)
@@ -34,7 +34,7 @@ export const logSettings = {
 
 const redisNode = z.url({ protocol: /^rediss?$/ });
 
-/** Of a server, or of several nodes of a cluster. */
+/** URL of one Redis server, or comma-separated URLs of cluster nodes. */
 export const redisUrl = z
   .string()
   .refine((text) => text.split(/,(?=rediss?:)/).every((node) => redisNode.safeParse(node).success), {
@@ -43,12 +43,12 @@ export const redisUrl = z
 
 export const redisSettings = {
   REDIS_URL: redisUrl.describe('Redis; separate several nodes of a Redis Cluster by commas'),
-  TELLTALE_SHARDS: integer(1, 256)
+  TELLTALE_SHARDS: integerSetting(1, 256)
     .default(DEFAULT_SHARD_COUNT)
     .describe('number of shards; cannot be changed after the first start on an empty Redis'),
 };
 
-/** Of every service that has to do with jobs. */
+/** Settings of services that enqueue or run jobs. */
 export const jobsSettings = {
   TELLTALE_JOBS_REDIS_URL: redisUrl.optional().meta({
     description: 'another Redis for jobs, such as messages and imports',
@@ -56,7 +56,7 @@ export const jobsSettings = {
   }),
 };
 
-/** Of what seals or opens secrets in a store. */
+/** Settings of services that encrypt or decrypt stored secrets. */
 export const keyRingSettings = {
   TELLTALE_API_KEY_RING: z
     .string()
@@ -66,7 +66,7 @@ export const keyRingSettings = {
     ),
 };
 
-/** Of services that ask each other. */
+/** Settings for service-to-service authentication. */
 export const serviceTrustSettings = {
   TELLTALE_API_SERVICE_KEYS_DIR: z
     .string()
@@ -91,7 +91,7 @@ function isOrigin(text: string): boolean {
   return href.replace(/\/+$/, '') === origin;
 }
 
-/** Of what writes links for people. */
+/** Settings of services that generate links to the console. */
 export const publicUrlSettings = {
   TELLTALE_API_PUBLIC_URL: z
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
@@ -110,31 +110,33 @@ export const postgresSettings = {
   DATABASE_URL: z.url({ protocol: /^postgres(ql)?$/, error: 'must be a postgres:// URL' }).describe('PostGIS'),
 };
 
-/** A hundred years at most. */
-const keepDays = integer(0, 36_525).default(0);
+/** Retention in days, up to 100 years. */
+const retentionDays = integerSetting(0, 36_525).default(0);
 
-/** Days that are kept of each table; 0 for ever. The worker drops by them, and the command line shows what it would drop. */
-export const keepSettings = {
-  TELLTALE_WORKER_KEEP_READINGS_DAYS: keepDays.describe('days to keep `readings`; 0 keeps them for ever'),
-  TELLTALE_WORKER_KEEP_POSITIONS_DAYS: keepDays.describe('the same for `device_positions`'),
-  TELLTALE_WORKER_KEEP_MINUTES_DAYS: keepDays.describe('the same for `readings_minute`'),
-  TELLTALE_WORKER_KEEP_HOURS_DAYS: keepDays.describe('the same for `readings_hour` and `device_hours`'),
-  TELLTALE_WORKER_KEEP_API_REQUESTS_DAYS: keepDays
+/** Retention per table in days; 0 means forever. Enforced by the worker and previewed by the command line. */
+export const retentionSettings = {
+  TELLTALE_WORKER_KEEP_READINGS_DAYS: retentionDays.describe('days to keep `readings`; 0 keeps them for ever'),
+  TELLTALE_WORKER_KEEP_POSITIONS_DAYS: retentionDays.describe('the same for `device_positions`'),
+  TELLTALE_WORKER_KEEP_MINUTES_DAYS: retentionDays.describe('the same for `readings_minute`'),
+  TELLTALE_WORKER_KEEP_HOURS_DAYS: retentionDays.describe('the same for `readings_hour` and `device_hours`'),
+  TELLTALE_WORKER_KEEP_API_REQUESTS_DAYS: retentionDays
     .default(30)
     .describe('the same for `api_requests` and `api_visits`, the request log of the API'),
-  TELLTALE_WORKER_KEEP_AUDIT_DAYS: keepDays.describe('the same for `audit_entries`'),
-  TELLTALE_WORKER_KEEP_SECURITY_EVENTS_DAYS: keepDays.describe('the same for `security_events` and `refused_quarters`'),
-  TELLTALE_WORKER_KEEP_ALERTS_DAYS: keepDays.describe(
+  TELLTALE_WORKER_KEEP_AUDIT_DAYS: retentionDays.describe('the same for `audit_entries`'),
+  TELLTALE_WORKER_KEEP_SECURITY_EVENTS_DAYS: retentionDays.describe(
+    'the same for `security_events` and `refused_quarters`',
+  ),
+  TELLTALE_WORKER_KEEP_ALERTS_DAYS: retentionDays.describe(
     'the same for ended alerts, with their history, comments, waveforms and deliveries',
   ),
-  TELLTALE_WORKER_KEEP_DELIVERIES_DAYS: keepDays.describe('the same for finished deliveries and drills'),
-  TELLTALE_WORKER_KEEP_STATISTICS_DAYS: keepDays.describe(
+  TELLTALE_WORKER_KEEP_DELIVERIES_DAYS: retentionDays.describe('the same for finished deliveries and drills'),
+  TELLTALE_WORKER_KEEP_STATISTICS_DAYS: retentionDays.describe(
     'the same for `fleet_quarters`, the totals on the Statistics page',
   ),
-  TELLTALE_WORKER_KEEP_API_BLOCKS_DAYS: keepDays.describe('the same for expired blocks of API clients'),
+  TELLTALE_WORKER_KEEP_API_BLOCKS_DAYS: retentionDays.describe('the same for expired blocks of API clients'),
 };
 
-/** Of `telltale`, which asks two services as devices and subscribers do. No service reads them. */
+/** Settings that only the `telltale` command reads, to act as a device or a subscriber. */
 export const commandLineSettings = {
   TELLTALE_INGEST_URL: z
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
@@ -148,10 +150,10 @@ export const commandLineSettings = {
     ),
 };
 
-/** Of the development stack and of tests, which may share one environment with the services. */
+/** Prefixes of development and test settings, which may share an environment with the services. */
 const TOOL_PREFIXES = ['TELLTALE_DEV_', 'TELLTALE_TEST_'] as const;
 
-/** What the names begin with that belong to others than this service. */
+/** Prefixes of settings that belong to other components, and so are not reported as unknown. */
 export function foreignPrefixes(own: ServiceName): readonly string[] {
   const others = Object.values(SERVICES).filter(({ name }) => name !== own);
   return [...others.map(({ settingsPrefix }) => settingsPrefix), ...TOOL_PREFIXES, ...Object.keys(commandLineSettings)];

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { explainIssue } from './explain-issue.ts';
-import { readValues, withCleanNames, type Environment } from './read-values.ts';
+import { explainSettingIssue } from './explain-issue.ts';
+import { readSettingValues, withTrimmedNames, type Environment } from './read-values.ts';
 
-/** Thrown with all problems at once; `main` prints it and exits. */
+/** Lists all configuration problems at once; `main` prints it and exits. */
 export class ConfigError extends Error {
   readonly problems: readonly string[];
 
@@ -13,7 +13,7 @@ export class ConfigError extends Error {
   }
 }
 
-/** Also of a program that is one file and asks services that are others: each has a class of its own. */
+/** Checks by name rather than `instanceof`, because each bundle has its own copy of the class. */
 export function isConfigError(error: unknown): error is ConfigError {
   return error instanceof Error && error.name === 'ConfigError' && 'problems' in error;
 }
@@ -22,34 +22,34 @@ const OUR_PREFIX = 'TELLTALE_';
 
 export interface ConfigSource<Shape extends z.core.$ZodLooseShape> {
   readonly shape: Shape;
-  /** Prefixes of names that belong to other parts, which may share one environment. */
+  /** Prefixes of variables that belong to other components in the same environment. */
   readonly foreignPrefixes: readonly string[];
 }
 
 /**
- * Reads the named variables. `NAME_FILE` names a file that holds the value of NAME. An unknown `TELLTALE_` name is an
- * error, because a misspelt setting that is silently ignored is worse than none.
+ * Loads and validates settings. `NAME_FILE` names a file with the value of NAME. An unknown `TELLTALE_` variable is an
+ * error, so that a misspelt setting is not silently ignored.
  */
 export function loadConfig<Shape extends z.core.$ZodLooseShape>(
   { shape, foreignPrefixes }: ConfigSource<Shape>,
   environment: Environment,
 ): z.infer<z.ZodObject<Shape>> {
   const names = Object.keys(shape);
-  const { values, problems: unread } = readValues(names, environment);
-  const problems = [...unknownNames(environment, names, foreignPrefixes), ...unread];
+  const { values, problems: readProblems } = readSettingValues(names, environment);
+  const problems = [...unknownNames(environment, names, foreignPrefixes), ...readProblems];
   const parsed = z.object(shape).safeParse(values);
   if (!parsed.success) {
     const readable = parsed.error.issues.filter(
-      ({ path: [name] }) => !unread.some((line) => line.startsWith(String(name))),
+      ({ path: [name] }) => !readProblems.some((line) => line.startsWith(String(name))),
     );
-    problems.push(...readable.map((issue) => explainIssue(issue, values)));
+    problems.push(...readable.map((issue) => explainSettingIssue(issue, values)));
   }
   if (!parsed.success || problems.length > 0) throw new ConfigError(problems);
   return parsed.data;
 }
 
 function unknownNames(environment: Environment, known: readonly string[], foreign: readonly string[]): string[] {
-  return Object.keys(withCleanNames(environment))
+  return Object.keys(withTrimmedNames(environment))
     .filter((name) => name.startsWith(OUR_PREFIX))
     .filter((name) => !foreign.some((prefix) => name.startsWith(prefix)))
     .filter((name) => !known.includes(name.replace(/_FILE$/, '')))

@@ -7,12 +7,12 @@ export interface SettingValues {
   readonly problems: readonly string[];
 }
 
-/** Settings that list one item per line. In any other, a second line is a mistake. */
+/** Settings that list one item per line. In any other setting, a second line is an error. */
 const MULTILINE: ReadonlySet<string> = new Set(['TELLTALE_API_KEY_RING']);
 
-/** What the environment says of these names, in itself or in files that `NAME_FILE` names. An empty value is none. */
-export function readValues(names: readonly string[], given: Environment): SettingValues {
-  const environment = withCleanNames(given);
+/** Reads the named settings from the environment or from their `NAME_FILE` files. An empty value counts as unset. */
+export function readSettingValues(names: readonly string[], given: Environment): SettingValues {
+  const environment = withTrimmedNames(given);
   const values: Record<string, string> = {};
   const problems: string[] = [];
   for (const name of names) {
@@ -25,16 +25,16 @@ export function readValues(names: readonly string[], given: Environment): Settin
   return { values, problems };
 }
 
-/** A file of settings that begins with a byte order mark gives it to its first name. */
-export function withCleanNames(environment: Environment): Environment {
+/** Trims variable names: an env file with a byte order mark prepends it to the first name. */
+export function withTrimmedNames(environment: Environment): Environment {
   return Object.fromEntries(Object.entries(environment).map(([name, value]) => [name.trim(), value]));
 }
 
 function readValue(name: string, environment: Environment, problems: string[]): string {
-  const own = environment[name];
+  const direct = environment[name];
   const file = cleanValue(environment[`${name}_FILE`] ?? '');
-  if (file === '') return cleanValue(own ?? '');
-  if (own !== undefined) problems.push(`${name} and ${name}_FILE are both set; keep one`);
+  if (file === '') return cleanValue(direct ?? '');
+  if (direct !== undefined) problems.push(`${name} and ${name}_FILE are both set; keep one`);
   try {
     return cleanValue(readTextFile(file));
   } catch (error) {
@@ -43,10 +43,7 @@ function readValue(name: string, environment: Environment, problems: string[]): 
   }
 }
 
-/**
- * The value alone: what reads files of settings often leaves line ends of Windows, byte order marks, spaces and the quotes around a value
- * where they are.
- */
+/** Strips the CRLF, byte order marks, spaces and surrounding quotes that env file loaders often leave in values. */
 function cleanValue(text: string): string {
   const trimmed = text.trim();
   return (/^(["'])(.*)\1$/s.exec(trimmed)?.[2] ?? trimmed).trim();

@@ -6,7 +6,7 @@ const runFileSchema = z.object({
   pid: z.int(),
   ingest_url: z.url(),
   alerts_url: z.url(),
-  /** Of a platform that has one. */
+  /** Set if the platform serves the console. */
   console_url: z.url().optional(),
   /** `TELLTALE_API_PUBLIC_URL`, if set. */
   public_url: z.url().optional(),
@@ -18,11 +18,11 @@ const runFileSchema = z.object({
   redis_url: z.url(),
   /** Signing key folder and claims for subscribing locally, where the alert stream needs a token. */
   alert_tokens: z.object({ folder: z.string(), audience: z.string(), issuer: z.string().optional() }).optional(),
-  /** The broker that ingest takes from, when there is one. */
+  /** URL of the MQTT broker, if configured. */
   mqtt_url: z.url().optional(),
 });
 
-/** Where the running platform is, for `npm run sim`; holds passwords. */
+/** Addresses of the running local platform, for tools such as `npm run sim`. Contains passwords. */
 export type RunFile = z.infer<typeof runFileSchema>;
 
 const pathIn = (folder: string) => join(folder, 'run.json');

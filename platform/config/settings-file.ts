@@ -4,14 +4,14 @@ import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { readTextFile } from '../files/read-text-file.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
-import { readValues, type Environment } from './read-values.ts';
+import { readSettingValues, type Environment } from './read-values.ts';
 
 const ASSIGNMENT = /^(?:export\s+)?([A-Za-z_]\w*)\s*=\s*(.*)$/;
 /** Quoted or unquoted, with an optional comment after a space. */
 const VALUE = /^(?:"[^"]*"|'[^']*'|[^"'`#][^#]*|)(?:\s+#.*)?$/;
 
 export function dataFolderOf(env: Environment): string {
-  return resolve(readValues(['TELLTALE_DEV_DIR'], env).values['TELLTALE_DEV_DIR'] ?? '.telltale');
+  return resolve(readSettingValues(['TELLTALE_DEV_DIR'], env).values['TELLTALE_DEV_DIR'] ?? '.telltale');
 }
 
 export function settingsFileIn(folder: string): string {

@@ -5,8 +5,8 @@ import { readJsonFile } from '../files/read-json-file.ts';
 
 const jwksSchema = z.object({ keys: z.array(z.looseObject({ d: z.never().optional() })) });
 
-/** Of a token's signature. Other keys are those of somebody else's tokens, and are left out (RFC 7517 section 5). */
-const ourKeySchema = z.looseObject({
+/** An ES256 verification key. Other keys in the set are ignored (RFC 7517 section 5). */
+const es256KeySchema = z.looseObject({
   kty: z.literal('EC'),
   crv: z.literal('P-256'),
   kid: z.string().min(1),
@@ -20,17 +20,20 @@ const ourKeySchema = z.looseObject({
     .optional(),
 });
 
-/** The public P-256 keys with a kid in a JWKS file (RFC 7517). Throws where there is none, and for a file with a private key. */
+/**
+ * Reads the P-256 public keys that have a `kid` from a JWKS file (RFC 7517). Throws if there are none, or if it
+ * contains a private key.
+ */
 export function readJwksFile(path: string): JSONWebKeySet {
   const input = readJsonFile(path);
   const parsed = jwksSchema.safeParse(input);
   if (!parsed.success) {
-    const isPrivate = parsed.error.issues.some(({ path: [, , member] }) => member === 'd');
+    const isPrivate = parsed.error.issues.some(({ path: [, , field] }) => field === 'd');
     throw new Error(
       isPrivate ? 'it has a private key, which nobody but its owner may have' : 'it has no list "keys" of JWKs',
     );
   }
-  const keys = parsed.data.keys.flatMap((key) => ourKeySchema.safeParse(key).data ?? []);
+  const keys = parsed.data.keys.flatMap((key) => es256KeySchema.safeParse(key).data ?? []);
   if (keys.length === 0) {
     const { length } = parsed.data.keys;
     throw new Error(

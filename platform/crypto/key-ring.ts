@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
 
-/** Where a secret is stored. A ciphertext that was moved somewhere else cannot be read there. */
-export interface SecretPlace {
+/** Where a secret is stored. Used as associated data, so that a ciphertext copied elsewhere cannot be decrypted. */
+export interface SecretLocation {
   readonly table: string;
   readonly column: string;
   readonly row: string;
@@ -20,9 +20,9 @@ export class KeyRingError extends Error {
 }
 
 /**
- * Secrets that are stored are sealed with AES-256-GCM by the first key of the ring and read with the one that they name, so
- * that a new key takes over while the old ones still read. What must be found or checked without being read is a keyed hash;
- * its key comes from the last key of the ring, which stays until nothing needs it.
+ * Encrypts stored secrets with AES-256-GCM. The newest key encrypts, and each ciphertext names the key that decrypts
+ * it, which allows rotation. Keyed hashes derive from the oldest key, which must stay in the ring while they are in
+ * use.
  */
 export class KeyRing {
   readonly #keys: ReadonlyMap<string, Buffer>;
@@ -38,7 +38,7 @@ export class KeyRing {
     this.#hashRoot = oldest;
   }
 
-  /** `name:key` separated by spaces or lines, the newest first; a key is 32 bytes in base64. */
+  /** Parses whitespace-separated `name:key` pairs, newest first. A key is 32 bytes in base64. */
   static parse(text: string): KeyRing {
     const keys = new Map<string, Buffer>();
     for (const part of text.trim().split(/\s+/)) {
@@ -52,7 +52,7 @@ export class KeyRing {
     return new KeyRing(keys);
   }
 
-  /** The line of a new key. */
+  /** Generates a new `name:key` entry. */
   static createKey(name: string): string {
     return `${name}:${randomBytes(32).toString('base64')}`;
   }
@@ -61,36 +61,38 @@ export class KeyRing {
     return this.#newest;
   }
 
-  seal(secret: string, place: SecretPlace): string {
+  seal(secret: string, location: SecretLocation): string {
     const iv = randomBytes(IV_BYTES);
     const cipher = createCipheriv('aes-256-gcm', this.#keyFor(this.#newest), iv);
-    cipher.setAAD(describePlace(this.#newest, place));
+    cipher.setAAD(associatedData(this.#newest, location));
     const sealed = Buffer.concat([iv, cipher.update(secret, 'utf8'), cipher.final(), cipher.getAuthTag()]);
     return `${this.#newest}.${sealed.toString('base64url')}`;
   }
 
-  /** Throws when the key is missing, the text was changed, or it was sealed for another place. */
-  open(sealed: string, place: SecretPlace): string {
+  /** Decrypts a secret. Throws if its key is missing, or if it was modified or encrypted for another location. */
+  open(sealed: string, location: SecretLocation): string {
     const [, name, body] = SEALED.exec(sealed) ?? [];
     if (name === undefined || body === undefined) throw new KeyRingError('this is no sealed secret');
     const bytes = Buffer.from(body, 'base64url');
     if (bytes.length < IV_BYTES + TAG_BYTES) throw new KeyRingError('this sealed secret is too short');
     const decipher = createDecipheriv('aes-256-gcm', this.#keyFor(name), bytes.subarray(0, IV_BYTES));
-    decipher.setAAD(describePlace(name, place));
+    decipher.setAAD(associatedData(name, location));
     decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
     try {
       return decipher.update(bytes.subarray(IV_BYTES, -TAG_BYTES), undefined, 'utf8') + decipher.final('utf8');
     } catch {
-      throw new KeyRingError(`the secret in ${place.table}.${place.column} was changed, or belongs to another row`);
+      throw new KeyRingError(
+        `the secret in ${location.table}.${location.column} was changed, or belongs to another row`,
+      );
     }
   }
 
-  /** Whether it was sealed by an older key than the newest one. */
+  /** Whether the secret was encrypted with a key other than the newest. */
   isOutdated(sealed: string): boolean {
     return !sealed.startsWith(`${this.#newest}.`);
   }
 
-  /** The same for the same text, and nothing that anybody without the ring can find out by trying. */
+  /** Deterministic HMAC of the text, which cannot be brute-forced without the key ring. */
   hash(purpose: string, text: string): Buffer {
     return createHmac('sha256', this.derive(purpose)).update(text, 'utf8').digest();
   }
@@ -100,7 +102,7 @@ export class KeyRing {
     return hash.length === expected.length && timingSafeEqual(hash, expected);
   }
 
-  /** A key of 32 bytes for one purpose. */
+  /** Derives a 32-byte key for one purpose with HKDF. */
   derive(purpose: string): Buffer {
     return Buffer.from(hkdfSync('sha256', this.#hashRoot, '', `telltale ${purpose}`, 32));
   }
@@ -112,6 +114,6 @@ export class KeyRing {
   }
 }
 
-function describePlace(key: string, { table, column, row }: SecretPlace): Buffer {
+function associatedData(key: string, { table, column, row }: SecretLocation): Buffer {
   return Buffer.from(JSON.stringify([key, table, column, row]), 'utf8');
 }

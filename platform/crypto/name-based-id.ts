@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** A UUID of version 8 (RFC 9562 section 5.8), of SHA-256: the same name has the same one, whoever makes it and when. */
+/** Derives a deterministic version 8 UUID (RFC 9562 section 5.8) from the SHA-256 of a name. */
 export function nameBasedId(name: string): string {
   const bytes = createHash('sha256').update(name).digest().subarray(0, 16);
   bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x80, 6);

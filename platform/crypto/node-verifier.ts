@@ -1,16 +1,16 @@
 import { createPublicKey, verify, type KeyObject } from 'node:crypto';
-import { SteadyCache } from '../../core/memory/steady-cache.ts';
+import { ScanResistantCache } from '../../core/memory/scan-resistant-cache.ts';
 import { coordinatesOf } from './p256-key.ts';
 import { SIGNATURE_BYTES, type SignatureVerifier } from './signature-verifier.ts';
 
-/** OpenSSL through node:crypto: 32 times as fast as noble. */
+/** Verifies with OpenSSL through node:crypto, 32 times as fast as noble. */
 export class NodeVerifier implements SignatureVerifier {
-  /** Importing a key costs as much as a verification. */
-  readonly #keys: SteadyCache<KeyObject>;
+  /** Keys are cached, because importing one costs as much as a verification. */
+  readonly #keys: ScanResistantCache<KeyObject>;
 
-  /** @param maxCachedKeys 2.8 kB each */
+  /** @param maxCachedKeys cache capacity; a key takes 2.8 kB */
   constructor(maxCachedKeys: number) {
-    this.#keys = new SteadyCache(maxCachedKeys);
+    this.#keys = new ScanResistantCache(maxCachedKeys);
   }
 
   verify(publicKey: string, message: Uint8Array, signature: Uint8Array): boolean {
@@ -32,7 +32,7 @@ function importKey(publicKey: string): KeyObject | undefined {
   const bytes = Buffer.from(publicKey, 'base64url');
   if (bytes.length !== 65 || bytes[0] !== 4) return undefined;
   try {
-    // As a JWK: 66 us, where SubjectPublicKeyInfo takes 106 us.
+    // Importing as a JWK takes 66 µs, against 106 µs as SubjectPublicKeyInfo.
     return createPublicKey({ key: { kty: 'EC', crv: 'P-256', ...coordinatesOf(bytes) }, format: 'jwk' });
   } catch {
     return undefined;

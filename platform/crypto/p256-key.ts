@@ -38,7 +38,7 @@ export function coordinatesOf(bytes: Uint8Array): PublicKeyCoordinates {
   return { x: buffer.toString('base64url', 1, 33), y: buffer.toString('base64url', 33, 65) };
 }
 
-/** RFC 7638: SHA-256 of the required members in lexical order. */
+/** JWK thumbprint (RFC 7638): SHA-256 of the required fields in lexical order. */
 function thumbprintOf(bytes: Uint8Array): KeyThumbprint {
   const { x, y } = coordinatesOf(bytes);
   const json = JSON.stringify({ crv: 'P-256', kty: 'EC', x, y });

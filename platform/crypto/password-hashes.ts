@@ -1,30 +1,30 @@
 import { hash, verify } from '@node-rs/argon2';
 
-/** OWASP's least for argon2id: 19 MiB, two passes, one lane. About 12 ms of one core. */
+/** OWASP's minimum for argon2id: 19 MiB, two passes, one lane. Takes about 12 ms of CPU time. */
 const OPTIONS = { memoryCost: 19_456, timeCost: 2, parallelism: 1 };
-/** More would take the threads that files are read with. */
-const MOST_AT_ONCE = 2;
+/** More concurrent hashes would starve file I/O in the libuv thread pool. */
+const MAX_CONCURRENT_HASHES = 2;
 
-/** Hashes of passwords by argon2id. Whoever is unknown takes as long as whoever is known. */
-export class PasswordHashes {
+/** Hashes and verifies passwords with argon2id. Unknown users take as long to verify as known ones. */
+export class PasswordHasher {
   readonly #waiting: (() => void)[] = [];
   #running = 0;
-  #nobody: Promise<string> | undefined;
+  #dummyHash: Promise<string> | undefined;
 
   async hash(password: string): Promise<string> {
-    return await this.#inTurn(async () => await hash(password.normalize('NFKC'), OPTIONS));
+    return await this.#withSlot(async () => await hash(password.normalize('NFKC'), OPTIONS));
   }
 
-  /** @param stored undefined for somebody who has no password or does not exist */
+  /** @param stored undefined if the user does not exist or has no password */
   async verify(stored: string | undefined, password: string): Promise<boolean> {
-    this.#nobody ??= this.hash('nobody has this password');
-    const compared = stored ?? (await this.#nobody);
-    const isRight = await this.#inTurn(async () => await verify(compared, password.normalize('NFKC')));
-    return isRight && stored !== undefined;
+    this.#dummyHash ??= this.hash('nobody has this password');
+    const compared = stored ?? (await this.#dummyHash);
+    const matches = await this.#withSlot(async () => await verify(compared, password.normalize('NFKC')));
+    return matches && stored !== undefined;
   }
 
-  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    while (this.#running >= MOST_AT_ONCE) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  async #withSlot<T>(work: () => Promise<T>): Promise<T> {
+    while (this.#running >= MAX_CONCURRENT_HASHES) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#running += 1;
     try {
       return await work();

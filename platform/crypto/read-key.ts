@@ -13,14 +13,13 @@ const NEW_KEY = 'openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 
 const SSH_KEY = /^(ssh-[a-z0-9-]+|ecdsa-sha2-nistp\d+|sk-[a-z0-9@.-]+) +(\S+)/;
 const SSH_P256 = 'ecdsa-sha2-nistp256';
 
-/** What the key is for: the other form needs another command to make it readable. */
-type Part = 'public' | 'private';
+/** Which half of the key pair is wanted; determines the conversion command in error messages. */
+type KeyPart = 'public' | 'private';
 
 /**
- * The public key of a file as tools write it: PEM, DER, JWK, a line of OpenSSH or a SEC 1 point; a private key or a certificate has
- * it too. The point, uncompressed, or what the file holds instead and the command that converts it.
- *
- * @param file its name, for that command
+ * Reads a P-256 public key from PEM, DER, JWK, an OpenSSH line or a SEC 1 point, or extracts it from a private key or
+ * certificate. Returns the uncompressed point, or an error with a conversion command.
+ * @param file file name to use in that command
  */
 export function readPublicKey(content: Uint8Array, file: string): Result<Uint8Array, string> {
   const bare = POINT_LENGTHS.has(content.length) ? parsePublicKey(content) : undefined;
@@ -33,7 +32,7 @@ export function readPublicKey(content: Uint8Array, file: string): Result<Uint8Ar
   return key.ok ? accept(pointOf(key.value)) : key;
 }
 
-/** The same for a private P-256 key. */
+/** Reads a P-256 private key from PEM, DER or JWK. An error includes a conversion command. */
 export function readPrivateKey(content: Uint8Array, file: string): Result<KeyObject, string> {
   const text = content[0] === DER_SEQUENCE ? undefined : decodeText(content);
   if (text?.ok === false) return reject(`is ${text.error}`);
@@ -43,28 +42,33 @@ export function readPrivateKey(content: Uint8Array, file: string): Result<KeyObj
     : key;
 }
 
-function openKey(content: Uint8Array, text: string | undefined, part: Part, file: string): Result<KeyObject, string> {
-  const key = firstOf(text === undefined ? waysOfDer(Buffer.from(content), part) : waysOfText(text, part));
-  if (key === undefined) return reject(explainForm(text ?? '', part, file));
+function openKey(
+  content: Uint8Array,
+  text: string | undefined,
+  part: KeyPart,
+  file: string,
+): Result<KeyObject, string> {
+  const key = firstOf(text === undefined ? derParsers(Buffer.from(content), part) : textParsers(text, part));
+  if (key === undefined) return reject(explainUnsupportedFormat(text ?? '', part, file));
   const { asymmetricKeyType: type = 'secret', asymmetricKeyDetails: details } = key;
   if (details?.namedCurve === 'prime256v1') return accept(key);
   return reject(`has a key of ${details?.namedCurve ?? type}, and not of P-256; a new one: ${NEW_KEY}`);
 }
 
-function waysOfDer(key: Buffer, part: Part): readonly (() => KeyObject)[] {
-  const ofPrivate = (['pkcs8', 'sec1'] as const).map(
+function derParsers(key: Buffer, part: KeyPart): readonly (() => KeyObject)[] {
+  const privateParsers = (['pkcs8', 'sec1'] as const).map(
     (type) => () => createPrivateKey({ key, format: 'der' as const, type }),
   );
-  if (part === 'private') return ofPrivate;
+  if (part === 'private') return privateParsers;
   return [
     () => createPublicKey({ key, format: 'der', type: 'spki' }),
     () => new X509Certificate(key).publicKey,
-    ...ofPrivate.map((open) => () => createPublicKey(open())),
+    ...privateParsers.map((open) => () => createPublicKey(open())),
   ];
 }
 
-/** OpenSSL takes no PEM that is indented, as in YAML, or has empty lines. */
-function waysOfText(given: string, part: Part): readonly (() => KeyObject)[] {
+/** OpenSSL rejects PEM that is indented, as in YAML, or has blank lines, so both are removed. */
+function textParsers(given: string, part: KeyPart): readonly (() => KeyObject)[] {
   const text = given.trimStart().replace(/[\r\n]\s*/g, '\n');
   return part === 'public'
     ? [
@@ -77,18 +81,18 @@ function waysOfText(given: string, part: Part): readonly (() => KeyObject)[] {
       ];
 }
 
-function firstOf(ways: readonly (() => KeyObject)[]): KeyObject | undefined {
-  for (const open of ways) {
+function firstOf(parsers: readonly (() => KeyObject)[]): KeyObject | undefined {
+  for (const open of parsers) {
     try {
       return open();
     } catch {
-      // The next way, and in the end the name of the form.
+      // Try the next format; the caller explains if none matches.
     }
   }
   return undefined;
 }
 
-/** RFC 5656 section 3.1: the point is what the blob ends with. */
+/** The point is the last 65 bytes of the blob (RFC 5656 section 3.1). */
 function readSshKey([, type = '', blob = '']: RegExpExecArray): Result<Uint8Array, string> {
   if (type !== SSH_P256) return reject(`has a key of ${type}, and not of P-256; a new one: ${NEW_KEY}`);
   const point = parsePublicKey(Buffer.from(blob, 'base64').subarray(-65));
@@ -100,7 +104,7 @@ function pointOf(key: KeyObject): Uint8Array {
   return Buffer.concat([Buffer.of(4), Buffer.from(x, 'base64url'), Buffer.from(y, 'base64url')]);
 }
 
-function explainForm(text: string, part: Part, file: string): string {
+function explainUnsupportedFormat(text: string, part: KeyPart, file: string): string {
   const [, label] = /-----BEGIN ([A-Z0-9 ]+)-----/.exec(text) ?? [];
   if (label === 'OPENSSH PRIVATE KEY') {
     return part === 'public'

@@ -11,24 +11,24 @@ export interface ServiceKey {
 
 const NAME = /^[A-Za-z0-9_-][A-Za-z0-9._-]{0,31}$/;
 const KEY_BYTES = 32;
-/** By then every service has read a new key, also from a secret of Kubernetes. */
-const KNOWN_TO_ALL_MS = 120_000;
+/** Time for a new key to reach every service, including through a Kubernetes secret. */
+const PROPAGATION_MS = 120_000;
 
 /**
- * Keys by which services know each other: a file each in a folder that all of them have, 32 bytes in base64. They are read again when
- * the folder changes. The last by name signs, once everybody has had time to read it; all that are there are taken.
+ * Shared HMAC keys for service-to-service requests: one file per key, 32 bytes in base64, reloaded when the folder
+ * changes. All keys verify. The last by name signs, once it has had time to propagate.
  */
 export class ServiceKeys {
   readonly #folder: string;
   readonly #log: Logger;
-  readonly #knownToAllMs: number;
+  readonly #propagationMs: number;
   #keys: ReadonlyMap<string, ServiceKey & { readonly sinceMs: number }> = new Map();
   #state = '';
 
-  constructor(folder: string, log: Logger, knownToAllMs = KNOWN_TO_ALL_MS) {
+  constructor(folder: string, log: Logger, propagationMs = PROPAGATION_MS) {
     this.#folder = folder;
     this.#log = log;
-    this.#knownToAllMs = knownToAllMs;
+    this.#propagationMs = propagationMs;
     this.reload();
     if (this.#keys.size === 0) {
       throw new StartupError(
@@ -37,7 +37,7 @@ export class ServiceKeys {
     }
   }
 
-  /** To be called every few seconds. Keeps the keys that it has when the folder cannot be read, or has none. */
+  /** Call every few seconds. Retains the current keys if the folder is unreadable or empty. */
   reload(): void {
     try {
       const names = readdirSync(this.#folder).filter((name) => NAME.test(name));
@@ -51,23 +51,26 @@ export class ServiceKeys {
       const keys = files.flatMap(({ name: id, path, file }) => {
         const secret = Buffer.from(readTextFile(path).trim(), 'base64');
         if (!file.isFile() || secret.length !== KEY_BYTES) {
-          this.#log.error({ path }, 'this is no key: it has 32 bytes in base64');
+          this.#log.error({ path }, 'invalid service key: expected 32 bytes in base64');
           return [];
         }
-        // As it is written anew with the others, it is no newer for that.
-        const known = this.#keys.get(id);
+        // An unchanged key retains its age when its file is rewritten along with the others.
+        const previous = this.#keys.get(id);
         return [
-          [id, { id, secret, sinceMs: known?.secret.equals(secret) === true ? known.sinceMs : file.mtimeMs }] as const,
+          [
+            id,
+            { id, secret, sinceMs: previous?.secret.equals(secret) === true ? previous.sinceMs : file.mtimeMs },
+          ] as const,
         ];
       });
       if (keys.length === 0) return;
-      if (this.#state !== '') this.#log.info({ keys: keys.length }, 'the keys of services were read again');
+      if (this.#state !== '') this.#log.info({ keys: keys.length }, 'service keys reloaded');
       this.#keys = new Map(keys);
       this.#state = state;
     } catch (error) {
       this.#log.error(
         { err: error, folder: this.#folder },
-        'the keys of services cannot be read; those from before go on',
+        'failed to read the service keys; still using the previous ones',
       );
     }
   }
@@ -76,12 +79,12 @@ export class ServiceKeys {
     return this.#keys.get(id);
   }
 
-  /** What signs now. */
+  /** The key to sign with. */
   get current(): ServiceKey {
     const all = [...this.#keys.values()].sort((a, b) => (a.id < b.id ? 1 : -1));
-    const settledMs = Date.now() - this.#knownToAllMs;
+    const settledMs = Date.now() - this.#propagationMs;
     const current = all.find(({ sinceMs }) => sinceMs <= settledMs) ?? all.at(-1);
-    if (current === undefined) throw new Error('there is a key from the start on');
+    if (current === undefined) throw new Error('no service key is loaded');
     return current;
   }
 }

@@ -14,7 +14,7 @@ export interface SignedPack {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** The header fields of a request with a pack of SenML in JSON. Its nonce is that of the microsecond, Unix time. */
+/** Signs a SenML JSON pack and returns the request headers. The nonce is derived from `nowUs` (Unix microseconds). */
 export function signPack(content: string, { name, key }: PackSigner, nowUs: number): SignedPack {
   const createdS = Math.floor(nowUs / 1e6);
   const nonce = firstNonceAfterBoot(createdS) + (nowUs % 1e6);

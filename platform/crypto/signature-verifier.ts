@@ -1,4 +1,4 @@
-/** Verifies ECDSA P-256 with SHA-256. Never throws for a bad key or signature: that is an answer. */
+/** Verifies ECDSA P-256 with SHA-256. Returns false, and never throws, for a malformed key or signature. */
 export interface SignatureVerifier {
   /**
    * @param publicKey uncompressed SEC 1 point, base64url (65 bytes)

@@ -11,27 +11,27 @@ const jwksSchema = z.object({ keys: z.array(z.looseObject({ kid: z.string() })) 
 export interface SigningKeys {
   readonly privateKey: CryptoKey | Uint8Array;
   readonly keyId: string;
-  /** Of the public keys, for TELLTALE_BROADCASTER_JWKS_PATH. */
+  /** JWKS file with the public keys, for TELLTALE_BROADCASTER_JWKS_PATH. */
   readonly jwksPath: string;
 }
 
-/** The keys of a folder: the private one for its owner alone, the public ones in a JWKS file. Makes what is missing. */
+/** Loads or creates the token signing keys in a folder: an owner-only private key file and a public JWKS file. */
 export async function openSigningKeys(folder: string, isNewKey: boolean): Promise<SigningKeys> {
   const [keyPath, jwksPath] = [join(folder, 'signing-key.json'), join(folder, 'jwks.json')];
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const kept = isNewKey ? undefined : readKept(keyPath);
-  const jwk = kept === undefined ? await createKey() : (kept as JWK);
+  const saved = isNewKey ? undefined : readIfPresent(keyPath);
+  const jwk = saved === undefined ? await createKey() : (saved as JWK);
   if (jwk.kid === undefined || jwk.d === undefined) {
     throw new CommandFailure(`${keyPath} is not a signing key of Telltale. Move it away, or use --new-key.`);
   }
-  const published = jwksSchema.safeParse(readKept(jwksPath) ?? { keys: [] });
+  const published = jwksSchema.safeParse(readIfPresent(jwksPath) ?? { keys: [] });
   if (!published.success) throw new CommandFailure(`${jwksPath} is no JWKS file. Move it away.`);
   const { d: _private, ...publicKey } = jwk;
   if (!published.data.keys.some(({ kid }) => kid === jwk.kid)) {
-    // Whoever checks tokens knows the key before the first token is signed with it.
+    // Publish the public key first, so that verifiers know it before it signs a token.
     await replace(jwksPath, { keys: [publicKey, ...published.data.keys] }, 0o644);
   }
-  if (kept === undefined) await replace(keyPath, jwk, 0o600);
+  if (saved === undefined) await replace(keyPath, jwk, 0o600);
   return { privateKey: await importJWK(jwk, 'ES256'), keyId: jwk.kid, jwksPath };
 }
 
@@ -41,7 +41,7 @@ async function createKey(): Promise<JWK> {
   return { ...jwk, kid: await calculateJwkThumbprint(jwk), alg: 'ES256', use: 'sig' };
 }
 
-function readKept(path: string): unknown {
+function readIfPresent(path: string): unknown {
   return existsSync(path) ? readJsonFile(path) : undefined;
 }
 

@@ -3,7 +3,7 @@ import { parseJsonText } from '../../core/text/parse-json-text.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { readTextFile } from './read-text-file.ts';
 
-/** What a JSON file says that somebody has written. One that says something twice says nothing: programs differ in what they take. */
+/** Reads a user-supplied JSON file. Rejects duplicate fields, because parsers disagree on which one wins. */
 export function readJsonFile(path: string): unknown {
   const text = readTextFile(path);
   const json = parseJsonText(text);

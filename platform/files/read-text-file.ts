@@ -11,14 +11,14 @@ const REASONS = new Map([
   ['EPERM', 'this user may not read it'],
 ]);
 
-/** What somebody has written with any program, as text. The one way to read a file that people hand over. */
+/** Reads a user-supplied text file in any supported encoding. Use this for all files that users provide. */
 export function readTextFile(path: string): string {
   const text = decodeText(readFileBytes(path));
   if (!text.ok) throw new CommandFailure(`${path} is ${text.error}`);
   return text.value;
 }
 
-/** Of a file that may be no text; unpacked when it is gzipped. */
+/** Reads a file's bytes, decompressing them if gzipped. */
 export function readFileBytes(path: string): Uint8Array {
   const bytes = readBytes(path);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
@@ -37,7 +37,7 @@ function readBytes(path: string): Uint8Array {
   }
 }
 
-/** Why the system does not let a file be read. */
+/** Explains a file system error in plain words. */
 export function explainUnreadable(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   return REASONS.get(code) ?? `the system refuses it (${code === '' ? String(error) : code})`;

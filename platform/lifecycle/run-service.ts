@@ -2,7 +2,7 @@ import type { ServiceName } from '../../contracts/services.ts';
 import { logSettings } from '../config/fragments.ts';
 import { ConfigError, loadConfig } from '../config/load-config.ts';
 import type { Environment } from '../config/read-values.ts';
-import { explainUnreadFile } from '../config/unread-file.ts';
+import { explainIgnoredDotenv } from '../config/dotenv-warning.ts';
 import { createLogger, type Logger, type LogLevel } from '../log/logger.ts';
 import { ResourceStack } from './resource-stack.ts';
 import { StartupError } from './startup-error.ts';
@@ -40,7 +40,7 @@ export async function runService<Config>(definition: ServiceDefinition<Config>):
     process.exit(2);
   }
   const log = createLogger(definition.name, level);
-  const unread = explainUnreadFile();
+  const unread = explainIgnoredDotenv();
   if (unread !== undefined) log.info(unread);
   const resources = new ResourceStack(log);
   let stopping = false;

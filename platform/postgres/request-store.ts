@@ -10,7 +10,7 @@ export interface LoggedRequest {
   readonly method: string;
   /** The matched route pattern, such as `/v1/devices/:id`; null if no route matched. */
   readonly route: string | null;
-  /** The kind of vulnerability scan that the path suggests; see core/access/probed-path.ts. */
+  /** The kind of vulnerability scan that the path suggests; see core/access/scan-patterns.ts. */
   readonly probe: string | null;
   readonly status: number;
   readonly refused: boolean;

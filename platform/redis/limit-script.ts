@@ -1,4 +1,4 @@
-import type { Passed } from '../../core/limits/allowance.ts';
+import type { AllowanceUsage } from '../../core/limits/allowance.ts';
 import type { Redis } from './open-redis.ts';
 import { defineScript, type Script } from './script.ts';
 
@@ -11,7 +11,7 @@ export class LimitScript {
   }
 
   /** Answers for each key and policy the theoretical arrival time, microseconds from now. */
-  async run(passed: readonly Passed[]): Promise<readonly (readonly number[])[]> {
+  async run(passed: readonly AllowanceUsage[]): Promise<readonly (readonly number[])[]> {
     const keys = passed.map(({ key }) => key);
     const values = passed.flatMap(({ usedUs }) => [usedUs.length, ...usedUs]);
     const reply = await this.#script(keys, values);

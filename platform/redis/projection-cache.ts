@@ -1,5 +1,5 @@
-import { forgetOldest } from '../../core/memory/forget-oldest.ts';
-import { SteadyCache } from '../../core/memory/steady-cache.ts';
+import { evictOldest } from '../../core/memory/evict-oldest.ts';
+import { ScanResistantCache } from '../../core/memory/scan-resistant-cache.ts';
 
 /** How long something unknown stays unknown without asking again: a guesser costs one look-up a second, a new device waits at most that. */
 const UNKNOWN_FOR_MS = 1000;
@@ -14,7 +14,7 @@ export interface ProjectionCacheOptions<V> {
 /** Parts of the registry's projection, read when first needed, kept until the registry changes. */
 export class ProjectionCache<V> {
   readonly #options: ProjectionCacheOptions<V>;
-  readonly #known: SteadyCache<V>;
+  readonly #known: ScanResistantCache<V>;
   readonly #unknownUntilMs = new Map<string, number>();
   readonly #loading = new Map<string, Promise<V | undefined>>();
   /** Grows with each change: what was read before a change is not kept after it. */
@@ -22,7 +22,7 @@ export class ProjectionCache<V> {
 
   constructor(options: ProjectionCacheOptions<V>) {
     this.#options = options;
-    this.#known = new SteadyCache(options.maxKnown);
+    this.#known = new ScanResistantCache(options.maxKnown);
   }
 
   get size(): number {
@@ -69,7 +69,7 @@ export class ProjectionCache<V> {
   }
 
   #noteUnknown(id: string): void {
-    forgetOldest(this.#unknownUntilMs, MAX_UNKNOWN);
+    evictOldest(this.#unknownUntilMs, MAX_UNKNOWN);
     this.#unknownUntilMs.set(id, Date.now() + UNKNOWN_FOR_MS);
   }
 }

@@ -10,7 +10,7 @@ import {
   type BlockChange,
   type BlockedSource,
 } from '../../contracts/redis/source-block.ts';
-import { decideTerm, type BlockPolicy, type BlockTerm } from '../../core/limits/block-term.ts';
+import { nextBlockTerm, type BlockPolicy, type BlockTerm } from '../../core/limits/block-term.ts';
 import type { Redis } from './open-redis.ts';
 import { defineScript, type Script } from './script.ts';
 import { parseStreamReply } from './stream-reply.ts';
@@ -80,7 +80,7 @@ export class SourceBlocks {
       const before = (await this.#redis.hget(redisKeys.blocks, field)) ?? '';
       const record = parseBlockRecord(before);
       const known = record === undefined ? undefined : { offence: record.offence, untilMs: record.until_ms };
-      const term = decideTerm(known, policy, nowMs);
+      const term = nextBlockTerm(known, policy, nowMs);
       if (term === known) return term;
       const next = { offence: term.offence, until_ms: Math.ceil(term.untilMs) };
       const reply = await this.#block(

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
-import { readValues } from '../../platform/config/read-values.ts';
+import { readSettingValues } from '../../platform/config/read-values.ts';
 import type { RunFile } from '../../platform/config/run-file.ts';
 import { openSigningKeys } from '../../platform/crypto/signing-keys.ts';
 import { serviceSettings, type StackConnections } from './environment.ts';
@@ -15,7 +15,7 @@ export interface AlertAccess {
 /** How local tools can subscribe to the broadcaster that was started with this environment. */
 export async function findAlertAccess(env: NodeJS.ProcessEnv, stores: StackConnections): Promise<AlertAccess> {
   const settings = serviceSettings('broadcaster', env, stores);
-  const read = (name: string): string | undefined => readValues([name], settings).values[name];
+  const read = (name: string): string | undefined => readSettingValues([name], settings).values[name];
   const mode = read('TELLTALE_BROADCASTER_PUBLIC');
   if (z.stringbool().safeParse(mode).data === true) return { anonymous: 'everything' };
   const anonymous = mode === 'earthquakes' ? mode : 'nothing';

@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { mapServices, SERVICE_PORTS, SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { redisUrl } from '../../platform/config/fragments.ts';
-import { explainIssue } from '../../platform/config/explain-issue.ts';
-import { readValues } from '../../platform/config/read-values.ts';
+import { explainSettingIssue } from '../../platform/config/explain-issue.ts';
+import { readSettingValues } from '../../platform/config/read-values.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { lanHostSchema } from './lan-access.ts';
 
@@ -49,11 +49,11 @@ const schema = z.object({
 });
 
 export function parseStackSettings(env: NodeJS.ProcessEnv): StackSettings {
-  const { values, problems } = readValues(Object.keys(schema.shape), env);
+  const { values, problems } = readSettingValues(Object.keys(schema.shape), env);
   if (problems.length > 0) throw new CommandFailure(problems.join('\n'));
   const parsed = schema.safeParse(values);
   if (!parsed.success) {
-    throw new CommandFailure(parsed.error.issues.map((issue) => explainIssue(issue, values)).join('\n'));
+    throw new CommandFailure(parsed.error.issues.map((issue) => explainSettingIssue(issue, values)).join('\n'));
   }
   const own = ownSchema.parse(values);
   const all: Readonly<Record<string, unknown>> = parsed.data;

@@ -4,12 +4,12 @@ import { DEFAULT_PROVIDER_SESSION_MAX_AGE_S } from '../../control/identity/sessi
 import { isCapSender } from '../../core/alerts/cap.ts';
 import {
   foreignPrefixes,
-  integer,
+  integerSetting,
   jobsSettings,
   keyRingSettings,
   logSettings,
-  networks,
-  port,
+  networksSetting,
+  portSetting,
   postgresSettings,
   publicUrlSettings,
   redisSettings,
@@ -34,15 +34,15 @@ export const apiSettings = {
   ...keyRingSettings,
   ...jobsSettings,
   TELLTALE_API_HOST: z.string().default('127.0.0.1').describe('address of the console and the API'),
-  TELLTALE_API_PORT: port.default(SERVICES.api.port).describe('port of that address'),
+  TELLTALE_API_PORT: portSetting.default(SERVICES.api.port).describe('port of that address'),
   TELLTALE_API_ADMIN_HOST: z.string().default('127.0.0.1').describe('address for metrics and health; keep it private'),
-  TELLTALE_API_ADMIN_PORT: port.default(SERVICES.api.adminPort).describe('port for metrics and health'),
+  TELLTALE_API_ADMIN_PORT: portSetting.default(SERVICES.api.adminPort).describe('port for metrics and health'),
   ...publicUrlSettings,
   TELLTALE_API_PUBLIC_PAGE: z
     .stringbool()
     .default(false)
     .describe('`true`: anybody can see earthquakes at `/public` and subscribe to an area'),
-  TELLTALE_API_TRUSTED_PROXIES: networks
+  TELLTALE_API_TRUSTED_PROXIES: networksSetting
     .default([])
     .describe('addresses and networks of proxies whose `X-Forwarded-For` is trusted, separated by commas'),
   TELLTALE_API_TOKENS_DIR: z
@@ -74,7 +74,7 @@ export const apiSettings = {
     .max(200)
     .default('Telltale')
     .describe('name of that sender for people'),
-  TELLTALE_API_SIGN_INS_PER_MINUTE: integer(1, 1000)
+  TELLTALE_API_SIGN_INS_PER_MINUTE: integerSetting(1, 1000)
     .default(5)
     .describe('wrong passwords from one address for one account before it has to wait; the wait doubles each time'),
   TELLTALE_API_SIGN_UP: z
@@ -93,23 +93,25 @@ export const apiSettings = {
   TELLTALE_API_REFUSED_COUNTRIES: countries
     .default([])
     .describe('countries that may not use the API and the console, such as `KP,XX`; needs that file'),
-  TELLTALE_API_LIMIT_STRANGERS_PER_MIN: integer(1, 1_000_000)
+  TELLTALE_API_LIMIT_STRANGERS_PER_MIN: integerSetting(1, 1_000_000)
     .default(600)
     .describe('requests a minute from one address without signing in; a quarter of them within 5 s'),
-  TELLTALE_API_LIMIT_PEOPLE_PER_MIN: integer(1, 1_000_000)
+  TELLTALE_API_LIMIT_PEOPLE_PER_MIN: integerSetting(1, 1_000_000)
     .default(3000)
     .describe('requests a minute of an account or a token; one in 50 may be an export, import or back-test'),
-  TELLTALE_API_BLOCK_AFTER_REFUSED: integer(1, 1_000_000)
+  TELLTALE_API_BLOCK_AFTER_REFUSED: integerSetting(1, 1_000_000)
     .default(100)
     .describe('refused requests within an hour after which a visitor is blocked'),
-  TELLTALE_API_BLOCK_AFTER_UNKNOWN_PAGES: integer(1, 1_000_000)
+  TELLTALE_API_BLOCK_AFTER_UNKNOWN_PAGES: integerSetting(1, 1_000_000)
     .default(30)
     .describe('the same for pages that do not exist'),
-  TELLTALE_API_BLOCK_AFTER_WRONG_PASSWORDS: integer(1, 1_000_000).default(10).describe('the same for wrong passwords'),
-  TELLTALE_API_BLOCK_FIRST_S: integer(1, 86_400)
+  TELLTALE_API_BLOCK_AFTER_WRONG_PASSWORDS: integerSetting(1, 1_000_000)
+    .default(10)
+    .describe('the same for wrong passwords'),
+  TELLTALE_API_BLOCK_FIRST_S: integerSetting(1, 86_400)
     .default(600)
     .describe('length of the first block; each one is twice as long as the one before'),
-  TELLTALE_API_BLOCK_LONGEST_S: integer(1, 31_622_400).default(604_800).describe('longest block'),
+  TELLTALE_API_BLOCK_LONGEST_S: integerSetting(1, 31_622_400).default(604_800).describe('longest block'),
   TELLTALE_API_OIDC_ISSUER: z
     .url({ protocol: /^https?$/ })
     .refine(isSafeIssuer, 'must be an https:// URL')
@@ -121,7 +123,7 @@ export const apiSettings = {
     .enum(['auto', 'client_secret_basic', 'client_secret_post'])
     .default('auto')
     .describe('`client_secret_basic` or `client_secret_post`; `auto` posts the secret if the provider offers that'),
-  TELLTALE_API_OIDC_SESSION_MAX_AGE_S: integer(300, 31_622_400)
+  TELLTALE_API_OIDC_SESSION_MAX_AGE_S: integerSetting(300, 31_622_400)
     .default(DEFAULT_PROVIDER_SESSION_MAX_AGE_S)
     .describe('time after which a single sign-on session ends, even while it is in use'),
   TELLTALE_API_OIDC_NAME: z
@@ -130,7 +132,7 @@ export const apiSettings = {
     .max(50)
     .default('OpenID')
     .describe('name of that provider on the sign-in page'),
-  TELLTALE_API_DATABASE_CONNECTIONS: integer(1, 100)
+  TELLTALE_API_DATABASE_CONNECTIONS: integerSetting(1, 100)
     .default(8)
     .describe('database connections; 1 for the embedded database'),
 };

@@ -7,7 +7,7 @@ import type { JobData } from '../../control/system/jobs/job-data.ts';
 import { JOB_OPTIONS, JobDesk } from '../../control/system/jobs/job-desk.ts';
 import { JobPapers } from '../../control/system/jobs/job-papers.ts';
 import { findSessionRights } from '../../control/identity/sessions/find-rights.ts';
-import { PasswordHashes } from '../../platform/crypto/password-hashes.ts';
+import { PasswordHasher } from '../../platform/crypto/password-hashes.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { openSigningKeys } from '../../platform/crypto/signing-keys.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
@@ -87,7 +87,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     database,
     redis,
     keyRing: readKeyRing(config.TELLTALE_API_KEY_RING),
-    passwords: new PasswordHashes(),
+    passwords: new PasswordHasher(),
   };
 
   const jobServer = { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'api-jobs' };

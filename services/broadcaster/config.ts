@@ -3,10 +3,10 @@ import { isCapSender } from '../../core/alerts/cap.ts';
 import { SERVICES } from '../../contracts/services.ts';
 import {
   foreignPrefixes,
-  integer,
+  integerSetting,
   logSettings,
-  networks,
-  port,
+  networksSetting,
+  portSetting,
   redisSettings,
   serviceTrustSettings,
 } from '../../platform/config/fragments.ts';
@@ -31,8 +31,8 @@ export const broadcasterSettings = {
   ...redisSettings,
   ...serviceTrustSettings,
   TELLTALE_BROADCASTER_HOST: z.string().default('127.0.0.1').describe('listen address for subscribers'),
-  TELLTALE_BROADCASTER_PORT: port.default(SERVICES.broadcaster.port).describe('listen port for subscribers'),
-  TELLTALE_BROADCASTER_SERVICE_PORT: port
+  TELLTALE_BROADCASTER_PORT: portSetting.default(SERVICES.broadcaster.port).describe('listen port for subscribers'),
+  TELLTALE_BROADCASTER_SERVICE_PORT: portSetting
     .optional()
     .describe(
       'port for the API and the notifier over mutual TLS, on the same address; needs `TELLTALE_API_SERVICE_TLS_DIR`',
@@ -41,7 +41,9 @@ export const broadcasterSettings = {
     .string()
     .default('127.0.0.1')
     .describe('address for metrics and health; keep it private'),
-  TELLTALE_BROADCASTER_ADMIN_PORT: port.default(SERVICES.broadcaster.adminPort).describe('port for metrics and health'),
+  TELLTALE_BROADCASTER_ADMIN_PORT: portSetting
+    .default(SERVICES.broadcaster.adminPort)
+    .describe('port for metrics and health'),
   TELLTALE_BROADCASTER_PUBLIC: z
     .union([z.literal('earthquakes'), z.stringbool()], { error: 'must be earthquakes, true or false' })
     .default(false)
@@ -67,24 +69,28 @@ export const broadcasterSettings = {
   TELLTALE_BROADCASTER_ORIGINS: origins
     .default([])
     .describe('other browser origins that may subscribe, separated by commas; `*` for all'),
-  TELLTALE_BROADCASTER_TRUSTED_PROXIES: networks
+  TELLTALE_BROADCASTER_TRUSTED_PROXIES: networksSetting
     .default([])
     .describe('addresses and networks of proxies whose `X-Forwarded-For` is trusted, separated by commas'),
-  TELLTALE_BROADCASTER_MAX_CONNECTIONS: integer(1, 1_000_000)
+  TELLTALE_BROADCASTER_MAX_CONNECTIONS: integerSetting(1, 1_000_000)
     .default(50_000)
     .describe('maximum connections to this process'),
-  TELLTALE_BROADCASTER_MAX_PER_ADDRESS: integer(1, 1_000_000)
+  TELLTALE_BROADCASTER_MAX_PER_ADDRESS: integerSetting(1, 1_000_000)
     .default(1000)
     .describe('maximum connections per IP address; many phones share a carrier NAT address'),
-  TELLTALE_BROADCASTER_MAX_PER_ACCOUNT: integer(1, 1_000_000).default(20).describe('maximum connections per account'),
-  TELLTALE_BROADCASTER_CONNECTS_PER_S: integer(1, 100_000)
+  TELLTALE_BROADCASTER_MAX_PER_ACCOUNT: integerSetting(1, 1_000_000)
+    .default(20)
+    .describe('maximum connections per account'),
+  TELLTALE_BROADCASTER_CONNECTS_PER_S: integerSetting(1, 100_000)
     .default(500)
     .describe('new connections per second; the rest are queued for up to 8 s'),
-  TELLTALE_BROADCASTER_WINDOW_COUNT: integer(1, 1_000_000)
+  TELLTALE_BROADCASTER_WINDOW_COUNT: integerSetting(1, 1_000_000)
     .default(10_000)
     .describe('alert transitions retained for resuming subscribers, about 3 KB of memory each'),
-  TELLTALE_BROADCASTER_WINDOW_S: integer(1, 2_592_000).default(86_400).describe('retention time of those transitions'),
-  TELLTALE_BROADCASTER_HEARTBEAT_S: integer(1, 50)
+  TELLTALE_BROADCASTER_WINDOW_S: integerSetting(1, 2_592_000)
+    .default(86_400)
+    .describe('retention time of those transitions'),
+  TELLTALE_BROADCASTER_HEARTBEAT_S: integerSetting(1, 50)
     .default(15)
     .describe(
       'send a heartbeat after this time without an alert; clients notice a dead connection after twice this time',

@@ -1,4 +1,4 @@
-import type { EnvelopeClaim, EnvelopeRefusal, StatedOrigin } from '../../contracts/protocol/envelope-claim.ts';
+import type { EnvelopeClaim, EnvelopeRejection, StatedOrigin } from '../../contracts/protocol/envelope-claim.ts';
 import type { DeviceId } from '../../core/identity/ids.ts';
 import type { Result } from '../../core/result.ts';
 
@@ -18,5 +18,5 @@ export interface SignedMessage<Claim extends StatedOrigin = EnvelopeClaim> {
   readonly mayBeHeld: boolean;
   readonly receivedMs: number;
   /** Parses the claim lazily, because most rejections do not need it. */
-  readonly readClaim: () => Result<Claim, EnvelopeRefusal>;
+  readonly readClaim: () => Result<Claim, EnvelopeRejection>;
 }

@@ -7,7 +7,7 @@ import type { HostileSources } from './blocking/source-blocker.ts';
 import { checkClaim, type FreshnessWindow } from './identify/check-claim.ts';
 import type { IdentityCache } from './identify/identity-cache.ts';
 import { quotaExceeded } from './limit/limit-outcome.ts';
-import { allowanceOf } from '../../core/limits/rate-limit-status.ts';
+import { rateLimitStatusOf } from '../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from './limit/rate-limiter.ts';
 import type { SignedMessage } from './message.ts';
 import { reducedCapacity, rejected, type HttpOutcome, type Rejected } from './outcome.ts';
@@ -122,7 +122,7 @@ export class SenderChecks {
         claim.ok ? failureOfVerification(outcome.code) : failureOfClaim(outcome.code),
       );
     // Object.assign: a spread would create a new V8 hidden class for every request.
-    return Object.assign(outcome, { rateLimit: allowanceOf(verdict) });
+    return Object.assign(outcome, { rateLimit: rateLimitStatusOf(verdict) });
   }
 
   /** Runs after the lookup, so that guessing at an API key cannot block its real owner. */

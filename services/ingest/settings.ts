@@ -2,9 +2,15 @@ import { availableParallelism } from 'node:os';
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
 import { EARLY_SKEW_MS } from '../../contracts/redis/shard-epoch.ts';
-import { integer, logSettings, networks, port, redisSettings } from '../../platform/config/fragments.ts';
+import {
+  integerSetting,
+  logSettings,
+  networksSetting,
+  portSetting,
+  redisSettings,
+} from '../../platform/config/fragments.ts';
 
-const ratePerS = integer(1, 1_000_000);
+const ratePerS = integerSetting(1, 1_000_000);
 
 const ratesByClass = z.string().transform((text, context): ReadonlyMap<string, number> => {
   const rates = new Map<string, number>();
@@ -20,47 +26,47 @@ export const ingestSettings = {
   ...logSettings,
   ...redisSettings,
   TELLTALE_INGEST_HOST: z.string().default('127.0.0.1').describe('listen address for devices'),
-  TELLTALE_INGEST_PORT: port.default(SERVICES.ingest.port).describe('listen port for devices'),
+  TELLTALE_INGEST_PORT: portSetting.default(SERVICES.ingest.port).describe('listen port for devices'),
   TELLTALE_INGEST_ADMIN_HOST: z
     .string()
     .default('127.0.0.1')
     .describe('address for metrics and health; keep it private'),
-  TELLTALE_INGEST_ADMIN_PORT: port.default(SERVICES.ingest.adminPort).describe('port for metrics and health'),
+  TELLTALE_INGEST_ADMIN_PORT: portSetting.default(SERVICES.ingest.adminPort).describe('port for metrics and health'),
   TELLTALE_INGEST_VERIFIER: z
     .enum(['node', 'noble'])
     .default('node')
     .describe('`noble` is the reference implementation, about 30 times slower'),
-  TELLTALE_INGEST_VERIFY_THREADS: integer(1, 256)
+  TELLTALE_INGEST_VERIFY_THREADS: integerSetting(1, 256)
     .default(Math.max(1, availableParallelism() - 1))
     .meta({ description: 'signature verification threads', defaultText: 'cores − 1' }),
-  TELLTALE_INGEST_FRESHNESS_LATE_S: integer(1, 86_400).default(300).describe('maximum age of a signature'),
-  TELLTALE_INGEST_FRESHNESS_EARLY_S: integer(0, EARLY_SKEW_MS / 1000)
+  TELLTALE_INGEST_FRESHNESS_LATE_S: integerSetting(1, 86_400).default(300).describe('maximum age of a signature'),
+  TELLTALE_INGEST_FRESHNESS_EARLY_S: integerSetting(0, EARLY_SKEW_MS / 1000)
     .default(30)
     .describe('how far in the future a signature may be dated'),
-  TELLTALE_INGEST_MAX_HOLD_S: integer(1, 604_800)
+  TELLTALE_INGEST_MAX_HOLD_S: integerSetting(1, 604_800)
     .default(86_400)
     .describe('how long a gateway may hold a JWS or COSE envelope'),
-  TELLTALE_INGEST_MAX_READING_AGE_S: integer(60, 31_622_400)
+  TELLTALE_INGEST_MAX_READING_AGE_S: integerSetting(60, 31_622_400)
     .default(604_800)
     .describe('how much older than its signature a reading may be'),
-  TELLTALE_INGEST_MAX_BACKLOG: integer(1, 100_000_000)
+  TELLTALE_INGEST_MAX_BACKLOG: integerSetting(1, 100_000_000)
     .default(65_536)
     .describe('maximum unstored messages per shard before devices get 503; see [Redis](install.md#redis)'),
-  TELLTALE_INGEST_WAIT_REPLICAS: integer(0, 5)
+  TELLTALE_INGEST_WAIT_REPLICAS: integerSetting(0, 5)
     .default(0)
     .describe('replicas of Redis that must have a reading before it is acknowledged'),
-  TELLTALE_INGEST_WAIT_MS: integer(1, 1500)
+  TELLTALE_INGEST_WAIT_MS: integerSetting(1, 1500)
     .default(500)
     .describe('timeout for those replicas; after it, devices get 503 and retry'),
   TELLTALE_INGEST_WAIT_FOR: z
     .enum(['memory', 'disk'])
     .default('memory')
     .describe('`disk`: replicas and the server must also have synced it to disk (Redis 7.2)'),
-  TELLTALE_INGEST_REPLAY_WINDOW: integer(64, 65_536)
+  TELLTALE_INGEST_REPLAY_WINDOW: integerSetting(64, 65_536)
     .refine((value) => value % 8 === 0, 'must be a multiple of 8')
     .default(2048)
     .describe('size of the replay window per key, in nonces; a multiple of 8'),
-  TELLTALE_INGEST_REQUEST_WAIT_S: integer(0, 30)
+  TELLTALE_INGEST_REQUEST_WAIT_S: integerSetting(0, 30)
     .default(5)
     .describe('how long an enrolment or new key waits for its result; 0 responds with 202 immediately'),
   TELLTALE_INGEST_LIMIT_DEVICE_PER_S: ratePerS
@@ -73,14 +79,14 @@ export const ingestSettings = {
     .default(1000)
     .describe('requests a second from one address; an IPv6 /64 counts as one'),
   TELLTALE_INGEST_LIMIT_OVERALL_PER_S: ratePerS.default(50_000).describe('requests a second to one ingest process'),
-  TELLTALE_INGEST_BLOCK_AFTER: integer(1, 1_000_000)
+  TELLTALE_INGEST_BLOCK_AFTER: integerSetting(1, 1_000_000)
     .default(20)
     .describe('failures within about two minutes after which an address, or a device at an address, is blocked'),
-  TELLTALE_INGEST_BLOCK_FIRST_S: integer(1, 86_400)
+  TELLTALE_INGEST_BLOCK_FIRST_S: integerSetting(1, 86_400)
     .default(60)
     .describe('length of the first block; each one is twice as long as the one before'),
-  TELLTALE_INGEST_BLOCK_LONGEST_S: integer(1, 604_800).default(86_400).describe('maximum length of a block'),
-  TELLTALE_INGEST_TRUSTED_PROXIES: networks
+  TELLTALE_INGEST_BLOCK_LONGEST_S: integerSetting(1, 604_800).default(86_400).describe('maximum length of a block'),
+  TELLTALE_INGEST_TRUSTED_PROXIES: networksSetting
     .default([])
     .describe('addresses and networks of proxies whose `X-Forwarded-For` is trusted, separated by commas'),
   TELLTALE_INGEST_TLS_CERT_PATH: z
@@ -96,7 +102,7 @@ export const ingestSettings = {
     .url({ protocol: /^(mqtts?|wss?)$/, error: 'must be an mqtt:// or mqtts:// URL' })
     .optional()
     .describe('MQTT broker; without it, ingest accepts only HTTP'),
-  TELLTALE_INGEST_MQTT_CONNECTIONS: integer(1, 256)
+  TELLTALE_INGEST_MQTT_CONNECTIONS: integerSetting(1, 256)
     .default(32)
     .describe('connections to the broker, each with one message at a time'),
   TELLTALE_INGEST_MQTT_CLIENT_ID: z

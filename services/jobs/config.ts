@@ -2,11 +2,11 @@ import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
 import {
   foreignPrefixes,
-  integer,
+  integerSetting,
   jobsSettings,
   keyRingSettings,
   logSettings,
-  port,
+  portSetting,
   postgresSettings,
   redisSettings,
 } from '../../platform/config/fragments.ts';
@@ -20,10 +20,12 @@ const ownSettings = {
   ...keyRingSettings,
   ...jobsSettings,
   TELLTALE_JOBS_HOST: z.string().default('127.0.0.1').describe('address for metrics and health'),
-  TELLTALE_JOBS_ADMIN_PORT: port.default(SERVICES.jobs.adminPort).describe('port for metrics and health'),
-  TELLTALE_JOBS_AT_ONCE: integer(1, 16).default(1).describe('jobs that run at the same time; each can use a core'),
-  TELLTALE_JOBS_TIME_LIMIT_S: integer(10, 86_400).default(900).describe('longest time that a job may run'),
-  TELLTALE_JOBS_DATABASE_CONNECTIONS: integer(1, 100)
+  TELLTALE_JOBS_ADMIN_PORT: portSetting.default(SERVICES.jobs.adminPort).describe('port for metrics and health'),
+  TELLTALE_JOBS_AT_ONCE: integerSetting(1, 16)
+    .default(1)
+    .describe('jobs that run at the same time; each can use a core'),
+  TELLTALE_JOBS_TIME_LIMIT_S: integerSetting(10, 86_400).default(900).describe('longest time that a job may run'),
+  TELLTALE_JOBS_DATABASE_CONNECTIONS: integerSetting(1, 100)
     .default(4)
     .describe('database connections; 1 for the embedded database, where jobs then use at most half of the time'),
 };

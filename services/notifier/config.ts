@@ -2,12 +2,12 @@ import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
 import {
   foreignPrefixes,
-  integer,
+  integerSetting,
   jobsSettings,
   keyRingSettings,
   logSettings,
-  networks,
-  port,
+  networksSetting,
+  portSetting,
   postgresSettings,
   publicUrlSettings,
   redisSettings,
@@ -27,14 +27,16 @@ export const notifierSettings = {
   ...keyRingSettings,
   ...publicUrlSettings,
   TELLTALE_NOTIFIER_HOST: z.string().default('127.0.0.1').describe('address for metrics and health'),
-  TELLTALE_NOTIFIER_ADMIN_PORT: port.default(SERVICES.notifier.adminPort).describe('port for metrics and health'),
-  TELLTALE_NOTIFIER_JOBS: integer(1, 200)
+  TELLTALE_NOTIFIER_ADMIN_PORT: portSetting
+    .default(SERVICES.notifier.adminPort)
+    .describe('port for metrics and health'),
+  TELLTALE_NOTIFIER_JOBS: integerSetting(1, 200)
     .default(16)
     .describe('concurrent sends per channel, unless the channel sets its own limit'),
-  TELLTALE_NOTIFIER_MAP_WAIT_MS: integer(0, 60_000)
+  TELLTALE_NOTIFIER_MAP_WAIT_MS: integerSetting(0, 60_000)
     .default(300)
     .describe('milliseconds that an earthquake email waits for its map before it is sent without one'),
-  TELLTALE_NOTIFIER_ALLOWED_NETWORKS: networks
+  TELLTALE_NOTIFIER_ALLOWED_NETWORKS: networksSetting
     .default([])
     .describe(
       'private addresses and networks that webhooks may reach, separated by commas, such as 192.168.1.0/24; public ones are always allowed',
@@ -74,7 +76,7 @@ export const notifierSettings = {
     .stringbool()
     .default(false)
     .describe('alerts are read from the alert stream, so a rule without a notification route is not a health problem'),
-  TELLTALE_NOTIFIER_DATABASE_CONNECTIONS: integer(1, 100)
+  TELLTALE_NOTIFIER_DATABASE_CONNECTIONS: integerSetting(1, 100)
     .default(6)
     .describe('database connections; 1 for the embedded database'),
 };

@@ -2,10 +2,10 @@ import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
 import {
   foreignPrefixes,
-  integer,
-  keepSettings,
+  integerSetting,
+  retentionSettings,
   logSettings,
-  port,
+  portSetting,
   postgresSettings,
   redisSettings,
 } from '../../platform/config/fragments.ts';
@@ -17,31 +17,33 @@ export const workerSettings = {
   ...redisSettings,
   ...postgresSettings,
   TELLTALE_WORKER_HOST: z.string().default('127.0.0.1').describe('address for metrics and health'),
-  TELLTALE_WORKER_ADMIN_PORT: port.default(SERVICES.worker.adminPort).describe('port for metrics and health'),
-  TELLTALE_WORKER_LEASE_MS: integer(500, 60_000).default(3000).describe('how long a dead worker keeps its shards'),
-  TELLTALE_WORKER_ALERTS_KEEP_S: integer(3600, 31_622_400)
+  TELLTALE_WORKER_ADMIN_PORT: portSetting.default(SERVICES.worker.adminPort).describe('port for metrics and health'),
+  TELLTALE_WORKER_LEASE_MS: integerSetting(500, 60_000)
+    .default(3000)
+    .describe('how long a dead worker keeps its shards'),
+  TELLTALE_WORKER_ALERTS_KEEP_S: integerSetting(3600, 31_622_400)
     .default(86_400)
     .describe(
       'how long stored alerts stay in Redis for subscribers that come back; at least `TELLTALE_BROADCASTER_WINDOW_S`',
     ),
-  TELLTALE_WORKER_WAIT_REPLICAS: integer(0, 5)
+  TELLTALE_WORKER_WAIT_REPLICAS: integerSetting(0, 5)
     .default(0)
     .describe('replicas of Redis that must have an alert before the worker forgets its cause'),
-  TELLTALE_WORKER_WAIT_MS: integer(1, 1500).default(500).describe('how long they may take'),
-  TELLTALE_WORKER_PERSIST_LANES: integer(1, 16)
+  TELLTALE_WORKER_WAIT_MS: integerSetting(1, 1500).default(500).describe('how long they may take'),
+  TELLTALE_WORKER_PERSIST_LANES: integerSetting(1, 16)
     .default(4)
     .describe('batches stored at the same time; each uses a database connection, beside three others'),
-  TELLTALE_WORKER_READ_COUNT: integer(1, 10_000)
+  TELLTALE_WORKER_READ_COUNT: integerSetting(1, 10_000)
     .default(1000)
     .describe('most messages read from a shard at once; fewer if they are large'),
-  ...keepSettings,
-  TELLTALE_WORKER_KEEP_DEMO_MINUTES: integer(2, 525_600)
+  ...retentionSettings,
+  TELLTALE_WORKER_KEEP_DEMO_MINUTES: integerSetting(2, 525_600)
     .default(30)
     .describe("minutes to keep the readings and alerts of the [demo](demo.md)'s simulated devices"),
-  TELLTALE_WORKER_BATCH_READINGS: integer(1, 100_000)
+  TELLTALE_WORKER_BATCH_READINGS: integerSetting(1, 100_000)
     .default(40_000)
     .describe('most readings stored in one statement; long texts count as several'),
-  TELLTALE_WORKER_BATCH_MS: integer(0, 2000)
+  TELLTALE_WORKER_BATCH_MS: integerSetting(0, 2000)
     .default(200)
     .describe('how long a small batch waits for more readings; alerts do not wait'),
 };

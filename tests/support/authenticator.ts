@@ -1,4 +1,4 @@
-import { codeOf, stepAt } from '../../core/access/one-time-codes.ts';
+import { totpCode, totpStepAt } from '../../core/access/totp.ts';
 
 const BASE32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
@@ -15,6 +15,6 @@ export class Authenticator {
 
   /** @param stepsOff how wrong its clock is, in steps of 30 s */
   code(stepsOff = 0): string {
-    return codeOf(this.secret, stepAt(Date.now()) + stepsOff);
+    return totpCode(this.secret, totpStepAt(Date.now()) + stepsOff);
   }
 }

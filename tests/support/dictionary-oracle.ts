@@ -1,5 +1,5 @@
 import * as oracle from 'structured-headers';
-import type { BareItem, DictionaryMember, Parameters } from '../../contracts/protocol/structured-fields.ts';
+import type { BareItem, DictionaryMember, ItemParameters } from '../../contracts/protocol/structured-fields.ts';
 
 /** Dictionaries in one plain form, in which ours and an independent implementation's can be compared. */
 export type Plain = unknown;
@@ -8,7 +8,7 @@ function plainBare(bare: BareItem): Plain {
   return bare.type === 'bytes' ? `:${Buffer.from(bare.base64, 'base64').toString('hex')}` : bare.value;
 }
 
-function plainParameters(parameters: Parameters): Plain {
+function plainParameters(parameters: ItemParameters): Plain {
   return [...new Map(parameters.map(([name, bare]) => [name, plainBare(bare)]))];
 }
 

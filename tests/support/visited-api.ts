@@ -1,4 +1,4 @@
-import { PasswordHashes } from '../../platform/crypto/password-hashes.ts';
+import { PasswordHasher } from '../../platform/crypto/password-hashes.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { openApi, type Answer, type RunningApi } from './running-api.ts';
 import type { ServiceSettings } from './process.ts';
@@ -26,7 +26,7 @@ export class VisitedApi implements AsyncDisposable {
     const token = await this.running.signInAs(account);
     if (account.role !== 'admin') return token;
     const { database } = this.running.stores;
-    const hash = await new PasswordHashes().hash('correct horse battery staple');
+    const hash = await new PasswordHasher().hash('correct horse battery staple');
     await database.query('UPDATE accounts SET password_hash = $2 WHERE handle = $1', [account.handle, hash]);
     return String((await this.running.signInByLink(account.handle)).body['access_token']);
   }

@@ -1,5 +1,5 @@
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import type { DecimalComma } from '../../../core/text/decimal-comma.ts';
+import type { TableNumberParser } from '../../../core/text/decimal-comma.ts';
 import { parseMoment } from './parse-moment.ts';
 
 export const MEMBERS = ['device', 'metric', 'time', 'value', 'unit', 'lat', 'lon'] as const;
@@ -12,9 +12,9 @@ const NOTHING = /^(|null|nan|na|n\/a|none)$/i;
 export class ReadingFields {
   readonly #members: ReadonlyMap<string, unknown>;
   readonly #refusal: string;
-  readonly #comma: DecimalComma;
+  readonly #comma: TableNumberParser;
 
-  constructor(members: ReadonlyMap<string, unknown>, refusal: string, comma: DecimalComma) {
+  constructor(members: ReadonlyMap<string, unknown>, refusal: string, comma: TableNumberParser) {
     this.#members = members;
     this.#refusal = refusal;
     this.#comma = comma;

@@ -6,7 +6,7 @@ import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { DecimalComma } from '../../../core/text/decimal-comma.ts';
+import { TableNumberParser } from '../../../core/text/decimal-comma.ts';
 import { parseTable } from '../../../core/text/parse-table.ts';
 import { MEMBERS, ReadingFields, textOf } from './reading-fields.ts';
 
@@ -27,7 +27,7 @@ const TABLE_EXAMPLE = 'dev-1,temperature,2026-11-22T10:00:00Z,21.5 below device,
  */
 export function parseReadingsFile(text: string, file: string): readonly RunPack[] {
   const written = /^\s*[{[]/.test(text) ? parseObjects(text, file) : parseRows(text, file);
-  const comma = new DecimalComma(
+  const comma = new TableNumberParser(
     written.flatMap(({ members }) => ['value', 'lat', 'lon'].map((name) => textOf(members.get(name)))),
   );
   return written

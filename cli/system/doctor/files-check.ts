@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readValues, type Environment } from '../../../platform/config/read-values.ts';
+import { readSettingValues, type Environment } from '../../../platform/config/read-values.ts';
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
 import { explainUnreadable } from '../../../platform/files/read-text-file.ts';
 import { GEOIP_FIX, parseGeoIpDatabase } from '../../../platform/geoip/geoip-database.ts';
@@ -22,7 +22,7 @@ const CERT = 'TELLTALE_INGEST_TLS_CERT_PATH';
 
 /** The files that settings name: whether they are there, and whether the service that reads them can use them. */
 export function checkFiles(environment: Environment): readonly Finding[] {
-  const { values } = readValues(PATH_SETTINGS, environment);
+  const { values } = readSettingValues(PATH_SETTINGS, environment);
   const unreadable = new Map<string, Finding>();
   for (const [setting, path] of Object.entries(values)) {
     const finding = checkReadable(setting, path);

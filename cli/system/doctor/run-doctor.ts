@@ -1,5 +1,5 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { readValues } from '../../../platform/config/read-values.ts';
+import { readSettingValues } from '../../../platform/config/read-values.ts';
 import { tellResult, type OutputOptions } from '../../output/tell.ts';
 import { loadEffectiveRetention } from '../retention/find-retention.ts';
 import { lookForStores, type StoreUrls } from '../../stores/find-stores.ts';
@@ -35,7 +35,7 @@ async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promi
   // Running services have already verified their shard count against Redis.
   const shards =
     running?.settings === undefined
-      ? readValues(['TELLTALE_SHARDS'], commandEnvironment()).values['TELLTALE_SHARDS']
+      ? readSettingValues(['TELLTALE_SHARDS'], commandEnvironment()).values['TELLTALE_SHARDS']
       : undefined;
   const redisCheck = checkRedis(redisUrl, shards);
   const readingsDays = redisCheck

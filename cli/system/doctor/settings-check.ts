@@ -9,7 +9,7 @@ import {
   readSettingsFile,
   settingsFileIn,
 } from '../../../platform/config/settings-file.ts';
-import { explainUnreadFile } from '../../../platform/config/unread-file.ts';
+import { explainIgnoredDotenv } from '../../../platform/config/dotenv-warning.ts';
 import { isAlive } from '../../../platform/lifecycle/is-alive.ts';
 import { configurations } from '../../../services/configurations.ts';
 import type { StoreUrls } from '../../stores/find-stores.ts';
@@ -55,7 +55,7 @@ function validateSettings(environment: Environment, stores: StoreUrls): readonly
     }
   }
   const all = [...findings.values(), ...checkFiles(complete)];
-  const unread = explainUnreadFile();
+  const unread = explainIgnoredDotenv();
   const notes = unread === undefined ? [] : [ok('settings', unread)];
   return [...(all.length === 0 ? [ok('settings', 'every service starts with these settings')] : all), ...notes];
 }

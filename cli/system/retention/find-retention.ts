@@ -1,5 +1,5 @@
 import { retentionDaysOf, type RetentionDays } from '../../../control/system/retention/policies.ts';
-import { keepSettings } from '../../../platform/config/fragments.ts';
+import { retentionSettings } from '../../../platform/config/fragments.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';
 import { readRetention } from '../../../platform/redis/retention-report.ts';
 import { withRedis } from '../../stores/with-stores.ts';
@@ -14,6 +14,6 @@ export interface EffectiveRetention {
 export async function loadEffectiveRetention(redisUrl: string | undefined): Promise<EffectiveRetention> {
   const reported = redisUrl === undefined ? undefined : await withRedis(redisUrl, readRetention).catch(() => undefined);
   if (reported !== undefined) return { days: reported, source: 'worker' };
-  const config = loadConfig({ shape: keepSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());
+  const config = loadConfig({ shape: retentionSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());
   return { days: retentionDaysOf(config), source: 'settings' };
 }

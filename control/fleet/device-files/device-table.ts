@@ -2,8 +2,8 @@ import { DEVICE_COLUMNS, type DeviceColumn, type ImportMistake } from '../../../
 import { newDeviceSchema, type NewDevice } from '../../../contracts/operations/device.ts';
 import { explainCoordinate } from '../../../core/geo/coordinate-text.ts';
 import { closestWord } from '../../../core/text/closest-word.ts';
-import { DecimalComma } from '../../../core/text/decimal-comma.ts';
-import { textOfCell } from '../../../core/text/format-csv.ts';
+import { TableNumberParser } from '../../../core/text/decimal-comma.ts';
+import { unescapeCsvCell } from '../../../core/text/format-csv.ts';
 import { parseTable, type TableRow } from '../../../core/text/parse-table.ts';
 import { parseInput } from '../../outcome.ts';
 
@@ -59,7 +59,7 @@ export function parseDeviceTable(text: string): DeviceTable {
   }
   const { columns, ignored, mistakes: errors } = readHeader(head);
   const rows = table.slice(at + 1);
-  const comma = new DecimalComma(
+  const comma = new TableNumberParser(
     rows.flatMap(({ cells }) => NUMERIC_COLUMNS.map((name) => cells[columns.get(name)?.index ?? -1] ?? '')),
   );
   const read = rows.map((row) => readRow(row, columns, comma));
@@ -95,14 +95,14 @@ function readHeader({ line, cells }: TableRow) {
   return { columns, ignored, mistakes: errors };
 }
 
-function readRow({ line, cells }: TableRow, columns: Columns, comma: DecimalComma) {
+function readRow({ line, cells }: TableRow, columns: Columns, comma: TableNumberParser) {
   const errors: ImportMistake[] = [];
   const addError = (name: DeviceColumn | undefined, detail: string): void => {
     errors.push({ line, column: name === undefined ? null : (columns.get(name)?.head ?? name), detail });
   };
   const given = Object.fromEntries(
     [...columns].flatMap(([name, { index }]) => {
-      const cell = textOfCell(cells[index] ?? '');
+      const cell = unescapeCsvCell(cells[index] ?? '');
       const value = NUMERIC_COLUMNS.includes(name) ? readNumber(name, cell, comma, addError) : readText(name, cell);
       return value === undefined ? [] : [[SCHEMA_FIELDS[name] ?? name, value]];
     }),
@@ -142,7 +142,7 @@ function caseOf(name: 'class' | 'status', cell: string): string {
 function readNumber(
   name: DeviceColumn,
   cell: string,
-  comma: DecimalComma,
+  comma: TableNumberParser,
   addError: (name: DeviceColumn, detail: string) => void,
 ): number | undefined {
   if (MISSING_VALUE.test(cell)) return undefined;

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import type { DrawnZone } from '../../../core/geo/zone-collection.ts';
+import type { ParsedZone } from '../../../core/geo/zone-collection.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { compareMembers, type AuditFact } from '../../security/audit/audit-entry.ts';
@@ -60,7 +60,7 @@ const ROUNDING_TOLERANCE = 0.000_01;
 export async function importZones(
   stores: DatabaseStore,
   actor: Actor,
-  zones: readonly DrawnZone[],
+  zones: readonly ParsedZone[],
   expectedVersions?: ReadonlyMap<string, number>,
 ): Promise<Outcome<Written<ImportedZones>>> {
   const foreign = actor.zones === null ? undefined : zones.find(({ id }) => actor.zones?.includes(id) !== true);

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { findStep, otpauthUri, toBase32 } from '../../../core/access/one-time-codes.ts';
+import { findTotpStep, otpauthUri, toBase32 } from '../../../core/access/totp.ts';
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import {
@@ -58,7 +58,7 @@ export async function enableSecondFactor(
     const sealed = rows[0]?.sealed ?? null;
     if (sealed === null) return refuseCode(nowMs);
     const text = keyRing.open(sealed, placeOfSecret('totp_next_sealed', id));
-    const step = findStep(Buffer.from(text, 'base64url'), code.replaceAll(/\s/g, ''), { nowMs, usedStep: null });
+    const step = findTotpStep(Buffer.from(text, 'base64url'), code.replaceAll(/\s/g, ''), { nowMs, usedStep: null });
     if (step === undefined) return refuseCode(nowMs);
     await client.query(
       'UPDATE accounts SET totp_sealed = $2, totp_next_sealed = NULL, totp_step = $3, version = version + 1 WHERE id = $1',

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { findStep } from '../../../core/access/one-time-codes.ts';
+import { findTotpStep } from '../../../core/access/totp.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 
@@ -35,7 +35,7 @@ export async function checkCode(
     return rowCount === 0 ? refuseCode(nowMs) : { ok: true, value: undefined };
   }
   const secret = Buffer.from(keyRing.open(factor.sealed, placeOfSecret('totp_sealed', account)), 'base64url');
-  const step = findStep(secret, typed, { nowMs, usedStep: factor.step === null ? null : Number(factor.step) });
+  const step = findTotpStep(secret, typed, { nowMs, usedStep: factor.step === null ? null : Number(factor.step) });
   if (step === undefined) return refuseCode(nowMs);
   await client.query('UPDATE accounts SET totp_step = $2 WHERE id = $1', [account, step]);
   return { ok: true, value: undefined };

@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import type { NewDrill } from '../../../contracts/operations/drills.ts';
 import { accept } from '../../../core/result.ts';
 import { ROLES } from '../../../core/roles.ts';
-import { localMomentMs } from '../../../core/time/local-moment.ts';
+import { localTimeToUnixMs } from '../../../core/time/local-timestamp.ts';
 import { handleOf } from '../../alerting/alerts/stored-alert.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -25,7 +25,7 @@ export async function startDrill(
 ): Promise<Outcome<{ readonly id: string }>> {
   const { name, time_zone: timeZone, at, lasts_s: lastsS, at_night: atNight, to, channels } = drill;
   const nowMs = Date.now();
-  const startsMs = at === undefined ? nowMs : localMomentMs(at, timeZone);
+  const startsMs = at === undefined ? nowMs : localTimeToUnixMs(at, timeZone);
   if (startsMs < nowMs - 60_000) {
     const detail = 'is in the past: choose a later time';
     return refuse('schema-invalid', `at ${detail}`, [{ pointer: '/at', detail }]);

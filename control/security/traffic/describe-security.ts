@@ -1,5 +1,5 @@
 import type { Anomaly, Security, Visitor, VisitorBlock } from '../../../contracts/api/security.ts';
-import { ANOMALIES } from '../../../core/access/visitor-anomalies.ts';
+import { ANOMALIES } from '../../../core/access/client-anomalies.ts';
 import { accept } from '../../../core/result.ts';
 import { refuseBelow, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';

@@ -5,9 +5,9 @@ import {
   findAnomaly,
   type Anomaly,
   type AnomalyLimits,
-  type VisitorRecord,
-} from '../../../core/access/visitor-anomalies.ts';
-import { decideTerm, type BlockPolicy, type BlockTerm } from '../../../core/limits/block-term.ts';
+  type ClientRejections,
+} from '../../../core/access/client-anomalies.ts';
+import { nextBlockTerm, type BlockPolicy, type BlockTerm } from '../../../core/limits/block-term.ts';
 import { accept } from '../../../core/result.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
@@ -23,7 +23,7 @@ export interface WatchOptions {
 }
 
 /** Somebody who behaves unlike others. */
-interface Suspect extends VisitorRecord {
+interface Suspect extends ClientRejections {
   readonly address: string;
   readonly before: BlockTerm | undefined;
 }
@@ -48,7 +48,7 @@ export async function watchVisitors(
       if (anomaly === undefined) continue;
       // Whoever is blocked there would be shut out with a stranger.
       if (suspect.isShared) await insertSecurityEvents(client, [eventOf(suspect, anomaly, undefined, nowMs)]);
-      else facts.push(await block(client, suspect, anomaly, decideTerm(suspect.before, terms, nowMs), nowMs));
+      else facts.push(await block(client, suspect, anomaly, nextBlockTerm(suspect.before, terms, nowMs), nowMs));
     }
     return accept({ result: facts.length, facts });
   });

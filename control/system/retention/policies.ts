@@ -1,6 +1,6 @@
-import type { keepSettings } from '../../../platform/config/fragments.ts';
+import type { retentionSettings } from '../../../platform/config/fragments.ts';
 
-type Setting = keyof typeof keepSettings;
+type Setting = keyof typeof retentionSettings;
 export type RetentionConfig = Readonly<Record<Setting, number>>;
 
 /** Every table that grows with time, and the setting (or fixed number of days) that bounds it. */

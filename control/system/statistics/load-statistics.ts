@@ -3,7 +3,7 @@ import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { QUARTER_S } from '../../../contracts/redis/intake.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { accept } from '../../../core/result.ts';
-import { openTimeZone, stepLengthOf, type LocalTime } from '../../../core/time/local-steps.ts';
+import { openTimeZone, bucketSizeForRange, type LocalTime } from '../../../core/time/local-steps.ts';
 import type { Actor } from '../../actor.ts';
 import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
@@ -83,8 +83,8 @@ async function sumUp(
   { fromMs, toMs, timeZone, localTime }: Range,
 ): Promise<Omit<Statistics, 'noticed'>> {
   const { database } = stores;
-  const step = stepLengthOf(fromMs, toMs);
-  const stepsMs = localTime.stepsOf(fromMs, toMs, step);
+  const step = bucketSizeForRange(fromMs, toMs);
+  const stepsMs = localTime.bucketStarts(fromMs, toMs, step);
   const scope = { zones, device, stepsS: stepsMs.map((ms) => ms / 1000), toS: toMs / 1000 };
 
   // One after the other: an embedded database has one session for everybody, who come in between.

@@ -2,7 +2,7 @@
  * A geofence rule looks at the positions that a device reports: whether they are in a zone, or outside of it. See hysteresis.ts for
  * the state machine. A position that is not newer than the newest changes nothing.
  */
-import { covers, type ZoneArea } from '../../geo/zone-area.ts';
+import { areaCovers, type ZoneArea } from '../../geo/zone-area.ts';
 import { isNews, judgeMeasure, type HysteresisState, type Limits } from './hysteresis.ts';
 import { POSITION, type Evaluation, type NumericReading } from '../engine/reading-evaluation.ts';
 import type { GeofenceRule } from '../rules/rule.ts';
@@ -22,7 +22,7 @@ export function evaluateGeofence(
 ): Evaluation<GeofenceState> {
   const { device, timeUs, position } = reading;
   if (area === undefined || position === undefined || !isNews(before, reading)) return { state: before };
-  const isThere = covers(area, position) === (rule.when === 'inside');
+  const isThere = areaCovers(area, position) === (rule.when === 'inside');
   const measure = { metric: POSITION, timeUs, value: isThere ? 1 : 0 };
   const state: GeofenceState = { kind: 'geofence', ...judgeMeasure(limitsOfFence(rule), before, measure, NAMES) };
   const readings = (): readonly NumericReading[] => [

@@ -10,7 +10,7 @@ import {
 import {
   SIGNATURE_BYTES,
   type EnvelopeClaim,
-  type EnvelopeRefusal,
+  type EnvelopeRejection,
 } from '../../../contracts/protocol/envelope-claim.ts';
 import {
   formatJwsEnvelope,
@@ -26,7 +26,7 @@ import { rarely } from '../arbitraries/rarely.ts';
 import { createTarget } from '../fuzz-target.ts';
 import { readReferenceCbor } from '../oracles/reference-cbor.ts';
 
-function assertClosed(parsed: Result<EnvelopeClaim, EnvelopeRefusal>): void {
+function assertClosed(parsed: Result<EnvelopeClaim, EnvelopeRejection>): void {
   if (parsed.ok) {
     assert.equal(parsed.value.signature.length, SIGNATURE_BYTES);
     assert.ok(Number.isSafeInteger(parsed.value.createdS) && parsed.value.createdS >= 0);

@@ -19,7 +19,7 @@ import { channelIn } from '../channel-in.ts';
 import { defineScript, type Script } from '../script.ts';
 import type { Redis } from '../open-redis.ts';
 import { untilSafe, type SafetyWait } from '../until-safe.ts';
-import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 /** A transition that a rule asks for; identity and version are the log's to give. */
 export interface TransitionRequest {
@@ -279,7 +279,7 @@ export class AlertLog {
 
   #remember(field: string, kept: KeptAlert): void {
     this.#remembered.delete(field);
-    forgetOldest(this.#remembered, MOST_REMEMBERED);
+    evictOldest(this.#remembered, MOST_REMEMBERED);
     this.#remembered.set(field, kept);
   }
 

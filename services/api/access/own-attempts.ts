@@ -1,4 +1,4 @@
-import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 const MINUTE_MS = 60_000;
 const LONGEST_WAIT_MS = 24 * 3_600_000;
@@ -27,7 +27,7 @@ export class OwnAttempts {
       known.count = 0;
     }
     this.#failures.delete(key);
-    forgetOldest(this.#failures, MOST_KEPT);
+    evictOldest(this.#failures, MOST_KEPT);
     this.#failures.set(key, known);
     return 0;
   }

@@ -8,7 +8,7 @@ import {
   type MatchChange,
 } from '../../../core/alerts/alert-filter.ts';
 import { warnedRadiusM } from '../../../core/alerts/warned-area.ts';
-import { boxesAround, mergeOverlapping, type Box } from '../../../core/geo/box.ts';
+import { boxesAround, mergeOverlapping, type BoundingBox } from '../../../core/geo/box.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { Shaking } from '../../../core/seismology/shaking.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
@@ -146,17 +146,17 @@ function indexedZones({ zones, ownZones }: AlertFilter): Iterable<string> | unde
   return zones ?? ownZones;
 }
 
-function pointBox({ lat, lon }: Position): Box {
+function pointBox({ lat, lon }: Position): BoundingBox {
   return { west: lon, south: lat, east: lon, north: lat };
 }
 
-function warnedBoxes(shaking: Shaking | undefined): readonly Box[] {
+function warnedBoxes(shaking: Shaking | undefined): readonly BoundingBox[] {
   return (shaking?.warned ?? []).flatMap((footprint) => {
     const radiusM = warnedRadiusM(footprint);
     return radiusM === undefined ? [] : boxesAround(footprint, radiusM);
   });
 }
 
-function toRectangle({ west, south, east, north }: Box): Omit<IndexedBox, 'set'> {
+function toRectangle({ west, south, east, north }: BoundingBox): Omit<IndexedBox, 'set'> {
   return { minX: west, minY: south, maxX: east, maxY: north };
 }

@@ -1,14 +1,14 @@
 import {
-  addPoints,
+  addFailurePoints,
   isOverLimit,
-  pointsAt,
+  failurePointsAt,
   type FailurePolicy,
   type FailureScore,
 } from '../../../core/limits/failure-score.ts';
 import { formatBlockedSource, type BlockedSource } from '../../../contracts/redis/source-block.ts';
 import { FAILURE_POINTS, type AuthFailure } from './failure.ts';
 import type { RecentAdmissions } from './recent-admissions.ts';
-import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 /**
  * Memory bound, about 150 bytes each. An attack from more sources evicts the oldest scores, so that none is blocked.
@@ -59,15 +59,15 @@ export class FailureTracker {
   evictExpired(nowMs: number): void {
     for (const scores of [this.#addresses, this.#pairs]) {
       for (const [name, score] of scores) {
-        if (pointsAt(score, this.#policy, nowMs) === 0) scores.delete(name);
+        if (failurePointsAt(score, this.#policy, nowMs) === 0) scores.delete(name);
       }
     }
   }
 
   #addAndCheck(scores: Map<string, FailureScore>, name: string, points: number, nowMs: number): boolean {
     const before = scores.get(name);
-    if (before === undefined) forgetOldest(scores, MAX_SCORES);
-    const score = addPoints(before, points, this.#policy, nowMs);
+    if (before === undefined) evictOldest(scores, MAX_SCORES);
+    const score = addFailurePoints(before, points, this.#policy, nowMs);
     scores.set(name, score);
     return isOverLimit(score, this.#policy);
   }

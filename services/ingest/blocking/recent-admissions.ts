@@ -1,5 +1,5 @@
 import { formatBlockedSource, type BlockedSource } from '../../../contracts/redis/source-block.ts';
-import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 /** A source admitted within this time is exempt from automatic blocks. */
 const EXEMPTION_MS = 600_000;
@@ -111,7 +111,7 @@ export class RecentAdmissions {
   }
 
   #insert<V>(map: Map<string, V>, key: string, value: V): void {
-    forgetOldest(map, MAX_ENTRIES);
+    evictOldest(map, MAX_ENTRIES);
     map.set(key, value);
   }
 }

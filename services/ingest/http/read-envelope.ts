@@ -3,12 +3,12 @@ import {
   SENML_CBOR,
   SENML_JSON,
   type EnvelopeClaim,
-  type EnvelopeRefusal,
+  type EnvelopeRejection,
   type PackMediaType,
 } from '../../../contracts/protocol/envelope-claim.ts';
 import { parseHttpEnvelope } from '../../../contracts/protocol/http-signature.ts';
 import { JWS_MEDIA_TYPE, parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
-import { plainTypeOf } from '../../../contracts/protocol/media-type.ts';
+import { normaliseMediaType } from '../../../contracts/protocol/media-type.ts';
 import type { Result } from '../../../core/result.ts';
 import type { RequestHeaders } from '../http-request.ts';
 
@@ -22,7 +22,7 @@ export const ACCEPTED_MEDIA_TYPES = `${SENML_JSON}, ${SENML_CBOR}, ${JWS_MEDIA_T
 
 /** Returns undefined for an unsupported content type. */
 export function envelopeFormOf(contentType: string): EnvelopeForm | undefined {
-  switch (plainTypeOf(contentType)) {
+  switch (normaliseMediaType(contentType)) {
     case SENML_JSON:
       return { kind: 'http-signature', mediaType: SENML_JSON };
     case SENML_CBOR:
@@ -38,7 +38,7 @@ export function readEnvelope(
   form: EnvelopeForm,
   headers: RequestHeaders,
   content: Uint8Array,
-): Result<EnvelopeClaim, EnvelopeRefusal> {
+): Result<EnvelopeClaim, EnvelopeRejection> {
   switch (form.kind) {
     case 'http-signature':
       return parseHttpEnvelope(headers, form.mediaType, content);

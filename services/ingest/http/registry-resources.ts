@@ -1,5 +1,5 @@
-import { MAX_REQUEST_BYTES, REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
-import { plainTypeOf } from '../../../contracts/protocol/media-type.ts';
+import { MAX_REGISTRY_REQUEST_BYTES, REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
+import { normaliseMediaType } from '../../../contracts/protocol/media-type.ts';
 import type { RegistryRequestKind } from '../../../contracts/redis/registry-request.ts';
 import { accept, reject } from '../../../core/result.ts';
 import { rejected } from '../outcome.ts';
@@ -35,9 +35,9 @@ export function createRequestStatusResource(
 function jsonResource(decide: (headers: RequestHeaders) => BodyHandler): HttpResource {
   return {
     method: 'POST',
-    maxContentBytes: MAX_REQUEST_BYTES,
+    maxContentBytes: MAX_REGISTRY_REQUEST_BYTES,
     open: (headers) =>
-      plainTypeOf(headers.contentType) === REQUEST_MEDIA_TYPE
+      normaliseMediaType(headers.contentType) === REQUEST_MEDIA_TYPE
         ? accept(decide(headers))
         : reject(rejected('unsupported-media-type', { detail: `the content type must be ${REQUEST_MEDIA_TYPE}` })),
   };

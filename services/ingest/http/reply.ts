@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { HttpResponse } from '../../../platform/http/uws.ts';
 import { problemOf } from '../../../contracts/protocol/problem.ts';
-import { formatPolicy, formatRateLimit } from '../../../core/limits/rate-limit-status.ts';
+import { formatRateLimitPolicy, formatRateLimit } from '../../../core/limits/rate-limit-status.ts';
 import type { RegistryResponse, HttpOutcome, IngestOutcome } from '../outcome.ts';
 
 /** Sends the response in one write. The caller must check that the request was not aborted. */
@@ -44,6 +44,6 @@ function writeRegistryResponse(response: HttpResponse, outcome: RegistryResponse
 function writeRateLimit(response: HttpResponse, { rateLimit }: Pick<IngestOutcome, 'rateLimit'>): void {
   if (rateLimit === undefined) return;
   response
-    .writeHeader('RateLimit-Policy', formatPolicy(rateLimit.policy))
+    .writeHeader('RateLimit-Policy', formatRateLimitPolicy(rateLimit.policy))
     .writeHeader('RateLimit', formatRateLimit(rateLimit));
 }

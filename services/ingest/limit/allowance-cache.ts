@@ -1,6 +1,6 @@
 import type { LimitPolicy } from '../../../core/limits/gcra.ts';
 import { Allowance } from '../../../core/limits/allowance.ts';
-import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 /** Memory bound, about 200 bytes each. An evicted allowance starts full again until the next sync with Redis. */
 const MAX_ALLOWANCES = 100_000;
@@ -28,7 +28,7 @@ export class AllowanceCache {
   find(id: string, policies: readonly LimitPolicy[]): Allowance {
     const cached = this.#allowances.get(id);
     if (cached?.policies === policies) return cached;
-    forgetOldest(this.#allowances, MAX_ALLOWANCES);
+    evictOldest(this.#allowances, MAX_ALLOWANCES);
     const { key, slot } = this.#locate(id);
     const allowance = new Allowance(key, slot, policies);
     this.#allowances.set(id, allowance);
@@ -38,7 +38,7 @@ export class AllowanceCache {
   /** Evicts the allowances that have fully refilled, except those for which `isNeeded` is true. */
   evictFull(nowUs: number, isNeeded: (allowance: Allowance) => boolean): void {
     for (const [id, allowance] of this.#allowances) {
-      if (allowance.isWhole(nowUs) && !isNeeded(allowance)) this.#allowances.delete(id);
+      if (allowance.isFull(nowUs) && !isNeeded(allowance)) this.#allowances.delete(id);
     }
   }
 }

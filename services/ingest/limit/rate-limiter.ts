@@ -4,7 +4,7 @@ import type { LimitPolicy } from '../../../core/limits/gcra.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { LimitScript } from '../../../platform/redis/limit-script.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { Allowance, judge, type LimitVerdict } from '../../../core/limits/allowance.ts';
+import { Allowance, consumeAllowances, type LimitVerdict } from '../../../core/limits/allowance.ts';
 import { AllowanceCache } from './allowance-cache.ts';
 
 export interface RateLimits {
@@ -128,12 +128,12 @@ export class RateLimiter {
   }
 
   #consume(allowances: readonly Allowance[], nowUs: number): LimitVerdict {
-    const verdict = judge(allowances, nowUs);
+    const verdict = consumeAllowances(allowances, nowUs);
     if (verdict.allowed) {
       for (const allowance of allowances) {
         if (allowance === this.#overall) continue;
         this.#unreported.add(allowance);
-        if (allowance.isMuchUsed(nowUs)) this.#urgent.add(allowance);
+        if (allowance.isHeavilyUsed(nowUs)) this.#urgent.add(allowance);
       }
     }
     return verdict;

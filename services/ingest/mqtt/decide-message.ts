@@ -1,5 +1,5 @@
 import { parseCoseEnvelope } from '../../../contracts/protocol/cose-envelope.ts';
-import type { EnvelopeClaim, EnvelopeRefusal } from '../../../contracts/protocol/envelope-claim.ts';
+import type { EnvelopeClaim, EnvelopeRejection } from '../../../contracts/protocol/envelope-claim.ts';
 import { MAX_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import type { DeviceId } from '../../../core/identity/ids.ts';
@@ -39,7 +39,7 @@ export async function handleMqttMessage(
 }
 
 /** Checks the size again, because the broker may allow larger messages. */
-function readEnvelope(payload: Uint8Array): Result<EnvelopeClaim, EnvelopeRefusal> {
+function readEnvelope(payload: Uint8Array): Result<EnvelopeClaim, EnvelopeRejection> {
   if (payload.length > MAX_CONTENT_BYTES) {
     return reject({ code: 'payload-too-large', detail: `at most ${MAX_CONTENT_BYTES} bytes` });
   }

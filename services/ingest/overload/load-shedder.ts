@@ -61,7 +61,7 @@ export class LoadShedder {
     const shard = shardOf(deviceId, this.#shares.length);
     const packUs = this.#reports.get(shard)?.packUs.get(deviceId) ?? 0;
     const weight = Math.max(bytes + BYTES_PER_PACK, packUs * BYTES_PER_US);
-    return this.#shares[shard]?.ask(deviceId, weight, nowMs) ?? true;
+    return this.#shares[shard]?.tryAdmit(deviceId, weight, nowMs) ?? true;
   }
 
   async poll(nowMs = performance.now()): Promise<void> {

@@ -17,7 +17,7 @@ import type { RequestArrival } from '../http-request.ts';
 import type { HostileSources } from '../blocking/source-blocker.ts';
 import { checkFreshness, type FreshnessWindow } from '../identify/check-claim.ts';
 import { quotaExceeded } from '../limit/limit-outcome.ts';
-import { allowanceOf } from '../../../core/limits/rate-limit-status.ts';
+import { rateLimitStatusOf } from '../../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from '../limit/rate-limiter.ts';
 import { reducedCapacity, rejected, type HttpOutcome } from '../outcome.ts';
 import { parseNewKey } from './new-key.ts';
@@ -77,7 +77,7 @@ export class EnrolmentHandler {
     if (!verdict.allowed) return quotaExceeded(verdict);
     return {
       ...(await this.#enrol(request, { hash: tokenHash, deviceId: token.device }, receivedMs)),
-      rateLimit: allowanceOf(verdict),
+      rateLimit: rateLimitStatusOf(verdict),
     };
   }
 

@@ -3,7 +3,7 @@ import { keyRequestSchema, type KeyRequest } from '../../../contracts/protocol/e
 import { KEYS_PATH, parseSignedRequest, type SignedRequestClaim } from '../../../contracts/protocol/http-signature.ts';
 import { keyChallenge } from '../../../contracts/protocol/possession.ts';
 import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/redis/registry.ts';
-import { hasFuture, MAX_ACTIVE_KEYS } from '../../../core/identity/key-validity.ts';
+import { isActiveOrPending, MAX_ACTIVE_KEYS } from '../../../core/identity/key-validity.ts';
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from '../admit/admission-queue.ts';
@@ -190,6 +190,6 @@ function checkKeyConflicts(
   if (device.keys.has(request.key_id) || keys.some(({ thumbprint }) => thumbprint === key.thumbprint)) {
     return rejected('key-exists');
   }
-  const active = keys.filter((known) => hasFuture(known, nowMs));
+  const active = keys.filter((known) => isActiveOrPending(known, nowMs));
   return active.length < MAX_ACTIVE_KEYS ? undefined : rejected('too-many-keys');
 }

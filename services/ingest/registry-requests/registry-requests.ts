@@ -20,7 +20,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { HostileSources } from '../blocking/source-blocker.ts';
 import type { RequestArrival } from '../http-request.ts';
 import { quotaExceeded } from '../limit/limit-outcome.ts';
-import { allowanceOf } from '../../../core/limits/rate-limit-status.ts';
+import { rateLimitStatusOf } from '../../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from '../limit/rate-limiter.ts';
 import { reducedCapacity, rejected, type HttpOutcome, type CapacityCause } from '../outcome.ts';
 
@@ -101,7 +101,7 @@ export class RegistryRequests {
     if (blocked !== undefined) return blocked;
     const verdict = this.#parts.limiter.decideAnonymous(source, receivedMs * 1000);
     if (!verdict.allowed) return quotaExceeded(verdict);
-    const rateLimit = allowanceOf(verdict);
+    const rateLimit = rateLimitStatusOf(verdict);
     try {
       const { state, outcome } = await this.#readStatus(redisKeys.requestState(id));
       if (state?.kind !== kind) return { ...rejected('not-found'), rateLimit };

@@ -1,4 +1,4 @@
-import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import type { MapRequest } from './map-request.ts';
 
 interface CachedMap {
@@ -36,7 +36,7 @@ export class AlertMaps {
   async find(view: string, request: MapRequest): Promise<Buffer | undefined> {
     const key = JSON.stringify([view, request]);
     const map = this.#maps.get(key) ?? this.#enqueue(view, request);
-    if (!this.#maps.has(key)) forgetOldest(this.#maps, MAX_MAPS);
+    if (!this.#maps.has(key)) evictOldest(this.#maps, MAX_MAPS);
     this.#maps.set(key, map);
     await map.waited;
     return map.png;

@@ -1,6 +1,6 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
 import { findTownsAround } from '../../../control/alerting/places/gazetteer.ts';
-import { placeLabels, type Box, type Label } from '../../../core/geo/place-labels.ts';
+import { placeLabels, type PixelBox, type MapLabel } from '../../../core/geo/place-labels.ts';
 import { distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
@@ -133,8 +133,8 @@ interface Points {
 }
 
 function drawPoints(view: Viewport, { at, towns, votes }: Points): readonly Html[] {
-  const taken: Box[] = at ? [boxAround(at, 20)] : [];
-  const labels: Label[] = [];
+  const taken: PixelBox[] = at ? [boxAround(at, 20)] : [];
+  const labels: MapLabel[] = [];
   const marks: Html[] = [];
   // Draw in reverse, so that earlier stations are on top where markers overlap.
   for (const { name, position, order } of [...votes].reverse()) {
@@ -190,7 +190,7 @@ function drawPoints(view: Viewport, { at, towns, votes }: Points): readonly Html
 }
 
 /** Bounding box of a marker, in display pixels. */
-const boxAround = ({ x, y }: Point, radius: number): Box => ({
+const boxAround = ({ x, y }: Point, radius: number): PixelBox => ({
   ...{ x: (x - radius) / 2, y: (y - radius) / 2 },
   ...{ w: radius, h: radius },
 });

@@ -5,7 +5,7 @@ import type { Evidence } from '../../../core/alerts/alert.ts';
 import { mergeWarnedZones, warnedRadiusM, type WarnedZones } from '../../../core/alerts/warned-area.ts';
 import { zoneAreaSchema } from '../../../core/geo/zone-area.ts';
 import { ZoneOutline } from '../../../core/geo/zone-outline.ts';
-import { forgetOldest } from '../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityAtDistance, type Footprint } from '../../../core/seismology/shaking.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
@@ -86,7 +86,7 @@ export class ZoneWarner {
       // Rounded down, so that no zone is moved into the next class.
       if (intensity >= WARNING_INTENSITY) reached.push({ zone, intensity: Math.floor(intensity * 10) / 10 });
     }
-    forgetOldest(this.#byFootprint, MAX_CACHED_FOOTPRINTS);
+    evictOldest(this.#byFootprint, MAX_CACHED_FOOTPRINTS);
     this.#byFootprint.set(key, reached);
     return reached;
   }

@@ -7,7 +7,7 @@ import type { Security, VisitorBlock } from '../../../contracts/api/security.ts'
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { setOwnPassword } from '../../../control/identity/accounts/set-password.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
-import { PasswordHashes } from '../../../platform/crypto/password-hashes.ts';
+import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { ADMIN as ACTOR, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
@@ -55,7 +55,7 @@ test('strangers who try things are refused within a minute, an office never, and
   const looping = await api.signInAs({ handle: 'loop', role: 'viewer' });
   const people: string[] = [];
   for (let index = 0; index < 40; index += 1) people.push(await api.signInAs({ handle: `person-${index}` }));
-  const passwords = { ...accounts, passwords: new PasswordHashes() };
+  const passwords = { ...accounts, passwords: new PasswordHasher() };
   const person = { ...ACTOR, name: 'operator:person-0', via: 'api' } as const;
   valueOf(await setOwnPassword(passwords, person, { password: PASSWORD }, undefined));
   const [, ...others] = people;

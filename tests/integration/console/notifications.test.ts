@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
-import { PasswordHashes } from '../../../platform/crypto/password-hashes.ts';
+import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { openConsoleBrowser, press, says, type ConsoleBrowser } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -72,7 +72,7 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await viewer.close();
 
   await platform.addPerson('olga');
-  const hash = await new PasswordHashes().hash(PASSWORD);
+  const hash = await new PasswordHasher().hash(PASSWORD);
   await platform.stores.database.query(`UPDATE accounts SET password_hash = $1 WHERE handle = 'olga'`, [hash]);
   const signedOut = await browser.open(link);
   await says(signedOut, 'Sign in to acknowledge the alert');

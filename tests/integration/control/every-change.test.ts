@@ -102,7 +102,7 @@ import {
 import { importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { PasswordHashes } from '../../../platform/crypto/password-hashes.ts';
+import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { AlertStore } from '../../../services/worker/alerts/alert-store.ts';
 import { StoreAlertsLoop } from '../../../services/worker/alerts/store-alerts-loop.ts';
@@ -123,7 +123,7 @@ let worker: AsyncDisposable;
 before(async () => {
   stores = await openWorkerStores();
   const keyRing = KeyRing.parse(KeyRing.createKey('test'));
-  people = { database: stores.database, keyRing, passwords: new PasswordHashes() };
+  people = { database: stores.database, keyRing, passwords: new PasswordHasher() };
   await stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.carryOut, '0', 'MKSTREAM');
   worker = startRegistryWorker(stores);
 });

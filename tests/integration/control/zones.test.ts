@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { listAudit } from '../../../control/security/audit/list-audit.ts';
 import { importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { listZones } from '../../../control/fleet/zones/list-zones.ts';
-import { parseZoneCollection, type DrawnZone } from '../../../core/geo/zone-collection.ts';
+import { parseZoneCollection, type ParsedZone } from '../../../core/geo/zone-collection.ts';
 import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../support/control.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
 /** A square of one degree. */
-function draw(id: string, lon: number): readonly DrawnZone[] {
+function draw(id: string, lon: number): readonly ParsedZone[] {
   const corners = [0, 1, 1, 0, 0].map((east, index) => [lon + east, index === 2 || index === 3 ? 1 : 0]);
   const geometry = { type: 'Polygon', coordinates: [corners] };
   const zones = parseZoneCollection({ type: 'Feature', id, properties: { name: id }, geometry }, { fileName: 'zones' });

@@ -11,7 +11,7 @@ import { migrate } from '../../../platform/postgres/migrate.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
 import { checkRedisIsSafe } from '../../../platform/redis/check-redis.ts';
-import { readValues } from '../../../platform/config/read-values.ts';
+import { readSettingValues } from '../../../platform/config/read-values.ts';
 import { prepareInstallation } from '../../../cli/system/installation/prepare-installation.ts';
 import { READERS } from '../../../cli/system/installation/secret-files.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
@@ -192,7 +192,7 @@ for (const { name, settings, load } of configurations) {
       const unknown = Object.keys(environment).filter((each) => !(each.replace(/_FILE$/, '') in settings));
       assert.deepEqual(unknown, []);
       load(environment);
-      const redisUrl = readValues(['REDIS_URL'], environment).values['REDIS_URL'] ?? '';
+      const redisUrl = readSettingValues(['REDIS_URL'], environment).values['REDIS_URL'] ?? '';
       assert.match(redisUrl, 'REDIS_MODE' in variables ? /@redis-1:6379,.*@redis-6:6379$/ : /@redis:6379$/);
     }
   });
@@ -204,7 +204,7 @@ test('the services accept the example override of the manual', () => {
 });
 
 test('doctor looks at the broker with the login of ingest', async () => {
-  const { values, problems } = readValues(['MQTT_URL'], environmentOf('admin'));
+  const { values, problems } = readSettingValues(['MQTT_URL'], environmentOf('admin'));
   assert.deepEqual(problems, []);
   assert.match(values['MQTT_URL'] ?? '', /^mqtt:\/\/_ingest:.{32}@mosquitto:1885$/);
   assert.equal(values['MQTT_URL'], await secret('ingest/mqtt-url'));
@@ -214,7 +214,7 @@ test('doctor looks at the broker with the login of ingest', async () => {
 
 test('tools find the stores by the same files', () => {
   for (const service of ['admin', 'broker-logins', 'demo-register', 'migrate']) {
-    const { values, problems } = readValues(['DATABASE_URL', 'REDIS_URL'], environmentOf(service));
+    const { values, problems } = readSettingValues(['DATABASE_URL', 'REDIS_URL'], environmentOf(service));
     assert.deepEqual(problems, []);
     assert.match(values['DATABASE_URL'] ?? '', /^postgres:\/\/telltale:.{32}@postgres:5432\/telltale$/, service);
   }

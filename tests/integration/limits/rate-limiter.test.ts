@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test, type TestContext } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { intervalUsOf, type LimitPolicy } from '../../../core/limits/gcra.ts';
+import { emissionIntervalUs, type LimitPolicy } from '../../../core/limits/gcra.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { LimitVerdict } from '../../../core/limits/allowance.ts';
@@ -70,7 +70,7 @@ async function elapse(clock: ManualClock, deviceId: string, ms: number): Promise
 /** How many intervals of the policy one who is refused has to wait. */
 function intervalsToWait(verdict: LimitVerdict | undefined, policy: LimitPolicy): number {
   assert.ok(verdict?.allowed === false);
-  return Math.ceil(verdict.waitUs / intervalUsOf(policy));
+  return Math.ceil(verdict.waitUs / emissionIntervalUs(policy));
 }
 
 test('a device passes as often as its tightest policy says, also within one event-loop turn', () => {

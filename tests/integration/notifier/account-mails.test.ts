@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inviteByMail, planAccountMail, recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
 import { signInByLink } from '../../../control/identity/sessions/sign-in.ts';
-import { PasswordHashes } from '../../../platform/crypto/password-hashes.ts';
+import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -15,7 +15,7 @@ test('whoever is invited, or has forgotten the password, signs in by a link that
   await platform.addPerson('marta');
   await platform.addMailChannel(server.port);
   await platform.startNotifier();
-  const people = { ...platform.accounts, passwords: new PasswordHashes() };
+  const people = { ...platform.accounts, passwords: new PasswordHasher() };
   const nextCode = async (): Promise<string> => {
     const mail = await eventually(() => {
       const newest = server.mails.shift();

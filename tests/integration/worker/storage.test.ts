@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { z } from 'zod';
 import { checkStorage, judgeStorage } from '../../../cli/system/doctor/storage-check.ts';
 import { GROWING_TABLES, retentionDaysOf } from '../../../control/system/retention/policies.ts';
-import { keepSettings } from '../../../platform/config/fragments.ts';
+import { retentionSettings } from '../../../platform/config/fragments.ts';
 import { AgedRows } from '../../../services/worker/retention/aged-rows.ts';
 import { sampleStorage } from '../../../services/worker/retention/sample-storage.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
@@ -52,7 +52,7 @@ test('history is deleted only by its own setting, and never while it is active o
     );
     const retention = new AgedRows(
       stores.database,
-      retentionDaysOf(z.object(keepSettings).parse(env)),
+      retentionDaysOf(z.object(retentionSettings).parse(env)),
       unheardObservers(),
     );
     await retention.check(Date.now(), new AbortController().signal);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { placeLabels, type Label } from '../../../core/geo/place-labels.ts';
+import { placeLabels, type MapLabel } from '../../../core/geo/place-labels.ts';
 import { plotDataOf } from '../../../console/pages/device/lanes.ts';
 
 const FROM = '2026-11-21T00:00:00.000Z';
@@ -58,7 +58,7 @@ test('a line breaks where nothing came, and not where another metric was measure
 });
 
 test('labels stand where there is room, and the less important ones give way', () => {
-  const label = (id: string, x: number, y: number, lines = [id]): Label => ({ id, x, y, radius: 5, lines });
+  const label = (id: string, x: number, y: number, lines = [id]): MapLabel => ({ id, x, y, radius: 5, lines });
   const size = { width: 200, height: 100 };
   const widthOf = (text: string): number => text.length * 7;
   const placed = placeLabels(

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { VisitorBlock } from '../../../../contracts/api/security.ts';
 import type { Actor } from '../../../../control/actor.ts';
 import { refuse, type Outcome } from '../../../../control/outcome.ts';
-import { formatPolicy, formatRateLimit } from '../../../../core/limits/rate-limit-status.ts';
+import { formatRateLimitPolicy, formatRateLimit } from '../../../../core/limits/rate-limit-status.ts';
 import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
 import type { Denial } from '../../access/request-guard.ts';
 import type { Authenticate, Caller } from '../../http/operation.ts';
@@ -56,7 +56,7 @@ export class VisitorGuard {
       const { rateLimit } = notesOf(request);
       if (rateLimit !== undefined) {
         void reply.headers({
-          'ratelimit-policy': formatPolicy(rateLimit.policy),
+          'ratelimit-policy': formatRateLimitPolicy(rateLimit.policy),
           ratelimit: formatRateLimit(rateLimit),
         });
       }

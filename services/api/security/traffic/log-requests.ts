@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { judgeAddress } from '../../../../core/access/probed-path.ts';
+import { matchScanPattern } from '../../../../core/access/scan-patterns.ts';
 import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
 import { isHealthCheck } from '../../http/health-checks.ts';
 import { isPublicPageView } from '../../notifications/public/page-view.ts';
@@ -22,7 +22,7 @@ export function logRequests(server: FastifyInstance, { log, places, sourceOf }: 
   server.addHook('onResponse', (request, reply, done) => {
     const route = request.is404 ? null : (request.routeOptions.url ?? null);
     const isPart = route !== null && reply.statusCode < 400 && FILE.test(route);
-    const probe = judgeAddress(request.url, route !== null) ?? null;
+    const probe = matchScanPattern(request.url, route !== null) ?? null;
     const isView = isPublicPageView(request) && probe === null && !isRefused(reply, route);
     if (!isPart && !isView && !isHealthCheck(request)) {
       const address = sourceOf(request);

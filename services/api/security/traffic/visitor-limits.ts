@@ -1,9 +1,9 @@
 import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
-import { Allowance, judge } from '../../../../core/limits/allowance.ts';
+import { Allowance, consumeAllowances } from '../../../../core/limits/allowance.ts';
 import type { LimitPolicy } from '../../../../core/limits/gcra.ts';
-import { allowanceOf, type RateLimitStatus } from '../../../../core/limits/rate-limit-status.ts';
+import { rateLimitStatusOf, type RateLimitStatus } from '../../../../core/limits/rate-limit-status.ts';
 import type { LimitScript } from '../../../../platform/redis/limit-script.ts';
-import { forgetOldest } from '../../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../../core/memory/evict-oldest.ts';
 
 export interface VisitorRates {
   /** Requests a minute from an address of whoever has not signed in. */
@@ -50,10 +50,10 @@ export class VisitorLimits {
     const nowUs = nowMs * 1000;
     const own = this.#find(key, this.#policies[role], nowUs);
     const all = HEAVY.test(route ?? '') ? [own, this.#find(`heavy ${key}`, this.#heavy, nowUs)] : [own];
-    const verdict = judge(all, nowUs);
+    const verdict = consumeAllowances(all, nowUs);
     if (verdict.allowed) {
       for (const allowance of all) this.#unshared.add(allowance);
-      return { isAllowed: true, status: allowanceOf(verdict) };
+      return { isAllowed: true, status: rateLimitStatusOf(verdict) };
     }
     const resetS = Math.max(1, Math.ceil(verdict.waitUs / 1e6));
     return { isAllowed: false, status: { policy: verdict.refusedBy, remaining: 0, resetS } };
@@ -82,8 +82,8 @@ export class VisitorLimits {
 
   /** Those who have all of theirs lose nothing by it; where nobody has, the oldest are forgotten. */
   #forget(nowUs: number): void {
-    for (const [key, allowance] of this.#known) if (allowance.isWhole(nowUs)) this.#known.delete(key);
-    forgetOldest(this.#known, MOST_KNOWN);
+    for (const [key, allowance] of this.#known) if (allowance.isFull(nowUs)) this.#known.delete(key);
+    evictOldest(this.#known, MOST_KNOWN);
   }
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { plainTypeOf } from '../../../../contracts/protocol/media-type.ts';
+import { normaliseMediaType } from '../../../../contracts/protocol/media-type.ts';
 
 test('a content type is the same with and without UTF-8', () => {
   for (const text of [
@@ -10,7 +10,7 @@ test('a content type is the same with and without UTF-8', () => {
     'application/json;charset="UTF-8"',
     'application/json ; charset=UTF8',
   ]) {
-    assert.equal(plainTypeOf(text), 'application/json', text);
+    assert.equal(normaliseMediaType(text), 'application/json', text);
   }
   for (const text of [
     '',
@@ -20,6 +20,6 @@ test('a content type is the same with and without UTF-8', () => {
     'application/json; charset=utf-8x',
     'text/plain;application/json;charset=utf-8',
   ]) {
-    assert.equal(plainTypeOf(text), text);
+    assert.equal(normaliseMediaType(text), text);
   }
 });

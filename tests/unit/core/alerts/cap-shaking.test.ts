@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { writeAlertCap, type ToldTransition } from '../../../../control/alerting/alerts/alert-cap.ts';
 import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { destination } from '../../../../core/geo/position.ts';
-import { covers } from '../../../../core/geo/zone-area.ts';
+import { areaCovers } from '../../../../core/geo/zone-area.ts';
 import { radiusOfClassM, type Shaking } from '../../../../core/seismology/shaking.ts';
 import { QUORUM_RULES } from '../../../support/earthquakes.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
@@ -33,7 +33,7 @@ test('the area is the warned area, also after the estimate has fallen', () => {
   const radiusM = radiusOfClassM(largest.source!, 3)!;
   for (let bearing = 0; bearing < 360; bearing += 7) {
     const isCovered = (share: number) =>
-      covers({ type: 'MultiPolygon', coordinates: [[ring]] }, destination(EPICENTRE, bearing, radiusM * share));
+      areaCovers({ type: 'MultiPolygon', coordinates: [[ring]] }, destination(EPICENTRE, bearing, radiusM * share));
     assert.deepEqual([isCovered(0.995), isCovered(1.02)], [true, false]);
   }
   assert.match(xml, /<valueName>magnitude<\/valueName><value>6\.5</);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { placeLabels, type Box, type Label } from '../../../../core/geo/place-labels.ts';
+import { placeLabels, type PixelBox, type MapLabel } from '../../../../core/geo/place-labels.ts';
 
 const SIZE = { width: 400, height: 300 };
-const AT_100: Label = { id: 'a', x: 100, y: 100, radius: 5, lines: ['abc'] };
-const dot = (x: number, y: number): Box => ({ x, y, w: 0.1, h: 0.1 });
+const AT_100: MapLabel = { id: 'a', x: 100, y: 100, radius: 5, lines: ['abc'] };
+const dot = (x: number, y: number): PixelBox => ({ x, y, w: 0.1, h: 0.1 });
 
 /** Ten pixels a letter: a label of three letters takes 34 by 16. */
-function place(labels: readonly Label[], taken: readonly Box[] = [], size: Partial<typeof SIZE> = {}) {
+function place(labels: readonly MapLabel[], taken: readonly PixelBox[] = [], size: Partial<typeof SIZE> = {}) {
   return placeLabels(labels, taken, { ...SIZE, ...size }, (text) => 10 * text.length).map(
     ({ label, lines, anchor, x, y }) => [label.id, lines.length, anchor, x, y],
   );
@@ -24,7 +24,7 @@ test('a label stands to the right, and where that is taken in the next best plac
     [dot(70, 84), 'end', 92, 93.5],
     [dot(70, 117), 'end', 92, 114.5],
   ] as const;
-  const taken: Box[] = [];
+  const taken: PixelBox[] = [];
   for (const [box, anchor, x, y] of places) {
     assert.deepEqual(place([AT_100], taken), [['a', 1, anchor, x, y]]);
     taken.push(box);
@@ -33,7 +33,7 @@ test('a label stands to the right, and where that is taken in the next best plac
 });
 
 test('a label keeps off the borders, and may touch another one', () => {
-  const anchorsIn = (size: Partial<typeof SIZE>, label: Partial<Label> = {}) =>
+  const anchorsIn = (size: Partial<typeof SIZE>, label: Partial<MapLabel> = {}) =>
     place([{ ...AT_100, ...label }], [], size).map(([, , anchor, , y]) => [anchor, y]);
   assert.deepEqual(anchorsIn({ width: 150 }), [['start', 103.5]]);
   assert.deepEqual(anchorsIn({ width: 149.9 }), [['end', 103.5]]);

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { unwrapPolygon, type Corner } from '../../../../core/geo/wrap-polygon.ts';
+import { unwrapPolygon, type LonLat } from '../../../../core/geo/wrap-polygon.ts';
 
 /** West, east; from the equator to 10° north. */
-const box = (west: number, east: number): Corner[] => [
+const box = (west: number, east: number): LonLat[] => [
   [west, 0],
   [east, 0],
   [east, 10],
   [west, 10],
   [west, 0],
 ];
-const widthOf = (polygon: readonly (readonly Corner[])[] | undefined): readonly (readonly number[])[] | undefined =>
+const widthOf = (polygon: readonly (readonly LonLat[])[] | undefined): readonly (readonly number[])[] | undefined =>
   polygon?.map((ring) => [Math.min(...ring.map(([lon]) => lon)), Math.max(...ring.map(([lon]) => lon))]);
 
 test('a polygon across 180° goes on past it, however its longitudes are counted, and its holes are in it', () => {
@@ -32,7 +32,7 @@ test('one that does not go across it is where it is drawn', () => {
 });
 
 test('one around a pole goes along it, or is none', () => {
-  const around: Corner[] = [-180, -90, 0, 90, 180].map((lon) => [lon, 70]);
+  const around: LonLat[] = [-180, -90, 0, 90, 180].map((lon) => [lon, 70]);
   assert.deepEqual(widthOf(unwrapPolygon([[...around, [180, 90], [-180, 90], [-180, 70]]])), [[-180, 180]]);
   assert.equal(
     unwrapPolygon([
@@ -58,6 +58,6 @@ test('holes at both ends of the world stay where they are', () => {
 });
 
 test('a hole around a pole is refused, not left out', () => {
-  const hole = [-120, 0, 120, -120].map((lon): Corner => [lon, 5]);
+  const hole = [-120, 0, 120, -120].map((lon): LonLat => [lon, 5]);
   assert.equal(unwrapPolygon([box(-180, 180), hole]), undefined);
 });

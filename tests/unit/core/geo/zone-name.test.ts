@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { labelOf, makeZoneId } from '../../../../core/geo/zone-name.ts';
+import { readLabelProperty, makeZoneId } from '../../../../core/geo/zone-name.ts';
 
 test('an id is made of small letters, digits and hyphens, up to 64', () => {
   for (const [text, id] of [
@@ -20,10 +20,10 @@ test('an id is made of small letters, digits and hyphens, up to 64', () => {
 });
 
 test('a label is a text or a number under a name in any case, the exact one first', () => {
-  assert.equal(labelOf({ NAME: 'upper', name: ' exact ' }, 'name'), 'exact');
-  assert.equal(labelOf({ NAME: 'upper' }, 'name'), 'upper');
-  assert.equal(labelOf({ name: 0 }, 'name'), '0');
+  assert.equal(readLabelProperty({ NAME: 'upper', name: ' exact ' }, 'name'), 'exact');
+  assert.equal(readLabelProperty({ NAME: 'upper' }, 'name'), 'upper');
+  assert.equal(readLabelProperty({ name: 0 }, 'name'), '0');
   for (const value of [{ name: '  ' }, { name: true }, { title: 'x' }, null, 'name', undefined]) {
-    assert.equal(labelOf(value, 'name'), undefined, JSON.stringify(value));
+    assert.equal(readLabelProperty(value, 'name'), undefined, JSON.stringify(value));
   }
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { distanceToBoxM, type Box } from '../../../../core/geo/box.ts';
+import { distanceToBoxM, type BoundingBox } from '../../../../core/geo/box.ts';
 import type { ZoneArea } from '../../../../core/geo/zone-area.ts';
 import { ZoneOutline } from '../../../../core/geo/zone-outline.ts';
 
@@ -39,7 +39,7 @@ test('the distances to a rectangular zone and to its box, computed in different 
   const tenths = (min: number, max: number) => fc.integer({ min: min * 10, max: max * 10 }).map((value) => value / 10);
   const boxes = fc
     .tuple(tenths(-180, 160), tenths(-85, 65), tenths(1, 20), tenths(1, 20))
-    .map(([west, south, width, height]): Box => ({ west, south, east: west + width, north: south + height }));
+    .map(([west, south, width, height]): BoundingBox => ({ west, south, east: west + width, north: south + height }));
   fc.assert(
     fc.property(boxes, fc.record({ lat: tenths(-89, 89), lon: tenths(-180, 180) }), (box, from) => {
       const expectedM = distanceToBoxM(box, from);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { decideRate, intervalUsOf, type LimitPolicy } from '../../../../core/limits/gcra.ts';
-import { Allowance, judge, type LimitVerdict } from '../../../../core/limits/allowance.ts';
+import { checkRateLimit, emissionIntervalUs, type LimitPolicy } from '../../../../core/limits/gcra.ts';
+import { Allowance, consumeAllowances, type LimitVerdict } from '../../../../core/limits/allowance.ts';
 
 const NOW_US = 1.8e15;
 const HOUR_S = 3600;
@@ -40,7 +40,7 @@ class SharedState {
 }
 
 const used = (policies: readonly LimitPolicy[], requests: number): number[] =>
-  policies.map((policy) => requests * intervalUsOf(policy));
+  policies.map((policy) => requests * emissionIntervalUs(policy));
 
 /** One process that is told nothing by anybody, by decideRate alone. */
 class Model {
@@ -53,7 +53,9 @@ class Model {
   }
 
   passes(nowUs: number): boolean {
-    const decisions = this.#policies.map((policy, index) => decideRate(policy, this.#arrivalsUs[index] ?? 0, nowUs));
+    const decisions = this.#policies.map((policy, index) =>
+      checkRateLimit(policy, this.#arrivalsUs[index] ?? 0, nowUs),
+    );
     if (!decisions.every(({ allowed }) => allowed)) return false;
     this.#arrivalsUs = decisions.map(({ arrivalUs }) => arrivalUs);
     return true;
@@ -77,7 +79,7 @@ test('without reports of others a process passes exactly what decideRate would',
       let nowUs = NOW_US;
       for (const gap of gapsUs) {
         nowUs += gap;
-        assert.equal(judge([allowance], nowUs).allowed, model.passes(nowUs));
+        assert.equal(consumeAllowances([allowance], nowUs).allowed, model.passes(nowUs));
       }
     }),
   );
@@ -104,7 +106,7 @@ test('whatever is reported, when and by whom, a process never passes more than d
         for (const { gapUs: gap, what, requests } of steps) {
           nowUs += gap;
           if (what === 'request') {
-            passed += judge([allowance], nowUs).allowed ? 1 : 0;
+            passed += consumeAllowances([allowance], nowUs).allowed ? 1 : 0;
             most += model.passes(nowUs) ? 1 : 0;
             assert.ok(passed <= most, `${passed} and not ${most}`);
           } else if (what === 'other process') shared.report(policies, used(policies, requests), nowUs);
@@ -132,7 +134,7 @@ test('processes that report after every request pass together what one would, wh
       let nowUs = NOW_US;
       for (const { gapUs: gap, process } of steps) {
         nowUs += gap;
-        assert.equal(judge([processes[process]!], nowUs).allowed, model.passes(nowUs));
+        assert.equal(consumeAllowances([processes[process]!], nowUs).allowed, model.passes(nowUs));
         for (const each of [processes[process]!, ...processes]) shared.exchange(each, nowUs);
       }
     }),
@@ -143,14 +145,14 @@ test('what processes let through before they hear of each other is repaid by a l
   const shared = new SharedState(0);
   const processes = [allowanceOf(BURST), allowanceOf(BURST)];
   for (const each of processes) {
-    for (let i = 0; i < BURST.quota; i += 1) assert.equal(judge([each], NOW_US).allowed, true);
+    for (let i = 0; i < BURST.quota; i += 1) assert.equal(consumeAllowances([each], NOW_US).allowed, true);
   }
   for (const each of [...processes, ...processes]) shared.exchange(each, NOW_US);
   for (const each of processes) {
-    assert.deepEqual(each.ask(NOW_US), {
+    assert.deepEqual(each.check(NOW_US), {
       allowed: false,
       refusedBy: BURST,
-      waitUs: (BURST.quota + 1) * intervalUsOf(BURST),
+      waitUs: (BURST.quota + 1) * emissionIntervalUs(BURST),
     });
   }
 });
@@ -158,41 +160,41 @@ test('what processes let through before they hear of each other is repaid by a l
 test('a reply that is slow makes nobody wait longer', () => {
   const shared = new SharedState(0);
   const allowance = allowanceOf(BURST);
-  judge([allowance], NOW_US);
-  const before = allowance.ask(NOW_US + 5e6);
+  consumeAllowances([allowance], NOW_US);
+  const before = allowance.check(NOW_US + 5e6);
   const { usedUs } = allowance.takeReport();
   allowance.merge(shared.report([BURST], usedUs, NOW_US), NOW_US);
-  assert.deepEqual(allowance.ask(NOW_US + 5e6), before);
+  assert.deepEqual(allowance.check(NOW_US + 5e6), before);
 });
 
 test('a Redis that has lost its state takes nothing back of what the process knows', () => {
   const shared = new SharedState(0);
   const allowance = allowanceOf(BURST);
-  for (let i = 0; i < BURST.quota; i += 1) judge([allowance], NOW_US);
+  for (let i = 0; i < BURST.quota; i += 1) consumeAllowances([allowance], NOW_US);
   shared.exchange(allowance, NOW_US);
   shared.forget();
   shared.exchange(allowance, NOW_US);
-  assert.equal(allowance.ask(NOW_US).allowed, false);
+  assert.equal(allowance.check(NOW_US).allowed, false);
 });
 
 test('what passes while a report is under way counts beside the reply', () => {
   const shared = new SharedState(0);
   const allowance = allowanceOf(BURST);
   shared.report([BURST], used([BURST], 1), NOW_US);
-  judge([allowance], NOW_US);
+  consumeAllowances([allowance], NOW_US);
   const { usedUs } = allowance.takeReport();
   const arrivalsUs = shared.report([BURST], usedUs, NOW_US);
-  judge([allowance], NOW_US);
+  consumeAllowances([allowance], NOW_US);
   allowance.merge(arrivalsUs, NOW_US);
-  assert.equal(allowance.ask(NOW_US).allowed, false);
+  assert.equal(allowance.check(NOW_US).allowed, false);
   assert.deepEqual(allowance.takeReport().usedUs, used([BURST], 1));
 });
 
 test('asking counts nothing', () => {
   const allowance = allowanceOf(BURST, SUSTAINED);
-  const first = allowance.ask(NOW_US);
-  assert.deepEqual(allowance.ask(NOW_US), first);
-  assert.equal(allowance.isWhole(NOW_US), true);
+  const first = allowance.check(NOW_US);
+  assert.deepEqual(allowance.check(NOW_US), first);
+  assert.equal(allowance.isFull(NOW_US), true);
   assert.deepEqual(allowance.takeReport().usedUs, [0, 0]);
 });
 
@@ -200,28 +202,28 @@ test('the answer names the policy of which the least is left, or the first that 
   const allowance = allowanceOf(BURST, SUSTAINED);
   const named = (verdict: LimitVerdict) =>
     verdict.allowed ? [verdict.scarcest.name, verdict.remaining] : [verdict.refusedBy.name, verdict.waitUs];
-  const seen = [0, 1, 2, 3].map(() => named(judge([allowance], NOW_US)));
+  const seen = [0, 1, 2, 3].map(() => named(consumeAllowances([allowance], NOW_US)));
   assert.deepEqual(seen, [
     ['burst', 2],
     ['burst', 1],
     ['burst', 0],
-    ['burst', intervalUsOf(BURST)],
+    ['burst', emissionIntervalUs(BURST)],
   ]);
-  const laterUs = NOW_US + intervalUsOf(BURST);
-  assert.deepEqual(named(judge([allowance], laterUs)), ['burst', 0]);
-  assert.deepEqual(named(judge([allowance], laterUs)), [
+  const laterUs = NOW_US + emissionIntervalUs(BURST);
+  assert.deepEqual(named(consumeAllowances([allowance], laterUs)), ['burst', 0]);
+  assert.deepEqual(named(consumeAllowances([allowance], laterUs)), [
     'burst',
-    5 * intervalUsOf(SUSTAINED) - 24 * HOUR_S * 1e6 - intervalUsOf(BURST),
+    5 * emissionIntervalUs(SUSTAINED) - 24 * HOUR_S * 1e6 - emissionIntervalUs(BURST),
   ]);
-  assert.deepEqual(named(judge([allowance], laterUs + intervalUsOf(BURST)))[0], 'sustained');
+  assert.deepEqual(named(consumeAllowances([allowance], laterUs + emissionIntervalUs(BURST)))[0], 'sustained');
 });
 
 test('what one of several allowances refuses counts for none of them, and else the last one answers', () => {
   const [wide, narrow] = [allowanceOf(SUSTAINED), allowanceOf({ name: 'narrow', quota: 1, windowS: HOUR_S })];
-  const first = judge([wide, narrow], NOW_US);
+  const first = consumeAllowances([wide, narrow], NOW_US);
   assert.ok(first.allowed && first.scarcest.name === 'narrow' && first.remaining === 0);
   for (let i = 0; i < 10; i += 1) {
-    const refused = judge([wide, narrow], NOW_US);
+    const refused = consumeAllowances([wide, narrow], NOW_US);
     assert.ok(!refused.allowed && refused.refusedBy.name === 'narrow');
   }
   assert.deepEqual(wide.takeReport().usedUs, used([SUSTAINED], 1));
@@ -230,18 +232,18 @@ test('what one of several allowances refuses counts for none of them, and else t
 
 test('an allowance is whole when it has come back', () => {
   const allowance = allowanceOf(BURST);
-  judge([allowance], NOW_US);
-  const laterUs = NOW_US + intervalUsOf(BURST);
-  assert.equal(allowance.isWhole(laterUs - 1), false);
-  assert.equal(allowance.isWhole(laterUs), true);
+  consumeAllowances([allowance], NOW_US);
+  const laterUs = NOW_US + emissionIntervalUs(BURST);
+  assert.equal(allowance.isFull(laterUs - 1), false);
+  assert.equal(allowance.isFull(laterUs), true);
 });
 
 test('at most a quota is reported, however long nobody could be told', () => {
   const allowance = allowanceOf(BURST, SUSTAINED);
-  for (let hour = 0; hour < 100; hour += 1) judge([allowance], NOW_US + hour * HOUR_S * 24e6);
+  for (let hour = 0; hour < 100; hour += 1) consumeAllowances([allowance], NOW_US + hour * HOUR_S * 24e6);
   assert.deepEqual(allowance.takeReport().usedUs, [
-    BURST.quota * intervalUsOf(BURST),
-    SUSTAINED.quota * intervalUsOf(SUSTAINED),
+    BURST.quota * emissionIntervalUs(BURST),
+    SUSTAINED.quota * emissionIntervalUs(SUSTAINED),
   ]);
   assert.deepEqual(allowance.takeReport().usedUs, [0, 0]);
 });
@@ -252,16 +254,16 @@ test('an allowance is much used once more than an eighth of a policy is, and no 
     { name: 'seldom', quota: 40, windowS: 40 },
   ];
   const allowance = allowanceOf(often, seldom);
-  for (let i = 0; i < 5; i += 1) judge([allowance], NOW_US);
-  assert.equal(allowance.isMuchUsed(NOW_US), false);
-  judge([allowance], NOW_US);
-  assert.equal(allowance.isMuchUsed(NOW_US), true);
-  assert.equal(allowance.isMuchUsed(NOW_US + 1e6), false);
+  for (let i = 0; i < 5; i += 1) consumeAllowances([allowance], NOW_US);
+  assert.equal(allowance.isHeavilyUsed(NOW_US), false);
+  consumeAllowances([allowance], NOW_US);
+  assert.equal(allowance.isHeavilyUsed(NOW_US), true);
+  assert.equal(allowance.isHeavilyUsed(NOW_US + 1e6), false);
 });
 
 test('an allowance is whole only when all of its policies are', () => {
   const allowance = allowanceOf(BURST, SUSTAINED);
-  allowance.count(NOW_US);
-  assert.equal(allowance.isWhole(NOW_US + intervalUsOf(BURST)), false);
-  assert.equal(allowance.isWhole(NOW_US + intervalUsOf(SUSTAINED)), true);
+  allowance.consume(NOW_US);
+  assert.equal(allowance.isFull(NOW_US + emissionIntervalUs(BURST)), false);
+  assert.equal(allowance.isFull(NOW_US + emissionIntervalUs(SUSTAINED)), true);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { decideTerm, type BlockPolicy, type BlockTerm } from '../../../../core/limits/block-term.ts';
+import { nextBlockTerm, type BlockPolicy, type BlockTerm } from '../../../../core/limits/block-term.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
@@ -12,7 +12,7 @@ test('blocks in a row take 1, 2, 4, 8 … minutes, and never more than a day', (
   let term: BlockTerm | undefined;
   const minutes: number[] = [];
   for (let offence = 0; offence < 2000; offence += 1) {
-    term = decideTerm(term, POLICY, nowMs);
+    term = nextBlockTerm(term, POLICY, nowMs);
     minutes.push((term.untilMs - nowMs) / MINUTE_MS);
     nowMs = term.untilMs;
   }
@@ -22,8 +22,8 @@ test('blocks in a row take 1, 2, 4, 8 … minutes, and never more than a day', (
 
 test('after a quiet day the next block is a first one', () => {
   const before = { offence: 7, untilMs: 1000 };
-  assert.deepEqual(decideTerm(before, POLICY, 1000 + DAY_MS - 1).offence, 8);
-  assert.deepEqual(decideTerm(before, POLICY, 1000 + DAY_MS), { offence: 1, untilMs: 1000 + DAY_MS + MINUTE_MS });
+  assert.deepEqual(nextBlockTerm(before, POLICY, 1000 + DAY_MS - 1).offence, 8);
+  assert.deepEqual(nextBlockTerm(before, POLICY, 1000 + DAY_MS), { offence: 1, untilMs: 1000 + DAY_MS + MINUTE_MS });
 });
 
 test('whatever the clock does, a block lasts from the shortest to the longest time, and one that is in force stays', () => {
@@ -33,7 +33,7 @@ test('whatever the clock does, a block lasts from the shortest to the longest ti
       let term: BlockTerm | undefined;
       for (const moveMs of moves) {
         nowMs += moveMs;
-        const next = decideTerm(term, POLICY, nowMs);
+        const next = nextBlockTerm(term, POLICY, nowMs);
         if (term !== undefined && term.untilMs > nowMs) {
           assert.equal(next, term);
           continue;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { decideRate, intervalUsOf, type LimitPolicy } from '../../../../core/limits/gcra.ts';
+import { checkRateLimit, emissionIntervalUs, type LimitPolicy } from '../../../../core/limits/gcra.ts';
 
 const policy: LimitPolicy = { name: 'burst', quota: 5, windowS: 1 };
 
 function passAll(limit: LimitPolicy, timesUs: readonly number[]): number[] {
   let arrivalUs = 0;
   return timesUs.filter((nowUs) => {
-    const decision = decideRate(limit, arrivalUs, nowUs);
+    const decision = checkRateLimit(limit, arrivalUs, nowUs);
     arrivalUs = decision.arrivalUs;
     return decision.allowed;
   });
@@ -18,15 +18,15 @@ test('the whole quota passes at once, and the next request is told when to come 
   assert.deepEqual(passAll(policy, [1, 1, 1, 1, 1, 1, 1]), [1, 1, 1, 1, 1]);
   let arrivalUs = 0;
   const remaining = Array.from({ length: 5 }, () => {
-    const decision = decideRate(policy, arrivalUs, 10);
+    const decision = checkRateLimit(policy, arrivalUs, 10);
     arrivalUs = decision.arrivalUs;
     return decision.remaining;
   });
   assert.deepEqual(remaining, [4, 3, 2, 1, 0]);
-  const refused = decideRate(policy, arrivalUs, 10);
+  const refused = checkRateLimit(policy, arrivalUs, 10);
   assert.equal(refused.retryAfterUs, 200_000);
-  assert.equal(decideRate(policy, arrivalUs, 10 + refused.retryAfterUs - 1).allowed, false);
-  assert.equal(decideRate(policy, arrivalUs, 10 + refused.retryAfterUs).allowed, true);
+  assert.equal(checkRateLimit(policy, arrivalUs, 10 + refused.retryAfterUs - 1).allowed, false);
+  assert.equal(checkRateLimit(policy, arrivalUs, 10 + refused.retryAfterUs).allowed, true);
 });
 
 test('no window sees more than twice the quota, and no run more than quota and refill', () => {
@@ -43,7 +43,7 @@ test('no window sees more than twice the quota, and no run more than quota and r
       const passed = passAll(limit, timesUs);
       const first = passed[0];
       for (const [count, timeUs] of passed.entries()) {
-        const refilled = Math.floor((timeUs - (first ?? timeUs)) / intervalUsOf(limit));
+        const refilled = Math.floor((timeUs - (first ?? timeUs)) / emissionIntervalUs(limit));
         assert.ok(count < limit.quota + refilled + 1);
       }
     }),

@@ -27,7 +27,7 @@ function simulate(fleets: readonly Fleet[], seconds: number) {
       for (let device = 0; device < devices; device += 1) {
         const offsetMs = Math.floor((device * everyMs) / devices / STEP_MS) * STEP_MS;
         if (nowMs < offsetMs || (nowMs - offsetMs) % everyMs !== 0) continue;
-        if (shares.ask(`${name}-${device}`, weight, nowMs)) waiting += weight;
+        if (shares.tryAdmit(`${name}-${device}`, weight, nowMs)) waiting += weight;
         else refused.set(name, (refused.get(name) ?? 0) + 1);
       }
     }
@@ -77,7 +77,7 @@ test('nobody is refused while nothing is behind, however much comes', () => {
 
 test('who is gone is forgotten', () => {
   const shares = new LoadShares();
-  shares.ask('a', 1, 0);
+  shares.tryAdmit('a', 1, 0);
   shares.adjust(0, false, 40_000);
   assert.equal(shares.size, 1);
   shares.adjust(0, false, 40_001);
@@ -87,7 +87,7 @@ test('who is gone is forgotten', () => {
 test('a load that cannot be the reason is not refused', () => {
   const shares = new LoadShares(10_000);
   for (let nowMs = 0; nowMs < 20_000; nowMs += 100) {
-    assert.ok(shares.ask('a', 500, nowMs), `refused at ${nowMs} ms`);
+    assert.ok(shares.tryAdmit('a', 500, nowMs), `refused at ${nowMs} ms`);
     shares.adjust(800, nowMs > 5000, nowMs);
   }
 });
@@ -96,8 +96,8 @@ test('a load that cannot be the reason is not refused', () => {
 function sendSteadily(shares: LoadShares, lagMs: number, seconds = 8): number {
   const endMs = seconds * 1000;
   for (let nowMs = 0; nowMs <= endMs; nowMs += 100) {
-    shares.ask('large', 100, nowMs);
-    shares.ask('small', 1, nowMs);
+    shares.tryAdmit('large', 100, nowMs);
+    shares.tryAdmit('small', 1, nowMs);
     shares.adjust(Math.min(nowMs, lagMs), false, nowMs);
   }
   return endMs;
@@ -116,8 +116,8 @@ test('who has more than a share is let through now and then, and each begins at 
   const shares = new LoadShares();
   const turnsFrom = (fromMs: number): string =>
     Array.from({ length: 8 }, (_, turn) => {
-      assert.ok(shares.ask('small', 1, fromMs + turn * 100));
-      return shares.ask('large', 100, fromMs + turn * 100) ? 'x' : '.';
+      assert.ok(shares.tryAdmit('small', 1, fromMs + turn * 100));
+      return shares.tryAdmit('large', 100, fromMs + turn * 100) ? 'x' : '.';
     }).join('');
   const nowMs = sendSteadily(shares, 1000);
   shares.adjust(1000, true, nowMs + 1);
@@ -143,7 +143,7 @@ test('what is refused does not count as done', () => {
   const shares = new LoadShares();
   const fromMs = sendSteadily(shares, 1000);
   for (let nowMs = fromMs + 100; nowMs <= fromMs + 3000; nowMs += 100) {
-    shares.ask('large', 100, nowMs);
+    shares.tryAdmit('large', 100, nowMs);
     shares.adjust(1000, true, nowMs);
   }
   assert.ok(shares.share < 300, `the share is ${shares.share}`);
@@ -153,7 +153,7 @@ test('what is let through and still waits does not count as done', () => {
   const shares = new LoadShares();
   const fromMs = sendSteadily(shares, 0);
   for (let lagMs = 100; lagMs <= 4500; lagMs += 100) {
-    shares.ask('large', 100, fromMs + lagMs);
+    shares.tryAdmit('large', 100, fromMs + lagMs);
     shares.adjust(lagMs, lagMs === 4500, fromMs + lagMs);
   }
   assert.equal(shares.share, 0);
@@ -164,8 +164,8 @@ test('shares after a start are the same wherever the clock began', () => {
     const shares = new LoadShares();
     return Array.from({ length: 25 }, (_, turn) => {
       const nowMs = startMs + turn * 100;
-      shares.ask('large', 100, nowMs);
-      shares.ask('small', 10, nowMs);
+      shares.tryAdmit('large', 100, nowMs);
+      shares.tryAdmit('small', 10, nowMs);
       shares.adjust(500, true, nowMs);
       return Math.round(shares.share);
     });
@@ -178,8 +178,8 @@ test('the small keep their share while the work stands still for a moment', () =
   const stoodMs = sendSteadily(shares, 500);
   for (let forMs = 100; forMs <= 2000; forMs += 100) {
     shares.adjust(500 + forMs, true, stoodMs + forMs);
-    shares.ask('large', 100, stoodMs + forMs);
-    assert.ok(shares.ask('small', 1, stoodMs + forMs), `refused after ${forMs} ms`);
+    shares.tryAdmit('large', 100, stoodMs + forMs);
+    assert.ok(shares.tryAdmit('small', 1, stoodMs + forMs), `refused after ${forMs} ms`);
   }
   assert.ok(shares.share < 100, `the large still have ${shares.share}`);
 });

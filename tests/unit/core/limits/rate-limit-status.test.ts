@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allowanceOf, formatPolicy, formatRateLimit } from '../../../../core/limits/rate-limit-status.ts';
+import {
+  rateLimitStatusOf,
+  formatRateLimitPolicy,
+  formatRateLimit,
+} from '../../../../core/limits/rate-limit-status.ts';
 
 test('a reply says what is left of a quota, and when it is whole again', () => {
   const policy = { name: 'device', quota: 10, windowS: 60 };
-  const status = allowanceOf({ allowed: true, scarcest: policy, remaining: 7 });
+  const status = rateLimitStatusOf({ allowed: true, scarcest: policy, remaining: 7 });
   assert.deepEqual(status, { policy, remaining: 7, resetS: 18 });
-  assert.equal(formatPolicy(policy), '"device";q=10;w=60');
+  assert.equal(formatRateLimitPolicy(policy), '"device";q=10;w=60');
   assert.equal(formatRateLimit(status), '"device";r=7;t=18');
   const quick = { name: 'address', quota: 3, windowS: 1 };
-  assert.equal(allowanceOf({ allowed: true, scarcest: quick, remaining: 2 }).resetS, 1, 'whole seconds');
+  assert.equal(rateLimitStatusOf({ allowed: true, scarcest: quick, remaining: 2 }).resetS, 1, 'whole seconds');
 });

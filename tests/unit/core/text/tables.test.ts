@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DecimalComma } from '../../../../core/text/decimal-comma.ts';
-import { formatCsv, textOfCell } from '../../../../core/text/format-csv.ts';
+import { TableNumberParser } from '../../../../core/text/decimal-comma.ts';
+import { formatCsv, unescapeCsvCell } from '../../../../core/text/format-csv.ts';
 import { parseTable } from '../../../../core/text/parse-table.ts';
 
 const cellsOf = (text: string): readonly (readonly string[])[] => parseTable(text).map(({ cells }) => cells);
@@ -50,7 +50,7 @@ test('a spreadsheet runs nothing that is written for it, and reads it as it was'
     texts.map((text) => [text]),
   ).slice(1);
   assert.deepEqual(lines, ["'=1+1", "'+1", "'-1", "'@a", "'\uff1da", "''=x", 'a=b', "'x", 'plain']);
-  assert.deepEqual(lines.map(textOfCell), texts);
+  assert.deepEqual(lines.map(unescapeCsvCell), texts);
   assert.deepEqual(formatCsv(['\tx'], []), ["'\\tx"]);
 });
 
@@ -70,7 +70,7 @@ test('numbers are numbers, nothing is empty, and what separates cells stands in 
 
 test('a comma is the decimal point of a whole table or of none of it', () => {
   const read = (texts: readonly string[], text: string) => {
-    const number = new DecimalComma(texts).parse(text);
+    const number = new TableNumberParser(texts).parse(text);
     return number?.ok === false ? 'unclear' : number?.value;
   };
   assert.equal(read(['1,5', '2'], '-0,25'), -0.25);
@@ -105,6 +105,6 @@ test('numbers of a table may have several digits in each of their parts', () => 
     ['.25', 0.25],
     ['1.5E-10', 1.5e-10],
   ] as const) {
-    assert.deepEqual(new DecimalComma([text]).parse(text), { ok: true, value }, text);
+    assert.deepEqual(new TableNumberParser([text]).parse(text), { ok: true, value }, text);
   }
 });

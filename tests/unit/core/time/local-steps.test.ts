@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openTimeZone, stepLengthOf } from '../../../../core/time/local-steps.ts';
+import { openTimeZone, bucketSizeForRange } from '../../../../core/time/local-steps.ts';
 
 const HOUR_MS = 3_600_000;
 
 function lengthsOf(timeZone: string, from: string, to: string, length: 'hour' | 'day'): readonly number[] {
   const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
-  const steps = openTimeZone(timeZone)?.stepsOf(fromMs, toMs, length) ?? [];
+  const steps = openTimeZone(timeZone)?.bucketStarts(fromMs, toMs, length) ?? [];
   return steps.map((ms, index) => ((steps[index + 1] ?? toMs) - ms) / HOUR_MS);
 }
 
@@ -23,7 +23,7 @@ test('days begin where clocks show midnight, and hours where they show a whole o
   const kolkata = openTimeZone('Asia/Kolkata');
   const [from, to] = [Date.parse('2026-12-17T10:00:00Z'), Date.parse('2026-12-19T00:00:00Z')];
   assert.deepEqual(
-    kolkata?.stepsOf(from, to, 'day').map((ms) => new Date(ms).toISOString().slice(5, 16)),
+    kolkata?.bucketStarts(from, to, 'day').map((ms) => new Date(ms).toISOString().slice(5, 16)),
     ['12-17T10:00', '12-17T18:30', '12-18T18:30'],
   );
   assert.deepEqual(
@@ -38,9 +38,9 @@ test('a day that begins at one o’clock, because midnight is skipped, begins th
 
 test('a week is told by hours, also one in which clocks are set back, and what is longer by days', () => {
   const day = 24 * HOUR_MS;
-  assert.equal(stepLengthOf(0, 7 * day + HOUR_MS), 'hour');
-  assert.equal(stepLengthOf(9 * day, 16 * day), 'hour');
-  assert.equal(stepLengthOf(0, 8 * day), 'day');
+  assert.equal(bucketSizeForRange(0, 7 * day + HOUR_MS), 'hour');
+  assert.equal(bucketSizeForRange(9 * day, 16 * day), 'hour');
+  assert.equal(bucketSizeForRange(0, 8 * day), 'day');
   assert.equal(openTimeZone('Mars/Olympus'), undefined);
 });
 

@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { forgetOldest } from '../../../../core/memory/forget-oldest.ts';
+import { evictOldest } from '../../../../core/memory/evict-oldest.ts';
 
 const numbers = (count: number): Map<number, null> =>
   new Map(Array.from({ length: count }, (_, index) => [index, null]));
 
 test('nothing is forgotten before there are as many as may be', () => {
   const known = numbers(9);
-  forgetOldest(known, 10);
+  evictOldest(known, 10);
   assert.equal(known.size, 9);
 });
 
 test('of a few the oldest one goes, and of many the oldest 64th part', () => {
   const few = numbers(10);
-  forgetOldest(few, 10);
+  evictOldest(few, 10);
   assert.deepEqual([few.size, few.has(0), few.has(1)], [9, false, true]);
   const many = numbers(6400);
-  forgetOldest(many, 6400);
+  evictOldest(many, 6400);
   assert.deepEqual([many.size, many.has(99), many.has(100)], [6300, false, true]);
 });
 
@@ -29,7 +29,7 @@ test('ever new names take as long as names that are known, however many are kept
   };
   const known = numbers(100_000);
   const newUs = usedUs((index) => {
-    forgetOldest(known, 100_000);
+    evictOldest(known, 100_000);
     known.set(-1 - index, null);
   });
   // One by one from the front they took more than a second.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgeAddress, PROBES } from '../../../../core/access/probed-path.ts';
+import { matchScanPattern, SCAN_PATTERN_NAMES } from '../../../../core/access/scan-patterns.ts';
 
 test('weak spots of other programs have a name, whatever stands around them', () => {
   for (const [url, name] of [
@@ -27,8 +27,8 @@ test('weak spots of other programs have a name, whatever stands around them', ()
     ['/x.php5', '*.php'],
     ['/../../etc/passwd', 'traversal'],
   ] as const) {
-    assert.equal(judgeAddress(url, false), name, url);
-    assert.ok(PROBES.includes(name));
+    assert.equal(matchScanPattern(url, false), name, url);
+    assert.ok(SCAN_PATTERN_NAMES.includes(name));
   }
 });
 
@@ -50,14 +50,14 @@ test('what people ask for has none', () => {
     '/sql',
     '/devices?next=/.env',
   ])
-    assert.equal(judgeAddress(url, false), undefined, url);
+    assert.equal(matchScanPattern(url, false), undefined, url);
   for (const url of [
     '/v1/devices?text=O%27Higgins+or+Union',
     '/v1/devices?text=select+the+best',
     '/v1/alerts?zone=drop-off',
     '/admin/jobs',
   ])
-    assert.equal(judgeAddress(url, true), undefined, url);
+    assert.equal(matchScanPattern(url, true), undefined, url);
 });
 
 test('text that means to be run has a name wherever it stands', () => {
@@ -73,7 +73,7 @@ test('text that means to be run has a name wherever it stands', () => {
     ['/v1/devices?text=${jndi:ldap://x}', 'script'],
     ['/v1/devices/..%2f..%2fetc%2fpasswd', 'traversal'],
   ] as const)
-    assert.equal(judgeAddress(url, true), name, url);
+    assert.equal(matchScanPattern(url, true), name, url);
 });
 
 test('a probe has its name in its shortest spelling too', () => {
@@ -86,10 +86,10 @@ test('a probe has its name in its shortest spelling too', () => {
     ['/?text=x+onload=y', 'script'],
     ['/?file=../x', 'traversal'],
   ] as const)
-    assert.equal(judgeAddress(url, false), name, url);
+    assert.equal(matchScanPattern(url, false), name, url);
 });
 
 test('what only resembles a probe is none', () => {
   for (const url of ['/gauge.oldtown', '/?text=1+or+2', '/?text=1..5'])
-    assert.equal(judgeAddress(url, false), undefined, url);
+    assert.equal(matchScanPattern(url, false), undefined, url);
 });

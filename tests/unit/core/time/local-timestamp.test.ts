@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { localMomentMs } from '../../../../core/time/local-moment.ts';
+import { localTimeToUnixMs } from '../../../../core/time/local-timestamp.ts';
 
-const moment = (local: string, zone: string): string => new Date(localMomentMs(local, zone)).toISOString();
+const moment = (local: string, zone: string): string => new Date(localTimeToUnixMs(local, zone)).toISOString();
 
 test('10:19 is 10:19 there, before and after clocks are changed', () => {
   assert.equal(moment('2026-03-07T10:19', 'America/Los_Angeles'), '2026-03-07T18:19:00.000Z');

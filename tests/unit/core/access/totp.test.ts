@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { codeOf, findStep, otpauthUri, stepAt, toBase32 } from '../../../../core/access/one-time-codes.ts';
+import { totpCode, findTotpStep, otpauthUri, totpStepAt, toBase32 } from '../../../../core/access/totp.ts';
 
 const SECRET = new TextEncoder().encode('12345678901234567890');
 
@@ -13,15 +13,15 @@ test('codes are those of RFC 6238, appendix B', () => {
     [2_000_000_000, '279037'],
     [20_000_000_000, '353130'],
   ] as const) {
-    assert.equal(codeOf(SECRET, stepAt(seconds * 1000)), code);
+    assert.equal(totpCode(SECRET, totpStepAt(seconds * 1000)), code);
   }
 });
 
 test('a code is good for a step before and after its own, and once', () => {
   const nowMs = 1_234_567_890_000;
-  const step = stepAt(nowMs);
+  const step = totpStepAt(nowMs);
   const find = (offset: number, usedStep: number | null = null) =>
-    findStep(SECRET, codeOf(SECRET, step + offset), { nowMs, usedStep });
+    findTotpStep(SECRET, totpCode(SECRET, step + offset), { nowMs, usedStep });
   assert.deepEqual(
     [-3, -2, -1, 0, 1, 2].map((offset) => find(offset)),
     [...[undefined, undefined, step - 1, step, step + 1, undefined]],

@@ -1,5 +1,5 @@
-/** What people look for who try weak spots of other programs, and how it is named: nothing that was sent is ever kept. */
-const WEAK_SPOTS: readonly (readonly [name: string, path: RegExp])[] = [
+/** Paths that vulnerability scanners request. Only the pattern's name is stored, never the request text. */
+const SCANNED_PATHS: readonly (readonly [name: string, path: RegExp])[] = [
   ['/.env', /(^|\/)\.env/],
   ['/.git', /(^|\/)\.(git|svn|hg|bzr)(\/|$)/],
   ['/.ssh', /(^|\/)\.(ssh|aws|docker|kube)(\/|$)/],
@@ -21,25 +21,24 @@ const INJECTIONS: readonly (readonly [name: string, text: RegExp])[] = [
   ['traversal', /\.\.[/\\]|\/etc\/passwd|\\windows\\/],
 ];
 
-export const PROBES: readonly string[] = [...WEAK_SPOTS, ...INJECTIONS].map(([name]) => name);
+export const SCAN_PATTERN_NAMES: readonly string[] = [...SCANNED_PATHS, ...INJECTIONS].map(([name]) => name);
 
-const MOST_DECODED = 4096;
+const MAX_DECODED_LENGTH = 4096;
 
 /**
- * A word for what is wrong with an address that was asked for; undefined for nothing.
- *
- * @param url the path with its query, as it came
- * @param isOurs whether there is something at the path
+ * Returns the name of the scan or injection pattern that a URL matches, or undefined.
+ * @param url raw path and query string
+ * @param isKnownRoute whether the path is one of this server's routes
  */
-export function judgeAddress(url: string, isOurs: boolean): string | undefined {
-  const text = decode(url.slice(0, MOST_DECODED)).toLowerCase();
+export function matchScanPattern(url: string, isKnownRoute: boolean): string | undefined {
+  const text = decode(url.slice(0, MAX_DECODED_LENGTH)).toLowerCase();
   const injection = INJECTIONS.find(([, pattern]) => pattern.test(text));
-  if (injection !== undefined || isOurs) return injection?.[0];
+  if (injection !== undefined || isKnownRoute) return injection?.[0];
   const [path = ''] = text.split('?');
-  return WEAK_SPOTS.find(([, pattern]) => pattern.test(path))?.[0];
+  return SCANNED_PATHS.find(([, pattern]) => pattern.test(path))?.[0];
 }
 
-/** Twice, as some who look for a way around do; what cannot be decoded stays as it is. */
+/** Decodes twice to catch double encoding. Undecodable text is returned unchanged. */
 function decode(text: string): string {
   let decoded = text.replaceAll('+', ' ');
   for (let times = 0; times < 2; times += 1) {

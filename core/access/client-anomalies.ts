@@ -1,21 +1,21 @@
-/** What one visitor was refused within an hour: an address, or an account or token at one. */
-export interface VisitorRecord {
-  /** Undefined for whoever has not signed in. */
+/** One hour of rejected requests from an API client: an address, or an account or token at an address. */
+export interface ClientRejections {
+  /** The account or token; undefined for an anonymous client. */
   readonly who: string | undefined;
-  /** Whether people who have signed in use the same address: an office, where much is refused that nobody means. */
+  /** Whether signed-in users share the address, as in an office, where many rejections are harmless. */
   readonly isShared: boolean;
   readonly refused: number;
-  /** Of these: addresses that are none of ours. */
+  /** Rejected requests for unknown paths. */
   readonly missing: number;
-  /** Of these: weak spots of other programs, and text that means to be run. */
+  /** Rejected requests that matched a scan or injection pattern. */
   readonly probes: number;
-  /** For accounts that have not signed in from there. */
+  /** Wrong passwords for accounts that have never signed in from this address. */
   readonly wrongPasswords: number;
-  /** How many accounts these were. */
+  /** Number of distinct accounts with such wrong passwords. */
   readonly accounts: number;
 }
 
-/** More than these within an hour are too many. */
+/** Hourly counts above which a client is flagged. */
 export interface AnomalyLimits {
   readonly refused: number;
   readonly missing: number;
@@ -27,8 +27,8 @@ export interface AnomalyLimits {
 export const ANOMALIES = ['many-accounts', 'wrong-passwords', 'weak-spots', 'unknown-pages', 'refused-often'] as const;
 export type Anomaly = (typeof ANOMALIES)[number];
 
-/** The most telling one; undefined for a visitor like others. */
-export function findAnomaly(record: VisitorRecord, limits: AnomalyLimits): Anomaly | undefined {
+/** Returns the most serious anomaly, or undefined for a normal client. */
+export function findAnomaly(record: ClientRejections, limits: AnomalyLimits): Anomaly | undefined {
   if (record.accounts > limits.accounts) return 'many-accounts';
   if (record.wrongPasswords > limits.wrongPasswords) return 'wrong-passwords';
   if (record.probes > limits.probes) return 'weak-spots';

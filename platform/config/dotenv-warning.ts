@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 
-/** For who has a file `.env` in this folder and wonders why nothing of it holds; undefined for who has none. */
-export function explainUnreadFile(): string | undefined {
+/** Returns a warning if the working directory has a `.env` file, which Telltale does not read. */
+export function explainIgnoredDotenv(): string | undefined {
   if (!existsSync('.env')) return undefined;
   return 'the file .env here is read by Docker Compose alone: settings are environment variables, which npm start also reads from .telltale/settings.env';
 }
