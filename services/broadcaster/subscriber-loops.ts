@@ -8,7 +8,7 @@ interface Connections {
   /** Sends a heartbeat to the set's live subscribers. */
   heartbeat(set: FilterSet, text: string): void;
   /** Closes connections that timed out or whose token expired. */
-  look(): void;
+  checkTimeouts(): void;
 }
 
 export interface SubscriberLoopOptions {
@@ -41,7 +41,7 @@ export function startSubscriberLoops({ stream, sets, targets, policy, heartbeatS
     }
   };
   const check = (): void => {
-    for (const target of targets) target.look();
+    for (const target of targets) target.checkTimeouts();
     // Report a change of the stream's state immediately instead of at the next heartbeat.
     if (stream.alive !== wasAlive) sendHeartbeats(sets.idleSince(Infinity));
     wasAlive = stream.alive;

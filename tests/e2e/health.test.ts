@@ -273,9 +273,13 @@ test('side by side, the status of each set-up foretells whether its event notifi
 });
 
 test('doctor, the released routes and saving say the same, with cause and fix', async () => {
-  const oneOwner = /rule one-owner cannot reach its quorum: 6 devices share one owner: 1 vote of the 4 needed/;
+  const oneOwner =
+    /rule one-owner cannot reach its quorum: 6 devices share one owner: 1 eligible station of 4 required/;
   const diagnosis = await doctor();
-  assertFinds(diagnosis, 'health', 'problem', { found: oneOwner, fix: /each owner and each site has one vote/ });
+  assertFinds(diagnosis, 'health', 'problem', {
+    found: oneOwner,
+    fix: /each owner and each site counts as one station/,
+  });
   assertFinds(diagnosis, 'routes', 'problem', {
     found: /route misspelt reaches nobody: there is no rule mispelt; is misspelt meant/,
     fix: /correct/,
@@ -322,7 +326,7 @@ test('a database that stores nothing or is down is a problem, while alerts are s
     stage.causeEvents([NO_DATABASE]);
     await eventually(() => assert.ok(isNotified(NO_DATABASE), 'nobody is notified'));
     await eventually(() => assert.ok(mailsTo('root').length > mails, 'admins are not notified'));
-    await untilAdminReads(/PostgreSQL does not answer/);
+    await untilAdminReads(/PostgreSQL is not responding/);
   } finally {
     await postgres.restart();
   }

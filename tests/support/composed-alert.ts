@@ -92,14 +92,14 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   };
   const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };
   const message = (await JobComposer.open(context, job)).compose(planned, channel);
-  const [news] = message.news;
-  assert.ok(news);
+  const [content] = message.contents;
+  assert.ok(content);
   const frame = {
     language,
     timeZone: 'UTC',
     sentMs: Date.now() + (setting.mailDelayS ?? 0) * 1000,
     reason: '',
-    leaveUrl: message.leaveUrl,
+    unsubscribeUrl: message.unsubscribeUrl,
   };
-  return { message, news, mail: renderAlertEmail(news, frame), hasMap: message.drawMap !== undefined };
+  return { message, content, mail: renderAlertEmail(content, frame), hasMap: message.drawMap !== undefined };
 }

@@ -6,7 +6,8 @@ const list = (items: readonly (string | number)[], total?: number): string =>
   truncatedList(items, (count) => `and ${count} more`, total);
 const names = ({ names: some, total }: DeviceSample): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
-const votesOf = ({ votes, needed }: QuorumCount): string => `${count(votes, 'vote')} of the ${needed} needed`;
+const stationCount = ({ votes, needed }: QuorumCount): string =>
+  `${count(votes, 'eligible station')} of ${needed} required`;
 const where = (zones: readonly string[] | null): string =>
   zones === null ? '' : zones.length === 0 ? ' outside all zones' : ` in ${list(zones)}`;
 
@@ -200,32 +201,32 @@ export const en: FindingCatalogue = {
   ],
   'too-few-sensors': (facts, context) => [
     agrees(context),
-    `too few sensors: ${votesOf(facts)}${facts.unplaced > 0 ? `, and ${count(facts.unplaced, 'device has', 'devices have')} no position` : ''}`,
+    `too few sensors: ${stationCount(facts)}${facts.unplaced > 0 ? `, and ${count(facts.unplaced, 'device has', 'devices have')} no position` : ''}`,
     facts.unplaced > 0 ? 'give each sensor a position' : 'add sensors, or lower k',
   ],
   'shared-votes': (facts, context) => [
     agrees(context),
-    `${facts.devices} devices share ${facts.shared === 'both' ? 'owners and sites' : facts.votes === 1 ? `one ${facts.shared}` : `${facts.votes} ${facts.shared}s`}: ${votesOf(facts)}`,
-    'each owner and each site has one vote: leave the field empty for sensors that you trust to be independent',
+    `${facts.devices} devices share ${facts.shared === 'both' ? 'owners and sites' : facts.votes === 1 ? `one ${facts.shared}` : `${facts.votes} ${facts.shared}s`}: ${stationCount(facts)}`,
+    'each owner and each site counts as one station: leave the field empty for sensors that you trust to be independent',
   ],
   'too-far-apart': (facts, context) => [
     agrees(context),
-    `its sensors are too far apart: ${votesOf(facts)} within ${facts.withinKm} km`,
+    `its sensors are too far apart: ${stationCount(facts)} within ${facts.withinKm} km`,
     'raise within_m, as in the template for sparse networks, or add sensors between them',
   ],
   'voters-offline': (facts, context) => [
     agrees(context),
-    `${votesOf(facts)}; offline or sending late: ${names(facts)}`,
+    `${stationCount(facts)}; offline or sending late: ${names(facts)}`,
     CHECK_DEVICES,
   ],
   'voters-faulty': (facts, context) => [
     agrees(context),
-    `${votesOf(facts)}; faulty or sending unusable readings: ${names(facts)}`,
+    `${stationCount(facts)}; faulty or sending unusable readings: ${names(facts)}`,
     'the page of each device shows the fault; repair or replace the sensor',
   ],
   'voters-quarantined': (facts, context) => [
     agrees(context),
-    `${votesOf(facts)}; in quarantine after false triggers: ${names(facts)}`,
+    `${stationCount(facts)}; in quarantine after false triggers: ${names(facts)}`,
     'mount them away from vibration; the quarantine ends once they stay quiet',
   ],
   'voter-clocks': (facts, { subject, isTotal }) => [

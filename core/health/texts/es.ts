@@ -6,7 +6,8 @@ const list = (items: readonly (string | number)[], total?: number): string =>
   truncatedList(items, (count) => `y ${count} más`, total);
 const names = ({ names: some, total }: DeviceSample): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
-const votesOf = ({ votes, needed }: QuorumCount): string => `${count(votes, 'voto')} de los ${needed} necesarios`;
+const stationCount = ({ votes, needed }: QuorumCount): string =>
+  `${count(votes, 'estación apta', 'estaciones aptas')} de ${needed} necesarias`;
 const where = (zones: readonly string[] | null): string =>
   zones === null ? '' : zones.length === 0 ? ' fuera de toda zona' : ` en ${list(zones)}`;
 
@@ -206,32 +207,32 @@ export const es: FindingCatalogue = {
   ],
   'too-few-sensors': (facts, context) => [
     agrees(context),
-    `faltan sensores: ${votesOf(facts)}${facts.unplaced > 0 ? `, y ${count(facts.unplaced, 'dispositivo')} sin ubicación` : ''}`,
+    `faltan sensores: ${stationCount(facts)}${facts.unplaced > 0 ? `, y ${count(facts.unplaced, 'dispositivo')} sin ubicación` : ''}`,
     facts.unplaced > 0 ? 'asigna una ubicación a cada sensor' : 'añade sensores o reduce k',
   ],
   'shared-votes': (facts, context) => [
     agrees(context),
-    `${facts.devices} dispositivos comparten ${facts.shared === 'both' ? 'propietarios y sitios' : count(facts.votes, SHARED[facts.shared])}: ${votesOf(facts)}`,
-    'cada propietario y cada sitio tiene un voto: deja el campo vacío en los sensores que consideres independientes',
+    `${facts.devices} dispositivos comparten ${facts.shared === 'both' ? 'propietarios y sitios' : count(facts.votes, SHARED[facts.shared])}: ${stationCount(facts)}`,
+    'cada propietario y cada sitio cuenta como una estación: deja el campo vacío en los sensores que consideres independientes',
   ],
   'too-far-apart': (facts, context) => [
     agrees(context),
-    `sus sensores están demasiado separados: ${votesOf(facts)} en ${facts.withinKm} km`,
+    `sus sensores están demasiado separados: ${stationCount(facts)} en ${facts.withinKm} km`,
     'aumenta within_m, como en la plantilla para redes dispersas, o añade sensores intermedios',
   ],
   'voters-offline': (facts, context) => [
     agrees(context),
-    `${votesOf(facts)}; desconectados o con retraso: ${names(facts)}`,
+    `${stationCount(facts)}; desconectados o con retraso: ${names(facts)}`,
     CHECK_DEVICES,
   ],
   'voters-faulty': (facts, context) => [
     agrees(context),
-    `${votesOf(facts)}; averiados o con lecturas inservibles: ${names(facts)}`,
+    `${stationCount(facts)}; averiados o con lecturas inservibles: ${names(facts)}`,
     'la página de cada dispositivo muestra la avería; repara o sustituye el sensor',
   ],
   'voters-quarantined': (facts, context) => [
     agrees(context),
-    `${votesOf(facts)}; en cuarentena por falsos disparos: ${names(facts)}`,
+    `${stationCount(facts)}; en cuarentena por falsos disparos: ${names(facts)}`,
     'instálalos lejos de vibraciones; la cuarentena termina cuando dejan de dispararse',
   ],
   'voter-clocks': (facts, { subject, isTotal }) => [

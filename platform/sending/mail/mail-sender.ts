@@ -21,7 +21,7 @@ export interface Mail {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly images?: readonly { readonly id: string; readonly name: string; readonly png: Buffer }[];
   /** One-click unsubscribe URL (RFC 8058). */
-  readonly leaveUrl?: string | undefined;
+  readonly unsubscribeUrl?: string | undefined;
 }
 
 type Transport = ReturnType<typeof openTransport>;
@@ -120,7 +120,7 @@ function normalize(address: string): string {
 }
 
 function toOptions(mail: Mail, messageId: string, pending: readonly string[]) {
-  const { from, to, subject, text, html, headers, images = [], leaveUrl } = mail;
+  const { from, to, subject, text, html, headers, images = [], unsubscribeUrl } = mail;
   const mailboxes = (addresses: readonly string[]) => addresses.map((address) => ({ name: '', address }));
   return {
     messageId,
@@ -141,8 +141,8 @@ function toOptions(mail: Mail, messageId: string, pending: readonly string[]) {
       ...headers,
       // Suppresses out-of-office replies (RFC 3834).
       'Auto-Submitted': 'auto-generated',
-      ...(leaveUrl !== undefined && {
-        'List-Unsubscribe': `<${leaveUrl}>`,
+      ...(unsubscribeUrl !== undefined && {
+        'List-Unsubscribe': `<${unsubscribeUrl}>`,
         'List-Unsubscribe-Post': 'List-Unsubscribe=One-Click',
       }),
     },

@@ -85,7 +85,7 @@ export class ConnectionPolicy {
   }
 
   /** @param account undefined for an anonymous client */
-  mayListen(account: TokenAccount | undefined): boolean {
+  isAuthorized(account: TokenAccount | undefined): boolean {
     if (account === undefined) return this.allowsAnonymous;
     return this.isPublic || this.tokens?.check(account, Date.now()) === true;
   }

@@ -16,7 +16,7 @@ export interface EventStreamOptions {
   readonly sets: FilterSets;
   readonly account: TokenAccount | undefined;
   readonly audience: Audience;
-  readonly policy: Pick<ConnectionPolicy, 'mayListen'>;
+  readonly policy: Pick<ConnectionPolicy, 'isAuthorized'>;
   readonly metrics: SubscriptionMetrics;
   readonly join: (set: FilterSet, stream: EventStream) => void;
   readonly leave: (set: FilterSet, stream: EventStream) => void;
@@ -98,11 +98,11 @@ export class EventStream implements SubscriberTransport {
     if (this.#subscription.isLive) this.#write(`id: ${this.#eventId(end)}\nevent: heartbeat\ndata: ${text}\n\n`);
   }
 
-  look(nowMs: number): void {
+  checkTimeouts(nowMs: number): void {
     const { account, policy } = this.#options;
     if (this.#stuckAtMs !== undefined && nowMs - this.#stuckAtMs > STUCK_AFTER_MS) {
       this.#options.response.close();
-    } else if (!policy.mayListen(account)) {
+    } else if (!policy.isAuthorized(account)) {
       this.#sendMessage({
         type: 'error',
         code: 'token-expired',

@@ -60,9 +60,9 @@ export class EventStreams implements FanOutTarget {
     for (const stream of this.#live.get(set) ?? []) stream.heartbeat(text);
   }
 
-  look(): void {
+  checkTimeouts(): void {
     const nowMs = performance.now();
-    for (const stream of this.#open) stream.look(nowMs);
+    for (const stream of this.#open) stream.checkTimeouts(nowMs);
   }
 
   reset(): void {

@@ -90,9 +90,9 @@ export class AlertSockets {
     this.#options.app.publish(set.key, text, false, false);
   }
 
-  look(): void {
+  checkTimeouts(): void {
     const nowMs = performance.now();
-    for (const session of this.#timedSessions) if (!session.look(nowMs)) this.#timedSessions.delete(session);
+    for (const session of this.#timedSessions) if (!session.checkTimeouts(nowMs)) this.#timedSessions.delete(session);
   }
 
   reset(): void {

@@ -136,7 +136,7 @@ export class SocketSession implements SubscriberTransport {
   }
 
   /** Enforces token expiry and timeouts; called periodically. Returns whether further checks are needed. */
-  look(nowMs: number): boolean {
+  checkTimeouts(nowMs: number): boolean {
     if (this.#isClosed) return false;
     const { policy } = this.#context;
     if (!this.#isAuthorized()) {
@@ -217,7 +217,7 @@ export class SocketSession implements SubscriberTransport {
   }
 
   #isAuthorized(): boolean {
-    return this.#account === undefined ? !this.#needsToken : this.#context.policy.mayListen(this.#account);
+    return this.#account === undefined ? !this.#needsToken : this.#context.policy.isAuthorized(this.#account);
   }
 
   /** Handles a message, or queues it while a token is being verified. */

@@ -1,15 +1,13 @@
 #!lua flags=allow-oom
--- Tells which history of the alerts this is and where it ends, and begins another one when it has lost what the caller has
--- seen of it.
+-- Returns the alert stream's epoch and end. Starts a new epoch if the stream has lost entries that the caller has seen.
 --
--- KEYS[1] stream of transitions
--- KEYS[2] the name of its history
--- ARGV[1] epoch as the caller knows it, "" for none
--- ARGV[2] milliseconds and ARGV[3] sequence number of the last cursor that the caller has seen of it
--- ARGV[4] name of another history, should there have to be one
--- ARGV[5] "1" when the caller has found that entries are missing between what it has seen and what there is
+-- KEYS[1] alert stream, KEYS[2] its epoch
+-- ARGV[1] the epoch that the caller knows, or ""
+-- ARGV[2], ARGV[3] milliseconds and sequence number of the caller's last cursor
+-- ARGV[4] id for a new epoch, if one is needed
+-- ARGV[5] "1" if the caller has detected missing entries
 --
--- Returns {<epoch>, <cursor of the last entry that there ever was>, <how many there ever were>, <how many are there>}.
+-- Returns {epoch, last generated id, entries ever added, current length}.
 
 local last, added, length = '0-0', 0, 0
 if redis.call('EXISTS', KEYS[1]) == 1 then

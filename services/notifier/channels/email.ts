@@ -50,7 +50,7 @@ class EmailSender implements ChannelTypeSender<'email'> {
     const { name = 'Telltale', address } = parseMailbox(channel.configuration.from);
     const map = await message.drawMap?.();
     const images = map && [{ id: MAP_ID, name: 'map.png', png: map.png }];
-    const alert = message.news.length === 1 ? message.news[0]?.alert : undefined;
+    const alert = message.contents.length === 1 ? message.contents[0]?.alert : undefined;
     return await this.#open(channel).send({
       id: message.id,
       domain: this.#domain,
@@ -60,7 +60,7 @@ class EmailSender implements ChannelTypeSender<'email'> {
       ...this.#write(message, map && { id: MAP_ID, classes: map.classes }),
       ...(images !== undefined && { images }),
       headers: alert && { 'X-Telltale-State': alert.state, 'X-Telltale-Version': String(alert.version) },
-      leaveUrl: message.leaveUrl,
+      unsubscribeUrl: message.unsubscribeUrl,
     });
   }
 
@@ -74,18 +74,18 @@ class EmailSender implements ChannelTypeSender<'email'> {
   }
 
   #write(message: OutgoingMessage, map: EmailContext['map']): RenderedEmail {
-    const { purpose, timeZone, routeName, news, language, notice } = message;
+    const { purpose, timeZone, routeName, contents, language, notice } = message;
     const frame: EmailContext = {
-      ...{ language, timeZone, sentMs: Date.now(), leaveUrl: message.leaveUrl },
+      ...{ language, timeZone, sentMs: Date.now(), unsubscribeUrl: message.unsubscribeUrl },
       reason: routeName ? NOTIFICATION_TEXTS[language].routeReason(routeName) : '',
       map,
     };
     if (notice !== undefined) return renderNoticeEmail(notice, frame);
-    const [only] = news;
+    const [only] = contents;
     if (only === undefined) throw new Error('a message needs an alert or a notice');
-    return news.length === 1 && (purpose !== 'summary' || 'past' in only.alert)
+    return contents.length === 1 && (purpose !== 'summary' || 'past' in only.alert)
       ? renderAlertEmail(only, frame)
-      : renderSummaryEmail(news, frame);
+      : renderSummaryEmail(contents, frame);
   }
 
   #open({ id, version, configuration }: ChannelOf<'email'>): MailSender {

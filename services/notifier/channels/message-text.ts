@@ -1,4 +1,4 @@
-import { summaryTitle, type AlertNews } from '../messages/alert-content.ts';
+import { summaryTitle, type AlertContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { noticeSubject } from '../messages/notice.ts';
 import type { Urgency } from '../messages/urgency.ts';
@@ -15,24 +15,24 @@ export interface MessageText {
 
 const BY_URGENCY = ['emergency', 'high', 'normal', 'quiet'] as const;
 
-const stampOf = ({ alert }: AlertNews): string => `${alert.state}, v${alert.version}`;
+const stampOf = ({ alert }: AlertContent): string => `${alert.state}, v${alert.version}`;
 
-export function toPlainText({ news, notice, language }: OutgoingMessage): MessageText {
+export function toPlainText({ contents, notice, language }: OutgoingMessage): MessageText {
   if (notice !== undefined) {
     const title = noticeSubject(notice, language);
     return { title, text: notice.text, url: notice.action?.url, urgency: 'normal', stamp: '' };
   }
-  const [first] = news;
+  const [first] = contents;
   if (first === undefined) throw new Error('a message needs an alert or a notice');
-  if (news.length === 1) {
+  if (contents.length === 1) {
     const { title, text, url, urgency } = first;
     return { title, text, url, urgency, stamp: stampOf(first) };
   }
   return {
-    title: summaryTitle(news, language),
-    text: news.map((each) => `${each.title} (${stampOf(each)})`).join('\n'),
+    title: summaryTitle(contents, language),
+    text: contents.map((each) => `${each.title} (${stampOf(each)})`).join('\n'),
     url: first.url.replace(/\/alerts\/[^/]+$/, '/alerts'),
-    urgency: BY_URGENCY.find((urgency) => news.some((each) => each.urgency === urgency)) ?? 'normal',
+    urgency: BY_URGENCY.find((urgency) => contents.some((each) => each.urgency === urgency)) ?? 'normal',
     stamp: '',
   };
 }

@@ -1,7 +1,7 @@
 import { pagerdutyPolicy } from '../../../contracts/operations/channel-types/pagerduty.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import type { AlertNews } from '../messages/alert-content.ts';
+import type { AlertContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
 import { escapeAndTruncate, toPlainText } from './message-text.ts';
@@ -28,7 +28,7 @@ export const pagerduty: ChannelTypeDefinition<'pagerduty'> = {
       const source = new URL(publicUrl).host;
       const events =
         message.notice === undefined
-          ? message.news.flatMap((news) => eventsOf(news, source))
+          ? message.contents.flatMap((content) => eventsOf(content, source))
           : [testEvent(message, source)];
       const post = (path: string, event: object) =>
         poster.post(
@@ -38,14 +38,14 @@ export const pagerduty: ChannelTypeDefinition<'pagerduty'> = {
             body: JSON.stringify({ routing_key, ...event }),
             secrets: [routing_key],
           },
-          judge,
+          classifyResponse,
         );
       return await sendInSteps(message, new Map(events.map(([step, path, event]) => [step, () => post(path, event)])));
     },
   }),
 };
 
-function eventsOf({ alert, title, text, url, reason }: AlertNews, source: string): readonly Event[] {
+function eventsOf({ alert, title, text, url, reason }: AlertContent, source: string): readonly Event[] {
   const { id, state, version, status, severity } = alert;
   const details = { text: escapeAndTruncate(text, 10_000), state, version, status, severity };
   const payload = {
@@ -83,5 +83,5 @@ function testEvent(message: OutgoingMessage, source: string): Event {
   return ['trigger', EVENTS, { event_action: 'trigger', dedup_key: message.id, payload }];
 }
 
-const judge = (reply: HttpReply): Sent =>
+const classifyResponse = (reply: HttpReply): Sent =>
   reply.status === 400 ? failed(describeReply(reply), 'channel', { isFinal: true }) : classifyReply(reply);

@@ -24,7 +24,7 @@ const MAX_TITLE_BYTES = 300;
 const MAX_TEXT_BYTES = 1400;
 
 export function writePushBody(message: OutgoingMessage): PushBody {
-  const { id, news, notice } = message;
+  const { id, contents, notice } = message;
   const { title, text, url = '/', urgency } = toPlainText(message);
   const content = {
     id,
@@ -33,9 +33,9 @@ export function writePushBody(message: OutgoingMessage): PushBody {
     requireInteraction: urgency === 'emergency' || urgency === 'high',
     renotify: urgency !== 'quiet',
   };
-  const alert = news[0]?.alert;
+  const alert = contents[0]?.alert;
   if (alert === undefined) return { ...content, tag: id, url, status: notice?.status ?? 'Actual' };
-  const status = news.some((each) => each.alert.status === 'Actual') ? 'Actual' : alert.status;
-  if (news.length > 1) return { ...content, tag: id, url: '/alerts', status };
+  const status = contents.some((each) => each.alert.status === 'Actual') ? 'Actual' : alert.status;
+  if (contents.length > 1) return { ...content, tag: id, url: '/alerts', status };
   return { ...content, tag: alert.id, url: `/alerts/${alert.id}`, status, state: alert.state, version: alert.version };
 }

@@ -81,7 +81,7 @@ class PushSender implements ChannelTypeSender<'push'> {
       Authorization: this.#authorize(channel, origin),
     };
     const secrets = [pathname.split('/').at(-1)];
-    return await this.#context.poster.post({ url: endpoint, headers, body: request.body, secrets }, judge);
+    return await this.#context.poster.post({ url: endpoint, headers, body: request.body, secrets }, classifyResponse);
   }
 
   #authorize(channel: ChannelOf<'push'>, origin: string): string {
@@ -103,7 +103,7 @@ class PushSender implements ChannelTypeSender<'push'> {
   }
 }
 
-function judge(reply: HttpReply): Sent {
+function classifyResponse(reply: HttpReply): Sent {
   if (reply.status === 404 || reply.status === 410) return failed(describeReply(reply), 'recipient', { isGone: true });
   // Usually a subscription that was made with another VAPID key.
   if ([400, 401, 403, 413].includes(reply.status)) return failed(describeReply(reply), 'recipient', { isFinal: true });

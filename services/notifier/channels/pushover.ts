@@ -26,10 +26,10 @@ export const pushover: ChannelTypeDefinition<'pushover'> = {
             body: new URLSearchParams({ token, ...fields }).toString(),
             secrets: [token, user],
           },
-          classifyReply,
+          classifyResponse,
         );
       const steps = new Map<string, () => Promise<Sent>>();
-      for (const { alert, reason } of message.news) {
+      for (const { alert, reason } of message.contents) {
         // Only actual alerts are sent as emergencies. A summary may contain the end of one that was sent individually.
         if (alert.state === 'active' || alert.status !== 'Actual') continue;
         if (message.purpose === 'summary' && reason === 'missed') continue;
@@ -44,7 +44,7 @@ export const pushover: ChannelTypeDefinition<'pushover'> = {
 function writeFields(configuration: ConfigurationOf<'pushover'>, message: OutgoingMessage): Record<string, string> {
   const { title, text, stamp, url, urgency } = toPlainText(message);
   // An emergency rings until it is cancelled by its alert's tag.
-  const tag = message.purpose === 'summary' ? undefined : message.news[0]?.alert.id;
+  const tag = message.purpose === 'summary' ? undefined : message.contents[0]?.alert.id;
   const priority = PRIORITIES[urgency === 'emergency' && tag === undefined ? 'high' : urgency];
   return {
     title: escapeAndTruncate(title, 250),
@@ -56,7 +56,7 @@ function writeFields(configuration: ConfigurationOf<'pushover'>, message: Outgoi
   };
 }
 
-function classifyReply(reply: HttpReply): Sent {
+function classifyResponse(reply: HttpReply): Sent {
   if (isSuccess(reply) && reply.json['status'] === 1) return { ok: true };
   // Pushover blocks clients that repeat a request after a 4xx.
   const isRejected = reply.status >= 400 && reply.status < 500;

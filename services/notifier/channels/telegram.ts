@@ -26,14 +26,14 @@ export const telegram: ChannelTypeDefinition<'telegram'> = {
       };
       return await sendToEach(message, to, (chat) =>
         poster.post({ ...request, body: JSON.stringify({ chat_id: chat, ...content }) }, (reply) =>
-          judge(reply, to.length),
+          classifyResponse(reply, to.length),
         ),
       );
     },
   }),
 };
 
-function judge(reply: HttpReply, chats: number): Sent {
+function classifyResponse(reply: HttpReply, chats: number): Sent {
   if (isSuccess(reply)) return reply.json['ok'] === true ? { ok: true } : failed(describeReply(reply), 'channel');
   // 400: the chat does not exist or has a new id. 403: the bot was blocked or removed.
   const isChatError = reply.json['ok'] === false && (reply.status === 400 || reply.status === 403);

@@ -42,8 +42,8 @@ export function writeSms(message: OutgoingMessage): string {
 }
 
 /** Truncates an earthquake text by whole lines, as half a countdown would mislead, and always keeps the disclaimer. */
-function fitText(text: string, { news }: OutgoingMessage): string {
-  const disclaimer = news.length === 1 ? news[0]?.disclaimer : undefined;
+function fitText(text: string, { contents }: OutgoingMessage): string {
+  const disclaimer = contents.length === 1 ? contents[0]?.disclaimer : undefined;
   if (disclaimer === undefined) return escapeAndTruncate(text, MAX_TEXT_LENGTH, { escape });
   const included: string[] = [];
   // A rule's long instruction must leave room for the warning itself.
@@ -74,7 +74,7 @@ export const twilio: ChannelTypeDefinition<'twilio'> = {
       };
       return await sendToEach(message, to, (To) =>
         poster.post({ ...request, body: new URLSearchParams({ To, ...fields }).toString() }, (reply) =>
-          judge(reply, to.length),
+          classifyResponse(reply, to.length),
         ),
       );
     },
@@ -82,7 +82,7 @@ export const twilio: ChannelTypeDefinition<'twilio'> = {
 };
 
 /** If the channel's only recipient fails, the whole channel is failing. */
-const judge = (reply: HttpReply, recipients: number): Sent =>
+const classifyResponse = (reply: HttpReply, recipients: number): Sent =>
   RECIPIENT_ERRORS.has(reply.json['code'])
     ? failed(describeReply(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })
     : classifyReply(reply);

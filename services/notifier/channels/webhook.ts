@@ -49,7 +49,7 @@ export const webhook: ChannelTypeDefinition<'webhook'> = {
         const post = () =>
           poster.post(
             { url: url.href, headers, body, ca, secrets: hidden },
-            (reply) => preset.classifyReply?.(reply) ?? judge(reply),
+            (reply) => preset.classifyReply?.(reply) ?? classifyResponse(reply),
           );
         // Paid ntfy plans have larger quotas, and need a login.
         return await (preset === ntfy && authorization === undefined ? quota.send(id, url, message, post) : post());
@@ -59,7 +59,7 @@ export const webhook: ChannelTypeDefinition<'webhook'> = {
   },
 };
 
-const judge = (reply: HttpReply): Sent =>
+const classifyResponse = (reply: HttpReply): Sent =>
   reply.status === 410
     ? failed(`${describeReply(reply)}, which disables the channel`, 'channel', { isGone: true })
     : classifyReply(reply);

@@ -62,7 +62,15 @@ async function send(
 ): Promise<boolean> {
   const language = account?.language ?? 'en';
   const sent = await sender.send(channel, {
-    ...{ id: randomUUID(), purpose: 'test', dueMs: Date.now(), language, timeZone: 'UTC', routeName: null, news: [] },
+    ...{
+      id: randomUUID(),
+      purpose: 'test',
+      dueMs: Date.now(),
+      language,
+      timeZone: 'UTC',
+      routeName: null,
+      contents: [],
+    },
     email: account?.email_sealed ? keyRing.open(account.email_sealed, placeOfEmail(account.id)) : null,
     pushTargets: (account?.push ?? []).map((row) => openPushTarget(row, keyRing)),
     notice: writeHealthNotice(problems, language, publicUrl),

@@ -17,7 +17,7 @@ import { urgencyOf, type Urgency } from './urgency.ts';
 export { summaryTitle } from './summary-title.ts';
 
 /** The localized content of a notification about one alert. Each channel type formats it. */
-export interface AlertNews {
+export interface AlertContent {
   readonly alert: RecipientAlert;
   /** The event type for machine receivers: `raised` for the first one that they get, whatever the version. */
   readonly kind: TransitionKind;
@@ -34,9 +34,9 @@ export interface AlertNews {
   /** For an ended earthquake: a note that another one is still active for this recipient. Also part of `remark`. */
   readonly otherActive?: string | undefined;
   /** Start, duration and peak severity of an ended alert. */
-  readonly course: string | undefined;
+  readonly timeline: string | undefined;
   /** A description of what was measured. */
-  readonly proof: string | undefined;
+  readonly evidenceText: string | undefined;
   /** What the recipient should do. */
   readonly instruction: string | undefined;
   readonly began: string;
@@ -51,7 +51,7 @@ export interface AlertNews {
   /** The alert's page in the console, or the public page. */
   readonly url: string;
   /** Whether to offer the acknowledge link, `${url}#take`. */
-  readonly canTake: boolean;
+  readonly canAcknowledge: boolean;
 }
 
 export interface ContentContext extends Locale {
@@ -70,7 +70,11 @@ const WAVES_TRAVEL_MS = 180_000;
 /** Rule kinds whose evidence is a value, which could be mistaken for the current one after the alert has ended. */
 const VALUE_RULE_KINDS: ReadonlySet<string> = new Set(['threshold', 'rate', 'deviation']);
 
-export function buildAlertContent(alert: RecipientAlert, facts: NotificationFacts, context: ContentContext): AlertNews {
+export function buildAlertContent(
+  alert: RecipientAlert,
+  facts: NotificationFacts,
+  context: ContentContext,
+): AlertContent {
   const { language, publicUrl, kind, reason, nowMs, lateByMs } = context;
   const { end, earthquake } = facts;
   const texts = ALERT_TEXTS[language];
@@ -99,17 +103,18 @@ export function buildAlertContent(alert: RecipientAlert, facts: NotificationFact
     outcome: outcome && texts.outcomes[outcome],
     remark: joinPresent(remarks, ' ') || undefined,
     otherActive,
-    course: end && describeTimeline(alert, end, began, language),
-    proof: describeEvidence(alert, facts, context),
+    timeline: end && describeTimeline(alert, end, began, language),
+    evidenceText: describeEvidence(alert, facts, context),
     instruction: end ? undefined : instruction,
     began,
     isWarning,
     earthquake: end?.cause === 'false-alarm' ? undefined : earthquake,
     disclaimer: earthquake && earthquakeTexts.disclaimer,
     url: isFullAlert(alert) ? `${publicUrl}/alerts/${alert.id}` : `${publicUrl}/public`,
-    canTake: isFullAlert(alert) && alert.warned_only !== true && end === undefined && alert.acknowledged === null,
+    canAcknowledge:
+      isFullAlert(alert) && alert.warned_only !== true && end === undefined && alert.acknowledged === null,
   };
-  return { ...content, text: writeBody(content, { ...context, sentMs: nowMs }) };
+  return { ...content, text: renderAlertBody(content, { ...context, sentMs: nowMs }) };
 }
 
 const warningEndsMs = ({ raisedMs, lastArrivalMs = 0 }: EarthquakeFacts): number =>
@@ -138,19 +143,9 @@ function describeEvidence(
 }
 
 /** Channels truncate long texts and lock screens show few lines, so a warning starts with what to do. */
-export function writeBody(news: Omit<AlertNews, 'text'>, timing: SendTiming): string {
-  const {
-    alert,
-    severity,
-    began,
-    remark,
-    course: timeline,
-    proof: evidenceText,
-    instruction,
-    earthquake,
-    isWarning,
-    disclaimer,
-  } = news;
+export function renderAlertBody(content: Omit<AlertContent, 'text'>, timing: SendTiming): string {
+  const { alert, severity, began, remark, timeline, evidenceText, instruction, earthquake, isWarning, disclaimer } =
+    content;
   const texts = ALERT_TEXTS[timing.language];
   const start =
     earthquake?.isEstimated === true

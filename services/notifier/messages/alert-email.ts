@@ -1,5 +1,5 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import { writeBody, type AlertNews } from './alert-content.ts';
+import { renderAlertBody, type AlertContent } from './alert-content.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeIntensityClasses, describeShaking, summariseShaking } from './describe-shaking.ts';
 import { alertTitle } from './describe-state.ts';
@@ -45,18 +45,24 @@ export interface EmailContext {
   /** Footer text that explains why the recipient gets the email. */
   readonly reason: string;
   /** Unsubscribe link, if there is one. */
-  readonly leaveUrl: string | undefined;
+  readonly unsubscribeUrl: string | undefined;
   readonly map?: AttachedMap | undefined;
 }
 
 /** Renders an alert email. Countdowns start at `sentMs` and include the clock time, as an email may be read late. */
-export function renderAlertEmail(news: AlertNews, frame: EmailContext): RenderedEmail {
-  const timed = news.isWarning ? { ...news, text: writeBody(news, { ...frame, withClock: true }) } : news;
-  return { subject: writeSubject(news, frame.language), text: writeText(timed, frame), html: writeHtml(timed, frame) };
+export function renderAlertEmail(content: AlertContent, frame: EmailContext): RenderedEmail {
+  const timed = content.isWarning
+    ? { ...content, text: renderAlertBody(content, { ...frame, withClock: true }) }
+    : content;
+  return {
+    subject: writeSubject(content, frame.language),
+    text: writeText(timed, frame),
+    html: writeHtml(timed, frame),
+  };
 }
 
-function writeSubject(news: AlertNews, language: Language): string {
-  const { alert, title, severity, reason, earthquake, isWarning, otherActive } = news;
+function writeSubject(content: AlertContent, language: Language): string {
+  const { alert, title, severity, reason, earthquake, isWarning, otherActive } = content;
   if (alert.state !== 'active') return joinPresent([title, otherActive], '. ');
   const subject =
     reason === 'reminder' || reason === 'escalation'
@@ -69,11 +75,11 @@ function writeSubject(news: AlertNews, language: Language): string {
 }
 
 function writeText(
-  news: AlertNews,
-  { language, timeZone, sentMs, reason, leaveUrl: unsubscribeUrl }: EmailContext,
+  content: AlertContent,
+  { language, timeZone, sentMs, reason, unsubscribeUrl }: EmailContext,
 ): string {
   const texts = NOTIFICATION_TEXTS[language];
-  const { title, text, url, canTake: canAcknowledge } = news;
+  const { title, text, url, canAcknowledge } = content;
   const blocks = [
     title,
     text,
@@ -83,27 +89,17 @@ function writeText(
       '-- ',
       `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`,
       ...(unsubscribeUrl === undefined ? [] : [`${texts.unsubscribe}: ${unsubscribeUrl}`]),
-      ...placeCredit(namesPlaces(news), language).text,
+      ...placeCredit(namesPlaces(content), language).text,
     ].join('\n'),
   ];
   return `${joinPresent(blocks, '\n\n')}\n`;
 }
 
-function writeHtml(news: AlertNews, frame: EmailContext): string {
-  const { language, timeZone, sentMs, reason, leaveUrl: unsubscribeUrl, map } = frame;
+function writeHtml(content: AlertContent, frame: EmailContext): string {
+  const { language, timeZone, sentMs, reason, unsubscribeUrl, map } = frame;
   const texts = NOTIFICATION_TEXTS[language];
-  const {
-    title,
-    proof: evidenceText,
-    remark,
-    course: timeline,
-    instruction,
-    url,
-    canTake: canAcknowledge,
-    earthquake,
-    isWarning,
-    disclaimer,
-  } = news;
+  const { title, evidenceText, remark, timeline, instruction, url, canAcknowledge, earthquake, isWarning, disclaimer } =
+    content;
   const [headline, ...places] = earthquake ? describeShaking(earthquake, isWarning, { ...frame, withClock: true }) : [];
   const paragraphs = (...all: readonly (string | undefined)[]) => all.flatMap((text) => (text ? paragraph(text) : []));
   const action = instruction ? [emphasis(instruction)] : [];
@@ -113,9 +109,9 @@ function writeHtml(news: AlertNews, frame: EmailContext): string {
   return renderEmailPage({
     language,
     title,
-    preview: news.text.slice(0, PREVIEW_LENGTH),
+    preview: content.text.slice(0, PREVIEW_LENGTH),
     rows: [
-      banner(news, language),
+      banner(content, language),
       html`<tr>
         <td style="padding:20px 20px 0">${heading(title)}${body}</td>
       </tr>`,
@@ -134,7 +130,7 @@ function writeHtml(news: AlertNews, frame: EmailContext): string {
                   alt="${EARTHQUAKE_TEXTS[language].mapAlt}"
                   style="display:block;width:100%;max-width:520px;height:auto;border:0"
                 />
-                ${paragraph(captionOf(map, news, language))}
+                ${paragraph(captionOf(map, content, language))}
               </td>
             </tr>`,
           ]),
@@ -142,14 +138,14 @@ function writeHtml(news: AlertNews, frame: EmailContext): string {
         ...(disclaimer === undefined ? [] : [html`${disclaimer}`]),
         html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${texts.notUpdated}`,
         html`${reason} ${unsubscribeUrl === undefined ? undefined : link(texts.unsubscribe, unsubscribeUrl)}`,
-        ...placeCredit(namesPlaces(news), language).html,
+        ...placeCredit(namesPlaces(content), language).html,
       ]),
     ],
   });
 }
 
-function banner(news: AlertNews, language: Language): Html {
-  const { alert, severity, began, outcome } = news;
+function banner(content: AlertContent, language: Language): Html {
+  const { alert, severity, began, outcome } = content;
   const { fill, shape } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_STYLE;
   const warning = exerciseDisclaimer(alert.status, language);
   if (warning !== undefined) return exerciseBanner(warning);
@@ -168,7 +164,7 @@ function banner(news: AlertNews, language: Language): Html {
   </tr>`;
 }
 
-function captionOf({ classes }: AttachedMap, { earthquake }: AlertNews, language: Language): string {
+function captionOf({ classes }: AttachedMap, { earthquake }: AlertContent, language: Language): string {
   const texts = EARTHQUAKE_TEXTS[language];
   const rings = classes.length > 0 ? texts.mapRings(describeIntensityClasses(classes, language)) : undefined;
   return joinPresent([rings, earthquake?.isLocated === true ? texts.mapEpicentre : undefined], ' ');

@@ -1,7 +1,7 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
 import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
-import type { AlertNews } from './alert-content.ts';
+import type { AlertContent } from './alert-content.ts';
 import type { Notice } from './notice.ts';
 import type { Language } from './texts.ts';
 
@@ -25,11 +25,11 @@ export interface OutgoingMessage {
   readonly email: string | null;
   readonly pushTargets: readonly StoredPushTarget[];
   /** One alert, or several in a summary. Empty if there is a `notice`. */
-  readonly news: readonly AlertNews[];
+  readonly contents: readonly AlertContent[];
   /** Content that is not about an alert: a test, a drill or an account email. */
   readonly notice?: Notice | undefined;
   /** Unsubscribe link. */
-  readonly leaveUrl?: string | undefined;
+  readonly unsubscribeUrl?: string | undefined;
   /** Addresses that earlier attempts completed or that were permanently rejected. */
   readonly addresses?: AddressResults | undefined;
   /** Resolves to undefined if the map is not ready in time. Never rejects. */

@@ -8,7 +8,7 @@ import { NOTIFICATION_TEXTS } from './texts.ts';
 
 export function renderNoticeEmail(
   notice: Notice,
-  { language, timeZone, sentMs, leaveUrl: unsubscribeUrl }: EmailContext,
+  { language, timeZone, sentMs, unsubscribeUrl }: EmailContext,
 ): RenderedEmail {
   const { status, text, action } = notice;
   const texts = NOTIFICATION_TEXTS[language];

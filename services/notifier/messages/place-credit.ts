@@ -1,6 +1,6 @@
 import { PLACE_CREDIT } from '../../../contracts/api/place-credit.ts';
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import type { AlertNews } from './alert-content.ts';
+import type { AlertContent } from './alert-content.ts';
 import { link } from './email-layout.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
@@ -10,7 +10,7 @@ interface FooterLines {
 }
 
 /** Whether the title or the expected shaking names a place from the gazetteer. */
-export const namesPlaces = ({ alert, title, earthquake }: AlertNews): boolean =>
+export const namesPlaces = ({ alert, title, earthquake }: AlertContent): boolean =>
   (earthquake?.places.length ?? 0) > 0 || (alert.near !== null && title.includes(alert.near.name));
 
 /** The attribution for an email's footer; empty if the email has no place names. */

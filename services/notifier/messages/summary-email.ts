@@ -1,6 +1,6 @@
 import { html } from '../../../platform/sending/mail/html.ts';
 import type { EmailContext, RenderedEmail } from './alert-email.ts';
-import type { AlertNews } from './alert-content.ts';
+import type { AlertContent } from './alert-content.ts';
 import { formatTime, joinPresent } from './format.ts';
 import { ENDED_STYLE, EMAIL_FONT, footer, heading, alertStyleOf, link, renderEmailPage } from './email-layout.ts';
 import { namesPlaces, placeCredit } from './place-credit.ts';
@@ -10,8 +10,8 @@ import { NOTIFICATION_TEXTS } from './texts.ts';
 const MAX_LISTED = 100;
 
 /** Renders several alerts as one email, most severe first. */
-export function renderSummaryEmail(all: readonly AlertNews[], frame: EmailContext): RenderedEmail {
-  const { language, timeZone, sentMs, reason, leaveUrl: unsubscribeUrl } = frame;
+export function renderSummaryEmail(all: readonly AlertContent[], frame: EmailContext): RenderedEmail {
+  const { language, timeZone, sentMs, reason, unsubscribeUrl } = frame;
   const texts = NOTIFICATION_TEXTS[language];
   const subject = summaryTitle(all, language);
   const shown = sortByImportance(all).slice(0, MAX_LISTED);

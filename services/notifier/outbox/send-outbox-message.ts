@@ -84,9 +84,9 @@ async function compose(
     routeName: null,
     email: accountAddressOf(message) ?? subscriber?.email ?? null,
     pushTargets: isPush ? await loadPushTargets(database, keyRing, person.id) : [],
-    news: [],
+    contents: [],
     notice: await writeNotice(stores, message, publicUrl),
-    leaveUrl: subscriber && `${publicUrl}/leave/${createSubscriberToken(keyRing, subscriber.id)}`,
+    unsubscribeUrl: subscriber && `${publicUrl}/leave/${createSubscriberToken(keyRing, subscriber.id)}`,
     addresses: message.about?.addresses,
   };
 }

@@ -18,7 +18,7 @@ import type { NotifierDirectory } from '../directory/directory.ts';
 import type { RegistryView, ZoneShape } from '../directory/registry-view.ts';
 import type { AlertMaps } from '../map/alert-maps.ts';
 import { ringClasses, toMapRequest } from '../map/map-request.ts';
-import { buildAlertContent, type AlertNews } from '../messages/alert-content.ts';
+import { buildAlertContent, type AlertContent } from '../messages/alert-content.ts';
 import type { Locale } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { AlertJobMessage, JobItem, SendJob } from '../send-job.ts';
@@ -57,7 +57,7 @@ interface Recipient extends Locale, RecipientZones {
 }
 
 interface Rendered {
-  readonly news: AlertNews;
+  readonly content: AlertContent;
   readonly drawMap: OutgoingMessage['drawMap'];
 }
 
@@ -115,7 +115,7 @@ export class JobComposer {
     return {
       id,
       // A resent escalation or reminder reports the end instead, if the alert has ended.
-      purpose: purpose !== 'summary' && rendered[0]?.news.alert.state !== 'active' ? 'alert' : purpose,
+      purpose: purpose !== 'summary' && rendered[0]?.content.alert.state !== 'active' ? 'alert' : purpose,
       dueMs,
       language,
       timeZone,
@@ -128,8 +128,8 @@ export class JobComposer {
           : null,
       pushTargets:
         channel.configuration.kind === 'push' ? (account?.push ?? []).map((row) => openPushTarget(row, keyRing)) : [],
-      news: rendered.map(({ news }) => news),
-      leaveUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
+      contents: rendered.map(({ content }) => content),
+      unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
       drawMap: purpose === 'summary' ? undefined : rendered[0]?.drawMap,
     };
   }
@@ -163,8 +163,8 @@ export class JobComposer {
       : undefined;
     const facts = { ...findNotificationFacts(alert, snapshot, around, zones), earthquake };
     const context = { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs, hasOtherEarthquake };
-    const news = buildAlertContent(view, facts, context);
-    const drawMap = news.isWarning
+    const content = buildAlertContent(view, facts, context);
+    const drawMap = content.isWarning
       ? async () => {
           const request = toMapRequest(
             evidence,
@@ -175,8 +175,8 @@ export class JobComposer {
           return png && { png, classes: ringClasses(request.footprints) };
         }
       : undefined;
-    this.#rendered.set(key, { news, drawMap });
-    return { news, drawMap };
+    this.#rendered.set(key, { content, drawMap });
+    return { content, drawMap };
   }
 }
 

@@ -91,7 +91,7 @@ test('a token in the first message or among the subprotocols lets a subscriber i
 });
 
 const forged: readonly (readonly [string, () => Promise<string> | string, RegExp])[] = [
-  ['no token at all', () => 'hello', /no JWT/],
+  ['no token at all', () => 'hello', /not a JWT/],
   [
     'a token of another key',
     () => mint({ key: generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey as never }),

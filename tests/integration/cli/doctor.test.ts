@@ -269,6 +269,6 @@ test('no worker runs: nobody stores, nobody leads, nobody tells the services wha
     await stores.redis.hset(redisKeys.lease(each), lease);
   }
   const partial = await diagnose(healthy);
-  assertFinds(partial, 'leases', 'problem', { found: /^no worker owns shards 3$/, fix: /logs of the workers/ });
-  assertFinds(partial, 'leases', 'problem', { found: /no worker evaluates quorum rules/, fix: /logs of the workers/ });
+  assertFinds(partial, 'leases', 'problem', { found: /^no worker owns shards 3$/, fix: /worker logs/ });
+  assertFinds(partial, 'leases', 'problem', { found: /no worker evaluates quorum rules/, fix: /worker logs/ });
 });

@@ -14,7 +14,7 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import type { SendFailure, Sent } from '../../../platform/sending/sent.ts';
 import { openSenders } from '../../../services/notifier/channels/open-senders.ts';
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
-import type { AlertNews } from '../../../services/notifier/messages/alert-content.ts';
+import type { AlertContent } from '../../../services/notifier/messages/alert-content.ts';
 import type { OutgoingMessage } from '../../../services/notifier/messages/message.ts';
 
 export const ALERT_ID = 'daf9823d-0319-8a07-99e7-7676e891eaf2';
@@ -55,7 +55,7 @@ export function channelOf(input: object): StoredChannel {
 }
 
 /** A minimal fixture: channel senders read only the rendered texts and a few fields of the alert. */
-export function newsOf(alert: Partial<Alert> = {}, news: Partial<AlertNews> = {}): AlertNews {
+export function contentOf(alert: Partial<Alert> = {}, content: Partial<AlertContent> = {}): AlertContent {
   const at = '2026-11-21T09:11:14.000Z';
   const fields = { id: ALERT_ID, version: 7, state: 'active', status: 'Actual', severity: 'Extreme', ...alert };
   const empty = { device: null, position: null, near: null, acknowledged: null, cause: null, agreement: null };
@@ -83,16 +83,16 @@ export function newsOf(alert: Partial<Alert> = {}, news: Partial<AlertNews> = {}
     severity: 'Extreme',
     outcome: undefined,
     remark: undefined,
-    course: undefined,
-    proof: news.text,
+    timeline: undefined,
+    evidenceText: content.text,
     instruction: undefined,
     began: '09:11:14 UTC',
     isWarning: isActive,
     earthquake: undefined,
     disclaimer: undefined,
     url: `https://alerts.example.org/alerts/${full.id}`,
-    canTake: isActive,
-    ...news,
+    canAcknowledge: isActive,
+    ...content,
   };
 }
 
@@ -105,7 +105,7 @@ export const messageOf = (fields: Partial<OutgoingMessage> = {}): OutgoingMessag
   routeName: null,
   email: null,
   pushTargets: [],
-  news: [newsOf()],
+  contents: [contentOf()],
   ...fields,
 });
 

@@ -7,9 +7,9 @@ import { expectedShaking, testBody } from './standard.ts';
 export const homeAssistant: WebhookPreset = {
   traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
-    const [news] = message.news;
-    if (news === undefined) return JSON.stringify(testBody(message));
-    const { alert, title, url, kind: event, reason } = news;
+    const [content] = message.contents;
+    if (content === undefined) return JSON.stringify(testBody(message));
+    const { alert, title, url, kind: event, reason } = content;
     const { id, status, severity, state, version } = alert;
     const text = escapeAndTruncate(toPlainText(message).text, 3000);
     return JSON.stringify({
@@ -23,7 +23,7 @@ export const homeAssistant: WebhookPreset = {
       state,
       version,
       reason,
-      ...expectedShaking(news),
+      ...expectedShaking(content),
     });
   },
 };

@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import type { AlertNews } from '../../messages/alert-content.ts';
+import type { AlertContent } from '../../messages/alert-content.ts';
 import { escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
@@ -9,10 +9,10 @@ const [LOW, DEFAULT] = [2, 3];
 /** ntfy turns a message of more than 4,096 bytes into an attachment. */
 const MAX_TEXT_BYTES = 3500;
 
-const isReal = ({ alert }: AlertNews): boolean => alert.status === 'Actual' && alert.state !== 'cancelled';
+const isReal = ({ alert }: AlertContent): boolean => alert.status === 'Actual' && alert.state !== 'cancelled';
 
-const priorityOf = (news: AlertNews): number =>
-  isReal(news) ? (news.urgency === 'quiet' ? LOW : PRIORITIES[news.alert.severity]) : DEFAULT;
+const priorityOf = (content: AlertContent): number =>
+  isReal(content) ? (content.urgency === 'quiet' ? LOW : PRIORITIES[content.alert.severity]) : DEFAULT;
 
 /** JSON is posted to the server's root and names the topic (https://docs.ntfy.sh/publish/#publish-as-json). */
 export const ntfy: WebhookPreset = {
@@ -26,9 +26,9 @@ export const ntfy: WebhookPreset = {
       title: escapeAndTruncate(title, 400, { unit: 'bytes' }),
       message: joinLines(escapeAndTruncate(text, MAX_TEXT_BYTES, { unit: 'bytes' }), stamp),
     };
-    const { news } = message;
-    if (news.length === 0) return JSON.stringify({ ...content, priority: DEFAULT });
-    const priority = Math.max(...news.map(priorityOf));
-    return JSON.stringify({ ...content, priority, tags: [news.some(isReal) ? 'warning' : 'mega'], click });
+    const { contents } = message;
+    if (contents.length === 0) return JSON.stringify({ ...content, priority: DEFAULT });
+    const priority = Math.max(...contents.map(priorityOf));
+    return JSON.stringify({ ...content, priority, tags: [contents.some(isReal) ? 'warning' : 'mega'], click });
   },
 };

@@ -1,4 +1,4 @@
-import type { AlertNews } from '../../messages/alert-content.ts';
+import type { AlertContent } from '../../messages/alert-content.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { isFullAlert } from '../../messages/recipient-alert.ts';
 import { toPlainText } from '../message-text.ts';
@@ -6,17 +6,17 @@ import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
 /** Cache of serialised bodies: in an alert storm, many receivers get the same one. */
-const cache = new WeakMap<AlertNews, { readonly event: string; readonly body: string }>();
+const cache = new WeakMap<AlertContent, { readonly event: string; readonly body: string }>();
 
 export const standard: WebhookPreset = {
   traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
-    const [news] = message.news;
+    const [content] = message.contents;
     const due = new Date(message.dueMs).toISOString();
-    if (news === undefined) return JSON.stringify({ type: 'channel.test', timestamp: due, data: testBody(message) });
-    const { alert, title, url, reason } = news;
-    const event = message.purpose === 'alert' ? news.kind : message.purpose;
-    const cached = cache.get(news);
+    if (content === undefined) return JSON.stringify({ type: 'channel.test', timestamp: due, data: testBody(message) });
+    const { alert, title, url, reason } = content;
+    const event = message.purpose === 'alert' ? content.kind : message.purpose;
+    const cached = cache.get(content);
     if (cached?.event === event) return cached.body;
     const body = JSON.stringify({
       type: `alert.${event}`,
@@ -29,16 +29,16 @@ export const standard: WebhookPreset = {
         title,
         url,
         alert,
-        ...expectedShaking(news),
+        ...expectedShaking(content),
       },
     });
-    cache.set(news, { event, body });
+    cache.set(content, { event, body });
     return body;
   },
 };
 
 /** For an earthquake: the magnitude and the shaking expected in the receiver's zone. Unknown values are omitted. */
-export function expectedShaking({ earthquake }: AlertNews): object {
+export function expectedShaking({ earthquake }: AlertContent): object {
   const { intensity, arrivalMs } = earthquake?.places.find(({ isOwn }) => isOwn) ?? {};
   return {
     magnitude: earthquake?.magnitude,

@@ -4,7 +4,7 @@ import { PRESETS } from '../../../../contracts/operations/channel-types/webhook.
 import { CHANNEL_TYPES } from '../../../../contracts/operations/channels.ts';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
-import { channelOf, failureOf, messageOf, newsOf, openTestSenders } from '../../../support/channels/senders.ts';
+import { channelOf, failureOf, messageOf, contentOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { MailServer, partOf, smtpReply } from '../../../support/mail-server.ts';
 
@@ -99,30 +99,30 @@ for (const [name, open] of SUBJECTS) {
     assert.deepEqual(await subject.send(), { ok: true });
     assert.match(subject.received(), /Earthquake/);
     assert.match(subject.received(), /active\W+(?:v|version\W+|x-telltale-version: )7/);
-    assert.deepEqual(await subject.send({ news: [newsOf({ state: 'cancelled', version: 8 })] }), { ok: true });
+    assert.deepEqual(await subject.send({ contents: [contentOf({ state: 'cancelled', version: 8 })] }), { ok: true });
     assert.match(
       subject.received(),
       name === 'pagerduty' ? /"resolve"/ : /cancelled\W+(?:v|version\W+|x-telltale-version: )8/,
     );
     const notice = { status: 'Test', title: 'Telltale', text: 'It works.' } as const;
-    assert.deepEqual(await subject.send({ purpose: 'test', news: [], notice }), { ok: true });
+    assert.deepEqual(await subject.send({ purpose: 'test', contents: [], notice }), { ok: true });
     assert.match(subject.received(), /Test\\*: Telltale/);
   });
 
   test(`${name} stays within the receiver's limits, in any script`, async () => {
     await using subject = await open();
     for (const filler of ['消防署', '🚨', '&<*@"']) {
-      const long = newsOf({}, { title: filler.repeat(400), text: `${filler.repeat(20)}\n`.repeat(300) });
-      assert.deepEqual(await subject.send({ news: [long] }), { ok: true }, filler);
-      const news = Array.from({ length: 60 }, () => newsOf({}, { title: filler.repeat(40) }));
-      assert.deepEqual(await subject.send({ purpose: 'summary', news }), { ok: true }, filler);
+      const long = contentOf({}, { title: filler.repeat(400), text: `${filler.repeat(20)}\n`.repeat(300) });
+      assert.deepEqual(await subject.send({ contents: [long] }), { ok: true }, filler);
+      const contents = Array.from({ length: 60 }, () => contentOf({}, { title: filler.repeat(40) }));
+      assert.deepEqual(await subject.send({ purpose: 'summary', contents }), { ok: true }, filler);
     }
   });
 
   test(`${name} never turns user text into markup or a mention`, async () => {
     await using subject = await open();
-    const news = newsOf({ headline: MARKUP }, { title: MARKUP, text: MARKUP });
-    assert.deepEqual(await subject.send({ news: [news] }), { ok: true });
+    const content = contentOf({ headline: MARKUP }, { title: MARKUP, text: MARKUP });
+    assert.deepEqual(await subject.send({ contents: [content] }), { ok: true });
     assert.deepEqual(subject.markup(), []);
   });
 

@@ -7,7 +7,7 @@ import {
   channelOf,
   failureOf,
   messageOf,
-  newsOf,
+  contentOf,
   openTestSenders,
 } from '../../../support/channels/senders.ts';
 import { HookReceiver, jsonOf } from '../../../support/hook-receiver.ts';
@@ -22,7 +22,7 @@ async function open(provider: Provider, more: (origin: string) => object = () =>
   return Object.assign(server, { send });
 }
 const json = (status: number, body: object) => ({ status, body: JSON.stringify(body) });
-const CANCELLED = { news: [newsOf({ state: 'cancelled' }, { reason: 'cancelled' })] };
+const CANCELLED = { contents: [contentOf({ state: 'cancelled' }, { reason: 'cancelled' })] };
 
 test('credentials in a webhook URL are sent as Basic authentication', async () => {
   for (const [userinfo, expected] of [
@@ -63,7 +63,7 @@ test('ntfy is quiet about an alert that is over, and reminders leave the quota o
     await server.send({ purpose: 'reminder' });
     t.mock.timers.tick(60_000);
   }
-  await server.send({ news: [newsOf({ state: 'cleared' })] });
+  await server.send({ contents: [contentOf({ state: 'cleared' })] });
   assert.deepEqual(
     server.posts.map((post) => jsonOf(post)['priority']),
     [5, 5, 2],
@@ -107,8 +107,8 @@ test('a Pushover emergency repeats until its alert ends; a 4xx is never repeated
 
 test('a Pushover emergency also stops when its end comes in a summary', async () => {
   await using server = await open(PROVIDERS.pushover);
-  const missed = newsOf({ id: 'other', state: 'cleared' }, { reason: 'missed' });
-  await server.send({ purpose: 'summary', news: [missed, ...CANCELLED.news] });
+  const missed = contentOf({ id: 'other', state: 'cleared' }, { reason: 'missed' });
+  await server.send({ purpose: 'summary', contents: [missed, ...CANCELLED.contents] });
   assert.deepEqual(
     server.posts.map(({ path }) => path),
     [`/1/receipts/cancel_by_tag/${ALERT_ID}.json`, '/1/messages.json'],
@@ -119,7 +119,9 @@ test('PagerDuty has one incident for each alert, and a missed alert pages nobody
   await using server = await open(PROVIDERS.pagerduty);
   await server.send();
   await server.send(CANCELLED);
-  assert.deepEqual(await server.send({ news: [newsOf({ state: 'cleared' }, { reason: 'missed' })] }), { ok: true });
+  assert.deepEqual(await server.send({ contents: [contentOf({ state: 'cleared' }, { reason: 'missed' })] }), {
+    ok: true,
+  });
   assert.deepEqual(
     server.posts.map((post) => [jsonOf(post)['event_action'] ?? post.path, jsonOf(post)['dedup_key']]),
     [
@@ -134,7 +136,7 @@ test('PagerDuty has one incident for each alert, and a missed alert pages nobody
 test('Twilio keeps Spanish within GSM-7, and an opted-out number affects nobody else', async () => {
   await using server = await open(PROVIDERS.twilio, () => ({ to: ['+525511111111', '+525522222222'] }));
   server.replies.push(json(400, { code: 21_610, message: 'Attempt to send to unsubscribed recipient +525511111111' }));
-  const sent = failureOf(await server.send({ news: [newsOf({}, { text: 'Máximo: 3\u00a0m/s², señal' })] }));
+  const sent = failureOf(await server.send({ contents: [contentOf({}, { text: 'Máximo: 3\u00a0m/s², señal' })] }));
   assert.deepEqual([sent.concerns, sent.isFinal, sent.addresses?.accepted.length], ['recipient', true, 1]);
   assert.doesNotMatch(sent.failure, /5511111111/);
   assert.match(server.posts.map(formOf)[1]?.['Body'] ?? '', /Maximo: 3 m\/s2, señal/);

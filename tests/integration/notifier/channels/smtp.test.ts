@@ -130,7 +130,7 @@ test('the sender can have a display name', async () => {
 
 test('personal messages never go to the fixed recipients', async () => {
   await using server = await new MailServer().start();
-  const drill = { purpose: 'drill', news: [], notice: { title: 'Drill', text: 'Confirm.' } } as const;
+  const drill = { purpose: 'drill', contents: [], notice: { title: 'Drill', text: 'Confirm.' } } as const;
   await senders.send(mailChannel(server), messageOf({ ...drill, email: 'ana@example.org' }));
   assert.equal(failureOf(await senders.send(mailChannel(server), messageOf(drill))).isFinal, true);
   assert.deepEqual(

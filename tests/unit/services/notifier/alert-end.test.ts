@@ -8,7 +8,7 @@ test('in a notification, a quorum ends when it is cleared, and any other alert a
     ['quorum', 90_000],
     ['threshold', 1000],
   ] as const) {
-    const { news } = await compose(track({ rule_kind: kind }, { kind: 'cleared', ...times }), {});
-    assert.equal(news.alert.ended_at, new Date(endedMs).toISOString());
+    const { content } = await compose(track({ rule_kind: kind }, { kind: 'cleared', ...times }), {});
+    assert.equal(content.alert.ended_at, new Date(endedMs).toISOString());
   }
 });

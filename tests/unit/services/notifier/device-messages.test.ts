@@ -25,19 +25,19 @@ async function assertSays(alert: Parameters<typeof compose>[0], setting: Setting
 }
 
 test('an alert names the device, the exact value, the threshold and the instruction', async () => {
-  const { news, mail } = await assertSays(
+  const { content, mail } = await assertSays(
     track(reading(205.2)),
     { rule },
     /\nMinor, began at .+\.\nMains meter measured 205\.2 V, below 207 V\.\nStart the generator\.\n\nAcknowledge:/,
     /\nLeve, empezó a las .+\nMains meter midió 205,2 V, por debajo de 207 V\.\nStart the generator\./,
   );
   assert.match(mail.html, /205\.2 V, below 207 V.*Start the generator/s);
-  assert.doesNotMatch(news.text, /late/);
+  assert.doesNotMatch(content.text, /late|delayed/);
 });
 
 test('a comparison is never false through rounding, hysteresis or a deleted rule', async () => {
   const proof = async (value: number, setting: Setting = { rule }) =>
-    (await compose(track(reading(value)), setting)).news.proof;
+    (await compose(track(reading(value)), setting)).content.evidenceText;
   assert.equal(await proof(Math.fround(205.2)), 'Mains meter measured 205.2 V, below 207 V.');
   assert.match((await proof(206.99999)) ?? '', /206\.99999\d* V, below 207 V/);
   assert.equal(await proof(208), 'Mains meter measured 208 V (threshold: 207 V).');
@@ -72,22 +72,22 @@ test('rate, deviation, absence and geofence alerts say what their rule compared'
       /outside the zone South\.$/,
     ],
   ] as const) {
-    const { news } = await compose(track({ rule_kind: kind, ...evidence }), {
+    const { content } = await compose(track({ rule_kind: kind, ...evidence }), {
       rule: { ...COMMON, kind, ...definition },
     });
-    assert.match(news.proof ?? '', expected);
+    assert.match(content.evidenceText ?? '', expected);
   }
 });
 
 test('an all-clear gives the duration and the peak, and asks for nothing', async () => {
-  const { news, mail } = await assertSays(
+  const { content, mail } = await assertSays(
     track(...RECOVERED),
     { rule, reason: 'resolved' },
     /is over\.\n.+ lasted 5 min 12 s\. Peak severity: Extreme\.\nThe value recovered to 230 V\. At peak severity: Mains meter measured 150 V, below 180 V\./,
     /^Resuelta: .+ha terminado\..+duró 5 min 12 s\. Gravedad máxima: Extrema\.\nEl valor volvió a 230 V\. En la gravedad máxima: .+150 V/s,
   );
   assert.equal(mail.subject, 'Resolved: Low voltage: Mains meter');
-  assert.equal(news.urgency, 'quiet');
+  assert.equal(content.urgency, 'quiet');
   assert.doesNotMatch(mail.text + mail.html, /#take|generator/);
 });
 
@@ -95,8 +95,8 @@ test('a missed alert says that it came and went', async () => {
   await assertSays(
     track(...RECOVERED),
     { rule, reason: 'missed' },
-    /^Already over: .+began and ended before you were notified.+Extreme.+150 V/s,
-    /^Ya terminó: .+empezó y terminó.+Extrema.+150 V/s,
+    /^Already resolved: .+began and ended before you were notified.+Extreme.+150 V/s,
+    /^Ya resuelta: .+empezó y terminó.+Extrema.+150 V/s,
   );
 });
 
@@ -138,10 +138,10 @@ test('a worse severity says so', async () => {
 
 test('a late message says so and stays loud while its condition holds; a reminder is not late', async () => {
   const alert = track({ ...reading(150), severity: 'Extreme', agoS: 5 * 3600 });
-  const { news } = await assertSays(alert, { rule }, /late by 5 h\./, /5 h de retraso/);
-  assert.equal(news.urgency, 'emergency');
+  const { content } = await assertSays(alert, { rule }, /delayed by 5 h\./, /5 h de retraso/);
+  assert.equal(content.urgency, 'emergency');
   assert.equal(
-    (await compose(alert, { rule, reason: 'reminder' })).news.remark,
+    (await compose(alert, { rule, reason: 'reminder' })).content.remark,
     'It is still active and unacknowledged.',
   );
 });
@@ -163,9 +163,9 @@ test('a ratio has no unit symbol', () => {
 
 test('the all-clear of a quorum gives no duration', async () => {
   const alert = track({ rule_kind: 'quorum', headline: 'Earthquake' }, { kind: 'cleared' });
-  const { news } = await compose(alert, { reason: 'resolved' });
-  assert.match(news.course ?? '', /^It began at .+\. Peak severity: Minor\.$/);
-  assert.doesNotMatch(news.text, /lasted/);
+  const { content } = await compose(alert, { reason: 'resolved' });
+  assert.match(content.timeline ?? '', /^It began at .+\. Peak severity: Minor\.$/);
+  assert.doesNotMatch(content.text, /lasted/);
 });
 
 test('a time has its date unless it is today for the recipient', () => {
@@ -185,11 +185,11 @@ test('urgency follows severity, and a summary names its worst real, active alert
     track({ headline: 'Smoke', severity: 'Moderate' }),
     track({ headline: 'Fire', severity: 'Extreme' }, { kind: 'cleared' }),
   ];
-  const news = await Promise.all(alerts.map(async (alert) => (await compose(alert, { rule })).news));
+  const contents = await Promise.all(alerts.map(async (alert) => (await compose(alert, { rule })).content));
   assert.deepEqual(
-    news.map(({ urgency }) => urgency),
+    contents.map(({ urgency }) => urgency),
     ['normal', 'normal', 'high', 'quiet'],
   );
-  assert.equal(summaryTitle(news, 'en'), 'Smoke: Mains meter, and 3 more alerts');
-  assert.equal(summaryTitle(news, 'es'), 'Smoke: Mains meter, y 3 alertas más');
+  assert.equal(summaryTitle(contents, 'en'), 'Smoke: Mains meter, and 3 more alerts');
+  assert.equal(summaryTitle(contents, 'es'), 'Smoke: Mains meter, y 3 alertas más');
 });

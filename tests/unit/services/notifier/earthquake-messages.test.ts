@@ -31,9 +31,9 @@ function quake(size: number | Shaking | undefined, beganS = 0, more = {}) {
 
 test('a subscriber reads what to do, the magnitude, and their own place with a countdown', async () => {
   const alert = track(quake(7.1, 30));
-  const { news, mail, hasMap } = await compose(alert, { rule, home: PUEBLA, mailDelayS: 2 });
+  const { content, mail, hasMap } = await compose(alert, { rule, home: PUEBLA, mailDelayS: 2 });
   assert.match(
-    news.text,
+    content.text,
     /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 41 s\.\n/,
   );
   for (const part of [mail.text, mail.html]) {
@@ -41,10 +41,10 @@ test('a subscriber reads what to do, the magnitude, and their own place with a c
     assert.match(part, DISCLAIMER);
     assert.doesNotMatch(part, /Pier|fire station|#take|m\/s²/);
   }
-  assert.doesNotMatch(JSON.stringify(news), DEVICE_DATA);
-  assert.deepEqual([news.urgency, hasMap], ['emergency', true]);
+  assert.doesNotMatch(JSON.stringify(content), DEVICE_DATA);
+  assert.deepEqual([content.urgency, hasMap], ['emergency', true]);
   const spanish = await compose(alert, { rule, home: PUEBLA, language: 'es' });
-  assert.match(spanish.news.text, /M7\.1 \(estimada\)\. Se espera una sacudida ligera en Puebla en 41 s\./);
+  assert.match(spanish.content.text, /M7\.1 \(estimada\)\. Se espera una sacudida ligera en Puebla en 41 s\./);
 });
 
 test('named places come before towns, and a small earthquake names no distant city', async () => {
@@ -52,16 +52,16 @@ test('named places come before towns, and a small earthquake names no distant ci
     { id: 'capital', name: 'Head office', position: { lat: 19.43, lon: -99.13 }, zones: [] },
     { id: 'school', name: 'Village\nschool', position: { lat: 16.5, lon: -98.3 }, zones: [] },
   ];
-  const { news } = await compose(track(quake(4.6)), { rule, named });
+  const { content } = await compose(track(quake(4.6)), { rule, named });
   assert.match(
-    news.text,
+    content.text,
     /^Open the fire station doors\.\nM4\.6 \(estimated\)\. Weak shaking expected in Village school in 6 s\./,
   );
-  assert.match(news.text, /in Ometepec in 2 s/);
-  assert.doesNotMatch(news.text, /Head office|Acapulco|Oaxaca|Puebla|strong/i);
-  assert.equal(news.proof, '2 stations triggered. Highest reading: 4.57 m/s² at Pier.');
+  assert.match(content.text, /in Ometepec in 2 s/);
+  assert.doesNotMatch(content.text, /Head office|Acapulco|Oaxaca|Puebla|strong/i);
+  assert.equal(content.evidenceText, '2 stations triggered. Highest reading: 4.57 m/s² at Pier.');
   const spared = await compose(track(quake(4.6)), { rule, home: PUEBLA });
-  assert.match(spared.news.text, /^M4\.6 \(estimated\)\. Little or no shaking expected in Puebla\.\n/);
+  assert.match(spared.content.text, /^M4\.6 \(estimated\)\. Little or no shaking expected in Puebla\.\n/);
 });
 
 test('a place that the wave has reached shakes "now", and is never said to be safe', async () => {
@@ -69,12 +69,12 @@ test('a place that the wave has reached shakes "now", and is never said to be sa
     [18, /Very strong shaking expected in Ometepec now\./],
     [100, /Very strong shaking expected in Ometepec from 23:38:22 UTC\./],
   ] as const) {
-    const { news } = await compose(track(quake(7, beganS)), { rule, home: OMETEPEC });
-    assert.match(news.text, expected);
-    assert.doesNotMatch(news.text, /passed|in -?\d+ s\.\n.*Ometepec/);
+    const { content } = await compose(track(quake(7, beganS)), { rule, home: OMETEPEC });
+    assert.match(content.text, expected);
+    assert.doesNotMatch(content.text, /passed|in -?\d+ s\.\n.*Ometepec/);
   }
   const distant = await compose(track(quake(8, 200, { agoS: 190 })), { rule, home: { lat: 23.5, lon: -102 } });
-  assert.match(distant.news.text, /shaking expected at your location in \d+ s\./);
+  assert.match(distant.content.text, /shaking expected at your location in \d+ s\./);
 });
 
 test('the title stays while the epicentre and the magnitude are revised', async () => {
@@ -82,19 +82,19 @@ test('the title stays while the epicentre and the magnitude are revised', async 
   const moved = { lat: 16.35, lon: -98.05 };
   const shaking = shakingOfMagnitude(moved, 6.8, first.evidence.shaking);
   const second = { evidence: { ...first.evidence, origin: { ...first.evidence.origin, ...moved }, shaking } };
-  const { news } = await compose(track(first, second), { rule, reason: 'worsened', home: PUEBLA });
-  assert.equal(news.title, 'Earthquake near Ometepec');
-  assert.match(news.text, /M6\.8.*\nUpdate: this earthquake is stronger than first estimated\./);
+  const { content } = await compose(track(first, second), { rule, reason: 'worsened', home: PUEBLA });
+  assert.equal(content.title, 'Earthquake near Ometepec');
+  assert.match(content.text, /M6\.8.*\nUpdate: this earthquake is stronger than first estimated\./);
 });
 
 test('without an origin there is no epicentre, no countdown, and no promise of calm', async () => {
   const { evidence, ...change } = quake(shakingOfSites([SOUTH], 5.2));
   const alert = track({ ...change, position: SOUTH, evidence: { ...evidence, origin: undefined } });
-  const { news, mail } = await compose(alert, { rule, home: OMETEPEC });
-  assert.match(news.text, /Epicentre and magnitude not known yet\. Moderate shaking expected in Ometepec\.\n/);
+  const { content, mail } = await compose(alert, { rule, home: OMETEPEC });
+  assert.match(content.text, /Epicentre and magnitude not known yet\. Moderate shaking expected in Ometepec\.\n/);
   assert.doesNotMatch(mail.text.replaceAll(/https:\S+/g, ''), /in \d+ s|M\d/);
-  assert.doesNotMatch(JSON.stringify(news), DEVICE_DATA);
-  assert.match((await compose(alert, { rule, home: PUEBLA })).news.text, /Shaking is possible in Puebla\./);
+  assert.doesNotMatch(JSON.stringify(content), DEVICE_DATA);
+  assert.match((await compose(alert, { rule, home: PUEBLA })).content.text, /Shaking is possible in Puebla\./);
   const [unlocated, located] = [alert, track(quake(6.8))].map(({ latest }) =>
     drawMap(toMapRequest(latest.evidence, [], [])!),
   );
@@ -107,9 +107,9 @@ test('without an origin there is no epicentre, no countdown, and no promise of c
 });
 
 test('an earthquake without an estimate claims no magnitude or intensity', async () => {
-  const { news } = await compose(track(quake(undefined)), { rule, home: OMETEPEC });
+  const { content } = await compose(track(quake(undefined)), { rule, home: OMETEPEC });
   assert.match(
-    news.text,
+    content.text,
     /^Drop, cover and hold on\.\nMagnitude and intensity were not estimated\. Shaking is possible in Ometepec in 2 s\.\nMinor, began/,
   );
 });
@@ -122,9 +122,9 @@ test('an account in a warned zone gets the public view, in the shape that webhoo
   const change = quake({ ...shakingOfMagnitude(EPICENTRE, 7.1), warned_zones }, 30);
   const named = [{ id: 'base', name: 'Secret base', position: OMETEPEC, zones: ['secret'] }];
   const alert = track(change, { actor: 'operator:olga', acknowledged_by: 'olga' });
-  const { news, mail, message } = await compose(alert, { rule, zones: ['puebla'], named });
+  const { content, mail, message } = await compose(alert, { rule, zones: ['puebla'], named });
   assert.match(
-    news.text,
+    content.text,
     /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 39 s\./,
   );
   const body = standard.write(message, new URL('https://example.org'));
@@ -158,18 +158,18 @@ test('an earthquake that is over, cancelled or late is quiet, with no arrival ti
     ],
     [track(quake(5), cancelled), 'cancelled', /Reason: Quarry blast\n(?!M5)/],
     [track(quake(5), { kind: 'cancelled' }), 'cancelled', /too few nearby stations/],
-    [track(quake(5, 305, { agoS: 300 })), 'raised', /late by 5 min.*no longer an early warning/],
+    [track(quake(5, 305, { agoS: 300 })), 'raised', /delayed by 5 min.*no longer an early warning/],
   ] as const) {
-    const { news, mail, hasMap } = await compose(alert, { rule, reason, home: OMETEPEC });
+    const { content, mail, hasMap } = await compose(alert, { rule, reason, home: OMETEPEC });
     assert.match(mail.text, expected);
     assert.doesNotMatch(mail.text + mail.html, /expected|Drop, cover/);
-    assert.deepEqual([news.urgency, hasMap], ['quiet', false]);
+    assert.deepEqual([content.urgency, hasMap], ['quiet', false]);
   }
 });
 
 test('a located event that is no earthquake predicts no shaking', async () => {
-  const { news, hasMap } = await compose(track(quorumOf('gunshot', 'shot')), { rule: gunshot });
-  assert.deepEqual([news.earthquake, news.urgency, hasMap], [undefined, 'normal', false]);
+  const { content, hasMap } = await compose(track(quorumOf('gunshot', 'shot')), { rule: gunshot });
+  assert.deepEqual([content.earthquake, content.urgency, hasMap], [undefined, 'normal', false]);
 });
 
 test('the subject has the estimate for the recipient, in their language', async () => {
@@ -198,6 +198,6 @@ test('an all-clear says that another earthquake alert is still active', async ()
 test("a town is not listed again after the recipient's zone that is named after it", async () => {
   const change = quake({ ...shakingOfMagnitude(EPICENTRE, 7.1), warned_zones: [{ zone: 'puebla', intensity: 4.4 }] });
   const named = ['Puebla', 'Hospital'].map((name) => ({ id: name, name, position: PUEBLA, zones: ['puebla'] }));
-  const { news } = await compose(track(change), { rule, zones: ['puebla'], zoneName: 'Puebla city', named });
-  assert.deepEqual(news.text.match(/in (Puebla|Hospital)( city)?/g), ['in Puebla city', 'in Hospital']);
+  const { content } = await compose(track(change), { rule, zones: ['puebla'], zoneName: 'Puebla city', named });
+  assert.deepEqual(content.text.match(/in (Puebla|Hospital)( city)?/g), ['in Puebla city', 'in Hospital']);
 });
