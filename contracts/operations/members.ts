@@ -3,7 +3,7 @@ import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { TAG } from '../../core/detection/rules/rule-parts.ts';
 import { parseDeviceName } from '../../core/identity/device-name.ts';
 import { parseDeviceId, type DeviceId } from '../../core/identity/ids.ts';
-import { PROVER } from '../redis/probe-device.ts';
+import { PROBE_DEVICE_ID } from '../redis/probe-device.ts';
 
 /**
  * Members of what operators ask for. What is wrong with one is said without its name, so that each way can put its own before it:
@@ -14,9 +14,9 @@ const shown = (value: unknown): string => (typeof value === 'string' ? value : J
 
 export const deviceSchema = z.string().transform((text, context): DeviceId => {
   const id = parseDeviceId(text);
-  if (id !== undefined && id !== PROVER) return id;
+  if (id !== undefined && id !== PROBE_DEVICE_ID) return id;
   context.addIssue(
-    id === PROVER
+    id === PROBE_DEVICE_ID
       ? `${text} is the platform itself: take another id`
       : `${text} is not a device id: letters, digits and : . _ -, at most 128`,
   );

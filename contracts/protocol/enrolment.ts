@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { parseDeviceId, parseDeviceKeyId, type DeviceId, type DeviceKeyId } from '../../core/identity/ids.ts';
-import { PROVER } from '../redis/probe-device.ts';
+import { PROBE_DEVICE_ID } from '../redis/probe-device.ts';
 
 /** Request schemas for device enrolment and key rotation. */
 
@@ -13,7 +13,7 @@ const branded = <T extends string>(parse: (text: string) => T | undefined, messa
   });
 
 export const deviceIdSchema = branded<DeviceId>(
-  (text) => (text === PROVER ? undefined : parseDeviceId(text)),
+  (text) => (text === PROBE_DEVICE_ID ? undefined : parseDeviceId(text)),
   'letters, digits and : . _ -, at most 128, a letter or digit first',
 );
 export const deviceKeyIdSchema = branded<DeviceKeyId>(parseDeviceKeyId, 'letters, digits, _ and -, at most 32');

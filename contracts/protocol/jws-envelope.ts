@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { parseNonce } from '../../core/identity/nonce.ts';
 import { accept, reject, type Result } from '../../core/result.ts';
-import { hasDuplicateMember } from '../../core/telemetry/json-members.ts';
+import { hasDuplicateJsonKey } from '../../core/telemetry/json-duplicate-keys.ts';
 import {
   SENML_CBOR,
   SENML_JSON,
@@ -103,7 +103,7 @@ function parseBase64url(text: string): Uint8Array | undefined {
 function parseJson(text: string): { readonly json: unknown } | undefined {
   try {
     const json: unknown = JSON.parse(text);
-    return hasDuplicateMember(text) ? undefined : { json };
+    return hasDuplicateJsonKey(text) ? undefined : { json };
   } catch {
     return undefined;
   }

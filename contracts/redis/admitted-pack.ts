@@ -3,7 +3,7 @@ import { countReadings, type PackChunk, type PackColumns } from '../../core/tele
 import { MAX_READINGS_PER_PACK, parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
 import type { UsualPack } from '../../core/telemetry/usual-pack.ts';
 import { addOwnTimes, OWN_TIMES_FIELD } from './own-times.ts';
-import { fieldOf } from './stream-fields.ts';
+import { streamFieldValue } from './stream-fields.ts';
 
 /**
  * Field of a log entry that holds the pack as JSON; see own-times.ts for the optional second field. The bytes of chunks
@@ -97,14 +97,13 @@ export function encodeUsualPack(origin: PackOrigin, usual: UsualPack): string {
 }
 
 /**
- * The pack of an entry of the log, with the times that its readings have from then on: all who read the log read it here.
- * Undefined for an entry that this version cannot read.
- *
- * @param fields names and values in turn
+ * Parses a log entry and applies its time shift. Every reader of the log must use this function, so that all agree on
+ * the timestamps. Returns undefined if this version cannot read the entry.
+ * @param fields alternating field names and values
  */
 export function parseLogEntry(fields: readonly string[]): AdmittedPack | undefined {
-  const pack = parseAdmittedPack(fieldOf(fields, ADMITTED_PACK_FIELD) ?? '');
-  const ownTimes = fieldOf(fields, OWN_TIMES_FIELD);
+  const pack = parseAdmittedPack(streamFieldValue(fields, ADMITTED_PACK_FIELD) ?? '');
+  const ownTimes = streamFieldValue(fields, OWN_TIMES_FIELD);
   if (pack === undefined || ownTimes === undefined) return pack;
   return addOwnTimes(pack, ownTimes);
 }
@@ -134,7 +133,7 @@ const PACK_FIELDS: ReadonlySet<string> = new Set(
 );
 const CHUNK_FIELDS: ReadonlySet<string> = new Set('metrics samples first_us last_us data jitter'.split(' '));
 
-/** Checked by hand: every entry is read twice, to be stored and to be evaluated, and a schema takes four times as long. */
+/** Validated by hand: storage and detection each parse every entry, and a zod schema takes four times as long. */
 function isPackJson(input: unknown): input is PackJson {
   if (typeof input !== 'object' || input === null) return false;
   const pack: { readonly [Member in keyof AdmittedPack]?: unknown } = input;

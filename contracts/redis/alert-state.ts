@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { AlertState } from '../../core/alerts/alert-state.ts';
 
-/** A value of the hash of alert states. */
+/** JSON value in the `redisKeys.alertState` hash. */
 const alertStateSchema = z
   .object({
     alert_id: z.string(),

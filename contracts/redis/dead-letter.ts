@@ -1,46 +1,52 @@
 import { ADMITTED_PACK_FIELD } from './admitted-pack.ts';
 import { OWN_TIMES_FIELD } from './own-times.ts';
-import { fieldOf } from './stream-fields.ts';
+import { streamFieldValue } from './stream-fields.ts';
 
-/** Why an entry of the log, or a part of one, is not in the store. */
+/** Reasons why a log entry, or part of it, could not be stored. */
 export const DEAD_LETTER_REASONS = [
-  /** Not an admitted pack. */
+  /** The entry is not a valid admitted pack. */
   'unreadable',
   'too-many-metrics',
-  /** A metric is in another unit since its first reading. */
+  /** A metric's unit differs from the unit of its first reading. */
   'unit-conflict',
-  /** Another value is stored for the same device, metric and time. The letter has the readings that differ, and no others. */
+  /**
+   * A different value is already stored for the same device, metric and time. The dead letter holds only the
+   * conflicting readings.
+   */
   'reading-conflict',
-  /** The database cannot represent a value: class 22 of SQLSTATE. */
+  /** The database cannot represent a value (SQLSTATE class 22). */
   'data-exception',
-  /** A constraint of the database forbids it: class 23. */
+  /** A database constraint was violated (SQLSTATE class 23). */
   'integrity-violation',
 ] as const;
 export type DeadLetterReason = (typeof DEAD_LETTER_REASONS)[number];
 
 export interface DeadLetter {
   readonly reason: DeadLetterReason;
-  /** Id of the entry in the log. */
+  /** Stream id of the log entry. */
   readonly entry: string;
-  /** What the database said; empty when it was not asked. */
+  /** The database's error message; empty if no statement failed. */
   readonly error: string;
-  /** With the times that its readings have. What is unreadable is as it was in the log, whatever that is. */
+  /** The pack as JSON, with its time shift applied. An unreadable pack is copied from the log unchanged. */
   readonly pack: string;
-  /** Of an unreadable entry, its other field, by contracts/redis/own-times.ts: a later version may read both. */
+  /** The `own_times` field of an unreadable entry, saved so that a later version can replay it. */
   readonly ownTimes?: string | undefined;
 }
 
-/** Fields of an entry of a shard's stream of dead letters. */
+/** Formats a dead letter as the fields of a stream entry. */
 export function deadLetterFields({ reason, entry, error, pack, ownTimes }: DeadLetter): string[] {
   const fields = ['reason', reason, 'entry', entry, 'error', error, ADMITTED_PACK_FIELD, pack];
   return ownTimes === undefined ? fields : [...fields, OWN_TIMES_FIELD, ownTimes];
 }
 
-/** @param flat names and values in turn; a field that is missing is empty, a reason that nobody knows is kept */
+/**
+ * Missing fields become empty strings, and an unknown reason is preserved.
+ * @param flat alternating field names and values
+ */
 export function parseDeadLetter(
   flat: readonly string[],
 ): Omit<DeadLetter, 'reason' | 'ownTimes'> & { readonly reason: string } {
-  const valueOf = (name: string): string => fieldOf(flat, name) ?? '';
+  const valueOf = (name: string): string => streamFieldValue(flat, name) ?? '';
   return {
     reason: valueOf('reason'),
     entry: valueOf('entry'),

@@ -1,27 +1,29 @@
 import { z } from 'zod';
 
-/** Simulated devices that the platform runs beside itself say so in `redisKeys.demo`, and listen to `redisChannels.demo`. */
-export const demoSchema = z.object({
+/**
+ * Status of the running demo simulator, which it writes to `redisKeys.demo`. It takes commands on `redisChannels.demo`.
+ */
+export const demoStatusSchema = z.object({
   devices: z.int(),
   /** Unix milliseconds. */
   first_quake_ms: z.number(),
   quake_every_ms: z.number().positive(),
 });
-export type Demo = z.infer<typeof demoSchema>;
+export type DemoStatus = z.infer<typeof demoStatusSchema>;
 
-/** The key is gone so long after the demo. */
-export const DEMO_EXPIRES_S = 15;
+/** TTL of `redisKeys.demo`. */
+export const DEMO_STATUS_TTL_S = 15;
 
 export const STOP_DEMO = 'stop';
 export const SHAKE_NOW = 'shake-now';
-/** From the request to the beginning of the quake, at most. */
-export const SHAKES_WITHIN_MS = 1000;
+/** Maximum delay between a `SHAKE_NOW` command and the simulated earthquake's origin time. */
+export const MAX_QUAKE_START_DELAY_MS = 1000;
 
-/** Undefined when there is no demo. */
-export function parseDemo(json: string | null): Demo | undefined {
-  return json === null ? undefined : demoSchema.safeParse(JSON.parse(json)).data;
+/** Returns undefined when no demo is running. */
+export function parseDemoStatus(json: string | null): DemoStatus | undefined {
+  return json === null ? undefined : demoStatusSchema.safeParse(JSON.parse(json)).data;
 }
 
-export function nextQuakeMs({ first_quake_ms: firstMs, quake_every_ms: everyMs }: Demo, nowMs: number): number {
+export function nextQuakeMs({ first_quake_ms: firstMs, quake_every_ms: everyMs }: DemoStatus, nowMs: number): number {
   return nowMs <= firstMs ? firstMs : firstMs + Math.ceil((nowMs - firstMs) / everyMs) * everyMs;
 }

@@ -4,13 +4,14 @@ import type { SavedState } from '../../core/detection/engine/rule-state-store.ts
 import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
 import type { MonitorState } from '../../core/seismology/motion-monitor.ts';
 import { monitorSchema } from './motion.ts';
-import { savedAdditionsSchema } from './late-checkpoint.ts';
+import { ruleStateExtensionsSchema } from './late-checkpoint.ts';
 
 /**
- * Fields of a shard's detect hash: `position` is the last entry evaluated, `state:<rule>|<device>` a rule's state,
- * `motion:<rule>|<device>` its ground-motion monitor, and `clock:<device>` what its newest envelope says of its clock, a JSON array.
+ * Fields of a shard's checkpoint hash: `position` is the last evaluated entry, `state:<rule>|<device>` a rule's state,
+ * `motion:<rule>|<device>` its ground-motion monitor, and `clock:<device>` the key, nonce and creation time of the
+ * device's newest envelope.
  *
- * Workers of different versions read and write them beside each other: new members are optional, and left out when unused.
+ * Workers of different versions share these fields, so new JSON fields must be optional and omitted when unused.
  */
 export const POSITION_FIELD = 'position';
 const STATE_PREFIX = 'state:';
@@ -32,7 +33,7 @@ const metricStateSchema = z.object({
   lasting: lastingSchema.optional(),
 });
 const hysteresisFields = { raised: z.boolean(), metrics: z.record(z.string(), metricStateSchema) };
-const toldFields = {
+const publishedFields = {
   held: z.literal(true).optional(),
   levels: z.array(z.object(hysteresisFields)).optional(),
   raises: z.array(z.int()).optional(),
@@ -49,7 +50,7 @@ const waitingSchema = z.object({
 });
 const holdingFields = {
   ...hysteresisFields,
-  ...toldFields,
+  ...publishedFields,
   waiting: z.array(waitingSchema).optional(),
   watermarkUs: z.number().optional(),
   arrivedUs: z.int().optional(),
@@ -66,7 +67,7 @@ const stateSchemas = {
   absence: z.object({
     kind: z.literal('absence'),
     raised: z.boolean(),
-    ...toldFields,
+    ...publishedFields,
     heardUs: z.int().optional(),
     last: z.object({ metric: z.string(), timeUs: z.int(), value: z.number() }).optional(),
   }),
@@ -101,26 +102,26 @@ const stateSchemas = {
     burst: z.object({ onsetUs: z.int(), peak: z.number(), reported: z.number().optional() }).optional(),
   }),
 };
-const additionsSchema = savedAdditionsSchema(stateSchemas.threshold);
-/** States without a kind are from before there were others. */
+const additionsSchema = ruleStateExtensionsSchema(stateSchemas.threshold);
+/** States written by the first release have no `kind`: they are all thresholds. */
 const kindSchema = z.object({ kind: z.string().default('threshold') });
 
 export interface DetectCheckpoint {
-  /** `0` before the first entry. */
+  /** Stream id of the last evaluated entry; `0` before the first. */
   readonly position: string;
-  /** By `<rule>|<device>`. */
+  /** Keyed by `<rule>|<device>`. */
   readonly states: ReadonlyMap<string, SavedState>;
-  /** By device. */
+  /** Keyed by device id. */
   readonly clocks?: ReadonlyMap<string, SenderClock> | undefined;
-  /** By `<rule>|<device>`. */
+  /** Keyed by `<rule>|<device>`. */
   readonly monitors?: ReadonlyMap<string, MonitorState> | undefined;
-  /** Keys of states that are damaged: the rest goes on without them. */
+  /** Keys of corrupt states, which are skipped. */
   readonly unreadable?: readonly string[];
 }
 
 const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
 
-/** A state of a kind that a later version keeps is left out: which alerts are raised is known without it. */
+/** Skips states of rule kinds from later versions. The alert log still records which alerts are active. */
 export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): DetectCheckpoint {
   const states = new Map<string, SavedState>();
   const clocks = new Map<string, SenderClock>();
@@ -147,7 +148,7 @@ export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): D
   return { position: hash[POSITION_FIELD] ?? '0', states, clocks, unreadable, ...(monitors.size > 0 && { monitors }) };
 }
 
-/** Undefined for one that cannot be read: the next envelope tells it anew. */
+/** Returns undefined for a corrupt value. The device's next envelope restores it. */
 function parseClock(json: string): SenderClock | undefined {
   try {
     const [key, nonce, createdUs] = clockSchema.parse(JSON.parse(json));
@@ -157,7 +158,7 @@ function parseClock(json: string): SenderClock | undefined {
   }
 }
 
-/** Undefined for one that cannot be read: a new one settles within seconds. */
+/** Returns undefined for a corrupt value. A new monitor settles within seconds. */
 function parseMonitor(json: string): MonitorState | undefined {
   try {
     return monitorSchema.parse(JSON.parse(json));
@@ -169,15 +170,15 @@ function parseMonitor(json: string): MonitorState | undefined {
 function parseState(json: string): SavedState | undefined {
   const input: unknown = JSON.parse(json);
   const { kind } = kindSchema.parse(input);
-  if (!isKnown(kind)) return undefined;
+  if (!isKnownKind(kind)) return undefined;
   return { ...stateSchemas[kind].parse({ ...Object(input), kind }), ...additionsSchema.parse(input) };
 }
 
-function isKnown(kind: string): kind is keyof typeof stateSchemas {
+function isKnownKind(kind: string): kind is keyof typeof stateSchemas {
   return Object.hasOwn(stateSchemas, kind);
 }
 
-/** The fields to write for a position, and the states and clocks that have changed since the last checkpoint. */
+/** Formats the hash fields for a position and for the states that changed since the last checkpoint. */
 export function formatDetectCheckpoint({
   position,
   states,

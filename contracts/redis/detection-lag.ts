@@ -1,25 +1,24 @@
 /**
- * What a worker says of detection in one shard: how old the oldest entry is that rules have not seen, in milliseconds, and its id.
- * While one waits, also which part of the time rules have worked, and the microseconds that a pack of a device takes them, where
- * that is much.
+ * Detection lag of one shard, as a worker reports it: the age in milliseconds of the oldest unevaluated entry, and its
+ * id. While there is a backlog, the rule engine's utilisation follows, then the microseconds per pack of each expensive
+ * device.
  *
- *     812 1797612336155-0 0.97 71000:station-3 2400:station-9
- *     0                      there is none
+ * `812 1797612336155-0 0.97 71000:station-3 2400:station-9`, or `0` without a backlog.
  */
 export interface DetectionLag {
   readonly ms: number;
-  /** Which one it is, while it is the same: nothing goes on. */
+  /** Id of the oldest unevaluated entry. If it does not change, detection is stalled. */
   readonly oldest: string | undefined;
-  /** Of the last moment, 0 to 1. */
+  /** Recent utilisation of the rule engine, 0 to 1. */
   readonly busy: number;
-  /** Microseconds by device. */
+  /** Rule evaluation time per pack in microseconds, keyed by device id. */
   readonly packUs: ReadonlyMap<string, number>;
 }
 
-export type RuleWork = Pick<DetectionLag, 'busy' | 'packUs'>;
+export type RuleEngineLoad = Pick<DetectionLag, 'busy' | 'packUs'>;
 
-/** Ids of devices have no spaces. */
-export function formatRuleWork({ busy, packUs }: RuleWork): string {
+/** Space-separated; device ids cannot contain spaces. */
+export function formatRuleEngineLoad({ busy, packUs }: RuleEngineLoad): string {
   return [busy.toFixed(2), ...[...packUs].map(([device, us]) => `${Math.round(us)}:${device}`)].join(' ');
 }
 

@@ -23,8 +23,11 @@ const catchUpSchema = z.object({
   excursion,
 });
 
-/** @param thresholdState schema of the state of a threshold rule */
-export function savedAdditionsSchema(thresholdState: z.ZodType<RuleState>) {
+/**
+ * Schema of the fields that were added to a rule's state after release 38b2dba.
+ * @param thresholdState schema of a threshold rule's state
+ */
+export function ruleStateExtensionsSchema(thresholdState: z.ZodType<RuleState>) {
   const backfillSchema = z.object({
     state: thresholdState,
     fromUs: z.number(),

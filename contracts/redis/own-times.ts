@@ -2,21 +2,19 @@ import type { PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
 import type { Reading } from '../../core/telemetry/reading.ts';
 
 /**
- * A second field of an entry of a shard's readings stream, when its pack has readings without a time, or with one relative
- * to now. Two envelopes that were signed within one second would give them the same times. So admission numbers these
- * envelopes, device by device, and whoever reads the entry adds so many microseconds to those readings alone:
+ * Optional second field of a log entry, for packs with readings that have no time or a relative one. Two envelopes
+ * signed in the same second would give such readings equal timestamps. Admission therefore numbers these envelopes per
+ * device, and readers add that many microseconds to the relative readings: `17 all` shifts every reading, and `17
+ * 0,2,5` only those indexes.
  *
- *     17 all        to all readings of the pack
- *     17 0,2,5      to these
- *
- * The number stands beside the pack because that is encoded before it is admitted, and because workers of version 0.1 pass
- * over fields that they do not know.
+ * The number is outside the pack because the pack is encoded before admission, and because version 0.1 workers ignore
+ * unknown entry fields.
  */
 export const OWN_TIMES_FIELD = 'own_times';
 
 const OWN_TIMES = /^([0-9]{1,7}) (all|[0-9]{1,3}(?:,[0-9]{1,3})*)$/;
 
-/** Which readings are relative, as it stands behind the number; empty for none. */
+/** Formats the indexes of the relative readings for the `own_times` field; empty if there are none. */
 export function encodeRelative(readings: readonly Reading[]): string {
   const indexes = readings.flatMap(({ isRelative }, index) => (isRelative === true ? [index] : []));
   return indexes.length === readings.length ? 'all' : indexes.join(',');

@@ -1,17 +1,17 @@
 import type { Position } from '../../core/geo/position.ts';
-import { isValueOf, positionPartOf, type PositionPart } from '../../core/telemetry/position-record.ts';
+import { isValidCoordinate, positionPartOf, type PositionPart } from '../../core/telemetry/position-record.ts';
 import type { AdmittedPack } from './admitted-pack.ts';
 
-/** Where a device says that it is. */
+/** A position reported by a device. */
 export interface ReportedPosition extends Position {
   /** Unix time in microseconds, by the device's clock. */
   readonly timeUs: number;
 }
 
 /**
- * The positions of a pack, in its order. A position is not a thing of its own in the log: it is what readings with the
- * units `lat` and `lon` say together, so that they stay readings, and the log keeps its form. What does not make a
- * position is passed over: packs were admitted before such readings were checked.
+ * Extracts a pack's positions, in pack order. The log has no position type: a position is a pair of readings with the
+ * units `lat` and `lon` at one time. Incomplete or out-of-range pairs are skipped, because early releases did not
+ * validate them.
  */
 export function positionsOf(
   pack: Pick<AdmittedPack, 'metrics' | 'units' | 'metric' | 'time_us' | 'value'>,
@@ -23,7 +23,7 @@ export function positionsOf(
     const part = parts[metric];
     const timeUs = pack.time_us[index];
     const value = pack.value[index];
-    if (part === undefined || timeUs === undefined || !isValueOf(part, value)) continue;
+    if (part === undefined || timeUs === undefined || !isValidCoordinate(part, value)) continue;
     const known = atTime.get(timeUs);
     if (known === undefined) atTime.set(timeUs, { [part]: value });
     else known[part] ??= value;

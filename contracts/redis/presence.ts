@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Heard } from '../../core/detection/quorum/heard.ts';
 
-/** A field of a shard's hash of who has been heard: `<rule>|<device>` to a JSON array. */
-const heardSchema = z.tuple([
+/** JSON value in a shard's presence hash, keyed by `<rule>|<device>`. */
+const presenceSchema = z.tuple([
   z.string().nullable(),
   z.string().nullable(),
   z.number(),
@@ -12,12 +12,12 @@ const heardSchema = z.tuple([
   z.int().nullable(),
 ]);
 
-export function heardField(rule: string, device: string): string {
+export function presenceField(rule: string, device: string): string {
   return `${rule}|${device}`;
 }
 
-export function formatHeard({ site, owner, position, untilUs, atUs, periodUs }: Heard): string {
-  const columns: z.infer<typeof heardSchema> = [
+export function formatPresence({ site, owner, position, untilUs, atUs, periodUs }: Heard): string {
+  const columns: z.infer<typeof presenceSchema> = [
     site,
     owner,
     position.lat,
@@ -29,49 +29,48 @@ export function formatHeard({ site, owner, position, untilUs, atUs, periodUs }: 
   return JSON.stringify(columns);
 }
 
-interface HeardHash {
-  /** By field. */
+interface PresenceHash {
+  /** Keyed by hash field. */
   readonly heard: Map<string, Heard>;
-  /** Fields. */
+  /** Hash fields with corrupt values. */
   readonly unreadable: readonly string[];
 }
 
-interface KnownRecord {
+interface CachedRecord {
   readonly json: string;
   readonly heard: Heard;
 }
 
-/** Reads the hash of one shard again and again. A record that has not changed is the same object as before. */
-export class HeardReader {
-  #known: ReadonlyMap<string, KnownRecord> = new Map();
+/** Parses one shard's presence hash repeatedly. An unchanged record keeps its object identity between reads. */
+export class PresenceReader {
+  #cache: ReadonlyMap<string, CachedRecord> = new Map();
 
-  /** @param hash by field */
-  read(hash: Readonly<Record<string, string>>): HeardHash {
-    const known = new Map<string, KnownRecord>();
+  read(hash: Readonly<Record<string, string>>): PresenceHash {
+    const known = new Map<string, CachedRecord>();
     const heard = new Map<string, Heard>();
     const unreadable: string[] = [];
     for (const field of Object.keys(hash)) {
       const json = hash[field] ?? '';
       try {
-        const before = this.#known.get(field);
-        const record = before?.json === json ? before : { json, heard: parseHeard(field, json) };
+        const before = this.#cache.get(field);
+        const record = before?.json === json ? before : { json, heard: parsePresence(field, json) };
         known.set(field, record);
         heard.set(field, record.heard);
       } catch {
         unreadable.push(field);
       }
     }
-    this.#known = known;
+    this.#cache = known;
     return { heard, unreadable };
   }
 }
 
-export function ruleOfHeardField(field: string): string {
+export function ruleOfPresenceField(field: string): string {
   return field.slice(0, field.indexOf('|'));
 }
 
-function parseHeard(field: string, json: string): Heard {
-  const [site, owner, lat, lon, untilUs, atUs, periodUs] = heardSchema.parse(JSON.parse(json));
+function parsePresence(field: string, json: string): Heard {
+  const [site, owner, lat, lon, untilUs, atUs, periodUs] = presenceSchema.parse(JSON.parse(json));
   const device = field.slice(field.indexOf('|') + 1);
   return { device, site, owner, position: { lat, lon }, untilUs, atUs, ...(periodUs !== null && { periodUs }) };
 }

@@ -1,12 +1,11 @@
 /**
- * The device that the platform is itself. What it signs goes the way of every reading, from ingest to the broadcasters, and is told to
- * nobody: see services/notifier/prove. Nobody else can register a device of this name.
+ * Built-in device of the end-to-end health probe. Its readings pass through ingest, detection and the broadcasters, but
+ * notify nobody. Users cannot register this id.
  */
-export const PROVER = 'telltale:prover';
-export const PROVER_KEY = '1';
-/** What it measures. */
-export const PROOF_METRIC = 'proof';
-export const PROOF_UNIT = 'count';
+export const PROBE_DEVICE_ID = 'telltale:prover';
+export const PROBE_KEY_ID = '1';
+export const PROBE_METRIC = 'proof';
+export const PROBE_UNIT = 'count';
 
-/** Of a broadcaster: whether it has heard of a proof, by the nonce of its envelope. */
-export const proofPath = (nonce: string): string => `/v1/proofs/${nonce}`;
+/** Broadcaster route that reports whether a probe has arrived, identified by its envelope's nonce. */
+export const probeStatusPath = (nonce: string): string => `/v1/proofs/${nonce}`;

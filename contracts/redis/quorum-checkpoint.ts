@@ -4,7 +4,10 @@ import type { QuorumState } from '../../core/detection/quorum/quorum-state.ts';
 import { shakingSchema } from '../../core/seismology/shaking.ts';
 import { peaksSchema } from './motion.ts';
 
-/** Fields of the hash of the associator: `position` is the last trigger taken, `state:<rule>` what a quorum rule knows. */
+/**
+ * Fields of the association checkpoint hash: `position` is the last processed trigger, and `state:<rule>` a quorum
+ * rule's state.
+ */
 export const ASSOCIATE_POSITION_FIELD = 'position';
 const STATE_PREFIX = 'state:';
 
@@ -79,11 +82,11 @@ const stateSchema = z.object({
 });
 
 export interface QuorumCheckpoint {
-  /** `0` before the first trigger. */
+  /** Stream id of the last processed trigger; `0` before the first. */
   readonly position: string;
-  /** By rule. */
+  /** Keyed by rule id. */
   readonly states: ReadonlyMap<string, QuorumState>;
-  /** Rules whose state is damaged: the others go on. */
+  /** Ids of rules whose state is corrupt and was skipped. */
   readonly unreadable: readonly string[];
 }
 

@@ -1,66 +1,69 @@
-/** A hash tag whose data one worker at a time works on: a shard by its number, or what is not a shard's. */
+/** Identifies what a worker can lease: a shard by its number, or one of the global streams. */
 export type LeaseTag = number | 'alerts' | 'registry' | 'security' | 'triggers';
 
-/** Under which somebody may speak for alerts. An operator needs no lease. */
+/** Scope of a fencing token for writes to the alert log. Operators write without a lease. */
 export type FenceTag = LeaseTag | 'operator';
 
 /**
- * Every key in Redis. The braces are hash tags: keys of one tag live on one node of a cluster, and a script may use them
+ * Every Redis key. Braces are cluster hash tags: keys with the same tag are on one node, so one script can use them
  * together.
  */
 export const redisKeys = {
   /** Stream of admitted packs of one shard. */
   readings: (shard: number) => `tt:{${shard}}:readings`,
-  /** When the log of the shard began, and what it refuses: see contracts/redis/shard-epoch.ts. */
+  /** The shard's epoch, which changes when its log is lost: see shard-epoch.ts. */
   epoch: (shard: number) => `tt:{${shard}}:epoch`,
-  /** Written to have a write that replicas can be waited for. */
+  /** Dummy key, written so that WAIT has a write to await on the replicas. */
   barrier: (shard: number) => `tt:{${shard}}:barrier`,
-  /** Version of the registry at its last change of what devices may do: what was decided by an older one is decided again. */
-  trust: (shard: number) => `tt:{${shard}}:trust`,
+  /**
+   * Registry version of the last change to device permissions. Envelopes checked against an older version are checked
+   * again.
+   */
+  trustVersion: (shard: number) => `tt:{${shard}}:trust`,
   /** Replay window of one device key: highest nonce and a bitmap of those below it. */
   replay: (shard: number, thumbprint: string) => `tt:{${shard}}:replay:${thumbprint}`,
-  /** Hash: metrics of one device to their units, once a pack has brought a metric that the projection did not have. */
+  /** Hash: a device's metric names to their units. Written when a pack has a metric that the projection lacks. */
   metrics: (shard: number, deviceId: string) => `tt:{${shard}}:metrics:${deviceId}`,
-  /** Hash: device to the number of its last pack with relative readings: see contracts/redis/own-times.ts. */
+  /** Hash: device id to the sequence number of its last pack with relative times. See own-times.ts. */
   ownTimes: (shard: number) => `tt:{${shard}}:own-times`,
-  /** Rate limit of one device: when its allowance is whole again. */
+  /** Rate limiter state of one device: the time at which its burst allowance is full again. */
   deviceLimit: (shard: number, deviceId: string) => `tt:{${shard}}:limit:${deviceId}`,
-  /** Rate limit of one source address, spread over slots of their own. */
+  /** Rate limiter state of one source address, spread over dedicated cluster slots. */
   addressLimit: (slot: number, address: string) => `tt:{ip:${slot}}:limit:${address}`,
-  /** Stream of entries that cannot be stored, each with its reason. */
+  /** Stream of log entries that could not be stored, each with its reason. */
   deadLetters: (shard: number) => `tt:{${shard}}:dead`,
-  /** Hash: where detection stands in the shard, and its state per rule and subject. */
+  /** Hash: the shard's detection checkpoint. See detect-checkpoint.ts. */
   detect: (shard: number) => `tt:{${shard}}:detect`,
-  /** How far behind detection is, by contracts/redis/detection-lag.ts; gone a moment after the worker that says so. */
+  /** The shard's detection lag: see detection-lag.ts. Expires shortly after the worker stops reporting. */
   detectLag: (shard: number) => `tt:{${shard}}:detect-lag`,
-  /** Hash: `<rule>|<device>` to when it was heard, of rules that emit triggers: see contracts/redis/presence.ts. */
-  heard: (shard: number) => `tt:{${shard}}:heard`,
-  /** Hash: device to when it was heard, all that have ever been: see contracts/redis/intake.ts. */
+  /** Hash: `<rule>|<device>` to the device's last-seen record, for rules that emit triggers. See presence.ts. */
+  presence: (shard: number) => `tt:{${shard}}:heard`,
+  /** Hash: device id to its last-seen time and message counts. See ingest-counts.ts. */
   contacts: (shard: number) => `tt:{${shard}}:contacts`,
   /** Hash: device to its sensor health: see contracts/redis/sensor-health.ts. */
   sensors: (shard: number) => `tt:{${shard}}:sensors`,
   /** Hash: device to its sensor problems, only of devices that have any. */
   sensorProblems: (shard: number) => `tt:{${shard}}:sensor-problems`,
-  /** Hash: what came in each quarter of an hour, by the zones of the devices: see contracts/redis/intake.ts. */
-  intake: (shard: number) => `tt:{${shard}}:intake`,
-  /** Grows with every change of `heard` by workers after version 0.1. */
-  heardVersion: (shard: number) => `tt:{${shard}}:heard-version`,
+  /** Hash: message and reading counts per 15 minutes and set of zones. See ingest-counts.ts. */
+  ingestCounts: (shard: number) => `tt:{${shard}}:intake`,
+  /** Incremented on every change of the presence hash, except by version 0.1 workers. */
+  presenceVersion: (shard: number) => `tt:{${shard}}:heard-version`,
 
-  /** Hash: which worker works on what lies under the tag, until when, and its fencing token. */
+  /** Hash: the lease's owner, expiry and fencing token. */
   lease: (tag: LeaseTag) => `tt:{${tag}}:lease`,
-  /** Sorted set of workers by when they were last heard of, Unix milliseconds. */
+  /** Sorted set of workers, scored by their last heartbeat in Unix milliseconds. */
   workers: 'tt:{registry}:workers',
 
-  /** What is simulated beside the platform: see contracts/redis/demo.ts. */
+  /** Status of the running demo simulator: see demo.ts. */
   demo: 'tt:{demo}',
 
-  /** The number of shards that the data was laid out for. */
+  /** Number of shards that the installation was created with. */
   shardCount: 'tt:{registry}:shards',
-  /** Version of the projection; grows with every change. */
+  /** Version of the registry projection; incremented on every change. */
   registryVersion: 'tt:{registry}:version',
   /** The last version projected in full. Workers of release 38b2dba leave out device names, places and rule extensions. */
   registryNamedVersion: 'tt:{registry}:named-version',
-  /** Who writes the projection: the last one that began. */
+  /** Token of the worker that may write the projection: the one that started most recently. */
   registryWriter: 'tt:{registry}:writer',
   /** Exists while ingest may write chunks to the log. Ingest polls it. */
   chunksEnabled: 'tt:{registry}:chunks',
@@ -82,38 +85,44 @@ export const redisKeys = {
   places: 'tt:{registry}:places',
   /** Hash: SHA-256 of an enrolment token that nobody has used yet, base64url, to its record. */
   enrolmentTokens: 'tt:{registry}:enrolment-tokens',
-  /** Hash: network that operators refuse to its record. */
+  /** Hash: network blocked by an operator to its record. */
   ipBlocks: 'tt:{registry}:ip-blocks',
-  /** Hash: `<metric>|<unit>` to the time, Unix milliseconds, when a metric was last seen to be sent in a secondary unit. */
+  /**
+   * Hash: `<metric>|<unit>` to the time, in Unix milliseconds, when the metric was last sent in that secondary unit.
+   */
   sentUnits: 'tt:{registry}:sent-units',
-  /** The newest entry of the audit, JSON: its number and its hash. */
+  /** JSON: sequence number and hash of the newest audit log entry. */
   auditHead: 'tt:{registry}:audit',
-  /** Stream of what devices ask the registry to change. */
+  /** Stream of enrolment and key rotation requests from devices. */
   requests: 'tt:{registry}:requests',
-  /** Where one of these requests stands; kept for a day. */
+  /** Status of one enrolment or key rotation request; expires after a day. */
   requestState: (id: string) => `tt:{registry}:request:${id}`,
 
-  /** Stream of transitions. */
+  /** Stream of alert transitions. */
   alerts: 'tt:{alerts}',
-  /** Names this history of that stream: another one when it has lost what somebody has seen of it. */
+  /** Epoch of the alert stream. It changes when the stream loses entries that a reader has seen. */
   alertEpoch: 'tt:{alerts}:epoch',
-  /** Hash: `<rule>|<subject>` to version, status and what changed it last. */
+  /** Hash: `<rule>|<subject>` to the alert's version, status and last cause. */
   alertState: 'tt:{alerts}:state',
-  /** Hash: `<rule>|<subject>` to its last transition, by contracts/alerts/alert-record.ts, until a while after its end. */
+  /**
+   * Hash: `<rule>|<subject>` to the alert's last transition (see alert-record.ts), retained for a while after it ends.
+   */
   alertRecords: 'tt:{alerts}:records',
-  /** Hash: lease to the highest fencing token that has spoken under it; nobody with a lower one may any more. */
+  /**
+   * Hash: lease to the highest fencing token that has written to the alert log. Writes with a lower token are rejected.
+   */
   alertFence: 'tt:{alerts}:fence',
   /** Stream of past alerts: see contracts/redis/past-alert.ts. */
   pastAlerts: 'tt:{alerts}:past',
-  /** Sorted set of their ids by when they were appended, Unix milliseconds. */
+  /** Sorted set of past alert ids, scored by append time in Unix milliseconds. */
   pastAlertIds: 'tt:{alerts}:past-ids',
-  /** The last entry of that stream that is in PostgreSQL. */
+  /** Id of the last past-alert entry that is stored in PostgreSQL. */
   pastAlertsStored: 'tt:{alerts}:past-stored',
-  /** The nonce of the last proof that detection has seen: see contracts/redis/probe-device.ts. */
-  proof: 'tt:{alerts}:proof',
+  /** Nonce of the last health probe that reached detection: see probe-device.ts. */
+  lastProbeNonce: 'tt:{alerts}:proof',
   /** The latest result of the end-to-end probe: see contracts/redis/probe-record.ts. */
   probe: 'tt:{alerts}:probe',
-  /** Why an ingest cannot connect to the MQTT broker. It expires unless the failure is seen again. */
+  /** Error of an ingest process that cannot connect to the MQTT broker. Expires unless the failure recurs. */
   brokerFailure: 'tt:{alerts}:broker-failure',
   /** JSON: which health problems admins have been notified of. See core/health/notices.ts. */
   healthNotices: 'tt:{alerts}:health-notices',
@@ -133,78 +142,78 @@ export const redisKeys = {
   /** Hash: the fingerprint of each of those parts. */
   notifyDirectoryVersions: 'tt:{alerts}:notify:directory-versions',
 
-  /** Stream of triggers: what rules find at single devices, for quorums. */
+  /** Stream of triggers: single-device detections that quorum rules associate. */
   triggers: 'tt:{triggers}',
-  /** Hash: `<rule>|<device>` to the cause of its last trigger; one that is not newer is dropped. */
+  /** Hash: `<rule>|<device>` to the cause of its last trigger, used to drop duplicates. */
   triggerCauses: 'tt:{triggers}:causes',
-  /** As `alertFence`, for the shards that append triggers. */
+  /** Hash: shard to the highest fencing token that has appended a trigger. Writes with a lower token are rejected. */
   triggerFence: 'tt:{triggers}:fence',
-  /** Hash: where association stands in the triggers, and its state per quorum rule. */
+  /** Hash: the association checkpoint. See quorum-checkpoint.ts. */
   associate: 'tt:{triggers}:associate',
 
-  /** What the API has answered to a creation, by who asked and the `Idempotency-Key`. */
-  createdBy: (row: string) => `tt:{api}:created:${row}`,
-  /** Exists while a request that one service has signed for another must not come again. */
+  /** Cached API response to a create request, keyed by caller and `Idempotency-Key`. */
+  idempotentResponse: (row: string) => `tt:{api}:created:${row}`,
+  /** Replay guard: exists while a signed service-to-service request with this nonce would still be valid. */
   serviceNonce: (nonce: string) => `tt:{api}:service-nonce:${nonce}`,
-  /** What came of following the audit the last time, JSON. */
-  auditProof: 'tt:{api}:audit-proof',
-  /** Rate limit of an account, a token or an address that asks the API: when its allowance is whole again. */
-  visitorLimit: (visitor: string) => `tt:{api}:limit:${visitor}`,
-  /** Hash: how often somebody has tried to find a secret out, and until when there is a wait. By a keyed hash of who and what. */
+  /** JSON: result of the last verification of the audit log's hash chain. */
+  auditVerification: 'tt:{api}:audit-proof',
+  /** Rate limiter state of an API account, token or address: the time at which its burst allowance is full again. */
+  clientLimit: (client: string) => `tt:{api}:limit:${client}`,
+  /** Hash: failed authentication attempts and lockout expiry, keyed by an HMAC of the client and the target. */
   attempts: (hash: string) => `tt:{api}:attempts:${hash}`,
-  /** Held by the process that looks at visitors for all others. */
-  visitorWatch: 'tt:{api}:visitor-watch',
+  /** Lock held by the API process that runs traffic anomaly detection. */
+  trafficMonitorLock: 'tt:{api}:visitor-watch',
 
-  /** What a job of people was given, or has answered: see control/jobs. */
-  jobPaper: (paper: string, job: string) => `tt:{jobs}:paper:${paper}:${job}`,
+  /** Input or result of a background job: see control/system/jobs. */
+  jobPayload: (kind: string, job: string) => `tt:{jobs}:paper:${kind}:${job}`,
 
-  /** Hash: device to why it was refused lately, by contracts/redis/refusal.ts. */
-  refusals: 'tt:{refusals}:devices',
-  /** Sorted set of these devices by their last refusal, Unix milliseconds. */
-  refusedDevices: 'tt:{refusals}:order',
-  /** Hash: how often each code was answered in each quarter of an hour: see contracts/redis/intake.ts. */
-  refusalCounts: 'tt:{refusals}:counts',
+  /** Hash: device id to its recent rejections. See rejection.ts. */
+  rejections: 'tt:{refusals}:devices',
+  /** Sorted set of devices with recent rejections, scored by the last one in Unix milliseconds. */
+  rejectedDevices: 'tt:{refusals}:order',
+  /** Hash: rejection counts per error code and 15 minutes. See ingest-counts.ts. */
+  rejectionCounts: 'tt:{refusals}:counts',
 
   /**
-   * Stream of security events. The one stream that is bounded by its length: whoever attacks must not fill Redis, and an
-   * event that nobody stored in time is not worth a reading.
+   * Stream of security events. It is the only stream capped by length, so that an attacker cannot fill Redis: losing an
+   * unstored event is better than rejecting readings.
    */
   securityEvents: 'tt:{security}:events',
   /** Sorted set: what each running process serves anonymously, by expiry. See platform/redis/exposure.ts. */
   exposure: 'tt:{security}:exposure',
   /** String with a TTL: the retention periods of a running worker. See platform/redis/retention-report.ts. */
   retention: 'tt:{security}:retention',
-  /** Hash: blocked source to its block, by contracts/redis/source-block.ts. */
+  /** Hash: blocked source to its block record. See source-block.ts. */
   blocks: 'tt:{security}:blocks',
-  /** Sorted set of the same sources by when they can be forgotten, Unix milliseconds. */
+  /** Sorted set of blocked sources, scored by when their record can be deleted, in Unix milliseconds. */
   blocksEnd: 'tt:{security}:blocks-end',
-  /** Stream of changes of blocks, bounded: who starts reads the hash. */
+  /** Capped stream of block changes. A starting process reads the full `blocks` hash instead. */
   blockChanges: 'tt:{security}:block-changes',
-  /** Exists while an envelope of the source was admitted a short time ago; not kept on the disk. */
+  /** Exists for a short time after an envelope from this source was admitted. */
   admittedFrom: (source: string) => `tt:{security}:admitted:${source}`,
 } as const;
 
-/** By the names of database 0: see platform/redis/channel-in.ts. */
+/** Pub/Sub channel names for database 0. See platform/redis/channel-in.ts for other databases. */
 export const redisChannels = {
-  /** What people ask of the simulation. */
+  /** Message: a command for the demo simulator. */
   demo: 'tt:{demo}:requests',
   /** Message: the new registry version, when the projection has changed. */
   registryChanged: 'tt:{registry}:changed',
-  /** Message: a transition with its place in the stream, by contracts/alerts/alert-transition.ts. */
+  /** Message: an alert transition with its stream cursor. See alert-transition.ts. */
   alerts: 'tt:{alerts}',
-  /** Message: the nonce of a proof, by contracts/redis/probe-device.ts. Beside the alerts, on the way that they go. */
-  proofs: 'tt:{alerts}:proofs',
+  /** Message: the nonce of a health probe, sent over the same Pub/Sub connection as alerts. */
+  probes: 'tt:{alerts}:proofs',
 } as const;
 
 export const consumerGroups = {
-  /** Of each shard's readings: stores them. */
+  /** Stores each shard's readings in PostgreSQL. */
   persist: 'persist',
-  /** Of the alert stream: stores the transitions. */
+  /** Stores alert transitions in PostgreSQL. */
   storeAlerts: 'store',
-  /** Of the alert stream: marks how far the notifier's history is in PostgreSQL. The stream is kept from there on. */
+  /** Marks how much of the alert stream has its delivery history in PostgreSQL. Later entries are not trimmed. */
   notify: 'notify',
-  /** Of the requests to the registry: carries them out. */
-  carryOut: 'carry-out',
-  /** Of the security events: stores them. */
+  /** Executes enrolment and key rotation requests. */
+  executeRequests: 'carry-out',
+  /** Stores security events in PostgreSQL. */
   storeSecurityEvents: 'store',
 } as const;

@@ -2,7 +2,9 @@ import { z } from 'zod';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 
-/** The projection of the registry in Redis, JSON in the hashes that contracts/redis/redis-keys.ts names. Times are Unix milliseconds. */
+/**
+ * JSON records of the registry projection in Redis: see redis-keys.ts for their hashes. Times are Unix milliseconds.
+ */
 
 const validity = {
   not_before_ms: z.int().nullable(),
@@ -13,19 +15,19 @@ const validity = {
 const deviceKeySchema = z.object({
   /** Uncompressed SEC 1 point, 65 bytes, base64url. */
   public_key: z.string(),
-  /** RFC 7638. */
+  /** JWK thumbprint (RFC 7638). */
   thumbprint: z.string(),
   ...validity,
 });
 export type DeviceKeyRecord = z.infer<typeof deviceKeySchema>;
 
-/** A Map, because a key named like a property of Object must be no member unless it was given. */
+/** Parsed into a Map, so that a key such as `constructor` is not found on the object prototype. */
 const mapOf = <T extends z.ZodType>(item: T) =>
   z.record(z.string(), item).transform((record) => new Map<string, z.output<T>>(Object.entries(record)));
 
 const deviceSchema = z.object({
   id: z.string(),
-  /** Left out for a device without one. */
+  /** Omitted for an unnamed device. */
   name: z.string().optional(),
   class: z.string(),
   disabled: z.boolean(),
@@ -34,19 +36,22 @@ const deviceSchema = z.object({
   position: z.object({ lat: z.number(), lon: z.number(), alt_m: z.number().nullable() }).nullable(),
   zones: z.array(z.string()),
   tags: z.array(z.string()).default([]),
-  /** What alerts about it are at most. */
+  /** The most serious CAP status that this device's alerts can have. */
   status: capStatusSchema.default('Actual'),
-  /** By key id. */
+  /** Keyed by key id. */
   keys: mapOf(deviceKeySchema),
-  /** Metric name to its unit, null when the device names none. */
+  /** Metric name to its unit; null for a metric without a unit. */
   metrics: mapOf(z.string().nullable()),
-  /** Those without a unit whose first reading was a number. Left out when there is none, and where nobody has looked. */
+  /**
+   * Unitless metrics whose first reading was a number. Omitted when there are none or the projection predates the
+   * field.
+   */
   numbers: z.array(z.string()).optional(),
-  /** Out of service for good; such a device is disabled too. Left out for all others. */
+  /** Permanently out of service, which implies `disabled`. Omitted for other devices. */
   retired: z.boolean().optional(),
 });
 export type DeviceRecord = z.output<typeof deviceSchema>;
-/** As it is written. */
+/** The JSON form of a device record, before its objects become Maps. */
 export type DeviceRecordJson = z.input<typeof deviceSchema>;
 
 const apiKeySchema = z.object({
@@ -58,14 +63,14 @@ const apiKeySchema = z.object({
 export type ApiKeyRecord = z.infer<typeof apiKeySchema>;
 
 const enrolmentTokenSchema = z.object({
-  /** The only device that it lets in; null for any. */
+  /** The only device id that may enrol with this token; null allows any. */
   device: z.string().nullable(),
   expires_at_ms: z.int(),
 });
 export type EnrolmentTokenRecord = z.infer<typeof enrolmentTokenSchema>;
 
 const ipBlockSchema = z.object({
-  /** Null for one without an end. */
+  /** Null for a permanent block. */
   expires_at_ms: z.int().nullable(),
 });
 export type IpBlockRecord = z.infer<typeof ipBlockSchema>;
@@ -92,7 +97,6 @@ function parseWith<T>(schema: z.ZodType<T>, json: string): T {
   return schema.parse(JSON.parse(json));
 }
 
-/** Undefined for none. */
 export function parseZoneRecord(json: string | null): ZoneRecord | undefined {
   return json === null ? undefined : parseWith(zoneSchema, json);
 }

@@ -31,8 +31,8 @@ const extensionsRecordSchema = z.object({ kind: z.string(), extensions: ruleFiel
 export type RuleExtensionsRecord = z.infer<typeof extensionsRecordSchema>;
 
 /**
- * The JSON of a whole rule, from its two projected records. A worker of release 38b2dba updates only the first, so the
- * extensions can be those of an earlier version for a moment. They still apply, unless the rule has changed its kind.
+ * Joins a rule's two projected records into its complete JSON. A 38b2dba worker updates only the definition, so the
+ * extensions can briefly belong to an earlier version. They still apply, unless the rule's kind has changed.
  */
 export function joinRuleRecords(ruleJson: string, extensionsJson: string | null | undefined): string {
   if (extensionsJson === null || extensionsJson === undefined) return ruleJson;

@@ -4,35 +4,35 @@ import { parseDeviceId } from '../../core/identity/ids.ts';
 import { PROBLEM_CODES } from '../protocol/problem.ts';
 
 /**
- * What happens to the platform's safety and not to the ground. In the stream: one field, `event`. Nothing in an event can
- * hold a secret or bytes that somebody sent: names are of a known form, everything else is a word of ours or a number.
+ * Field of a security event's stream entry. Events never contain secrets or client-supplied bytes: identifiers are
+ * validated, and every other value is an enum or a number.
  */
 export const SECURITY_EVENT_FIELD = 'event';
 
-/** The stream keeps about this many; the table keeps what the worker has stored. */
+/** Approximate cap of the stream. Events that the worker has stored remain in PostgreSQL. */
 export const MAX_SECURITY_EVENTS = 100_000;
 
 export const securityEventKindSchema = z.enum([
-  /** An address, or a device at one address, is refused for a time. */
+  /** An address, or a device at one address, was blocked temporarily. */
   'source-blocked',
-  /** Such a time is over, or was ended. */
+  /** A temporary block expired or was lifted. */
   'source-unblocked',
-  /** API keys that are unknown, wrong, expired or revoked. */
+  /** An API key was unknown, wrong, expired or revoked. */
   'api-key-unknown',
-  /** An envelope whose proof does not hold. */
+  /** An envelope's signature was invalid. */
   'bad-signature',
-  /** What came was no envelope at all. */
+  /** A request could not be parsed as an envelope. */
   'malformed-envelope',
-  /** An envelope that was accepted before came again. */
+  /** An accepted envelope was sent again. */
   'replay',
-  /** Something was signed with a key that is revoked. */
+  /** An envelope was signed with a revoked key. */
   'key-revoked',
-  /** A fixed device says that it stands somewhere else. */
+  /** A fixed device reported a different position. */
   'position-moved',
-  /** Somebody with access to the registry blocked a network, or ended its block. */
+  /** An operator blocked or unblocked a network. */
   'operator-blocked',
   'operator-unblocked',
-  /** A refresh token that was replaced long ago came again: the session has ended. */
+  /** A long-replaced refresh token was reused, so its session was revoked. */
   'session-stolen',
   /** Of visitors of the API, who are blocked for a time: core/access/client-anomalies.ts. */
   ...ANOMALIES,
@@ -43,35 +43,35 @@ export type SecurityEventKind = z.infer<typeof securityEventKindSchema>;
 const addressSchema = z.union([z.ipv4(), z.ipv6(), z.cidrv4(), z.cidrv6()]);
 
 export const securityEventSchema = z.object({
-  /** Given by whoever reports: what is delivered twice is stored once. */
+  /** Assigned by the reporter, so that a redelivered event is stored once. */
   id: z.uuid(),
-  /** When it happened or, of several that are reported as one, the last of them; Unix milliseconds. */
+  /** Time of the event, or of the last one if several are aggregated. Unix milliseconds. */
   at_ms: z.int().min(0).max(8.64e15),
   kind: securityEventKindSchema,
-  /** The device that it is about; null when nobody knows which. */
+  /** The affected device; null if unknown. */
   device: z
     .string()
     .refine((text) => parseDeviceId(text) !== undefined)
     .nullable(),
-  /** Where it came from; null when the way in hides it (MQTT). */
+  /** Source address; null if the transport hides it (MQTT). */
   address: addressSchema.nullable(),
-  /** The account or the token that it is about, `operator:<handle>` or `token:<id>`. */
+  /** The affected account or API token: `operator:<username>` or `token:<id>`. */
   who: z
     .string()
     .regex(/^(operator|token):[\w.-]{1,64}$/)
     .nullish(),
-  /** What the sender was told; null when nobody was told anything. */
+  /** Error code returned to the sender; null if there was no response. */
   code: z.enum(PROBLEM_CODES).nullable(),
-  /** Who reports it. */
+  /** The component that reported the event. */
   actor: z.enum(['ingest', 'worker', 'operator', 'api']),
-  /** `count` of what is reported as one, and what else can be counted or measured: `seconds`, `distance_m`. */
+  /** Numeric details: `count` of aggregated events, `seconds`, `distance_m`. */
   detail: z.record(z.string().regex(/^[a-z][a-z0-9_]{0,31}$/), z.number()),
 });
 export type SecurityEvent = z.infer<typeof securityEventSchema>;
 
 export const encodeSecurityEvent = (event: SecurityEvent): string => JSON.stringify(event);
 
-/** Undefined for what is no event. */
+/** Returns undefined for invalid JSON or an invalid event. */
 export function parseSecurityEvent(json: string): SecurityEvent | undefined {
   try {
     const parsed = securityEventSchema.safeParse(JSON.parse(json));

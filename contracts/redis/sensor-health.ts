@@ -64,7 +64,7 @@ const stateSchema = z.object({
 
 export const formatSensorState = (state: SensorState): string => JSON.stringify(state);
 
-/** An empty text removes the field. */
+/** Returns an empty string when there are no problems, which deletes the hash field. */
 export const formatSensorProblems = ({ problems }: SensorState): string =>
   problems.length === 0 ? '' : JSON.stringify(problems);
 

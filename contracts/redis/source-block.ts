@@ -1,16 +1,16 @@
 import { z } from 'zod';
 
 /**
- * Blocks that ingest has decided, as its processes share them: a hash of all that are in force or not forgotten yet, and a
- * stream of changes, so that each process has them in memory. Times are Unix milliseconds.
+ * Temporary blocks, shared between ingest processes: a hash of active and recently expired blocks, and a stream of
+ * changes that keeps each process's in-memory copy current. Times are Unix milliseconds.
  */
 export const BLOCK_CHANGE_FIELD = 'block';
 
-/** What a block is about: everybody at an address, or one who claims to be somebody there. */
+/** The target of a block: a whole address, or one claimed identity at that address. */
 export interface BlockedSource {
   /** An IPv4 address, or the /64 of an IPv6 address. */
   readonly address: string;
-  /** A device id or, for an API key that is not good, `@` and its id; null for everybody. */
+  /** A device id, or `@` and the id of an invalid API key; null blocks the whole address. */
   readonly claimant: string | null;
 }
 
@@ -20,14 +20,14 @@ const CLAIMANT = /^[@A-Za-z0-9][A-Za-z0-9:._-]{0,127}$/;
 const recordSchema = z.object({ offence: z.int().positive(), until_ms: z.int() });
 export type BlockRecord = z.infer<typeof recordSchema>;
 
-/** `until_ms` lies in the past for a block that was ended. */
+/** A lifted block has `until_ms` in the past. */
 const changeSchema = recordSchema.extend({
   address: z.string().regex(ADDRESS),
   claimant: z.string().regex(CLAIMANT).nullable(),
 });
 export type BlockChange = z.infer<typeof changeSchema>;
 
-/** The name of a block in the hash. */
+/** Formats a block's field name in the `blocks` hash. */
 export function formatBlockedSource({ address, claimant }: BlockedSource): string {
   return claimant === null ? address : `${address}|${claimant}`;
 }
@@ -36,15 +36,15 @@ export function parseBlockedSource(text: string): BlockedSource | undefined {
   const bar = text.indexOf('|');
   const source =
     bar < 0 ? { address: text, claimant: null } : { address: text.slice(0, bar), claimant: text.slice(bar + 1) };
-  const isFit = ADDRESS.test(source.address) && (source.claimant === null || CLAIMANT.test(source.claimant));
-  return isFit ? source : undefined;
+  const isValid = ADDRESS.test(source.address) && (source.claimant === null || CLAIMANT.test(source.claimant));
+  return isValid ? source : undefined;
 }
 
 export const encodeBlockRecord = (record: BlockRecord): string => JSON.stringify(record);
 export const encodeBlockChange = (change: BlockChange): string => JSON.stringify(change);
-/** Undefined for what is no record. */
+/** Returns undefined for an invalid record. */
 export const parseBlockRecord = (json: string): BlockRecord | undefined => parseWith(recordSchema, json);
-/** Undefined for what is no change. */
+/** Returns undefined for an invalid change. */
 export const parseBlockChange = (json: string): BlockChange | undefined => parseWith(changeSchema, json);
 
 function parseWith<T>(schema: z.ZodType<T>, json: string): T | undefined {

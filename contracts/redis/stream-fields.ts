@@ -1,9 +1,8 @@
 /**
- * The value of a field of a stream entry; undefined when it has no such field.
- *
- * @param flat names and values in turn, as Redis answers them
+ * Returns the value of a stream entry's field, or undefined if it is missing.
+ * @param flat alternating field names and values, as Redis returns them
  */
-export function fieldOf(flat: readonly string[], name: string): string | undefined {
+export function streamFieldValue(flat: readonly string[], name: string): string | undefined {
   for (let at = 0; at < flat.length; at += 2) if (flat[at] === name) return flat[at + 1];
   return undefined;
 }

@@ -3,11 +3,11 @@ import { capStatusSchema } from '../../core/alerts/alert.ts';
 import type { TriggerNews } from '../../core/detection/quorum/trigger.ts';
 import { stationMotionSchema } from './motion.ts';
 
-/** What a rule that emits triggers has found at one device. In the stream: one field, `trigger`; the entry id names it. */
+/** Field of a trigger stream entry: a single-device detection for quorum rules. The entry id is the trigger's id. */
 export const TRIGGER_FIELD = 'trigger';
 
 const triggerSchema = z.object({
-  /** An entry with nothing but `motion` is `cleared`, which every release ignores. */
+  /** An entry that only reports `motion` has the kind `cleared`, which every release ignores. */
   kind: z.enum(['raised', 'updated', 'cleared']),
   motion: stationMotionSchema.optional(),
   rule: z.string(),
@@ -20,12 +20,12 @@ const triggerSchema = z.object({
   metric: z.string(),
   /** Unix microseconds by the device's clock. */
   onset_us: z.int(),
-  /** In the unit of the metric. */
+  /** Peak value, in the metric's unit. */
   peak: z.number(),
   unit: z.string().optional(),
-  /** The peak is a change. */
+  /** Set when `peak` is a change in value rather than a value. */
   is_change: z.literal(true).optional(),
-  /** When ingest accepted the reading that caused it, Unix microseconds. */
+  /** When ingest accepted the triggering reading, Unix microseconds. */
   received_us: z.int(),
 });
 
@@ -50,7 +50,7 @@ export function formatTrigger({ news: { kind, trigger, motion }, receivedUs }: L
   return JSON.stringify(json);
 }
 
-/** Undefined for an entry that this version cannot read. */
+/** Returns undefined if this version cannot read the entry. */
 export function parseTrigger(id: string, text: string): LoggedTrigger | undefined {
   let input: unknown;
   try {

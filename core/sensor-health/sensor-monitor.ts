@@ -1,5 +1,5 @@
-import { estimateClockOffset, sampleClock } from '../telemetry/clock-offset.ts';
-import { isLate, LATE_AFTER_US, MAX_METRICS_PER_DEVICE, type EnvelopeTimes } from '../telemetry/reading.ts';
+import { estimateClockOffset, sampleClockOffset } from '../telemetry/clock-offset.ts';
+import { isLateReading, LATE_AFTER_US, MAX_METRICS_PER_DEVICE, type EnvelopeTimes } from '../telemetry/reading.ts';
 import { AxisWindow, type AxisState } from './axis-window.ts';
 import { addReading, findOverdue, type MetricReports } from './metric-reports.ts';
 import { addWindow, type MotionHealth } from './motion-health.ts';
@@ -138,7 +138,7 @@ export class SensorMonitor {
     const newestUs = this.#addSamples(pack);
     const isNewReport = this.#addReport(newestUs ?? createdUs, pack);
     this.#followMetrics(pack, isNewReport, isWatched);
-    const clockMs = sampleClock({ createdUs, receivedUs, newestReadingUs: newestUs }) ?? Infinity;
+    const clockMs = sampleClockOffset({ createdUs, receivedUs, newestReadingUs: newestUs }) ?? Infinity;
     this.#windowClockMs = Math.min(this.#windowClockMs, clockMs);
     this.#atUs = receivedUs;
     this.#followSwitches(pack);
@@ -168,7 +168,7 @@ export class SensorMonitor {
     for (const { metric, timeUs, value } of pack.readings) {
       if (timeUs > newestUs) newestUs = timeUs;
       const index = axisOf(metric);
-      if (index < 0 || isLate(timeUs, pack)) continue;
+      if (index < 0 || isLateReading(timeUs, pack)) continue;
       const axis = ((this.#axes ??= [undefined, undefined, undefined])[index] ??= new AxisWindow());
       // The clock was set back.
       if (axis.lastUs - timeUs > LATE_AFTER_US) axis.interrupt();

@@ -1,4 +1,4 @@
-import { CLOCK_OFF_MS } from '../telemetry/clock-offset.ts';
+import { CLOCK_SKEW_WARNING_MS } from '../telemetry/clock-offset.ts';
 import type { OverdueMetric } from './metric-reports.ts';
 import { gapsOf, GRAVITY, MAX_TILT_DEGREES, noiseOf, type MotionHealth } from './motion-health.ts';
 import type { SkippedReadings, SkipReason } from './skipped-readings.ts';
@@ -94,8 +94,8 @@ function overdueProblem({ metric, silentUs, intervalUs, isPeriodic }: OverdueMet
 }
 
 function clockProblems(behindS: number, { clockToleranceS = Infinity }: SensorRole): readonly MeasuredProblem[] {
-  const limit = Math.min(clockToleranceS, CLOCK_OFF_MS / 1000);
-  const isOff = behindS < -limit || behindS > Math.min(limit + DELAY_ALLOWANCE_S, CLOCK_OFF_MS / 1000);
+  const limit = Math.min(clockToleranceS, CLOCK_SKEW_WARNING_MS / 1000);
+  const isOff = behindS < -limit || behindS > Math.min(limit + DELAY_ALLOWANCE_S, CLOCK_SKEW_WARNING_MS / 1000);
   return isOff ? [{ kind: 'clock', value: behindS, limit }] : [];
 }
 

@@ -1,55 +1,59 @@
-import { isHeld } from './reading.ts';
+import { isDelayedEnvelope } from './reading.ts';
 
-/** What one envelope says of the clock that stamped it. Unix microseconds. */
-export interface ClockWitness {
-  /** In whole seconds, by the device's clock. */
+/** Timestamps of one envelope, from which the sender's clock offset is sampled. Unix microseconds. */
+export interface ClockObservation {
+  /** Signing time by the device's clock, truncated to seconds. */
   readonly createdUs: number;
-  /** By ours. */
+  /** Arrival time by the server's clock. */
   readonly receivedUs: number;
-  /** The newest time among its readings, by the device's clock. */
+  /** Latest reading time, by the device's clock. */
   readonly newestReadingUs: number | undefined;
 }
 
-/** Samples of one device, oldest first, in milliseconds. */
+/** Clock offset samples of one device in milliseconds, oldest first. */
 export type ClockSamples = readonly number[];
 
-/** How far a device's clock is behind ours; negative when it is ahead. */
+/** How far a device's clock is behind the server's; negative when it is ahead. */
 export interface ClockOffset {
   readonly offsetMs: number;
-  /** Of the samples that it is the median of. */
+  /** Range of the samples; `offsetMs` is their median. */
   readonly lowestMs: number;
   readonly highestMs: number;
 }
 
 /**
- * Half of them may be wrong in any way, and a clock that has been set shows after eight. More would take longer to notice
- * it; fewer are moved by one slow minute of the network.
+ * Size of the median window. A corrected clock shows after eight samples; a smaller window would be skewed by one
+ * minute of network delay.
  */
 export const MAX_CLOCK_SAMPLES = 15;
 /**
- * What operators are warned of. Samples of a right clock have a second and the network's delay in them, and from 30 s ahead on
- * a device is refused.
+ * Operators are warned above this offset. A correct clock shows up to a second plus network delay, and ingest rejects
+ * devices that are 30 s ahead.
  */
-export const CLOCK_OFF_MS = 10_000;
+export const CLOCK_SKEW_WARNING_MS = 10_000;
 const SECOND_US = 1e6;
 
 /**
- * How far the clock seems to be behind: its error, and the way here, and what had passed of the second that `created` names.
- * The last two only ever add, up to the network's delay and one second; a reading that was taken within that second takes
- * most of the last one away. Undefined for an envelope that was held: what passed on its way is not the clock's error.
+ * Samples how far the device's clock is behind, in milliseconds. Network delay and the truncation of `created` to
+ * seconds can only increase the result; a reading taken within that second removes most of the truncation error.
+ * Returns undefined for a delayed envelope, whose transit time is not clock error.
  */
-export function sampleClock({ createdUs, receivedUs, newestReadingUs = createdUs }: ClockWitness): number | undefined {
-  if (isHeld({ createdUs, receivedUs })) return undefined;
+export function sampleClockOffset({
+  createdUs,
+  receivedUs,
+  newestReadingUs = createdUs,
+}: ClockObservation): number | undefined {
+  if (isDelayedEnvelope({ createdUs, receivedUs })) return undefined;
   const withinSecond = newestReadingUs > createdUs && newestReadingUs < createdUs + SECOND_US;
   return Math.round((receivedUs - (withinSecond ? newestReadingUs : createdUs)) / 1000);
 }
 
-/** The newest samples, without those that they push out. */
+/** Appends a sample and drops those beyond `MAX_CLOCK_SAMPLES`. */
 export function addClockSample(samples: ClockSamples, sampleMs: number): ClockSamples {
   return [...samples, sampleMs].slice(-MAX_CLOCK_SAMPLES);
 }
 
-/** The median, the lower one of two: of two samples the smaller has less in it that is not the clock's. Undefined for none. */
+/** Returns the lower median, because smaller samples contain less network delay. Undefined without samples. */
 export function estimateClockOffset(samples: ClockSamples): ClockOffset | undefined {
   const sorted = [...samples].sort((a, b) => a - b);
   const offsetMs = sorted[Math.floor((sorted.length - 1) / 2)];

@@ -1,17 +1,20 @@
-/** A device that has been heard once is online this long. */
-const FIRST_PERIOD_US = 20_000_000;
-/** A device that has missed this many of its packs is not online. */
-const PERIODS = 3;
-/** What is known of it may be a second old, and clocks of workers differ. */
-const LEAST_US = 5_000_000;
+/** Assumed reporting interval of a device that has sent only one pack. */
+const DEFAULT_INTERVAL_US = 20_000_000;
+/** A device is offline after missing this many reports. */
+const MAX_MISSED_REPORTS = 3;
+/** Lower bound of the offline timeout: last-seen data can be a second old, and worker clocks differ. */
+const MIN_TIMEOUT_US = 5_000_000;
 
-/** Unix microseconds by the platform's clock, and the mean time between two packs; undefined after the first. */
+/**
+ * Last-seen time in Unix microseconds by the server's clock, and the mean interval between packs (undefined after the
+ * first pack).
+ */
 interface LastContact {
   readonly atUs: number;
   readonly periodUs?: number | undefined;
 }
 
-/** Whether a device still sends, by when its newest pack came. */
-export function isOnline({ atUs, periodUs = FIRST_PERIOD_US }: LastContact, nowUs: number): boolean {
-  return nowUs - atUs <= Math.max(LEAST_US, PERIODS * periodUs);
+/** Whether a device's latest pack is recent enough for its reporting interval. */
+export function isOnline({ atUs, periodUs = DEFAULT_INTERVAL_US }: LastContact, nowUs: number): boolean {
+  return nowUs - atUs <= Math.max(MIN_TIMEOUT_US, MAX_MISSED_REPORTS * periodUs);
 }

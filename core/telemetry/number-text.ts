@@ -1,17 +1,20 @@
 import { primaryUnitOf } from './units.ts';
 
-/** A number as people, spreadsheets and word processors write it. */
+/** A number parsed from text as people, spreadsheets and word processors format it. */
 export interface NumberText {
-  /** The same as JSON writes it; two where the text can be read in two ways. */
+  /** The number in JSON syntax; two candidates if the text is ambiguous. */
   readonly numbers: readonly string[];
-  /** The SenML unit that is part of the text. */
+  /** SenML unit of the text's suffix, if it has one. */
   readonly unit: string | undefined;
-  /** Whether it can be a text on purpose, such as a version, a badge or the name of a range: `1.10`, `007`, `12V`. */
+  /**
+   * Whether the text could be an intentional string, such as a version, badge number or range name: `1.10`, `007`,
+   * `12V`.
+   */
   readonly mayBeText: boolean;
 }
 
-const LONGEST = 40;
-/** Hyphens, dashes and the minus sign itself: word processors put them in the place of the hyphen-minus. */
+const MAX_LENGTH = 40;
+/** Dashes and the Unicode minus sign, which word processors substitute for the ASCII hyphen. */
 const MINUS = /^[\u2010-\u2015\u2212]/;
 const SIGN_OF_UNIT = /(° ?[CFK]?|%)$/;
 const UNIT_OF_SIGN: ReadonlyMap<string, string> = new Map([
@@ -23,48 +26,48 @@ const UNIT_OF_SIGN: ReadonlyMap<string, string> = new Map([
 ]);
 const NAME_OF_UNIT = /[0-9.] ?([A-Za-z][A-Za-z/]*[23]?)$/;
 const PLAIN = /^[+-]?(?:[0-9]+\.?[0-9]*|\.[0-9]+)(?:[eE][+-]?[0-9]+)?$/;
-/** Spaces of any width, and apostrophes as in Switzerland. */
+/** Thousands separated by spaces, or by apostrophes as in Switzerland. */
 const SPACED = /^[+-]?[0-9]{1,3}(?:[ '’][0-9]{3})+(?:[.,][0-9]+)?$/;
-const POINT_BEHIND_COMMAS = /^[+-]?[0-9]{1,3}(?:,[0-9]{3})+\.[0-9]+$/;
-const COMMA_BEHIND_POINTS = /^[+-]?[0-9]{1,3}(?:\.[0-9]{3})+,[0-9]+$/;
+const COMMA_GROUPED = /^[+-]?[0-9]{1,3}(?:,[0-9]{3})+\.[0-9]+$/;
+const POINT_GROUPED = /^[+-]?[0-9]{1,3}(?:\.[0-9]{3})+,[0-9]+$/;
 const COMMAS = /^[+-]?[1-9][0-9]{0,2}(?:,[0-9]{3}){2,}$/;
 const DECIMAL_COMMA = /^[+-]?[0-9]*,[0-9]+(?:[eE][+-]?[0-9]+)?$/;
-const COMMA_OF_EITHER_KIND = /^[+-]?[1-9][0-9]{0,2},[0-9]{3}$/;
+const AMBIGUOUS_COMMA = /^[+-]?[1-9][0-9]{0,2},[0-9]{3}$/;
 
 const ASCII = /^[ -~]*$/;
 
-/** Undefined for a text that is no number in any way of writing. */
-export function readNumberText(given: string): NumberText | undefined {
-  if (given.length > LONGEST) return undefined;
+/** Returns undefined if the text is not a number in any supported format. */
+export function parseNumberText(given: string): NumberText | undefined {
+  if (given.length > MAX_LENGTH) return undefined;
   const text = withAsciiDigits(given.trim().replaceAll('º', '°').normalize('NFKC'));
   const sign = SIGN_OF_UNIT.exec(text)?.[1];
   const name = sign === undefined ? NAME_OF_UNIT.exec(text)?.[1] : undefined;
   const named = name === undefined ? undefined : unitOfName(name);
   const suffix = sign ?? (named === undefined ? '' : (name ?? ''));
   const digits = text.slice(0, text.length - suffix.length).trimEnd();
-  const numbers = readingsOf(digits.replace(MINUS, '-'))?.map(asJson);
+  const numbers = interpretationsOf(digits.replace(MINUS, '-'))?.map(asJson);
   if (numbers === undefined) return undefined;
   const unit = sign === undefined ? named : UNIT_OF_SIGN.get(sign.replace(' ', ''));
   return { numbers, unit, mayBeText: sign === undefined && PLAIN.test(digits) && ASCII.test(given) };
 }
 
-/** `C` and `F` behind a number are degrees, whatever SenML means by them. */
+/** A `C` or `F` suffix means degrees, although SenML defines them as coulomb and farad. */
 function unitOfName(name: string): string | undefined {
   if (name === 'C') return 'Cel';
   return primaryUnitOf(name) === undefined ? undefined : name;
 }
 
-function readingsOf(digits: string): readonly string[] | undefined {
+function interpretationsOf(digits: string): readonly string[] | undefined {
   if (PLAIN.test(digits)) return [digits];
   if (SPACED.test(digits)) return [digits.replace(/[^0-9.,+-]/g, '').replace(',', '.')];
-  if (POINT_BEHIND_COMMAS.test(digits) || COMMAS.test(digits)) return [digits.replaceAll(',', '')];
-  if (COMMA_BEHIND_POINTS.test(digits)) return [digits.replaceAll('.', '').replace(',', '.')];
+  if (COMMA_GROUPED.test(digits) || COMMAS.test(digits)) return [digits.replaceAll(',', '')];
+  if (POINT_GROUPED.test(digits)) return [digits.replaceAll('.', '').replace(',', '.')];
   if (!DECIMAL_COMMA.test(digits)) return undefined;
   const decimal = digits.replace(',', '.');
-  return COMMA_OF_EITHER_KIND.test(digits) ? [decimal, digits.replace(',', '')] : [decimal];
+  return AMBIGUOUS_COMMA.test(digits) ? [decimal, digits.replace(',', '')] : [decimal];
 }
 
-/** JSON knows neither a plus sign nor leading zeros, nor a point without digits on both sides. */
+/** JSON allows no plus sign, no leading zeros, and no decimal point without digits on both sides. */
 function asJson(digits: string): string {
   return digits
     .replace(/^\+/, '')
@@ -73,7 +76,7 @@ function asJson(digits: string): string {
     .replace(/\.(?![0-9])/, '');
 }
 
-/** Digits of other scripts stand in rows of ten, from zero on; a row begins at 0 or at 6 of its sixteen places. */
+/** Unicode digit blocks hold 0 to 9 consecutively, starting at offset 0 or 6 of a 16-code-point row. */
 function withAsciiDigits(text: string): string {
   return text
     .replaceAll('\u066b', ',')
@@ -85,25 +88,25 @@ function withAsciiDigits(text: string): string {
     });
 }
 
-/** What is wrong with a text in the place of a number, and what to write; undefined when it is no number at all. */
+/** Explains how to write a formatted number in JSON. Returns undefined if the text is not a number at all. */
 export function explainNumberText(given: string): string | undefined {
-  const read = readNumberText(given);
+  const read = parseNumberText(given);
   if (read === undefined) return undefined;
   const { numbers, unit } = read;
   const isFahrenheit = unit === 'F';
-  const written = isFahrenheit ? numbers.map((number) => String(toCelsius(Number(number)))) : numbers;
-  const beside = unit === undefined ? '' : ` with the unit ${isFahrenheit ? 'Cel' : unit}`;
-  return `${given} is no number: write ${written.join(' or ')}${beside}`;
+  const written = isFahrenheit ? numbers.map((number) => String(fahrenheitToCelsius(Number(number)))) : numbers;
+  const unitHint = unit === undefined ? '' : ` with the unit ${isFahrenheit ? 'Cel' : unit}`;
+  return `${given} is not a number: write ${written.join(' or ')}${unitHint}`;
 }
 
 /** SenML has no degrees Fahrenheit. */
-export function toCelsius(fahrenheit: number): number {
+export function fahrenheitToCelsius(fahrenheit: number): number {
   return Math.round(((fahrenheit - 32) / 1.8) * 100) / 100;
 }
 
-/** What printf, Python, spreadsheets and Arduino write where there is no number. */
-const NO_NUMBER = /^[+-]?(?:1\.#\w+|s?nan(?:\(\w*\))?|inf(?:inity)?|ovf|#?n\/a|null|none|nil|undefined)$/i;
+/** Placeholders that printf, Python, spreadsheets and Arduino print for a missing number. */
+const MISSING_VALUE = /^[+-]?(?:1\.#\w+|s?nan(?:\(\w*\))?|inf(?:inity)?|ovf|#?n\/a|null|none|nil|undefined)$/i;
 
-export function isNoNumber(text: string): boolean {
-  return NO_NUMBER.test(text.trim());
+export function isMissingValueText(text: string): boolean {
+  return MISSING_VALUE.test(text.trim());
 }

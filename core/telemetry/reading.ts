@@ -1,4 +1,4 @@
-/** Name of one metric of one device. */
+/** A validated metric name, unique within its device. */
 export type MetricName = string & { readonly __brand: 'MetricName' };
 
 const METRIC = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
@@ -8,8 +8,11 @@ export const MAX_METRICS_PER_DEVICE = 64;
 export const MAX_READINGS_PER_PACK = 1000;
 /** A reading that was older than this when its envelope was signed is late. */
 export const LATE_AFTER_US = 60_000_000;
-/** What is fresh over HTTP by default: an envelope that takes longer has been held on its way, by a gateway or a broker. */
-export const HELD_AFTER_US = 300_000_000;
+/**
+ * An envelope that arrives later than this after signing was queued by a gateway or broker. Equals the default HTTP
+ * freshness window.
+ */
+export const DELAYED_AFTER_US = 300_000_000;
 
 export function parseMetricName(text: string): MetricName | undefined {
   return METRIC.test(text) ? (text as MetricName) : undefined;
@@ -20,45 +23,45 @@ export interface Reading {
   readonly metric: MetricName;
   /** Unix time in microseconds, by the device's clock. */
   readonly timeUs: number;
-  /** Whether the device gave it no time, or one relative to the envelope's `created`. */
+  /** Whether the time was omitted or is relative to the envelope's `created`. */
   readonly isRelative?: boolean | undefined;
-  /** Primary SenML unit; undefined when the device names none. */
+  /** Primary SenML unit; undefined for a unitless reading. */
   readonly unit?: string | undefined;
-  /** The secondary unit that the device has written; left out where that is the primary one. */
+  /** The secondary unit that the device sent; omitted if it sent the primary unit. */
   readonly sentIn?: string;
   readonly value?: number | string | boolean | undefined;
   /** Integral of the value over time (RFC 8428 section 4.2). */
   readonly sum?: number | undefined;
-  /** Why it cannot be meant like this, unless the metric has been like this before. */
-  readonly doubt?: Doubt;
+  /** A likely mistake. Ingest rejects the reading unless the metric has always been sent this way. */
+  readonly warning?: ReadingWarning;
 }
 
-export interface Doubt {
+export interface ReadingWarning {
   readonly about: 'text' | 'unit';
-  /** Where in the pack, as a JSON Pointer. */
+  /** JSON Pointer to the field in the pack. */
   readonly pointer: string;
   readonly detail: string;
 }
 
-/** When an envelope was signed, by the device's clock, and when it came, by ours. Unix microseconds. */
+/** An envelope's signing time (device clock) and arrival time (server clock), in Unix microseconds. */
 export interface EnvelopeTimes {
   readonly createdUs: number;
   readonly receivedUs: number;
 }
 
-export function isHeld({ createdUs, receivedUs }: EnvelopeTimes): boolean {
-  return receivedUs - createdUs > HELD_AFTER_US;
+export function isDelayedEnvelope({ createdUs, receivedUs }: EnvelopeTimes): boolean {
+  return receivedUs - createdUs > DELAYED_AFTER_US;
 }
 
 /**
- * Whether a reading was no news any more when it came. Its age is told by the clock that gave both its times, so that a clock
- * that is behind makes nothing late.
+ * Whether a reading arrived too late for live alerting. Its age is measured on the device's own clock, so a slow clock
+ * does not make readings late.
  */
-export function isLate(timeUs: number, envelope: EnvelopeTimes): boolean {
-  return envelope.createdUs - timeUs > LATE_AFTER_US || isHeld(envelope);
+export function isLateReading(timeUs: number, envelope: EnvelopeTimes): boolean {
+  return envelope.createdUs - timeUs > LATE_AFTER_US || isDelayedEnvelope(envelope);
 }
 
-/** Whether a reading is over a minute old by our clock, whatever the device's clock says. */
-export function isOld(timeUs: number, nowUs: number): boolean {
+/** Whether a reading is over a minute old by the server's clock. */
+export function isStaleReading(timeUs: number, nowUs: number): boolean {
   return nowUs - timeUs > LATE_AFTER_US;
 }

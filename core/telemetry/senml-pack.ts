@@ -1,15 +1,15 @@
 import { z } from 'zod';
 import type { DeviceId } from '../identity/ids.ts';
 import { accept, reject, type Result } from '../result.ts';
-import { explainMember } from './member-mistake.ts';
-import { isValueOf, PositionPairs, positionPartOf } from './position-record.ts';
-import { explainText } from './text-value.ts';
-import { parseMetricName, type Doubt, type Reading } from './reading.ts';
-import { explainDegrees, explainUnit } from './unit-mistake.ts';
-import { explainFinerTime } from './time-unit.ts';
+import { explainFieldTypeError } from './field-type-error.ts';
+import { isValidCoordinate, PositionPairs, positionPartOf } from './position-record.ts';
+import { explainNumericString } from './text-value.ts';
+import { parseMetricName, type ReadingWarning, type Reading } from './reading.ts';
+import { explainTemperatureUnit, explainUnknownUnit } from './unit-errors.ts';
+import { explainTimeUnitError } from './time-unit.ts';
 import { primaryUnitOf, type PrimaryUnit } from './units.ts';
 
-/** Where in the pack, as a JSON Pointer (RFC 6901), and what is wrong there. */
+/** A validation error with its location in the pack as a JSON Pointer (RFC 6901). */
 export interface PackError {
   readonly pointer: string;
   readonly detail: string;
@@ -17,7 +17,7 @@ export interface PackError {
 
 export interface PackContext {
   readonly deviceId: DeviceId;
-  /** The envelope's `created`, Unix microseconds: what relative times are relative to. */
+  /** The envelope's `created` in Unix microseconds: the reference for relative times. */
   readonly createdUs: number;
   readonly maxAgeUs: number;
   readonly maxAheadUs: number;
@@ -25,7 +25,7 @@ export interface PackContext {
 
 export const MAX_RECORDS = 1000;
 const MAX_TEXT = 4096;
-export const MAX_ERRORS = 16;
+export const MAX_PACK_ERRORS = 16;
 const LONGEST_QUOTED = 64;
 /** A resolved time below 2^28 seconds is relative to now (RFC 8428 section 4.5.3). */
 export const RELATIVE_BELOW_S = 2 ** 28;
@@ -39,10 +39,10 @@ const KNOWN_LABELS: ReadonlySet<string> = new Set('bver bn bt bu bv bs n u v vs 
 
 const BASE_LABELS: ReadonlySet<string> = new Set('bver bn bt bu bv bs'.split(' '));
 
-const text = z.string().refine((value) => !UNSTORABLE.test(value), 'contains NUL or a lone surrogate: leave it out');
+const text = z.string().refine((value) => !UNSTORABLE.test(value), 'contains NUL or a lone surrogate: remove it');
 
 const recordSchema = z.looseObject({
-  bver: z.number().refine(Number.isInteger, 'bver is a whole number: leave it out').optional(),
+  bver: z.number().refine(Number.isInteger, 'bver must be an integer: omit it').optional(),
   bn: text.optional(),
   bt: z.number().optional(),
   bu: text.optional(),
@@ -51,7 +51,7 @@ const recordSchema = z.looseObject({
   n: text.optional(),
   u: text.optional(),
   v: z.number().optional(),
-  vs: text.max(MAX_TEXT, `a text has at most ${MAX_TEXT} characters`).optional(),
+  vs: text.max(MAX_TEXT, `a string has at most ${MAX_TEXT} characters`).optional(),
   vb: z.boolean().optional(),
   vd: z.unknown().optional(),
   s: z.number().optional(),
@@ -75,7 +75,7 @@ export function parsePack(input: unknown, context: PackContext): Result<Reading[
   if (!parsed.success) {
     return reject(
       parsed.error.issues
-        .slice(0, MAX_ERRORS)
+        .slice(0, MAX_PACK_ERRORS)
         .map((issue) => ({ pointer: pointerOf(issue.path), detail: explainIssue(input, issue) })),
     );
   }
@@ -89,7 +89,7 @@ function explainIssue(input: unknown, { code, path, message }: z.core.$ZodIssue)
   if (index === undefined) return 'a pack is an array of records: [{"n":"temperature","u":"Cel","v":21.5}]';
   if (label === undefined) return 'a record is an object: {"n":"temperature","u":"Cel","v":21.5}';
   const record: unknown = Array.isArray(input) ? input[Number(index)] : undefined;
-  return explainMember(record, String(label));
+  return explainFieldTypeError(record, String(label));
 }
 
 function pointerOf(path: readonly PropertyKey[]): string {
@@ -105,8 +105,8 @@ function hasBaseAlone(record: SenmlRecord): boolean {
 function explainName(name: string, prefix: string): string {
   if (name.length > 2 * LONGEST_QUOTED) return 'the name is too long: a metric has at most 64 characters';
   return SENML_NAME.test(name) && name.includes(':')
-    ? `${name} is no metric of this device: write ${prefix}<metric>, or the metric alone`
-    : `"${name}" is no name: a metric has letters, digits and _ . -, a letter or digit first, at most 64`;
+    ? `${name} is not a metric of this device: write ${prefix}<metric>, or the metric alone`
+    : `"${name}" is not a valid metric name: use up to 64 letters, digits and _ . -, starting with a letter or digit`;
 }
 
 function isKnownVersion(version: number): boolean {
@@ -138,11 +138,13 @@ class PackResolver {
   resolve(records: readonly SenmlRecord[]): Result<Reading[], PackError[]> {
     for (const [index, record] of records.entries()) {
       this.#resolveRecord(record, `/${index}`);
-      if (this.#errors.length >= MAX_ERRORS) break;
+      if (this.#errors.length >= MAX_PACK_ERRORS) break;
     }
     if (this.#errors.length === 0) this.#checkPositionPairs();
     if (this.#errors.length === 0 && this.#readings.length === 0) this.#fail('', 'the pack has no reading');
-    return this.#errors.length > 0 ? reject(this.#errors.slice(0, MAX_ERRORS)) : accept(this.#withWholePositions());
+    return this.#errors.length > 0
+      ? reject(this.#errors.slice(0, MAX_PACK_ERRORS))
+      : accept(this.#withWholePositions());
   }
 
   /** Parts of one position keep their one time when it is absolute for some of them: it is what joins them. */
@@ -174,13 +176,13 @@ class PackResolver {
     const { timeUs, isRelative } = time;
     const key = `${metric}\n${timeUs}`;
     if (this.#seen.has(key)) {
-      this.#fail(at, 'a record before this one has the same metric and time');
+      this.#fail(at, 'an earlier record has the same metric and time');
       return;
     }
     this.#seen.add(key);
     const knownUnit = this.#unitOfMetric.get(metric);
     if (this.#unitOfMetric.has(metric) && knownUnit !== unit?.unit) {
-      this.#fail(`${at}/u`, `this pack gives ${metric} in ${knownUnit ?? 'no unit'} before`);
+      this.#fail(`${at}/u`, `an earlier record gives ${metric} in ${knownUnit ?? 'no unit'}`);
       return;
     }
     this.#unitOfMetric.set(metric, unit?.unit);
@@ -193,18 +195,18 @@ class PackResolver {
     const reading = { metric, timeUs, isRelative, unit: unit?.unit, value, sum, ...sentIn };
     const doubt = positionPartOf(metric, reading.unit) === undefined ? this.#doubt(record, metric, at) : undefined;
     this.#checkPosition(reading, at);
-    this.#readings.push(doubt === undefined ? reading : { ...reading, doubt });
+    this.#readings.push(doubt === undefined ? reading : { ...reading, warning: doubt });
   }
 
   /** A base unit is said of all records, also of texts; one of its own is said of a number. */
-  #doubt(record: SenmlRecord, metric: string, at: string): Doubt | undefined {
+  #doubt(record: SenmlRecord, metric: string, at: string): ReadingWarning | undefined {
     if (record.vs !== undefined) {
-      const detail = explainText(metric, record.vs, record.u);
+      const detail = explainNumericString(metric, record.vs, record.u);
       if (detail !== undefined && record.u !== undefined) return this.#fail(`${at}/vs`, detail);
       return detail === undefined ? undefined : { about: 'text', pointer: `${at}/vs`, detail };
     }
     const unit = record.u ?? this.#baseUnit;
-    const detail = unit === undefined ? undefined : explainDegrees(metric, unit, record.v);
+    const detail = unit === undefined ? undefined : explainTemperatureUnit(metric, unit, record.v);
     return detail === undefined
       ? undefined
       : { about: 'unit', pointer: `${at}/${record.u === undefined ? 'bu' : 'u'}`, detail };
@@ -215,15 +217,15 @@ class PackResolver {
     if (part !== undefined && isRelative !== true) this.#positionTimes.add(timeUs);
     if (part === undefined || part === 'altM') return;
     const limit = part === 'lat' ? 90 : 180;
-    if (!isValueOf(part, value)) this.#fail(`${at}/v`, `${part} is a number of degrees from -${limit} to ${limit}`);
-    else if (!this.#positions.add(part, timeUs, at))
-      this.#fail(at, `a record before this one has ${part} at this time`);
+    if (!isValidCoordinate(part, value))
+      this.#fail(`${at}/v`, `${part} is a number of degrees from -${limit} to ${limit}`);
+    else if (!this.#positions.add(part, timeUs, at)) this.#fail(at, `an earlier record has ${part} at this time`);
   }
 
   /** A device is at one place at a time, and half a position is none. */
   #checkPositionPairs(): void {
-    for (const { at, missing } of this.#positions.alone()) {
-      if (this.#errors.length >= MAX_ERRORS) return;
+    for (const { at, missing } of this.#positions.unpaired()) {
+      if (this.#errors.length >= MAX_PACK_ERRORS) return;
       this.#fail(at, `the ${missing} of this time is missing`);
     }
   }
@@ -232,7 +234,7 @@ class PackResolver {
     for (const label of Object.keys(record)) {
       if (KNOWN_LABELS.has(label)) continue;
       // RFC 8428 section 4.4: a label ending in "_" must be understood or the pack refused.
-      if (label.endsWith('_')) this.#fail(`${at}${pointerOf([label])}`, 'this label must be understood and is not');
+      if (label.endsWith('_')) this.#fail(`${at}${pointerOf([label])}`, 'this label ends in _ and is not supported');
     }
   }
 
@@ -244,7 +246,7 @@ class PackResolver {
     if (record.bs !== undefined) this.#baseSum = record.bs;
     if (record.bver === undefined) return;
     if (!isKnownVersion(record.bver))
-      this.#fail(`${at}/bver`, `SenML version ${record.bver} is not known: write ${PLAIN_VERSION}, or leave bver out`);
+      this.#fail(`${at}/bver`, `SenML version ${record.bver} is not known: write ${PLAIN_VERSION}, or omit bver`);
     else if (this.#version !== undefined && this.#version !== record.bver) {
       this.#fail(`${at}/bver`, 'all records of a pack have one version');
     }
@@ -266,7 +268,7 @@ class PackResolver {
     const isRelative = givenUs < RELATIVE_BELOW_S * 1e6;
     const timeUs = isRelative ? createdUs + givenUs : givenUs;
     const pointer = record.t === undefined ? at : `${at}/t`;
-    const finer = explainFinerTime(this.#baseTimeS + (record.t ?? 0));
+    const finer = explainTimeUnitError(this.#baseTimeS + (record.t ?? 0));
     if (finer !== undefined) return this.#fail(pointer, finer);
     if (!Number.isSafeInteger(timeUs)) return this.#fail(pointer, 'not a time');
     if (timeUs - createdUs > maxAheadUs) {
@@ -282,7 +284,8 @@ class PackResolver {
     const name = record.u ?? this.#baseUnit;
     if (name === undefined) return undefined;
     const known = this.#units.get(name) ?? primaryUnitOf(name);
-    if (known === undefined) return this.#fail(`${at}/${record.u === undefined ? 'bu' : 'u'}`, explainUnit(name));
+    if (known === undefined)
+      return this.#fail(`${at}/${record.u === undefined ? 'bu' : 'u'}`, explainUnknownUnit(name));
     this.#units.set(name, known);
     return known;
   }

@@ -1,16 +1,15 @@
-import { explainNumberText, isNoNumber, readNumberText } from './number-text.ts';
+import { explainNumberText, isMissingValueText, parseNumberText } from './number-text.ts';
 
 /**
- * Why a text is meant to be a number, which no rule would see; undefined for a text that is one.
- *
- * @param unit that the record names itself: only a number has one
+ * Explains why a string value looks like a number, which rules would ignore. Returns undefined for a genuine string.
+ * @param unit the record's own unit, which implies a number
  */
-export function explainText(metric: string, text: string, unit: string | undefined): string | undefined {
-  if (unit !== undefined && isNoNumber(text)) {
-    return `${metric} has no value (${text}): leave the record out until there is one`;
+export function explainNumericString(metric: string, text: string, unit: string | undefined): string | undefined {
+  if (unit !== undefined && isMissingValueText(text)) {
+    return `${metric} has no value (${text}): omit the record until there is one`;
   }
-  const number = readNumberText(text);
+  const number = parseNumberText(text);
   if (number === undefined || (unit === undefined && number.mayBeText)) return undefined;
-  if (number.numbers[0] === text) return `"${text}" is a text here: write "v":${text}`;
+  if (number.numbers[0] === text) return `"${text}" is sent as a string: write "v":${text}`;
   return `${explainNumberText(text) ?? ''}, as "v"`;
 }

@@ -1,11 +1,11 @@
 /**
- * From the unit in which a metric is stored to the one in which somebody thinks, and back. What somebody has typed comes back
- * as it was typed: a reading of 1000 ppm is stored as 0.001, and is not above 1000 ppm afterwards.
+ * Converts between a metric's stored unit and a display unit. Values survive the round trip: 1000 ppm is stored as
+ * 0.001, and does not exceed a threshold of 1000 ppm.
  */
-import { SENML_UNITS, senmlConversionOf, type Conversion } from './units.ts';
+import { SENML_UNITS, senmlConversionOf, type UnitConversion } from './units.ts';
 
-/** Units that devices cannot send and people use. */
-const UNITS_OF_PEOPLE: ReadonlyMap<string, Conversion> = new Map<string, Conversion>([
+/** Display units that SenML does not define, so devices cannot send them. */
+const DISPLAY_UNITS: ReadonlyMap<string, UnitConversion> = new Map<string, UnitConversion>([
   ['degF', { unit: 'Cel', multiply: 5, divide: 9, add: -160 / 9 }],
   ['kPa', { unit: 'Pa', multiply: 1000 }],
   ['mbar', { unit: 'Pa', multiply: 100 }],
@@ -20,8 +20,8 @@ const UNITS_OF_PEOPLE: ReadonlyMap<string, Conversion> = new Map<string, Convers
   ['m3/h', { unit: 'm3/s', divide: 3600 }],
 ]);
 
-/** Primary units of one quantity. */
-const SAME_QUANTITY: ReadonlyMap<string, Conversion> = new Map<string, Conversion>([
+/** Conversions between primary units of the same quantity. */
+const SAME_QUANTITY: ReadonlyMap<string, UnitConversion> = new Map<string, UnitConversion>([
   ['K', { unit: 'Cel', add: -273.15 }],
   ['g', { unit: 'kg', divide: 1000 }],
   ['l', { unit: 'm3', divide: 1000 }],
@@ -32,8 +32,8 @@ const SAME_QUANTITY: ReadonlyMap<string, Conversion> = new Map<string, Conversio
   ['deg', { unit: 'rad', multiply: Math.PI, divide: 180 }],
 ]);
 
-/** All that a rule may be meant in. */
-const KNOWN_UNITS: readonly string[] = [...SENML_UNITS, ...UNITS_OF_PEOPLE.keys()];
+/** Every unit that a rule can use. */
+const KNOWN_UNITS: readonly string[] = [...SENML_UNITS, ...DISPLAY_UNITS.keys()];
 const BY_LOWER_CASE: ReadonlyMap<string, string> = new Map(
   KNOWN_UNITS.toReversed().map((unit) => [unit.toLowerCase(), unit]),
 );
@@ -62,17 +62,17 @@ const SPELLINGS: ReadonlyMap<string, string> = new Map(
 
 export interface UnitConverter {
   readonly convert: (value: number) => number;
-  /** Of a difference or a change: scaled, not shifted. */
+  /** Converts a difference: applies the scale without the offset. */
   readonly scale: (change: number) => number;
 }
 
-const SAME: UnitConverter = { convert: (value) => value, scale: (change) => change };
+const IDENTITY: UnitConverter = { convert: (value) => value, scale: (change) => change };
 
 export function isKnownUnit(unit: string): boolean {
   return conversionOf(unit) !== undefined;
 }
 
-/** The unit that somebody means who writes `°C`, `kmh` or `HPA`. */
+/** Suggests the intended unit for a spelling such as `°C`, `kmh` or `HPA`. */
 export function meantUnit(text: string): string | undefined {
   const plain = text
     .trim()
@@ -84,67 +84,67 @@ export function meantUnit(text: string): string | undefined {
   return SPELLINGS.get(plain) ?? BY_LOWER_CASE.get(plain);
 }
 
-/** Units in which values of `unit` can be told, the common ones first. */
-export function unitsThatFit(unit: string): readonly string[] {
+/** Units that `unit` can be converted to, starting with itself. */
+export function compatibleUnits(unit: string): readonly string[] {
   return [unit, ...KNOWN_UNITS.filter((other) => other !== unit && converterBetween(unit, other) !== undefined)];
 }
 
 const converters = new Map<string, UnitConverter | undefined>();
 
-/** Undefined when they measure different things, or one of them is not known. */
+/** Returns undefined if either unit is unknown or they measure different quantities. */
 export function converterBetween(from: string, to: string): UnitConverter | undefined {
-  if (from === to) return SAME;
+  if (from === to) return IDENTITY;
   const key = `${from}\n${to}`;
   if (!converters.has(key) && isKnownUnit(from) && isKnownUnit(to)) converters.set(key, makeConverter(from, to));
   return converters.get(key);
 }
 
 function makeConverter(from: string, to: string): UnitConverter | undefined {
-  const [there, back] = [stepsOf(from), stepsOf(to)];
-  if (there.at(-1)?.unit !== back.at(-1)?.unit) return undefined;
-  const isShifted = [...there, ...back].some(({ add = 0 }) => add !== 0);
+  const [toReference, fromReference] = [stepsOf(from), stepsOf(to)];
+  if (toReference.at(-1)?.unit !== fromReference.at(-1)?.unit) return undefined;
+  const isShifted = [...toReference, ...fromReference].some(({ add = 0 }) => add !== 0);
   const pass = (value: number, shift: 0 | 1): number => {
-    const common = there.reduce(
+    const common = toReference.reduce(
       (each, { multiply = 1, divide = 1, add = 0 }) => (each * multiply) / divide + shift * add,
       value,
     );
-    const told = back.reduceRight(
+    const converted = fromReference.reduceRight(
       (each, { multiply = 1, divide = 1, add = 0 }) => ((each - shift * add) * divide) / multiply,
       common,
     );
-    return told;
+    return converted;
   };
   return {
-    convert: isShifted ? (value) => withoutNoise(pass(value, 1)) : (value) => withoutError(pass(value, 1)),
-    scale: (change) => withoutError(pass(change, 0)),
+    convert: isShifted ? (value) => roundDecimals(pass(value, 1)) : (value) => roundSignificant(pass(value, 1)),
+    scale: (change) => roundSignificant(pass(change, 0)),
   };
 }
 
-/** To the primary unit, and to the one that stands for the quantity. */
-function stepsOf(unit: string): readonly Conversion[] {
+/** Conversion steps from `unit` to its primary unit, then to the quantity's reference unit. */
+function stepsOf(unit: string): readonly UnitConversion[] {
   const first = conversionOf(unit);
   if (first === undefined) return [];
   const second = SAME_QUANTITY.get(first.unit);
   return second === undefined ? [first] : [first, second];
 }
 
-function conversionOf(unit: string): Conversion | undefined {
-  return senmlConversionOf(unit) ?? UNITS_OF_PEOPLE.get(unit);
+function conversionOf(unit: string): UnitConversion | undefined {
+  return senmlConversionOf(unit) ?? DISPLAY_UNITS.get(unit);
 }
 
-/** Digits that a double has to spare: what is left of two conversions is below them. */
+/** Rounding to 15 digits removes the floating-point error of two conversions. */
 const SIGNIFICANT_DIGITS = 15;
-function withoutError(value: number): number {
+function roundSignificant(value: number): number {
   return finite(Number(value.toPrecision(SIGNIFICANT_DIGITS)));
 }
 
-/** A shift leaves an error that does not shrink with the value: 273.16 K are 0.01 Cel. */
+/** An offset adds an absolute error, which significant digits do not remove: 273.16 K must be 0.01 Cel. */
 const DECIMALS = 9;
-function withoutNoise(value: number): number {
-  return Math.abs(value) < 1e6 ? Number(value.toFixed(DECIMALS)) : withoutError(value);
+function roundDecimals(value: number): number {
+  return Math.abs(value) < 1e6 ? Number(value.toFixed(DECIMALS)) : roundSignificant(value);
 }
 
-/** Can be written as JSON. */
+/** Clamps infinities, which JSON cannot represent. */
 function finite(value: number): number {
   return Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, value));
 }

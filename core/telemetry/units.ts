@@ -7,8 +7,8 @@ const PRIMARY_UNITS: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
-/** To the primary unit: multiplied, divided, added, in this order. */
-export interface Conversion {
+/** Conversion to the primary unit: multiply, divide, then add. */
+export interface UnitConversion {
   /** Primary SenML unit. */
   readonly unit: string;
   readonly multiply?: number;
@@ -16,7 +16,7 @@ export interface Conversion {
   readonly add?: number;
 }
 
-const SECONDARY_UNITS: ReadonlyMap<string, Conversion> = new Map<string, Conversion>([
+const SECONDARY_UNITS: ReadonlyMap<string, UnitConversion> = new Map<string, UnitConversion>([
   ['ms', { unit: 's', divide: 1000 }],
   ['min', { unit: 's', multiply: 60 }],
   ['h', { unit: 's', multiply: 3600 }],
@@ -62,21 +62,21 @@ export interface PrimaryUnit {
   readonly unit: string;
   /** Converts a value in the given unit to the primary unit. */
   readonly toPrimary: (value: number) => number;
-  /** Converts a difference or a sum: scaled, not shifted. */
+  /** Converts a difference or a sum: applies the scale without the offset. */
   readonly scaleToPrimary: (value: number) => number;
 }
 
 const identity = (value: number): number => value;
 
-/** All that SenML knows. */
+/** All primary and secondary SenML units. */
 export const SENML_UNITS: readonly string[] = [...PRIMARY_UNITS, ...SECONDARY_UNITS.keys()];
 
-/** Undefined when SenML does not know the unit. */
-export function senmlConversionOf(unit: string): Conversion | undefined {
+/** Returns undefined for a unit that SenML does not define. */
+export function senmlConversionOf(unit: string): UnitConversion | undefined {
   return PRIMARY_UNITS.has(unit) ? { unit } : SECONDARY_UNITS.get(unit);
 }
 
-/** The primary unit that readings in `unit` are stored in; undefined when SenML does not know the unit. */
+/** The primary unit in which readings in `unit` are stored; undefined if SenML does not define the unit. */
 export function primaryUnitOf(unit: string): PrimaryUnit | undefined {
   if (PRIMARY_UNITS.has(unit)) return { unit, toPrimary: identity, scaleToPrimary: identity };
   const conversion = SECONDARY_UNITS.get(unit);
@@ -86,10 +86,10 @@ export function primaryUnitOf(unit: string): PrimaryUnit | undefined {
   return { unit: conversion.unit, toPrimary: (value) => scale(value) + add, scaleToPrimary: scale };
 }
 
-/** The unit that is written like this but for upper and lower case; undefined when there is none or more than one. */
-export function unitInOtherCase(name: string): string | undefined {
-  const alike = [...PRIMARY_UNITS, ...SECONDARY_UNITS.keys()].filter(
+/** The only SenML unit that matches case-insensitively; undefined if there are none or several. */
+export function findUnitIgnoringCase(name: string): string | undefined {
+  const matches = [...PRIMARY_UNITS, ...SECONDARY_UNITS.keys()].filter(
     (unit) => unit.toLowerCase() === name.toLowerCase(),
   );
-  return alike.length === 1 ? alike[0] : undefined;
+  return matches.length === 1 ? matches[0] : undefined;
 }

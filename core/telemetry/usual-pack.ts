@@ -9,7 +9,7 @@
 import { positionPartOf } from './position-record.ts';
 import { parseMetricName, type MetricName } from './reading.ts';
 import { MAX_RECORDS, RELATIVE_BELOW_S, type PackContext } from './senml-pack.ts';
-import { explainDegrees } from './unit-mistake.ts';
+import { explainTemperatureUnit } from './unit-errors.ts';
 import { primaryUnitOf } from './units.ts';
 
 /** Readings in columns, each the elements of a JSON array: a number that is only written again need not become one before. */
@@ -288,5 +288,5 @@ function metricOf(
   const prefix = `${deviceId}:`;
   const metric = parseMetricName(full.startsWith(prefix) ? full.slice(prefix.length) : full);
   if (metric === undefined || positionPartOf(metric, unit) !== undefined) return undefined;
-  return unit !== undefined && explainDegrees(metric, unit, 0) !== undefined ? undefined : metric;
+  return unit !== undefined && explainTemperatureUnit(metric, unit, 0) !== undefined ? undefined : metric;
 }

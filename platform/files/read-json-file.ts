@@ -1,4 +1,4 @@
-import { findRepeatedMember } from '../../core/telemetry/json-members.ts';
+import { findDuplicateJsonKey } from '../../core/telemetry/json-duplicate-keys.ts';
 import { parseJsonText } from '../../core/text/parse-json-text.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { readTextFile } from './read-text-file.ts';
@@ -8,7 +8,7 @@ export function readJsonFile(path: string): unknown {
   const text = readTextFile(path);
   const json = parseJsonText(text);
   if (!json.ok) throw new CommandFailure(`${path} is no JSON: ${json.error}`);
-  const repeated = findRepeatedMember(text);
+  const repeated = findDuplicateJsonKey(text);
   if (repeated !== undefined) {
     throw new CommandFailure(`${path} has the member ${JSON.stringify(repeated)} twice in one object: keep one`);
   }

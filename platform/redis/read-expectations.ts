@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import type { Expectation } from '../../core/telemetry/contact.ts';
+import type { ExpectedReporting } from '../../core/telemetry/last-seen.ts';
 import { Downtime } from '../../core/telemetry/downtime.ts';
 import { readIngestUptime } from './ingest-heartbeat.ts';
 import type { Redis } from './open-redis.ts';
@@ -8,7 +8,7 @@ import type { Redis } from './open-redis.ts';
 const intervalsSchema = z.array(z.tuple([z.string(), z.number()]));
 
 /** What decides whether a device is offline. An ongoing outage is left out: nobody is online while ingest is down. */
-export async function readExpectations(redis: Redis): Promise<(device: string) => Expectation> {
+export async function readExpectations(redis: Redis): Promise<(device: string) => ExpectedReporting> {
   const [json, { outages }] = await Promise.all([redis.get(redisKeys.reportIntervals), readIngestUptime(redis)]);
   const learned = { downtime: new Downtime(outages) };
   const intervals = intervalsSchema.parse(JSON.parse(json ?? '[]'));

@@ -1,4 +1,4 @@
-import { fieldOf } from '../../contracts/redis/stream-fields.ts';
+import { streamFieldValue } from '../../contracts/redis/stream-fields.ts';
 
 /** One entry of a stream: its id, the value of one field of it, and all its fields. */
 export interface StreamEntry {
@@ -29,7 +29,7 @@ export function parseStreamReply(reply: unknown, field: string): ReadonlyMap<str
 function parseEntry(entry: unknown, field: string): StreamEntry {
   const [id, fields] = arrayOf(entry);
   const flat = fields === null ? [] : arrayOf(fields).map(String);
-  return { id: String(id), value: fieldOf(flat, field), fields: flat };
+  return { id: String(id), value: streamFieldValue(flat, field), fields: flat };
 }
 
 function arrayOf(value: unknown): readonly unknown[] {

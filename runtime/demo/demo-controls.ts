@@ -1,10 +1,10 @@
-import { DEMO_EXPIRES_S, SHAKE_NOW, STOP_DEMO, type Demo } from '../../contracts/redis/demo.ts';
+import { DEMO_STATUS_TTL_S, SHAKE_NOW, STOP_DEMO, type DemoStatus } from '../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { channelIn } from '../../platform/redis/channel-in.ts';
 import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../../platform/redis/open-redis.ts';
 
-const HEARTBEAT_INTERVAL_MS = (DEMO_EXPIRES_S * 1000) / 3;
+const HEARTBEAT_INTERVAL_MS = (DEMO_STATUS_TTL_S * 1000) / 3;
 
 interface Simulator {
   readonly shake: () => void;
@@ -17,7 +17,7 @@ export class DemoControls implements AsyncDisposable {
   readonly #subscriber: RedisConnection;
   readonly #heartbeatTimer: NodeJS.Timeout;
 
-  constructor(redisUrl: string, demo: Demo, simulator: Simulator) {
+  constructor(redisUrl: string, demo: DemoStatus, simulator: Simulator) {
     const log = createLogger('demo', 'silent');
     this.#redis = openRedis({ url: redisUrl, name: 'demo', manner: 'patient' }, log);
     this.#subscriber = openSubscriber({ url: redisUrl, name: 'demo-requests' }, log);
@@ -29,7 +29,7 @@ export class DemoControls implements AsyncDisposable {
     // The client resubscribes automatically after a reconnect.
     this.#subscriber.subscribe(channelIn(this.#subscriber, redisChannels.demo)).catch(() => undefined);
     const heartbeat = (): void => {
-      this.#redis.set(redisKeys.demo, JSON.stringify(demo), 'EX', DEMO_EXPIRES_S).catch(() => undefined);
+      this.#redis.set(redisKeys.demo, JSON.stringify(demo), 'EX', DEMO_STATUS_TTL_S).catch(() => undefined);
     };
     heartbeat();
     this.#heartbeatTimer = setInterval(heartbeat, HEARTBEAT_INTERVAL_MS);

@@ -1,7 +1,7 @@
 import type { EnvelopeClaim } from '../../contracts/protocol/envelope-claim.ts';
 import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
-import { MAX_ERRORS, type PackError } from '../../core/telemetry/senml-pack.ts';
+import { MAX_PACK_ERRORS, type PackError } from '../../core/telemetry/senml-pack.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from './admit/admission-queue.ts';
 import type { SenderChecks, StaleRegistry } from './sender-checks.ts';
@@ -9,7 +9,7 @@ import { claimedKey } from './identify/check-claim.ts';
 import type { SignedMessage } from './message.ts';
 import { reducedCapacity, rejected, type IngestOutcome, type Rejected } from './outcome.ts';
 import type { LoadShedder } from './overload/load-shedder.ts';
-import type { Envelope, MetricDoubt, PackMetric } from './verify/envelope.ts';
+import type { Envelope, MetricWarning, PackMetric } from './verify/envelope.ts';
 import type { VerifyPool } from './verify/verify-pool.ts';
 
 export interface PackHandlerParts {
@@ -54,7 +54,7 @@ export class PackHandler {
     if (verification.kind === 'refused') return rejected(verification.code, verification.extras);
     const errors = verification.doubts.filter((warning) => !matchesRegisteredMetric(device, warning));
     if (errors.length > 0)
-      return schemaInvalid(errors.slice(0, MAX_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })));
+      return schemaInvalid(errors.slice(0, MAX_PACK_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })));
     const metrics = newMetricsOf(device, verification.metrics);
     if ('kind' in metrics) return metrics;
     try {
@@ -96,7 +96,7 @@ function envelopeOf(message: SignedMessage, device: DeviceRecord, claim: Envelop
 }
 
 /** Whether the warning can be ignored because the metric is already registered that way. Text metrics have no unit. */
-function matchesRegisteredMetric(device: DeviceRecord, { about, metric }: MetricDoubt): boolean {
+function matchesRegisteredMetric(device: DeviceRecord, { about, metric }: MetricWarning): boolean {
   const unit = device.metrics.get(metric);
   return about === 'unit' ? unit !== undefined : unit === null && device.numbers?.includes(metric) !== true;
 }

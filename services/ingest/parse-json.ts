@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { explainJsonMistake } from '../../core/telemetry/json-mistake.ts';
-import { hasDuplicateMember } from '../../core/telemetry/json-members.ts';
+import { explainJsonSyntaxError } from '../../core/telemetry/json-syntax-error.ts';
+import { hasDuplicateJsonKey } from '../../core/telemetry/json-duplicate-keys.ts';
 
 /** Returns undefined unless the content is UTF-8 JSON without duplicate fields. */
 export function parseJson(content: Uint8Array): { readonly json: unknown } | undefined {
@@ -8,7 +8,7 @@ export function parseJson(content: Uint8Array): { readonly json: unknown } | und
   const text = textOf(content);
   try {
     const json: unknown = JSON.parse(text);
-    return hasDuplicateMember(text) ? undefined : { json };
+    return hasDuplicateJsonKey(text) ? undefined : { json };
   } catch {
     return undefined;
   }
@@ -22,7 +22,7 @@ export function explainInvalidJson(content: Uint8Array): string {
     JSON.parse(text);
     return 'the content is not JSON with each member once: a record names one twice';
   } catch {
-    return `the content is not JSON: ${explainJsonMistake(text)}`;
+    return `the content is not JSON: ${explainJsonSyntaxError(text)}`;
   }
 }
 

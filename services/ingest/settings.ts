@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
-import { EARLY_SKEW_MS } from '../../contracts/redis/shard-epoch.ts';
+import { MAX_CLOCK_AHEAD_MS } from '../../contracts/redis/shard-epoch.ts';
 import {
   integerSetting,
   logSettings,
@@ -40,7 +40,7 @@ export const ingestSettings = {
     .default(Math.max(1, availableParallelism() - 1))
     .meta({ description: 'signature verification threads', defaultText: 'cores − 1' }),
   TELLTALE_INGEST_FRESHNESS_LATE_S: integerSetting(1, 86_400).default(300).describe('maximum age of a signature'),
-  TELLTALE_INGEST_FRESHNESS_EARLY_S: integerSetting(0, EARLY_SKEW_MS / 1000)
+  TELLTALE_INGEST_FRESHNESS_EARLY_S: integerSetting(0, MAX_CLOCK_AHEAD_MS / 1000)
     .default(30)
     .describe('how far in the future a signature may be dated'),
   TELLTALE_INGEST_MAX_HOLD_S: integerSetting(1, 604_800)

@@ -7,7 +7,7 @@ import pg from 'pg';
 import { DATA_PLANE } from '../../contracts/services.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
-import { EARLY_SKEW_MS } from '../../contracts/redis/shard-epoch.ts';
+import { MAX_CLOCK_AHEAD_MS } from '../../contracts/redis/shard-epoch.ts';
 import { eventually } from '../support/eventually.ts';
 import { LiveFleet } from '../support/live-fleet.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
@@ -15,7 +15,7 @@ import { requireVariable } from '../support/require-variable.ts';
 import { findShellExamples, runShellExamples, type ShellExample } from '../support/shell-examples.ts';
 
 /** Nobody is heard whose clock is further ahead. */
-const AHEAD_MS = EARLY_SKEW_MS - 5000;
+const AHEAD_MS = MAX_CLOCK_AHEAD_MS - 5000;
 
 /** The two blocks of docs/backup.md: how to back up, and how to restore. */
 async function loadProcedure(): Promise<readonly [ShellExample, ShellExample]> {
@@ -47,7 +47,7 @@ async function assertRefusesOlder(redisUrl: string, thanMs: number): Promise<voi
   const redis = new Redis(redisUrl);
   for (let shard = 0; shard < DEFAULT_SHARD_COUNT; shard += 1) {
     const epoch = (await redis.get(redisKeys.epoch(shard))) ?? '';
-    assert.ok(Number(epoch.split(':')[1]) >= thanMs + EARLY_SKEW_MS, `shard ${shard} has the epoch ${epoch}`);
+    assert.ok(Number(epoch.split(':')[1]) >= thanMs + MAX_CLOCK_AHEAD_MS, `shard ${shard} has the epoch ${epoch}`);
   }
   redis.disconnect();
 }

@@ -12,7 +12,7 @@ import {
 import { startRedis, type TestRedis } from './redis.ts';
 
 export const CREATED_MS = 1_734_567_891_000;
-export const EPOCH = formatShardEpoch({ createdMs: CREATED_MS - 1000, refuseAtOrBeforeMs: 0 });
+export const EPOCH = formatShardEpoch({ createdMs: CREATED_MS - 1000, rejectAtOrBeforeMs: 0 });
 
 export function createAdmittable(nonce: number, changes: Partial<AdmissibleEnvelope> = {}): AdmissibleEnvelope {
   return {

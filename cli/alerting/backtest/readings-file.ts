@@ -1,7 +1,7 @@
 import type { RunDevice, RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { POSITION, type NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
-import { findRepeatedMember } from '../../../core/telemetry/json-members.ts';
+import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
@@ -70,7 +70,7 @@ function refusalOf(where: string, example: string): string {
 function parseObject(text: string, refusal: string): unknown {
   const json = parseJsonText(text.trim());
   if (!json.ok) throw new CommandFailure(`${refusal}\n  ${json.error}`);
-  const repeated = findRepeatedMember(text);
+  const repeated = findDuplicateJsonKey(text);
   if (repeated !== undefined) throw new CommandFailure(`${refusal}\n  "${repeated}" is there twice`);
   return json.value;
 }

@@ -1,4 +1,4 @@
-import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
+import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import type { ClockSkewSummary } from '../../../control/fleet/devices/clock-skew.ts';
 
 export const SET_CLOCKS =
@@ -12,7 +12,7 @@ export function describeClocksOff({ count, furthest }: ClockSkewSummary): string
   if (count === 0) return undefined;
   const named = furthest.map(({ device, offsetMs }) => `${device} ${describeOffset(offsetMs)}`).join(', ');
   const others = count > furthest.length ? ` and ${count - furthest.length} more` : '';
-  return `clocks of devices are more than ${CLOCK_OFF_MS / 1000} s off: ${named}${others}`;
+  return `clocks of devices are more than ${CLOCK_SKEW_WARNING_MS / 1000} s off: ${named}${others}`;
 }
 
 function describeOffset(offsetMs: number): string {

@@ -1,7 +1,7 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import { explainDegrees, explainLetter, hasUsualUnit } from '../../../core/telemetry/unit-mistake.ts';
+import { explainTemperatureUnit, explainCoulombOrFarad, nameImpliesUnit } from '../../../core/telemetry/unit-errors.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { confirm } from '../../options/confirm.ts';
 import { lookForStores } from '../../stores/find-stores.ts';
@@ -14,12 +14,12 @@ const NOTHING_SENT = 'nothing is sent';
 export async function checkUnit(reading: TypedReading, value: unknown): Promise<void> {
   const { metric, unit } = reading;
   if (typeof value !== 'number') return;
-  const letter = unit === undefined ? undefined : explainLetter(unit, value);
+  const letter = unit === undefined ? undefined : explainCoulombOrFarad(unit, value);
   // Ingest takes it from nobody who has not always sent it so.
-  const isRefused = letter !== undefined && explainDegrees(metric, unit ?? '', value) !== undefined;
+  const isRefused = letter !== undefined && explainTemperatureUnit(metric, unit ?? '', value) !== undefined;
   if (isRefused && (await isFirst(reading))) throw new UsageFailure(letter);
   if (letter !== undefined) await confirm(`${letter}. Is ${unit ?? ''} meant?`, NOTHING_SENT);
-  if (unit !== undefined || !hasUsualUnit(metric) || !(await isFirst(reading))) return;
+  if (unit !== undefined || !nameImpliesUnit(metric) || !(await isFirst(reading))) return;
   const question = `${metric} has no unit here, and keeps that: later readings in Cel or another unit would be refused. Go on?`;
   await confirm(question, NOTHING_SENT);
 }

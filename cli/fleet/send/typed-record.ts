@@ -1,5 +1,5 @@
-import { isNoNumber, readNumberText } from '../../../core/telemetry/number-text.ts';
-import { explainText } from '../../../core/telemetry/text-value.ts';
+import { isMissingValueText, parseNumberText } from '../../../core/telemetry/number-text.ts';
+import { explainNumericString } from '../../../core/telemetry/text-value.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 
 export interface TypedReading {
@@ -23,8 +23,9 @@ export function measuredOf({ metric, value, unit }: TypedReading, isText: boolea
     throw new UsageFailure(`${typed} is too large for a number`);
   }
   if (LEADING_ZEROS.test(typed) && NUMBER.test(typed)) return { vs: value };
-  if (unit !== undefined && isNoNumber(typed)) throw new UsageFailure(`${typed} is no value: there is nothing to send`);
-  if (readNumberText(typed) === undefined) return { vs: value };
-  const explained = explainText(metric, typed, unit ?? '')?.replace(', as "v"', '') ?? `${typed} is no number`;
+  if (unit !== undefined && isMissingValueText(typed))
+    throw new UsageFailure(`${typed} is no value: there is nothing to send`);
+  if (parseNumberText(typed) === undefined) return { vs: value };
+  const explained = explainNumericString(metric, typed, unit ?? '')?.replace(', as "v"', '') ?? `${typed} is no number`;
   throw new UsageFailure(`${explained}; --text sends it as a text`);
 }

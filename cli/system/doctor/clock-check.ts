@@ -1,4 +1,4 @@
-import { EARLY_SKEW_MS } from '../../../contracts/redis/shard-epoch.ts';
+import { MAX_CLOCK_AHEAD_MS } from '../../../contracts/redis/shard-epoch.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
 
 /** What NTP holds by far. */
@@ -23,7 +23,7 @@ export function judgeClock(check: 'redis-clock' | 'database-clock', server: stri
   const seconds = `${(Math.abs(offMs) / 1000).toFixed(1)} s`;
   const found = `the clock of ${server} is ${seconds} ${offMs < 0 ? 'behind' : 'ahead of'} ours`;
   const fix = `set the clocks of this machine and of ${server} by NTP, such as with "timedatectl set-ntp true"`;
-  if (Math.abs(offMs) > EARLY_SKEW_MS) return problem(check, found, fix);
+  if (Math.abs(offMs) > MAX_CLOCK_AHEAD_MS) return problem(check, found, fix);
   if (Math.abs(offMs) > NOTICEABLE_MS) return warning(check, found, fix);
   return ok(check, `the clock of ${server} is accurate to within ${NOTICEABLE_MS / 1000} s`);
 }

@@ -3,7 +3,7 @@ import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
 import { describeFinding } from '../../../core/health/describe-finding.ts';
 import type { Finding as HealthFinding, FindingCode } from '../../../core/health/finding.ts';
-import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
+import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import { counted } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { ok, problem, warning, type CheckName, type Finding } from './finding.ts';
@@ -86,7 +86,7 @@ function describeWorking(
   return [
     ok('leases', `${counted(workers, 'worker')} running; all shards and quorum evaluation are assigned`),
     ok('backlog', storing.entries === 0 ? 'everything that was acknowledged is stored' : waiting),
-    ...(hasDatabase ? [ok('device-clocks', `no device clock is more than ${CLOCK_OFF_MS / 1000} s off`)] : []),
+    ...(hasDatabase ? [ok('device-clocks', `no device clock is more than ${CLOCK_SKEW_WARNING_MS / 1000} s off`)] : []),
     ...(channels > 0 ? [ok('channels', `${counted(channels, 'channel')} enabled, and none is failing`)] : []),
     ...(isWorking && actual.length > 0
       ? [ok('health', `every rule for real alerts (${actual.length}) can fire, and its alerts would be delivered`)]

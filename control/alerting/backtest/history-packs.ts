@@ -1,7 +1,7 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { numericReadingsOf, positionReadingsOf } from '../../../contracts/redis/pack-readings.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
-import { HELD_AFTER_US, LATE_AFTER_US, parseMetricName } from '../../../core/telemetry/reading.ts';
+import { DELAYED_AFTER_US, LATE_AFTER_US, parseMetricName } from '../../../core/telemetry/reading.ts';
 
 /** How far ahead of the server a device clock may be. */
 const CLOCK_AHEAD_US = 30_000_000;
@@ -65,11 +65,11 @@ function packOf({ device_id: device, received_us: receivedUs }: HistoryRow, rows
  * stored with. For a held pack, returns the latest possible time.
  */
 function createdUsOf(rows: readonly HistoryRow[], receivedUs: number): number {
-  if (rows.some(({ held }) => held)) return receivedUs - HELD_AFTER_US - 1;
+  if (rows.some(({ held }) => held)) return receivedUs - DELAYED_AFTER_US - 1;
   const timesOf = (late: boolean): number[] =>
     rows.filter((row) => row.late === late).map((row) => Number(row.time_us));
   const live = timesOf(false);
   const newestUs = Math.max(...live, ...timesOf(true).map((timeUs) => timeUs + LATE_AFTER_US + 1));
-  const createdUs = Math.max(receivedUs - HELD_AFTER_US, Math.min(receivedUs + CLOCK_AHEAD_US, newestUs));
+  const createdUs = Math.max(receivedUs - DELAYED_AFTER_US, Math.min(receivedUs + CLOCK_AHEAD_US, newestUs));
   return Math.min(createdUs, ...live.map((timeUs) => timeUs + LATE_AFTER_US));
 }

@@ -1,5 +1,5 @@
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
-import { HELD_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
+import { DELAYED_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { HISTORY_COLUMNS, packsOf, type HistoryRow } from './history-packs.ts';
@@ -38,7 +38,7 @@ export async function* readHistoryThrottled(
   pace: DatabaseBudget,
 ): AsyncGenerator<RunPack> {
   const endUs = toUs + MAX_FUTURE_US;
-  let atUs = fromUs - HELD_AFTER_US - LATE_AFTER_US - Math.ceil(oldestS * 1e6);
+  let atUs = fromUs - DELAYED_AFTER_US - LATE_AFTER_US - Math.ceil(oldestS * 1e6);
   let widthUs = FIRST_WINDOW_US;
   /** Rows held back because a later window may still contain rows that arrived earlier. */
   let buffered: HistoryRow[] = [];

@@ -4,7 +4,7 @@ import { LONGEST_WAIT_S } from '../../../core/detection/engine/timers.ts';
 import { readAreas } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
-import { HELD_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
+import { DELAYED_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { HISTORY_COLUMNS, packsOf, type HistoryRow } from './history-packs.ts';
@@ -112,7 +112,7 @@ export async function* readHistory(
   { metrics, positions, oldestS }: HistoryFilter,
 ): AsyncGenerator<RunPack> {
   // Also covers devices whose clocks are behind.
-  const oldestUs = HELD_AFTER_US + LATE_AFTER_US + Math.ceil(oldestS * 1e6);
+  const oldestUs = DELAYED_AFTER_US + LATE_AFTER_US + Math.ceil(oldestS * 1e6);
   const maxWidthUs = Math.max(MAX_WINDOW_US, oldestUs);
   let widthUs = FIRST_WINDOW_US;
   let atUs = fromUs;

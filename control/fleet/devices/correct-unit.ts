@@ -1,7 +1,7 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
-import { nameSetAside } from '../../../core/telemetry/set-aside.ts';
+import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
 import { accept } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
@@ -47,13 +47,13 @@ export async function correctMetricUnit(
     if (current === undefined) return refuse('metric-unknown', `${device} has no metric ${metric}`);
     if (current.unit === unit) return refuse('unit-unchanged', `${metric} of ${device} already has this unit`);
     const names = new Set(rows.map(({ name }) => name));
-    const earlier = rows.find((row) => row.unit === unit && nameSetAside.originalOf(row.name) === metric);
+    const earlier = rows.find((row) => row.unit === unit && archivedMetricName.originalOf(row.name) === metric);
     const lastId = rows.at(-1)?.metric_id ?? 0;
     if (earlier === undefined && lastId >= MAX_METRICS_PER_DEVICE) {
       const detail = `${device} has reached its metric limit, and its earlier readings need a separate metric name`;
       return refuse('too-many-metrics', detail);
     }
-    const archiveName = nameSetAside.next(metric, names);
+    const archiveName = archivedMetricName.next(metric, names);
     const rename = 'UPDATE metrics SET name = $3 WHERE device_id = $1 AND metric_id = $2';
     await client.query(rename, [device, current.metric_id, archiveName]);
     if (earlier !== undefined) await client.query(rename, [device, earlier.metric_id, metric]);

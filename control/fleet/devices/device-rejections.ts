@@ -1,5 +1,5 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { parseRefusals } from '../../../contracts/redis/refusal.ts';
+import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import { accept } from '../../../core/result.ts';
 import { isSeenBy, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -27,7 +27,7 @@ export async function listDeviceRejections(
   ]);
   if (rowCount === 0) return deviceNotFound(id);
   return accept(
-    parseRefusals(await redis.hget(redisKeys.refusals, id)).map(
+    parseDeviceRejections(await redis.hget(redisKeys.rejections, id)).map(
       ({ code, detail, count, at_ms: at, since_ms: since }) => {
         return { code, detail, count, since: new Date(since).toISOString(), last: new Date(at).toISOString() };
       },

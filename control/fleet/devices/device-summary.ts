@@ -1,7 +1,7 @@
 import type { ListedDevice, MapDevice } from '../../../contracts/api/devices.ts';
 import type { Named, Point } from '../../../contracts/api/parts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { parseRefusals } from '../../../contracts/redis/refusal.ts';
+import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { FleetPresence } from './presence.ts';
@@ -63,7 +63,7 @@ export async function toDeviceListItems(
   fleet: FleetPresence,
   rows: readonly DeviceListRow[],
 ): Promise<readonly ListedDevice[]> {
-  const rejections = rows.length === 0 ? [] : await redis.hmget(redisKeys.refusals, ...rows.map(({ id }) => id));
+  const rejections = rows.length === 0 ? [] : await redis.hmget(redisKeys.rejections, ...rows.map(({ id }) => id));
   const problems = await readSensorProblemsOf(
     redis,
     rows.flatMap(({ id, disabled }) => (disabled ? [] : [id])),
@@ -71,7 +71,7 @@ export async function toDeviceListItems(
   return rows.map((row, index) => {
     const summary = toMapDevice(row, fleet);
     const contact = fleet.find(row.id);
-    const [newest] = parseRefusals(rejections[index] ?? null);
+    const [newest] = parseDeviceRejections(rejections[index] ?? null);
     const isRejected = newest !== undefined && newest.at_ms > (lastSeenMs(row, fleet) ?? 0);
     const isLate = summary.state === 'late' && contact !== undefined;
     return {

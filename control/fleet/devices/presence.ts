@@ -1,7 +1,7 @@
 import type { DeviceState } from '../../../contracts/api/devices.ts';
-import { parseContacts } from '../../../contracts/redis/intake.ts';
+import { parseContacts } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { judgeContact, type Contact, type Expectation } from '../../../core/telemetry/contact.ts';
+import { connectionStatusOf, type LastSeen, type ExpectedReporting } from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readExpectations } from '../../../platform/redis/read-expectations.ts';
 import { Recent } from '../../recent.ts';
@@ -37,33 +37,33 @@ export class PresenceReader {
 
 /** Point-in-time presence of every device that has ever sent a message. */
 export class FleetPresence {
-  readonly #contacts: ReadonlyMap<string, Contact>;
+  readonly #contacts: ReadonlyMap<string, LastSeen>;
   readonly #nowUs: number;
-  readonly #expected: (device: string) => Expectation;
+  readonly #expected: (device: string) => ExpectedReporting;
   readonly online: readonly string[];
   readonly late: readonly string[];
 
   constructor(
-    contacts: ReadonlyMap<string, Contact>,
+    contacts: ReadonlyMap<string, LastSeen>,
     nowMs: number,
-    expected = (_device: string): Expectation => ({}),
+    expected = (_device: string): ExpectedReporting => ({}),
   ) {
     this.#expected = expected;
     this.#contacts = contacts;
     this.#nowUs = nowMs * 1000;
     const states = [...contacts].map(
-      ([device, contact]) => [device, judgeContact(contact, this.#nowUs, expected(device))] as const,
+      ([device, contact]) => [device, connectionStatusOf(contact, this.#nowUs, expected(device))] as const,
     );
     this.online = states.flatMap(([device, state]) => (state === 'online' ? [device] : []));
     this.late = states.flatMap(([device, state]) => (state === 'late' ? [device] : []));
   }
 
-  find(device: string): Contact | undefined {
+  find(device: string): LastSeen | undefined {
     return this.#contacts.get(device);
   }
 
   stateOf({ id, disabled }: { readonly id: string; readonly disabled: boolean }): DeviceState {
-    return disabled ? 'disabled' : judgeContact(this.#contacts.get(id), this.#nowUs, this.#expected(id));
+    return disabled ? 'disabled' : connectionStatusOf(this.#contacts.get(id), this.#nowUs, this.#expected(id));
   }
 
   seenSince(ms: number): readonly string[] {

@@ -2,10 +2,10 @@ import type { PoolClient } from 'pg';
 import {
   parseRequestOutcome,
   type EnrolmentEntry,
-  type KeyEntry,
+  type KeyRotationEntry,
   type RegistryRequest,
   type RequestOutcome,
-  type RequestRefusal,
+  type RequestRejectionCode,
 } from '../../../contracts/redis/registry-request.ts';
 import { bumpRegistryVersion, lockRegistry } from '../../../platform/postgres/registry-version.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
@@ -69,7 +69,7 @@ interface TokenRow {
   readonly lon: number | null;
 }
 
-async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Change | RequestRefusal> {
+async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Change | RequestRejectionCode> {
   const token = Buffer.from(request.token, 'base64url');
   // Check expiry against the request's receive time, so that worker downtime cannot expire a token that ingest
   // accepted.
@@ -116,7 +116,7 @@ async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Chang
   return { version, fact: { action: 'device.enrol', subject: subjectOfDevice(request.device), before: null, after } };
 }
 
-async function addKey(client: PoolClient, request: KeyEntry): Promise<Change | RequestRefusal> {
+async function addKey(client: PoolClient, request: KeyRotationEntry): Promise<Change | RequestRejectionCode> {
   const { device, signed_by: signedBy } = request;
   const { rows } = await client.query<{ disabled: boolean; is_trusted: boolean }>(
     // Check the signing key again: a queued request must not let a stolen key outlive its revocation.

@@ -1,5 +1,5 @@
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
-import { findRepeatedMember } from '../../../core/telemetry/json-members.ts';
+import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import type { Actor } from '../../actor.ts';
@@ -25,7 +25,7 @@ export async function importZoneFile(
   if (!text.ok) return rejectFile([`the file is ${text.error}`]);
   const json = parseJsonText(text.value);
   if (!json.ok) return rejectFile([`the file is not valid JSON: ${json.error}`]);
-  const repeated = findRepeatedMember(text.value);
+  const repeated = findDuplicateJsonKey(text.value);
   if (repeated !== undefined)
     return rejectFile([`the file has ${JSON.stringify(repeated)} twice in one object: keep one`]);
   const zones = parseZoneCollection(json.value, { idProperty, fileName: name.replace(/\.[^.]*$/, '') });

@@ -15,11 +15,11 @@ export async function proveAudit(stores: Stores, nowMs: number): Promise<void> {
   if (!checked.ok) return;
   const { entries, broken } = checked.value;
   const proof: AuditProof = { entries, proved_at: new Date(nowMs).toISOString(), broken };
-  await stores.redis.set(redisKeys.auditProof, JSON.stringify(proof));
+  await stores.redis.set(redisKeys.auditVerification, JSON.stringify(proof));
 }
 
 /** Null before the first time. */
 export async function loadAuditProof(redis: Redis): Promise<AuditProof | null> {
-  const json = await redis.get(redisKeys.auditProof);
+  const json = await redis.get(redisKeys.auditVerification);
   return json === null ? null : auditProofSchema.parse(JSON.parse(json));
 }

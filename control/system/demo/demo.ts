@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   nextQuakeMs,
-  parseDemo,
+  parseDemoStatus,
   SHAKE_NOW,
-  SHAKES_WITHIN_MS,
+  MAX_QUAKE_START_DELAY_MS,
   STOP_DEMO,
-  type Demo,
+  type DemoStatus,
 } from '../../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { accept } from '../../../core/result.ts';
@@ -18,8 +18,8 @@ const STOP_TIMEOUT_MS = 8000;
 const POLL_MS = 50;
 
 /** The simulated devices beside the platform; undefined where there are none. */
-export async function findDemo({ redis }: Pick<Stores, 'redis'>): Promise<Demo | undefined> {
-  return parseDemo(await redis.get(redisKeys.demo));
+export async function findDemo({ redis }: Pick<Stores, 'redis'>): Promise<DemoStatus | undefined> {
+  return parseDemoStatus(await redis.get(redisKeys.demo));
 }
 
 /** Asks the simulator to stop, if one is listening, and waits a short time until it has. */
@@ -38,5 +38,5 @@ export async function shakeDemo({ redis }: Pick<Stores, 'redis'>, actor: Actor):
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const listeners = await redis.publish(channelIn(redis, redisChannels.demo), SHAKE_NOW);
   if (listeners === 0) return refuse('not-found', 'the demo is not running: start it with "npm start -- --demo"');
-  return accept(Date.now() + SHAKES_WITHIN_MS);
+  return accept(Date.now() + MAX_QUAKE_START_DELAY_MS);
 }

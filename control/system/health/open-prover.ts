@@ -1,6 +1,6 @@
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { z } from 'zod';
-import { PROVER, PROVER_KEY } from '../../../contracts/redis/probe-device.ts';
+import { PROBE_DEVICE_ID, PROBE_KEY_ID } from '../../../contracts/redis/probe-device.ts';
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { PackSigner } from '../../../platform/crypto/sign-pack.ts';
@@ -19,7 +19,7 @@ export interface ProverIdentity {
   readonly apiKeyId: string;
 }
 
-const PLACE = { table: 'prover', column: 'secrets_sealed', row: PROVER };
+const PLACE = { table: 'prover', column: 'secrets_sealed', row: PROBE_DEVICE_ID };
 const secretsSchema = z.object({ api_key: z.string(), private_key: z.string() });
 
 /** Made when there is none, and anew when the key ring does not open it any more. @param isLost the projection does not have it */
@@ -47,7 +47,7 @@ function tryOpen(keyRing: KeyRing, stored: StoredProver | undefined): ProverIden
   if (stored === undefined) return undefined;
   try {
     const { api_key: apiKey, private_key: key } = secretsSchema.parse(JSON.parse(keyRing.open(stored.sealed, PLACE)));
-    const signer = { name: `${PROVER}/${PROVER_KEY}`, key: createPrivateKey(key) };
+    const signer = { name: `${PROBE_DEVICE_ID}/${PROBE_KEY_ID}`, key: createPrivateKey(key) };
     return { signer, apiKey, apiKeyId: stored.api_key_id };
   } catch {
     return undefined;
@@ -57,7 +57,7 @@ function tryOpen(keyRing: KeyRing, stored: StoredProver | undefined): ProverIden
 /** @param unreadable what takes its place; what another notifier has made meanwhile stays */
 async function makeProver(stores: AccountStores, unreadable: StoredProver | undefined): Promise<void> {
   const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const key = parseKeyBytes(PROVER, PROVER_KEY, pair.publicKey.export({ type: 'spki', format: 'der' }));
+  const key = parseKeyBytes(PROBE_DEVICE_ID, PROBE_KEY_ID, pair.publicKey.export({ type: 'spki', format: 'der' }));
   if (!key.ok) throw new Error(key.error.detail);
   const { text, registration } = generateApiKey();
   const secrets = { api_key: text, private_key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) };
@@ -71,12 +71,12 @@ async function makeProver(stores: AccountStores, unreadable: StoredProver | unde
          registry_version = excluded.registry_version
        WHERE prover.secrets_sealed = $8`,
       [
-        ...[PROVER, Buffer.from(publicKey), thumbprint, registration.id, Buffer.from(registration.hash)],
+        ...[PROBE_DEVICE_ID, Buffer.from(publicKey), thumbprint, registration.id, Buffer.from(registration.hash)],
         ...[stores.keyRing.seal(JSON.stringify(secrets), PLACE), version, unreadable?.sealed ?? null],
       ],
     );
-    const after = { key: PROVER_KEY, thumbprint };
-    const fact = { action: 'key.add', subject: subjectOfDevice(PROVER), before: null, after } as const;
+    const after = { key: PROBE_KEY_ID, thumbprint };
+    const fact = { action: 'key.add', subject: subjectOfDevice(PROBE_DEVICE_ID), before: null, after } as const;
     return accept({ result: undefined, facts: rowCount === 0 ? [] : [fact] });
   });
 }

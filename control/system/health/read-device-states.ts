@@ -1,12 +1,12 @@
 import { parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { parseRefusals } from '../../../contracts/redis/refusal.ts';
+import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import { isQuarantined } from '../../../core/detection/quorum/quarantine.ts';
 import type { DeviceStates } from '../../../core/health/device-states.ts';
 import type { Finding, FleetDevice } from '../../../core/health/finding.ts';
 import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
 import type { SkipReason } from '../../../core/sensor-health/skipped-readings.ts';
-import { CLOCK_OFF_MS } from '../../../core/telemetry/clock-offset.ts';
+import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { PresenceReader } from '../../fleet/devices/presence.ts';
 import { readSensorProblems, readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
@@ -71,14 +71,14 @@ export async function findWrongClocks(
   states: DeviceStates,
 ): Promise<readonly Finding[]> {
   const wrong = devices
-    .filter(({ id }) => Math.abs(offsetsMs.get(id) ?? 0) > CLOCK_OFF_MS)
+    .filter(({ id }) => Math.abs(offsetsMs.get(id) ?? 0) > CLOCK_SKEW_WARNING_MS)
     .map(({ id, name = id }) => ({ id, name, behindMs: offsetsMs.get(id) ?? 0 }))
     .sort((a, b) => Math.abs(b.behindMs) - Math.abs(a.behindMs));
   if (wrong.length === 0) return [];
   const named = wrong.slice(0, MAX_NAMED);
-  const refusals = await redis.hmget(redisKeys.refusals, ...named.map(({ id }) => id));
+  const refusals = await redis.hmget(redisKeys.rejections, ...named.map(({ id }) => id));
   const rejectedSinceMs = named.flatMap(({ id }, index) => {
-    const [newest] = parseRefusals(refusals[index] ?? null);
+    const [newest] = parseDeviceRejections(refusals[index] ?? null);
     return newest?.code === 'timestamp-skew' && newest.at_ms > (states.lastSeenMs(id) ?? 0) ? [newest.since_ms] : [];
   });
   const isRejected = rejectedSinceMs.length > 0;

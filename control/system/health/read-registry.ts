@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { PROVER } from '../../../contracts/redis/probe-device.ts';
+import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRecord, parseRuleRecord, parseZoneRecord } from '../../../contracts/redis/registry.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
@@ -63,7 +63,7 @@ class RecordCache<T> {
 function parseDevice(json: string): (FleetDevice & { readonly disabled: boolean }) | null {
   const { id, name, site, owner, position, zones, tags, status, metrics, numbers, disabled, retired } =
     parseDeviceRecord(json);
-  if (retired === true || id === PROVER) return null;
+  if (retired === true || id === PROBE_DEVICE_ID) return null;
   return { id, name, site, owner, position, zones, tags, status, metrics, numbers, disabled };
 }
 

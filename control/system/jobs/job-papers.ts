@@ -25,12 +25,12 @@ export class JobPapers {
   async write(paper: Paper, job: string, content: unknown): Promise<void> {
     const packed = gzipSync(JSON.stringify(content)).toString('base64');
     const sealed = this.#keyRing.seal(packed, placeOf(paper, job));
-    await this.#redis.set(redisKeys.jobPaper(paper, job), sealed, 'EX', KEPT_S);
+    await this.#redis.set(redisKeys.jobPayload(paper, job), sealed, 'EX', KEPT_S);
   }
 
   /** Undefined once it is gone. */
   async read(paper: Paper, job: string): Promise<unknown> {
-    const sealed = await this.#redis.get(redisKeys.jobPaper(paper, job));
+    const sealed = await this.#redis.get(redisKeys.jobPayload(paper, job));
     if (sealed === null) return undefined;
     const packed = this.#keyRing.open(sealed, placeOf(paper, job));
     return JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString());
@@ -40,7 +40,7 @@ export class JobPapers {
   async reseal(job: string): Promise<number> {
     let count = 0;
     for (const paper of PAPERS) {
-      const [key, place] = [redisKeys.jobPaper(paper, job), placeOf(paper, job)];
+      const [key, place] = [redisKeys.jobPayload(paper, job), placeOf(paper, job)];
       const sealed = await this.#redis.get(key);
       if (sealed === null || !this.#keyRing.isOutdated(sealed)) continue;
       // One that was dropped meanwhile stays away.
@@ -51,7 +51,7 @@ export class JobPapers {
   }
 
   async drop(paper: Paper, job: string): Promise<void> {
-    await this.#redis.del(redisKeys.jobPaper(paper, job));
+    await this.#redis.del(redisKeys.jobPayload(paper, job));
   }
 }
 

@@ -1,6 +1,6 @@
 import type { BlindSpots } from '../../../contracts/api/blind-spots.ts';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
-import { QUARTER_S } from '../../../contracts/redis/intake.ts';
+import { QUARTER_HOUR_S } from '../../../contracts/redis/ingest-counts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { accept } from '../../../core/result.ts';
 import { openTimeZone, bucketSizeForRange, type LocalTime } from '../../../core/time/local-steps.ts';
@@ -32,7 +32,7 @@ export interface StatisticsChoice {
   readonly device?: string | undefined;
 }
 
-const QUARTER_MS = QUARTER_S * 1000;
+const QUARTER_MS = QUARTER_HOUR_S * 1000;
 const LONGEST_MS = 400 * 86_400_000;
 
 /** Whoever looks at a year does not look for what came this minute. */

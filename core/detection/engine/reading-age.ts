@@ -1,4 +1,4 @@
-import { isHeld, isLate, isOld, type EnvelopeTimes } from '../../telemetry/reading.ts';
+import { isDelayedEnvelope, isLateReading, isStaleReading, type EnvelopeTimes } from '../../telemetry/reading.ts';
 import { LONGEST_WAIT_S } from './timers.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 
@@ -21,13 +21,13 @@ export interface ReadingAge {
  * @param seenUs when it is evaluated, Unix microseconds by our clock
  */
 export function ageOf(timeUs: number, envelope: EnvelopeTimes, seenUs: number): ReadingAge | undefined {
-  const [late, old] = [isLate(timeUs, envelope), isOld(timeUs, seenUs)];
+  const [late, old] = [isLateReading(timeUs, envelope), isStaleReading(timeUs, seenUs)];
   if (!late && !old) return undefined;
-  const held = isHeld(envelope);
+  const held = isDelayedEnvelope(envelope);
   return {
     isHeld: held,
     isLate: late,
-    wasOld: isOld(timeUs, envelope.receivedUs),
+    wasOld: isStaleReading(timeUs, envelope.receivedUs),
     isOld: old,
     ageUs: (held ? envelope.receivedUs : envelope.createdUs) - timeUs,
   };

@@ -1,7 +1,7 @@
 import type { SensorMonitor } from '../../sensor-health/sensor-monitor.ts';
 import { SensorMonitors } from '../../sensor-health/sensor-monitors.ts';
 import type { MonitorState } from '../../seismology/motion-monitor.ts';
-import { isOld } from '../../telemetry/reading.ts';
+import { isStaleReading } from '../../telemetry/reading.ts';
 import { clockToleranceS } from '../engine/clock-tolerance.ts';
 import { GroundMotion, type RuleReport } from '../signal/ground-motion.ts';
 import { hear, type Heard, type PlacedDevice } from '../quorum/heard.ts';
@@ -168,7 +168,7 @@ export function hearingOf(target: RuleTarget, rules: RuleIndex, pack: ArrivedPac
   const metrics: string[] = [];
   let untilUs = -Infinity;
   for (const { metric, timeUs } of pack.readings) {
-    if (isOld(timeUs, pack.seenUs)) continue;
+    if (isStaleReading(timeUs, pack.seenUs)) continue;
     if (!metrics.includes(metric)) metrics.push(metric);
     if (timeUs > untilUs) untilUs = timeUs;
   }

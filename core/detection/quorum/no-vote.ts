@@ -1,4 +1,4 @@
-import { CLOCK_OFF_MS } from '../../telemetry/clock-offset.ts';
+import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { isQuarantined, type FalseTriggers } from './quarantine.ts';
 import type { PlacedDevice } from './heard.ts';
@@ -43,7 +43,7 @@ export function explainNoVote(rule: QuorumRule, bystander: Bystander, voted: Vot
   const { device, site, owner, behindMs, heardUs } = bystander;
   if (bystander.isDisabled) return { reason: 'disabled' };
   // Its readings are there under other times.
-  if (behindMs !== undefined && Math.abs(behindMs) >= CLOCK_OFF_MS) return { reason: 'clock', behindMs };
+  if (behindMs !== undefined && Math.abs(behindMs) >= CLOCK_SKEW_WARNING_MS) return { reason: 'clock', behindMs };
   if (bystander.readings === 0) return { reason: 'silent', sinceUs: heardUs };
   if (bystander.timely === 0) return { reason: 'late' };
   if (bystander.distanceM > rule.within_m) return { reason: 'too-far' };

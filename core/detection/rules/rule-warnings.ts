@@ -1,6 +1,6 @@
 /** What a rule looks for and nobody has yet, and what does not fit what there is. */
 import { closestWord } from '../../text/closest-word.ts';
-import { converterBetween, unitsThatFit } from '../../telemetry/unit-conversion.ts';
+import { converterBetween, compatibleUnits } from '../../telemetry/unit-conversion.ts';
 import type { Rule } from './rule.ts';
 
 /** A metric of the devices that a rule is for. */
@@ -98,7 +98,7 @@ function judgeUnits(
   }
   const misfits = found.filter((one) => one.unit !== null && converterBetween(one.unit, unit) === undefined);
   const explained = misfits.map(({ unit: stored, devices, example }) => {
-    const fitting = unitsThatFit(stored ?? '')
+    const fitting = compatibleUnits(stored ?? '')
       .slice(0, MOST_NAMED)
       .join(', ');
     const whose = devices === 1 ? example : `${devices} devices, such as ${example},`;

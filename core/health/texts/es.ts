@@ -1,4 +1,4 @@
-import { CLOCK_OFF_MS } from '../../telemetry/clock-offset.ts';
+import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import type { DeviceSample, QuorumCount } from '../finding.ts';
 import { truncatedList, type FindingCatalogue, type FindingTextContext } from './catalogue.ts';
 
@@ -260,7 +260,7 @@ export const es: FindingCatalogue = {
   ],
   'clocks-off': ({ devices, total, isRejected }) => [
     isRejected ? 'se rechazan mensajes por su reloj' : 'hay relojes desajustados',
-    `hay relojes con más de ${CLOCK_OFF_MS / 1000} s de desfase: ${list(
+    `hay relojes con más de ${CLOCK_SKEW_WARNING_MS / 1000} s de desfase: ${list(
       devices.map(
         ({ name, behindMs }) =>
           `${name} ${Math.round(Math.abs(behindMs) / 1000)} s ${behindMs > 0 ? 'atrasado' : 'adelantado'}`,

@@ -1,6 +1,6 @@
 import type { Redis } from 'ioredis';
 import type { Pool } from 'pg';
-import { formatContact } from '../../../contracts/redis/intake.ts';
+import { formatContact } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis as ServiceRedis } from '../../../platform/redis/open-redis.ts';

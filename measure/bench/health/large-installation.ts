@@ -1,4 +1,4 @@
-import { formatContact } from '../../../contracts/redis/intake.ts';
+import { formatContact } from '../../../contracts/redis/ingest-counts.ts';
 import { routeSchema } from '../../../contracts/operations/routes.ts';
 import type { ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';

@@ -13,7 +13,7 @@ const REGISTRY_VERSION = '1';
 
 /** Initialises every shard's stream and epoch, as a worker does before ingest can admit packs. */
 export async function initShardStreams(redis: Redis, shardCount: number): Promise<void> {
-  const epoch = formatShardEpoch({ createdMs: Date.now(), refuseAtOrBeforeMs: 0 });
+  const epoch = formatShardEpoch({ createdMs: Date.now(), rejectAtOrBeforeMs: 0 });
   for (let shard = 0; shard < shardCount; shard += 1) {
     await redis.xgroup('CREATE', redisKeys.readings(shard), consumerGroups.persist, '0', 'MKSTREAM');
     await redis.setnx(redisKeys.epoch(shard), epoch);

@@ -1,7 +1,7 @@
 import { Redis } from 'ioredis';
 import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import { channelIn } from '../../../platform/redis/channel-in.ts';
 import type { Acknowledgement } from './sensor-load.ts';
@@ -73,7 +73,7 @@ export class AlertLatencyMonitor implements Disposable {
 async function readTriggers(redis: Redis, sinceMs: number): Promise<readonly Trigger[]> {
   const entries = await redis.xrange(redisKeys.triggers, String(Math.floor(sinceMs)), '+');
   return entries.flatMap(([id, fields]) => {
-    const logged = parseTrigger(id, fieldOf(fields, TRIGGER_FIELD) ?? '');
+    const logged = parseTrigger(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
     if (logged === undefined) return [];
     const { device } = logged.news.trigger;
     return [{ device, foundMs: Number(id.split('-')[0]), receivedMs: logged.receivedUs / 1000 }];

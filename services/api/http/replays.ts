@@ -47,7 +47,7 @@ export class Replays {
     }
     const asked = digest(`${request.method} ${request.url}\n${JSON.stringify(request.body)}`);
     const row = digest(`${name}\n${given}`);
-    const key = redisKeys.createdBy(row);
+    const key = redisKeys.idempotentResponse(row);
     const begun = await this.#redis.set(key, JSON.stringify({ asked, answer: null }), 'EX', LONGEST_S, 'NX');
     if (begun === null) {
       // It was made by the same function.

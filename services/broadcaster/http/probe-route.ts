@@ -1,4 +1,4 @@
-import { proofPath } from '../../../contracts/redis/probe-device.ts';
+import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
 import type { ReceivedProbes } from '../stream/received-probes.ts';
@@ -9,7 +9,7 @@ import { HttpExchange } from './exchange.ts';
  * else.
  */
 export function addProbeRoute(app: TemplatedApp, probes: Pick<ReceivedProbes, 'has'>, policy: ConnectionPolicy): void {
-  app.get(proofPath(':nonce'), (response, request) => {
+  app.get(probeStatusPath(':nonce'), (response, request) => {
     const exchange = new HttpExchange(response, request, policy);
     void exchange.acceptsService().then((isAccepted) => {
       if (!isAccepted) return;

@@ -14,7 +14,7 @@ export class ReceivedProbes {
   readonly #nonces = new Set<string>();
 
   async start(subscriber: RedisConnection, log: Logger): Promise<void> {
-    const probeChannel = channelIn(subscriber, redisChannels.proofs);
+    const probeChannel = channelIn(subscriber, redisChannels.probes);
     subscriber.on('message', (channel, nonce) => {
       if (channel === probeChannel) this.#add(nonce);
     });

@@ -1,5 +1,5 @@
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { EARLY_SKEW_MS } from '../../../contracts/redis/shard-epoch.ts';
+import { MAX_CLOCK_AHEAD_MS } from '../../../contracts/redis/shard-epoch.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
@@ -86,9 +86,14 @@ export class AdmitScript {
     const keys: string[] = [];
     const { replayWindow, maxBacklog } = this.#options;
     const values: (string | number)[] = [replayWindow, MAX_METRICS_PER_DEVICE, maxBacklog, consumerGroups.persist];
-    values.push(EARLY_SKEW_MS);
+    values.push(MAX_CLOCK_AHEAD_MS);
     for (const { shard, epoch, newest, envelopes } of requests) {
-      keys.push(redisKeys.readings(shard), redisKeys.epoch(shard), redisKeys.trust(shard), redisKeys.ownTimes(shard));
+      keys.push(
+        redisKeys.readings(shard),
+        redisKeys.epoch(shard),
+        redisKeys.trustVersion(shard),
+        redisKeys.ownTimes(shard),
+      );
       values.push(epoch, newest ?? '', envelopes.length);
       for (const envelope of envelopes) {
         const { registryVersion, nonce, createdMs, pack, relative, metrics } = envelope;

@@ -1,4 +1,4 @@
-import { explainFinerTime } from '../../../core/telemetry/time-unit.ts';
+import { explainTimeUnitError } from '../../../core/telemetry/time-unit.ts';
 import type { StatedOrigin } from '../../../contracts/protocol/envelope-claim.ts';
 import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { rejected, type Rejected } from '../outcome.ts';
@@ -56,7 +56,7 @@ export function checkFreshness(
   return rejected('timestamp-skew', {
     detail: expired
       ? 'the signature has expired'
-      : (explainFinerTime(createdS) ?? 'created lies outside the accepted window; set the clock by server_time'),
+      : (explainTimeUnitError(createdS) ?? 'created lies outside the accepted window; set the clock by server_time'),
     server_time: nowMs / 1000,
     max_skew_seconds: (lateMs > 0 ? maxLateMs : freshness.earlyMs) / 1000,
   });

@@ -7,10 +7,10 @@ import {
   encodeRequestState,
   parseRequestState,
   REGISTRY_REQUEST_FIELD,
-  REQUEST_STATE_KEPT_S,
-  stateOf,
+  REQUEST_STATE_TTL_S,
+  requestStateOf,
   type EnrolmentEntry,
-  type KeyEntry,
+  type KeyRotationEntry,
   type RegistryRequestKind,
   type RequestOutcome,
   type RequestState,
@@ -47,7 +47,7 @@ const ID_BYTES = 16;
 const PATHS = { enrolment: '/v1/enrolments', key: '/v1/keys' } as const satisfies Record<RegistryRequestKind, string>;
 
 type Distribute<T> = T extends unknown ? Omit<T, 'id'> : never;
-type Submission = Distribute<EnrolmentEntry | KeyEntry>;
+type Submission = Distribute<EnrolmentEntry | KeyRotationEntry>;
 
 /** Queues enrolment and key requests for the worker and reports their outcome. */
 export class RegistryRequests {
@@ -78,7 +78,7 @@ export class RegistryRequests {
       // One transaction, so that a queued request always has a status.
       const results = await redis
         .multi()
-        .set(stateKey, encodeRequestState(stateOf(request, null)), 'EX', REQUEST_STATE_KEPT_S)
+        .set(stateKey, encodeRequestState(requestStateOf(request, null)), 'EX', REQUEST_STATE_TTL_S)
         .xadd(redisKeys.requests, '*', REGISTRY_REQUEST_FIELD, encodeRegistryRequest(request))
         .exec();
       const failed = results?.find(([error]) => error !== null)?.[0];

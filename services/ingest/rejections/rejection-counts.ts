@@ -1,4 +1,4 @@
-import { quarterOf, refusalCountField } from '../../../contracts/redis/intake.ts';
+import { quarterHourStartS, rejectionCountField } from '../../../contracts/redis/ingest-counts.ts';
 import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -25,10 +25,10 @@ export class RejectionCounts {
     if (this.#counts.size === 0) return;
     const counts = this.#counts;
     this.#counts = new Map();
-    const fromS = quarterOf(nowMs);
+    const fromS = quarterHourStartS(nowMs);
     const pipeline = this.#redis.multi();
     for (const { code, device, count } of counts.values()) {
-      pipeline.hincrby(redisKeys.refusalCounts, refusalCountField({ fromS, code, device }), count);
+      pipeline.hincrby(redisKeys.rejectionCounts, rejectionCountField({ fromS, code, device }), count);
     }
     try {
       await pipeline.exec();

@@ -1,6 +1,6 @@
 import { PROBLEM_CODES, type ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { LONGEST_REFUSAL_DETAIL, MAX_REFUSED_DEVICES } from '../../../contracts/redis/refusal.ts';
+import { MAX_REJECTION_DETAIL_LENGTH, MAX_REJECTED_DEVICES } from '../../../contracts/redis/rejection.ts';
 import type { ApiKeyRecord } from '../../../contracts/redis/registry.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -130,7 +130,10 @@ export class RejectionLog {
       return [[found.device, code, reason, lastMs, count]];
     });
     if (items.length === 0) return;
-    await this.#script([redisKeys.refusals, redisKeys.refusedDevices], [MAX_REFUSED_DEVICES, JSON.stringify(items)]);
+    await this.#script(
+      [redisKeys.rejections, redisKeys.rejectedDevices],
+      [MAX_REJECTED_DEVICES, JSON.stringify(items)],
+    );
   }
 }
 
@@ -140,7 +143,7 @@ function detailOf({ extras }: Rejected): string {
   const isError = typeof first === 'object' && first !== null && 'pointer' in first && 'detail' in first;
   const text = isError ? `${String(first.pointer)} ${String(first.detail)}`.trim() : (extras?.detail ?? '');
   const more = errors.length > 1 ? ` (and ${errors.length - 1} more)` : '';
-  return text.slice(0, LONGEST_REFUSAL_DETAIL).replace(/[\ud800-\udbff]$/, '') + more;
+  return text.slice(0, MAX_REJECTION_DETAIL_LENGTH).replace(/[\ud800-\udbff]$/, '') + more;
 }
 
 /** Explains an API key failure to operators. Devices never see this, to prevent key enumeration. */

@@ -1,16 +1,16 @@
 import type { DeviceId } from '../../../core/identity/ids.ts';
-import type { Doubt } from '../../../core/telemetry/reading.ts';
+import type { ReadingWarning } from '../../../core/telemetry/reading.ts';
 import type { PackMediaType } from '../../../contracts/protocol/envelope-claim.ts';
 import type { ProblemCode, ProblemExtras } from '../../../contracts/protocol/problem.ts';
 
-/** What proving one message takes beside its bytes. It crosses to a verify thread, so it is plain data. */
-export interface EnvelopeHead {
+/** An envelope's metadata for verification. Plain data, because it is sent to a worker thread. */
+export interface EnvelopeMetadata {
   readonly deviceId: DeviceId;
-  /** Thumbprint of the key that is said to have signed. */
+  /** Thumbprint of the claimed signing key. */
   readonly key: string;
   /** Uncompressed SEC 1 point, base64url. */
   readonly publicKey: string;
-  /** SHA-256 that the content must have, base64, where the signature covers it in place of the content. */
+  /** Expected SHA-256 of the content, base64, when the signature covers the digest instead of the content. */
   readonly digestBase64: string | undefined;
   readonly mediaType: PackMediaType;
   readonly nonce: number;
@@ -18,7 +18,7 @@ export interface EnvelopeHead {
   readonly receivedUs: number;
 }
 
-export interface Envelope extends EnvelopeHead {
+export interface Envelope extends EnvelopeMetadata {
   /** r and s, 64 bytes. */
   readonly signature: Uint8Array;
   /** The bytes that were signed. */
@@ -26,14 +26,14 @@ export interface Envelope extends EnvelopeHead {
   readonly content: Uint8Array;
 }
 
-/** A metric as the pack names it first. */
+/** A metric in a pack, with its primary unit. */
 export interface PackMetric {
   readonly name: string;
   readonly unit: string | null;
 }
 
-/** For a metric that the device does not have, or has otherwise: there it is a refusal. */
-export interface MetricDoubt extends Doubt {
+/** A warning that causes a rejection unless the device has always sent this metric this way. */
+export interface MetricWarning extends ReadingWarning {
   readonly metric: string;
 }
 
@@ -42,23 +42,22 @@ export type Verification =
       readonly kind: 'verified';
       /** An encoded AdmittedPack. */
       readonly pack: string;
-      /** Which of its readings are relative, by contracts/redis/own-times.ts; absent for none. */
+      /** Indexes of the readings with relative times (see own-times.ts); absent if there are none. */
       readonly relative?: string;
       readonly readings: number;
       readonly metrics: readonly PackMetric[];
-      readonly doubts: readonly MetricDoubt[];
-      /** `<metric>|<unit>` of secondary units that this thread had not met before, or long ago. */
+      readonly doubts: readonly MetricWarning[];
+      /** `<metric>|<unit>` for secondary units that this thread has not reported recently. */
       readonly sentUnits?: readonly string[] | undefined;
     }
   | { readonly kind: 'refused'; readonly code: ProblemCode; readonly extras: ProblemExtras };
 
 /**
- * Envelopes in columns, an element for each, because property names would cross to the thread again with every object. The
- * bytes lie one after the other in one buffer, which is handed over without a copy: signature, signed bytes and content of
- * each envelope.
+ * A batch of envelopes in columnar form, which avoids cloning property names for every envelope. `bytes` holds each
+ * envelope's signature, signed bytes and content in turn, and is transferred without a copy.
  */
-export type VerifyBatch = { readonly [Column in keyof EnvelopeHead]: EnvelopeHead[Column][] } & {
+export type VerifyBatch = { readonly [Column in keyof EnvelopeMetadata]: EnvelopeMetadata[Column][] } & {
   readonly bytes: Uint8Array;
-  /** Three for each envelope. */
+  /** Lengths of each envelope's three parts in `bytes`. */
   readonly lengths: readonly number[];
 };

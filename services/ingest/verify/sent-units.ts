@@ -1,21 +1,24 @@
 import type { Reading } from '../../../core/telemetry/reading.ts';
 
-/** People who write rules are told in which unit a metric comes: it is told anew now and then, in case Redis has lost it. */
-const TOLD_FOR_MS = 3_600_000;
-const MOST_TOLD = 10_000;
+/**
+ * The rule editor shows which unit a metric is sent in. Units are reported again at this interval, in case Redis has
+ * lost them.
+ */
+const REPORT_INTERVAL_MS = 3_600_000;
+const MAX_REMEMBERED = 10_000;
 
-const toldAtMs = new Map<string, number>();
+const reportedAtMs = new Map<string, number>();
 
-/** `<metric>|<unit>` of the secondary units that this thread has not told of lately. */
+/** Returns `<metric>|<unit>` for the secondary units that this thread has not reported recently. */
 export function sentUnitsOf(readings: readonly Reading[]): readonly string[] {
   const fresh = new Set<string>();
   for (const { metric, sentIn } of readings) {
     if (sentIn === undefined) continue;
     const sent = `${metric}|${sentIn}`;
     const nowMs = performance.now();
-    if (nowMs - (toldAtMs.get(sent) ?? -Infinity) < TOLD_FOR_MS) continue;
-    if (toldAtMs.size >= MOST_TOLD) toldAtMs.clear();
-    toldAtMs.set(sent, nowMs);
+    if (nowMs - (reportedAtMs.get(sent) ?? -Infinity) < REPORT_INTERVAL_MS) continue;
+    if (reportedAtMs.size >= MAX_REMEMBERED) reportedAtMs.clear();
+    reportedAtMs.set(sent, nowMs);
     fresh.add(sent);
   }
   return [...fresh];

@@ -1,28 +1,28 @@
-import type { MetricDoubt, PackMetric, Verification } from './envelope.ts';
+import type { MetricWarning, PackMetric, Verification } from './envelope.ts';
 
-type Refused = Extract<Verification, { kind: 'refused' }>;
+type Rejected = Extract<Verification, { kind: 'refused' }>;
 
-/** What became of a batch of envelopes, in columns as the batch itself, for the same reason: this crosses a thread. */
+/** Verification results of a batch, in columnar form because they are sent back from a worker thread. */
 export interface VerifiedBatch {
-  /** By position; nearly always there is none. */
-  readonly refused: ReadonlyMap<number, Refused>;
-  /** By position too, and as rare. */
-  readonly doubts: ReadonlyMap<number, readonly MetricDoubt[]>;
+  /** Keyed by position in the batch; usually empty. */
+  readonly refused: ReadonlyMap<number, Rejected>;
+  /** Keyed by position in the batch; usually empty. */
+  readonly doubts: ReadonlyMap<number, readonly MetricWarning[]>;
   readonly sentUnits: ReadonlyMap<number, readonly string[]>;
-  /** The other columns have an element for each that was not refused, in order. */
+  /** This and the following columns have one element for each verified envelope, in order. */
   readonly pack: readonly string[];
-  /** Empty for none. */
+  /** Empty string for a pack without relative times. */
   readonly relative: readonly string[];
   readonly readings: readonly number[];
-  /** How many elements of the last two columns each has. */
+  /** Number of elements that each pack has in `metricName` and `metricUnit`. */
   readonly metrics: readonly number[];
   readonly metricName: readonly string[];
   readonly metricUnit: readonly (string | null)[];
 }
 
-export function toColumns(verifications: readonly Verification[]): VerifiedBatch {
-  const refused = new Map<number, Refused>();
-  const doubts = new Map<number, readonly MetricDoubt[]>();
+export function toVerifiedBatch(verifications: readonly Verification[]): VerifiedBatch {
+  const refused = new Map<number, Rejected>();
+  const doubts = new Map<number, readonly MetricWarning[]>();
   const sentUnits = new Map<number, readonly string[]>();
   const pack: string[] = [];
   const relative: string[] = [];
@@ -49,7 +49,7 @@ export function toColumns(verifications: readonly Verification[]): VerifiedBatch
   return { refused, doubts, sentUnits, pack, relative, readings, metrics, metricName, metricUnit };
 }
 
-export function fromColumns(batch: VerifiedBatch): Verification[] {
+export function fromVerifiedBatch(batch: VerifiedBatch): Verification[] {
   const verifications: Verification[] = [];
   let row = 0;
   let metric = 0;

@@ -9,7 +9,7 @@ import { parseUsualPack, type UsualPack } from '../../../core/telemetry/usual-pa
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
 import { explainInvalidJson, parseJson } from '../parse-json.ts';
 import { sentUnitsOf } from './sent-units.ts';
-import type { Envelope, MetricDoubt, PackMetric, Verification } from './envelope.ts';
+import type { Envelope, MetricWarning, PackMetric, Verification } from './envelope.ts';
 
 export interface PackLimits {
   readonly maxReadingAgeUs: number;
@@ -87,6 +87,6 @@ function metricsOf(readings: readonly Reading[]): PackMetric[] {
   return [...units].map(([name, unit]) => ({ name, unit }));
 }
 
-function doubtsOf(readings: readonly Reading[]): MetricDoubt[] {
-  return readings.flatMap(({ metric, doubt }) => (doubt === undefined ? [] : [{ metric, ...doubt }]));
+function doubtsOf(readings: readonly Reading[]): MetricWarning[] {
+  return readings.flatMap(({ metric, warning: doubt }) => (doubt === undefined ? [] : [{ metric, ...doubt }]));
 }

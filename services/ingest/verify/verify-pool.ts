@@ -2,8 +2,8 @@ import { extname } from 'node:path';
 import { Piscina, queueOptionsSymbol, type PiscinaTask } from 'piscina';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { VerifierName } from '../../../platform/crypto/signature-verifier.ts';
-import type { Envelope, EnvelopeHead, Verification, VerifyBatch } from './envelope.ts';
-import { fromColumns, type VerifiedBatch } from './verified-batch.ts';
+import type { Envelope, EnvelopeMetadata, Verification, VerifyBatch } from './envelope.ts';
+import { fromVerifiedBatch, type VerifiedBatch } from './verified-batch.ts';
 
 export interface VerifyPoolOptions {
   readonly verifier: VerifierName;
@@ -13,40 +13,40 @@ export interface VerifyPoolOptions {
 }
 
 /**
- * One at a time costs a quarter of the throughput. With 64 the results come in bursts between which the other core idles:
- * 64 connections on 2 cores get 7 to 10 percent less than with 16. Watch verify_queue_depth.
+ * Batches of one cost a quarter of the throughput. Batches of 64 return in bursts that leave the other core idle, which
+ * costs 7 to 10 percent on 2 cores. Watch verify_queue_depth.
  */
 const MAX_BATCH = 16;
-/** One batch is worked on while the next one waits in the thread's port, so that a thread never idles between two. */
+/** One batch is processed while the next waits in the thread's port, so that the thread never idles. */
 const BATCHES_PER_LANE = 2;
-/** Of all threads together, because a device always goes to the same one; 2.8 kB each. */
+/** Total for all threads, since each device always uses the same one. A key takes 2.8 kB. */
 const MAX_CACHED_KEYS = 100_000;
-/** Envelopes waiting: about half a second of work for one thread; beyond that a client is better told to come back. */
+/** Queue limit per thread: about half a second of work. Beyond it, clients are told to retry later. */
 const MAX_WAITING_PER_LANE = 8192;
 
-interface Waiting {
+interface QueuedEnvelope {
   readonly envelope: Envelope;
   readonly settle: (verification: Verification) => void;
   readonly fail: (error: unknown) => void;
 }
 
 interface Lane {
-  waiting: Waiting[];
+  waiting: QueuedEnvelope[];
   batchesUnderWay: number;
 }
 
 /**
- * Threads that verify and parse. A device always goes to the same thread, because a thread keeps the keys that it has
- * imported. Batches form by themselves: what arrives while a thread is busy goes to it together.
+ * Worker threads that verify and parse envelopes. A device always uses the same thread, which caches its imported key.
+ * Envelopes that arrive while a thread is busy form its next batch.
  */
 export class VerifyPool {
   readonly #piscina: Piscina<VerifyBatch, VerifiedBatch>;
   readonly #lanes: readonly Lane[];
   readonly #observeSeconds: (seconds: number) => void;
-  /** When all threads can work. Rejects when one cannot. */
+  /** Resolves when every thread has started. Rejects if one fails to start. */
   readonly ready: Promise<unknown>;
 
-  /** @param observeSeconds from handing a batch to a thread to its verdicts */
+  /** @param observeSeconds receives each batch's round-trip time */
   constructor(options: VerifyPoolOptions, observeSeconds: (seconds: number) => void = () => undefined) {
     this.#observeSeconds = observeSeconds;
     this.#lanes = Array.from({ length: options.threads }, () => ({ waiting: [], batchesUnderWay: 0 }));
@@ -57,16 +57,17 @@ export class VerifyPool {
       idleTimeout: Infinity,
       concurrentTasksPerWorker: BATCHES_PER_LANE,
       workerData: { ...options, maxCachedKeys: Math.ceil(MAX_CACHED_KEYS / options.threads) },
-      // Workers are numbered as they start; one that died is replaced by a higher number, and the lanes shift once.
+      // Workers are numbered as they start. A replacement gets a higher number, so the lanes shift once.
       loadBalancer: (task, workers) => {
         const inOrder = workers.toSorted((a, b) => a.id - b.id);
         return inOrder[laneOf(task) % Math.max(1, inOrder.length)] ?? null;
       },
     });
-    // A thread that dies at work fails its tasks; one that dies between two is replaced, and would else end the process.
+    // A busy thread that dies fails its tasks. An idle one is replaced, but its unhandled error event would end the
+    // process.
     this.#piscina.on('error', () => undefined);
     this.ready = Promise.all(this.#lanes.map((_, lane) => this.#piscina.run(taskFor(lane, []))));
-    // Who closes the pool before it was ready need not ask.
+    // Avoids an unhandled rejection when the pool is closed before it is ready.
     this.ready.catch(() => undefined);
   }
 
@@ -78,14 +79,14 @@ export class VerifyPool {
     return this.#lanes.reduce((sum, lane) => sum + lane.waiting.length, 0);
   }
 
-  /** Undefined when too many envelopes wait already. */
+  /** Returns undefined when the queue is full. */
   verify(envelope: Envelope): Promise<Verification> | undefined {
     const index = shardOf(envelope.deviceId, this.#lanes.length);
     const lane = this.#lanes[index];
     if (lane === undefined || lane.waiting.length >= MAX_WAITING_PER_LANE) return undefined;
     return new Promise((settle, fail) => {
       lane.waiting.push({ envelope, settle, fail });
-      // The rest of this event-loop turn may bring more for the same batch.
+      // Deferred, so that envelopes from the same event-loop iteration join the batch.
       if (lane.waiting.length === 1) setImmediate(() => this.#send(lane, index));
     });
   }
@@ -108,16 +109,16 @@ export class VerifyPool {
     }
   }
 
-  async #run(batch: readonly Waiting[], index: number): Promise<void> {
+  async #run(batch: readonly QueuedEnvelope[], index: number): Promise<void> {
     const task = taskFor(index, batch);
     const startedMs = performance.now();
     try {
       const verified = await this.#piscina.run(task, { transferList: [task.bytes.buffer] });
       this.#observeSeconds((performance.now() - startedMs) / 1000);
-      const verifications = fromColumns(verified);
+      const verifications = fromVerifiedBatch(verified);
       for (const [position, waiting] of batch.entries()) {
         const verification = verifications[position];
-        if (verification === undefined) waiting.fail(new Error('a verify thread answered for fewer envelopes'));
+        if (verification === undefined) waiting.fail(new Error('a verify thread returned too few results'));
         else waiting.settle(verification);
       }
     } catch (error) {
@@ -126,8 +127,8 @@ export class VerifyPool {
   }
 }
 
-function taskFor(lane: number, batch: readonly Waiting[]) {
-  return { ...packTogether(batch), [queueOptionsSymbol]: { lane } };
+function taskFor(lane: number, batch: readonly QueuedEnvelope[]) {
+  return { ...toVerifyBatch(batch), [queueOptionsSymbol]: { lane } };
 }
 
 function laneOf(task: PiscinaTask): number {
@@ -135,7 +136,7 @@ function laneOf(task: PiscinaTask): number {
   return typeof options === 'object' && options !== null && 'lane' in options ? Number(options.lane) : 0;
 }
 
-function packTogether(batch: readonly Waiting[]): VerifyBatch & { readonly bytes: Uint8Array<ArrayBuffer> } {
+function toVerifyBatch(batch: readonly QueuedEnvelope[]): VerifyBatch & { readonly bytes: Uint8Array<ArrayBuffer> } {
   const lengths: number[] = [];
   let length = 0;
   for (const { envelope } of batch) {
@@ -153,7 +154,7 @@ function packTogether(batch: readonly Waiting[]): VerifyBatch & { readonly bytes
     append(envelope.signed);
     append(envelope.content);
   }
-  const column = <Name extends keyof EnvelopeHead>(name: Name): EnvelopeHead[Name][] =>
+  const column = <Name extends keyof EnvelopeMetadata>(name: Name): EnvelopeMetadata[Name][] =>
     batch.map(({ envelope }) => envelope[name]);
   return {
     deviceId: column('deviceId'),

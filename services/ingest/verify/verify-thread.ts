@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
 import { createVerifier } from '../../../platform/crypto/create-verifier.ts';
 import type { VerifyBatch } from './envelope.ts';
-import { toColumns, type VerifiedBatch } from './verified-batch.ts';
+import { toVerifiedBatch, type VerifiedBatch } from './verified-batch.ts';
 import { verifyEnvelope } from './verify-envelope.ts';
 
 export const verifyThreadOptionsSchema = z.object({
@@ -16,7 +16,7 @@ export const verifyThreadOptionsSchema = z.object({
 const options = verifyThreadOptionsSchema.parse(workerData);
 const verifier = createVerifier(options.verifier, options.maxCachedKeys);
 
-/** The one task of the pool. A bad envelope is an answer, never an exception. */
+/** Task of the verify pool. An invalid envelope yields a result, never an exception. */
 export default function verifyBatch(batch: VerifyBatch): VerifiedBatch {
   const { bytes, lengths } = batch;
   let at = 0;
@@ -44,5 +44,5 @@ export default function verifyBatch(batch: VerifyBatch): VerifiedBatch {
       options,
     ),
   );
-  return toColumns(verifications);
+  return toVerifiedBatch(verifications);
 }

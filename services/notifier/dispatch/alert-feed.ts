@@ -7,7 +7,7 @@ import {
 } from '../../../contracts/alerts/alert-transition.ts';
 import { compareCursors, FIRST_CURSOR, parseCursor } from '../../../contracts/alerts/cursor.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -84,7 +84,9 @@ export class AlertFeed {
     const { redis } = this.#context;
     do {
       const entries = await redis.xrange(redisKeys.alerts, `(${this.cursor}`, '+', 'COUNT', READ_COUNT);
-      await this.#applyTransitions(entries.map(([id, fields]) => ({ id, value: fieldOf(fields, TRANSITION_FIELD) })));
+      await this.#applyTransitions(
+        entries.map(([id, fields]) => ({ id, value: streamFieldValue(fields, TRANSITION_FIELD) })),
+      );
     } while (this.#isBehind);
     const results = await redis.xrange(redisKeys.notifyResults, `(${this.resultsCursor}`, '+');
     this.#applyResults(results.map(([id, fields]) => ({ id, fields })));
@@ -156,7 +158,7 @@ export class AlertFeed {
 
   #applyResults(entries: readonly { readonly id: string; readonly fields: readonly string[] }[]): void {
     for (const { id, fields } of entries) {
-      for (const result of JSON.parse(fieldOf(fields, 'results') ?? '[]') as JobMessageResult[])
+      for (const result of JSON.parse(streamFieldValue(fields, 'results') ?? '[]') as JobMessageResult[])
         this.#dispatcher.jobs.finish(result);
       if (isCursorAfter(id, this.resultsCursor)) this.resultsCursor = id;
     }

@@ -1,6 +1,6 @@
 import type { Pool, PoolClient } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -45,7 +45,7 @@ export async function flushHistory(redis: Redis, database: Pool): Promise<void> 
     if (entries.length === 0) return;
     await write(
       database,
-      entries.map(([, fields]) => JSON.parse(fieldOf(fields, 'history') ?? '') as HistoryEntry),
+      entries.map(([, fields]) => JSON.parse(streamFieldValue(fields, 'history') ?? '') as HistoryEntry),
     );
     await redis.xdel(redisKeys.notifyHistory, ...entries.map(([id]) => id));
     if (entries.length < ENTRY_BATCH_SIZE) return;

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { proofPath } from '../../../contracts/redis/probe-device.ts';
+import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import { openProver, type ProverIdentity } from '../../../control/system/health/open-prover.ts';
@@ -104,7 +104,10 @@ export class HealthProbe {
       const isWorkerFault = sent.isRejected && parts.some(([link, failure]) => link === 'worker' && failure !== null);
       return [['ingest', isWorkerFault ? null : sent.failure], ...parts];
     }
-    const wasEvaluated = await until(async () => (await redis.get(redisKeys.proof)) === sent.nonce, WORKER_TIMEOUT_MS);
+    const wasEvaluated = await until(
+      async () => (await redis.get(redisKeys.lastProbeNonce)) === sent.nonce,
+      WORKER_TIMEOUT_MS,
+    );
     if (!wasEvaluated) {
       const late = 'no worker evaluated the test reading in time';
       return [
@@ -115,7 +118,7 @@ export class HealthProbe {
     }
     const hasReachedBroadcaster = async (): Promise<boolean> =>
       broadcasterUrl === undefined ||
-      (await this.#requestBroadcaster(new URL(proofPath(sent.nonce), broadcasterUrl))) === 200;
+      (await this.#requestBroadcaster(new URL(probeStatusPath(sent.nonce), broadcasterUrl))) === 200;
     const wasBroadcast = await until(hasReachedBroadcaster, BROADCASTER_TIMEOUT_MS);
     return [
       ...([

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
-import { PROOF_METRIC, PROOF_UNIT } from '../../../contracts/redis/probe-device.ts';
+import { PROBE_METRIC, PROBE_UNIT } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ProverIdentity } from '../../../control/system/health/open-prover.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
@@ -34,7 +34,7 @@ export async function sendProbeReading({ identity, redis, ingestUrl }: ProbeTarg
     return { failure: 'the API key of the probe is not registered yet', isRejected: true, isUnknown: true };
   }
   const nowUs = Math.floor((performance.timeOrigin + performance.now()) * 1000);
-  const body = JSON.stringify([{ n: PROOF_METRIC, u: PROOF_UNIT, t: nowUs / 1e6, v: 1 }]);
+  const body = JSON.stringify([{ n: PROBE_METRIC, u: PROBE_UNIT, t: nowUs / 1e6, v: 1 }]);
   const { nonce, headers } = signPack(body, signer, nowUs);
   try {
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { FIRST_CURSOR } from '../../../contracts/alerts/cursor.ts';
 import { channelHealthField, NOTIFY_CURSOR_FIELD } from '../../../contracts/redis/probe-record.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import type { JobMessageResult } from '../send-job.ts';
@@ -123,9 +123,9 @@ export class NotifierStore {
     const group = z
       .array(z.array(z.coerce.string()))
       .parse(groups)
-      .find((flat) => fieldOf(flat, 'name') === consumerGroups.notify);
+      .find((flat) => streamFieldValue(flat, 'name') === consumerGroups.notify);
     if (group === undefined) return FIRST_CURSOR;
-    if (fieldOf(group, 'pending') === '0') return fieldOf(group, 'last-delivered-id') ?? FIRST_CURSOR;
+    if (streamFieldValue(group, 'pending') === '0') return streamFieldValue(group, 'last-delivered-id') ?? FIRST_CURSOR;
     const [, oldest] = await this.#redis.xpending(redisKeys.alerts, consumerGroups.notify);
     const [before] = await this.#redis.xrevrange(redisKeys.alerts, `(${String(oldest)}`, '-', 'COUNT', 1);
     return before?.[0] ?? FIRST_CURSOR;

@@ -5,7 +5,7 @@ import {
   TRANSITION_FIELD,
 } from '../../../contracts/alerts/alert-transition.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import type { WorkerObservers } from '../observers.ts';
 import { StoreStreamLoop, type StreamConnections } from '../store-stream-loop.ts';
 import type { AlertStore, StoredTransition } from './alert-store.ts';
@@ -23,7 +23,7 @@ export class StoreAlertsLoop extends StoreStreamLoop<StoredTransition> {
           log.error({ entry: id }, 'a transition cannot be read; it is not stored');
           return undefined;
         }
-        const asked = fieldOf(fields, AUDIT_CONTEXT_FIELD);
+        const asked = streamFieldValue(fields, AUDIT_CONTEXT_FIELD);
         return { cursor: id, transition, ...(asked !== undefined && { asked: parseTransitionAuditContext(asked) }) };
       },
       store: async (transitions) => {

@@ -4,7 +4,7 @@ import {
   parseQuorumCheckpoint,
 } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
 import { Quorums, type QuorumDecision } from '../../../core/detection/quorum/quorums.ts';
@@ -160,7 +160,7 @@ export class AssociateLoop {
     const entries = await redis.xrange(redisKeys.triggers, String(sinceMs), position);
     const rules = entries.length === 0 ? [] : (await registry.rules()).quorums;
     for (const [id, fields] of entries) {
-      const logged = parseTrigger(id, fieldOf(fields, TRIGGER_FIELD) ?? '');
+      const logged = parseTrigger(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
       if (logged !== undefined) quorums.restoreMotion(rules, logged.news, Date.now() * 1000);
     }
   }

@@ -1,4 +1,4 @@
-import { HeardReader, ruleOfHeardField } from '../../../contracts/redis/presence.ts';
+import { PresenceReader, ruleOfPresenceField } from '../../../contracts/redis/presence.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Heard } from '../../../core/detection/quorum/heard.ts';
 import type { HeardByRule } from '../../../core/detection/quorum/quorums.ts';
@@ -11,7 +11,7 @@ const FORGET_AFTER_US = 86_400e6;
 const READ_AT_LEAST_EVERY_MS = 2000;
 
 interface Shard {
-  readonly reader: HeardReader;
+  readonly reader: PresenceReader;
   heard: ReadonlyMap<string, Heard>;
   version: string | null;
   readAtMs: number;
@@ -32,7 +32,7 @@ export class HeardDevices {
   constructor(redis: Redis, shardCount: number) {
     this.#redis = redis;
     this.#shards = Array.from({ length: shardCount }, () => {
-      return { reader: new HeardReader(), heard: new Map(), version: null, readAtMs: -Infinity };
+      return { reader: new PresenceReader(), heard: new Map(), version: null, readAtMs: -Infinity };
     });
   }
 
@@ -45,10 +45,10 @@ export class HeardDevices {
 
   async #readShard(shard: Shard, number: number, nowUs: number): Promise<void> {
     // Before the hash: what is written in between is read the next time.
-    const version = await this.#redis.get(redisKeys.heardVersion(number));
+    const version = await this.#redis.get(redisKeys.presenceVersion(number));
     const isSame = version !== null && version === shard.version;
     if (isSame && performance.now() - shard.readAtMs < READ_AT_LEAST_EVERY_MS) return;
-    const key = redisKeys.heard(number);
+    const key = redisKeys.presence(number);
     const { heard, unreadable } = shard.reader.read(await this.#redis.hgetall(key));
     const forgotten = [...unreadable];
     for (const [field, one] of heard) {
@@ -57,7 +57,8 @@ export class HeardDevices {
         forgotten.push(field);
       } else if (shard.heard.get(field) !== one) this.#keep(field, one);
     }
-    for (const [field, { device }] of shard.heard) if (!heard.has(field)) this.#drop(ruleOfHeardField(field), device);
+    for (const [field, { device }] of shard.heard)
+      if (!heard.has(field)) this.#drop(ruleOfPresenceField(field), device);
     shard.heard = heard;
     shard.version = version;
     shard.readAtMs = performance.now();
@@ -65,7 +66,7 @@ export class HeardDevices {
   }
 
   #keep(field: string, one: Heard): void {
-    const rule = ruleOfHeardField(field);
+    const rule = ruleOfPresenceField(field);
     const known = this.#byRule.get(rule) ?? new Map<string, Heard>();
     this.#byRule.set(rule, known);
     const before = known.get(one.device)?.position;

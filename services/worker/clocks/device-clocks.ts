@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { addClockSample, estimateClockOffset, sampleClock } from '../../../core/telemetry/clock-offset.ts';
+import { addClockSample, estimateClockOffset, sampleClockOffset } from '../../../core/telemetry/clock-offset.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
 /** What the envelopes of one device have said since the last flush. */
@@ -27,7 +27,7 @@ export class DeviceClocks {
     for (const pack of packs) {
       let newestReadingUs = pack.created_us;
       for (const timeUs of pack.time_us) if (timeUs > newestReadingUs) newestReadingUs = timeUs;
-      const sampleMs = sampleClock({ createdUs: pack.created_us, receivedUs: pack.received_us, newestReadingUs });
+      const sampleMs = sampleClockOffset({ createdUs: pack.created_us, receivedUs: pack.received_us, newestReadingUs });
       if (sampleMs !== undefined) this.#add(pack.device, { sampleMs, envelopes: 1, receivedUs: pack.received_us });
     }
   }

@@ -78,7 +78,7 @@ export class DemoCleaner {
       devices.length === 0
         ? []
         : [
-            redisKeys.refusals,
+            redisKeys.rejections,
             ...[redisKeys.contacts, redisKeys.sensors, redisKeys.sensorProblems].flatMap((key) =>
               this.#shards.map(key),
             ),

@@ -1,5 +1,5 @@
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
-import { PROVER } from '../../../contracts/redis/probe-device.ts';
+import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
 import { channelIn } from '../../../platform/redis/channel-in.ts';
@@ -242,9 +242,9 @@ export class DetectLoop {
     detector.states.downtime = this.#downtime.at(entryUs);
     // Whatever the entry is: what time changes has its place behind the one before.
     if (this.#mayChange(detector)) await this.#advanceTime(work, entryUs);
-    if (pack?.device === PROVER) {
+    if (pack?.device === PROBE_DEVICE_ID) {
       const proof = String(pack.nonce);
-      telling.send(PROVER, () => this.#passOn(proof));
+      telling.send(PROBE_DEVICE_ID, () => this.#passOn(proof));
       detector.advance(id);
       return { zones: [], tookMs: 0 };
     }
@@ -267,8 +267,8 @@ export class DetectLoop {
 
   /** As an alert would go, and beside them. */
   async #passOn(proof: string): Promise<void> {
-    const channel = channelIn(this.#connections.redis, redisChannels.proofs);
-    await this.#prove([redisKeys.proof], [proof, PROOF_KEPT_S, channel]);
+    const channel = channelIn(this.#connections.redis, redisChannels.probes);
+    await this.#prove([redisKeys.lastProbeNonce], [proof, PROOF_KEPT_S, channel]);
   }
 
   async #dismissUnwatched({ shard, detection, telling }: ShardWork, nowUs: number): Promise<void> {

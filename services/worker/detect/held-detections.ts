@@ -1,6 +1,6 @@
 import { parseDetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
-import { HeardReader } from '../../../contracts/redis/presence.ts';
-import { parseContacts, parseIntake } from '../../../contracts/redis/intake.ts';
+import { PresenceReader } from '../../../contracts/redis/presence.ts';
+import { parseContacts, parseIngestCounts } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
@@ -146,7 +146,7 @@ export class HeldDetections {
             redisKeys.detect(shard),
             redisKeys.lease(shard),
             redisKeys.contacts(shard),
-            redisKeys.intake(shard),
+            redisKeys.ingestCounts(shard),
             redisKeys.sensors(shard),
             redisKeys.sensorProblems(shard),
           ],
@@ -164,7 +164,7 @@ export class HeldDetections {
       [...this.#detections].map(async ([shard, { detector }]) => {
         const heard = detector.takeHeard();
         if (Object.keys(heard).length === 0) return;
-        await this.#hear([redisKeys.heard(shard), redisKeys.heardVersion(shard)], Object.entries(heard).flat());
+        await this.#hear([redisKeys.presence(shard), redisKeys.presenceVersion(shard)], Object.entries(heard).flat());
       }),
     );
   }
@@ -186,7 +186,7 @@ export class HeldDetections {
         for (const field of checkpoint.unreadable ?? []) {
           this.#log.error({ shard, field }, 'a state cannot be read; its rule measures anew');
         }
-        const { heard, unreadable } = new HeardReader().read(await this.#redis.hgetall(redisKeys.heard(shard)));
+        const { heard, unreadable } = new PresenceReader().read(await this.#redis.hgetall(redisKeys.presence(shard)));
         for (const field of unreadable) this.#log.error({ shard, field }, 'who was heard cannot be read');
         const detector = new ShardDetector(checkpoint, {
           active: active.get(shard) ?? new Set(),
@@ -197,7 +197,7 @@ export class HeldDetections {
         });
         const intake = new ShardIntake(
           parseContacts(await this.#redis.hgetall(redisKeys.contacts(shard))),
-          parseIntake(await this.#redis.hgetall(redisKeys.intake(shard))),
+          parseIngestCounts(await this.#redis.hgetall(redisKeys.ingestCounts(shard))),
         );
         this.#detections.set(shard, { detector, intake, unkept: new UnkeptChanges(), token });
       }),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { formatRuleWork } from '../../../contracts/redis/detection-lag.ts';
+import { formatRuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { askedTogether } from '../../../platform/redis/asked-together.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -53,7 +53,7 @@ export class LagReports {
   async #tell(places: readonly DetectPlace[]): Promise<readonly number[]> {
     const reply = await this.#report(
       places.flatMap(({ shard }) => [redisKeys.readings(shard), redisKeys.detectLag(shard)]),
-      [HOLDS_MS, ...places.flatMap(({ shard, position }) => [position, formatRuleWork(this.#times.of(shard))])],
+      [HOLDS_MS, ...places.flatMap(({ shard, position }) => [position, formatRuleEngineLoad(this.#times.of(shard))])],
     );
     return lagsSchema.parse(reply);
   }

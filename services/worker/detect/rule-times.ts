@@ -1,4 +1,4 @@
-import type { RuleWork } from '../../../contracts/redis/detection-lag.ts';
+import type { RuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
 
 /** A pack that takes rules less than this is judged by its size. */
 const MUCH_US = 1000;
@@ -50,7 +50,7 @@ export class RuleTimes {
     this.#lookedAtMs = nowMs;
   }
 
-  of(shard: number): RuleWork {
+  of(shard: number): RuleEngineLoad {
     const known = [...(this.#costs.get(shard) ?? [])].flatMap(([device, { us }]) =>
       us === undefined ? [] : [[device, us] as const],
     );

@@ -1,7 +1,7 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { formatDetectCheckpoint, type DetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
-import { formatHeard, heardField } from '../../../contracts/redis/presence.ts';
+import { formatPresence, presenceField } from '../../../contracts/redis/presence.ts';
 import {
   nonNumericMetricsOf,
   numericReadingsOf,
@@ -226,7 +226,7 @@ export class ShardDetector {
     const fields: Record<string, string> = {};
     for (const field of this.#heardAnew) {
       const heard = this.#heard.get(field);
-      if (heard !== undefined) fields[field] = formatHeard(heard);
+      if (heard !== undefined) fields[field] = formatPresence(heard);
     }
     this.#heardAnew.clear();
     return fields;
@@ -236,9 +236,9 @@ export class ShardDetector {
     // A stuck sensor would count as a witness that felt nothing.
     if (this.sensors.of(device.id).isStuck) return;
     const hearing = hearingOf(targetOf(device), rules, pack);
-    const before = (rule: string): Heard | undefined => this.#heard.get(heardField(rule, device.id));
+    const before = (rule: string): Heard | undefined => this.#heard.get(presenceField(rule, device.id));
     for (const [rule, heard] of noteHeard(placedDeviceOf(device), hearing, pack.seenUs, before)) {
-      const field = heardField(rule, device.id);
+      const field = presenceField(rule, device.id);
       this.#heard.set(field, heard);
       this.#heardAnew.add(field);
     }

@@ -1,6 +1,12 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { formatContact, formatIntake, intakeField, quarterOf, type Intake } from '../../../contracts/redis/intake.ts';
-import { meet, type Contact } from '../../../core/telemetry/contact.ts';
+import {
+  formatContact,
+  formatIngestCounts,
+  ingestCountsField,
+  quarterHourStartS,
+  type IngestCounts,
+} from '../../../contracts/redis/ingest-counts.ts';
+import { updateLastSeen, type LastSeen } from '../../../core/telemetry/last-seen.ts';
 
 /** What waited longer is counted as if it had come then: older quarters are closed. */
 const LONGEST_WAIT_MS = 5 * 3_600_000;
@@ -18,12 +24,12 @@ export interface ChangedIntake {
  * counted: what is read again after a crash is not counted twice.
  */
 export class ShardIntake {
-  readonly #contacts: Map<string, Contact>;
-  readonly #figures: Map<string, Intake>;
+  readonly #contacts: Map<string, LastSeen>;
+  readonly #figures: Map<string, IngestCounts>;
   readonly #heard = new Set<string>();
   readonly #counted = new Set<string>();
 
-  constructor(contacts: Map<string, Contact>, figures: Map<string, Intake>) {
+  constructor(contacts: Map<string, LastSeen>, figures: Map<string, IngestCounts>) {
     this.#contacts = contacts;
     this.#figures = figures;
   }
@@ -38,12 +44,12 @@ export class ShardIntake {
     for (const timeUs of times) if (timeUs > newestUs) newestUs = timeUs;
     this.#contacts.set(
       device,
-      meet(this.#contacts.get(device), { receivedUs, newestUs, readings: times.length, periodUs }),
+      updateLastSeen(this.#contacts.get(device), { receivedUs, newestUs, readings: times.length, periodUs }),
     );
     this.#heard.add(device);
 
-    const fromS = quarterOf(Math.max(receivedUs / 1000, nowMs - LONGEST_WAIT_MS));
-    const field = intakeField(fromS, zones);
+    const fromS = quarterHourStartS(Math.max(receivedUs / 1000, nowMs - LONGEST_WAIT_MS));
+    const field = ingestCountsField(fromS, zones);
     const before = this.#figures.get(field);
     if (before === undefined) this.#forgetClosed(fromS);
     this.#figures.set(field, {
@@ -65,7 +71,7 @@ export class ShardIntake {
     const figures = new Map<string, string>();
     for (const field of this.#counted) {
       const intake = this.#figures.get(field);
-      if (intake !== undefined) figures.set(field, formatIntake(intake));
+      if (intake !== undefined) figures.set(field, formatIngestCounts(intake));
     }
     this.#heard.clear();
     this.#counted.clear();

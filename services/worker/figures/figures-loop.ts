@@ -1,12 +1,12 @@
 import {
-  intakeField,
+  ingestCountsField,
   parseContacts,
-  parseIntake,
-  parseRefusalCounts,
-  type Intake,
-} from '../../../contracts/redis/intake.ts';
+  parseIngestCounts,
+  parseRejectionCounts,
+  type IngestCounts,
+} from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { judgeContact } from '../../../core/telemetry/contact.ts';
+import { connectionStatusOf } from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readExpectations } from '../../../platform/redis/read-expectations.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
@@ -36,26 +36,26 @@ export class FiguresLoop {
   async pass(): Promise<void> {
     const nowMs = Date.now();
     const intake = await this.#readIntake(nowMs);
-    const counts = parseRefusalCounts(await this.#redis.hgetall(redisKeys.refusalCounts));
+    const counts = parseRejectionCounts(await this.#redis.hgetall(redisKeys.rejectionCounts));
     const isNew = ([field, each]: readonly [string, object]) => this.#stored.get(field) !== JSON.stringify(each);
     await this.#store.storeIntake([...intake].filter(isNew).map(([, each]) => each));
     await this.#store.storeRefusals([...counts].filter(isNew).map(([, each]) => each));
     this.#stored = new Map([...intake, ...counts].map(([field, each]) => [field, JSON.stringify(each)]));
     const closed = [...counts].flatMap(([field, { fromS }]) => (isClosed(fromS, nowMs) ? [field] : []));
-    if (closed.length > 0) await this.#redis.hdel(redisKeys.refusalCounts, ...closed);
+    if (closed.length > 0) await this.#redis.hdel(redisKeys.rejectionCounts, ...closed);
     if (nowMs < this.#sampleDueMs) return;
     await this.#sample(nowMs);
     this.#sampleDueMs = nowMs + SAMPLE_EVERY_MS;
   }
 
   /** The sums over all shards: a shard that cannot be read leaves all as it is. */
-  async #readIntake(nowMs: number): Promise<ReadonlyMap<string, Intake>> {
-    const sums = new Map<string, Intake>();
+  async #readIntake(nowMs: number): Promise<ReadonlyMap<string, IngestCounts>> {
+    const sums = new Map<string, IngestCounts>();
     await Promise.all(
       this.#shards.map(async (shard) => {
-        const key = redisKeys.intake(shard);
+        const key = redisKeys.ingestCounts(shard);
         const closed: string[] = [];
-        for (const [field, intake] of parseIntake(await this.#redis.hgetall(key))) {
+        for (const [field, intake] of parseIngestCounts(await this.#redis.hgetall(key))) {
           if (isClosed(intake.fromS, nowMs)) closed.push(field);
           else add(sums, intake);
         }
@@ -72,7 +72,7 @@ export class FiguresLoop {
       [...parseContacts(hash)].map(([device, contact]): SampledDevice => {
         return {
           device,
-          isHeard: judgeContact(contact, nowMs * 1000, expected(device)) !== 'silent',
+          isHeard: connectionStatusOf(contact, nowMs * 1000, expected(device)) !== 'silent',
           packs: contact.packs,
         };
       }),
@@ -84,8 +84,8 @@ export class FiguresLoop {
 
 const isClosed = (fromS: number, nowMs: number): boolean => fromS < nowMs / 1000 - FORGET_AFTER_S;
 
-function add(sums: Map<string, Intake>, intake: Intake): void {
-  const field = intakeField(intake.fromS, intake.zones);
+function add(sums: Map<string, IngestCounts>, intake: IngestCounts): void {
+  const field = ingestCountsField(intake.fromS, intake.zones);
   const before = sums.get(field);
   sums.set(field, {
     ...intake,

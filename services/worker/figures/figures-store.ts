@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { QUARTER_S, type Intake, type RefusalCount } from '../../../contracts/redis/intake.ts';
+import { QUARTER_HOUR_S, type IngestCounts, type RejectionCount } from '../../../contracts/redis/ingest-counts.ts';
 
 /** A device, and what was known of it when somebody looked. */
 export interface SampledDevice {
@@ -20,7 +20,7 @@ export class FiguresStore {
     this.#database = database;
   }
 
-  async storeIntake(intake: readonly Intake[]): Promise<void> {
+  async storeIntake(intake: readonly IngestCounts[]): Promise<void> {
     if (intake.length === 0) return;
     await this.#database.query(
       `INSERT INTO fleet_quarters AS q (time, zones, packs, readings)
@@ -37,7 +37,7 @@ export class FiguresStore {
     );
   }
 
-  async storeRefusals(refusals: readonly RefusalCount[]): Promise<void> {
+  async storeRefusals(refusals: readonly RejectionCount[]): Promise<void> {
     if (refusals.length === 0) return;
     await this.#database.query(
       `INSERT INTO refused_quarters AS q (time, code, device_id, refused)
@@ -76,7 +76,7 @@ export class FiguresStore {
         sampled.map(({ isHeard }) => isHeard),
         sampled.map(({ packs }) => packs),
         Math.floor(nowS / HOUR_S) * HOUR_S,
-        Math.floor(nowS / QUARTER_S) * QUARTER_S,
+        Math.floor(nowS / QUARTER_HOUR_S) * QUARTER_HOUR_S,
       ],
     );
   }

@@ -26,7 +26,7 @@ export class Backlogs {
     this.#held = held;
     this.#readBacklog = openBacklogReader(redis);
     this.#shards = shards;
-    const { persist, storeAlerts, carryOut, storeSecurityEvents } = consumerGroups;
+    const { persist, storeAlerts, executeRequests: carryOut, storeSecurityEvents } = consumerGroups;
     this.#streams = [
       ...shards.map((shard) => watched(shard, 'readings', redisKeys.readings(shard), persist)),
       watched('alerts', 'alerts', redisKeys.alerts, storeAlerts),

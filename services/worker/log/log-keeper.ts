@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { EARLY_SKEW_MS, formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import { MAX_CLOCK_AHEAD_MS, formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { getOfShards } from '../../../platform/redis/asked-together.ts';
@@ -28,7 +28,7 @@ export class LogKeeper {
     if (missing.length > 0) await this.#begin(missing);
     else await this.#recordOthers(epochs);
     await this.#createGroup(redisKeys.alerts, consumerGroups.storeAlerts);
-    await this.#createGroup(redisKeys.requests, consumerGroups.carryOut);
+    await this.#createGroup(redisKeys.requests, consumerGroups.executeRequests);
     await this.#createGroup(redisKeys.securityEvents, consumerGroups.storeSecurityEvents);
   }
 
@@ -42,8 +42,11 @@ export class LogKeeper {
     const createdMs = Date.now();
     const first = await this.#recordBeginning(shards, createdMs);
     for (const shard of shards) {
-      const refuseAtOrBeforeMs = first.has(shard) ? 0 : createdMs + EARLY_SKEW_MS;
-      await this.#redis.setnx(redisKeys.epoch(shard), formatShardEpoch({ createdMs, refuseAtOrBeforeMs }));
+      const refuseAtOrBeforeMs = first.has(shard) ? 0 : createdMs + MAX_CLOCK_AHEAD_MS;
+      await this.#redis.setnx(
+        redisKeys.epoch(shard),
+        formatShardEpoch({ createdMs, rejectAtOrBeforeMs: refuseAtOrBeforeMs }),
+      );
       if (first.has(shard)) this.#log.debug({ shard }, 'the log of a shard has begun');
       else this.#log.warn({ shard }, 'the log of a shard was lost; a new one has begun and refuses older envelopes');
     }

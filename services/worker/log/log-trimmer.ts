@@ -64,7 +64,7 @@ export class LogTrimmer {
   /** What lies beside the shards' logs is read by groups too. */
   async correctOthers(): Promise<void> {
     await this.#correct(redisKeys.alerts, consumerGroups.storeAlerts);
-    await this.#correct(redisKeys.requests, consumerGroups.carryOut);
+    await this.#correct(redisKeys.requests, consumerGroups.executeRequests);
     await this.#correct(redisKeys.securityEvents, consumerGroups.storeSecurityEvents);
   }
 

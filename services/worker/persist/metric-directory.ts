@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
-import { nameSetAside } from '../../../core/telemetry/set-aside.ts';
+import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
 import { bumpRegistryVersion } from '../../../platform/postgres/registry-version.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
@@ -117,7 +117,7 @@ export class MetricDirectory {
       let ofDevice = this.#known.get(row.device_id);
       if (ofDevice === undefined) this.#known.set(row.device_id, (ofDevice = new Map<string, KnownMetric>()));
       ofDevice.set(row.name, metric);
-      const original = nameSetAside.originalOf(row.name);
+      const original = archivedMetricName.originalOf(row.name);
       if (original !== undefined) ofDevice.set(nameBefore(original, row.unit), metric);
     }
   }

@@ -1,5 +1,5 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { PROVER } from '../../../contracts/redis/probe-device.ts';
+import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import type { DeviceClocks } from '../clocks/device-clocks.ts';
 import type { StrayReports } from '../security/stray-reports.ts';
 import type { PositionsStore } from './positions-store.ts';
@@ -22,12 +22,12 @@ export class PackStore {
 
   async store(given: readonly AdmittedPack[]): Promise<StoreResult> {
     const { readings, positions, strays, clocks } = this.#parts;
-    const packs = given.map((pack) => (pack.device === PROVER ? withoutReadings(pack) : pack));
+    const packs = given.map((pack) => (pack.device === PROBE_DEVICE_ID ? withoutReadings(pack) : pack));
     const result = await readings.store(packs);
     // What has no place among the readings says nothing of positions either.
     const storable = packs.filter((_, index) => !result.unstorable.has(index));
     await strays.report(await positions.store(storable));
-    clocks.observe(packs.filter(({ device }) => device !== PROVER));
+    clocks.observe(packs.filter(({ device }) => device !== PROBE_DEVICE_ID));
     return result;
   }
 }

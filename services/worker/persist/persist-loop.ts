@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ADMITTED_PACK_FIELD, parseLogEntry, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { fieldOf } from '../../../contracts/redis/stream-fields.ts';
+import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { pickReadings } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { dataErrorOf, isTimeout } from '../../../platform/postgres/data-error.ts';
 import { GroupReader } from '../../../platform/redis/group-reader.ts';
@@ -176,7 +176,7 @@ function parseEntries(
     for (const { id, value = '', fields } of streams.get(redisKeys.readings(shard)) ?? []) {
       const pack = parseLogEntry(fields);
       if (pack === undefined) {
-        const ownTimes = fieldOf(fields, OWN_TIMES_FIELD);
+        const ownTimes = streamFieldValue(fields, OWN_TIMES_FIELD);
         letters.push({ shard, reason: 'unreadable', entry: id, error: '', pack: value, ownTimes });
       } else entries.push({ shard, id, length: value.length, pack });
     }

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { isHeld, isLate } from '../../../core/telemetry/reading.ts';
+import { isDelayedEnvelope, isLateReading } from '../../../core/telemetry/reading.ts';
 import { CopyRowEncoder, copyRows } from '../../../platform/postgres/copy-rows.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { packAt, readingAt, type OrderedBatch } from './key-order.ts';
@@ -49,8 +49,8 @@ function encodeRows({ packs, places }: OrderedBatch, sums: readonly Sums[]): Buf
     rows.bool(typeof value === 'boolean' ? value : null);
     rows.float8(pack.sum?.[index] ?? null);
     rows.timestamptz(pack.received_us);
-    rows.bool(isLate(timeUs, envelope));
-    rows.bool(isHeld(envelope));
+    rows.bool(isLateReading(timeUs, envelope));
+    rows.bool(isDelayedEnvelope(envelope));
     for (const each of sums) each.add(device, metricId, timeUs, number);
   }
   return rows.end();

@@ -8,7 +8,7 @@ import {
 } from '../../../platform/postgres/binary-array.ts';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
-import { isHeld, isLate } from '../../../core/telemetry/reading.ts';
+import { isDelayedEnvelope, isLateReading } from '../../../core/telemetry/reading.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { inKeyOrder, packAt, readingAt, type NumberedPack, type OrderedBatch } from './key-order.ts';
 import type { MetricDirectory } from './metric-directory.ts';
@@ -176,8 +176,8 @@ function columnsOf({ packs, places }: OrderedBatch): Columns {
     columns.bool.push(typeof value === 'boolean' ? value : null);
     columns.sum.push(pack.sum?.[index] ?? null);
     columns.receivedUs.push(pack.received_us);
-    columns.late.push(isLate(timeUs, envelope));
-    columns.held.push(isHeld(envelope));
+    columns.late.push(isLateReading(timeUs, envelope));
+    columns.held.push(isDelayedEnvelope(envelope));
   }
   return columns;
 }

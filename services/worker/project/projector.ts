@@ -102,7 +102,7 @@ export class Projector {
 
   async #raiseTrust(trust: string, whole: boolean): Promise<void> {
     const shards = Array.from({ length: this.#shardCount }, (_, shard) => shard);
-    await Promise.all(shards.map((shard) => this.#raise([redisKeys.trust(shard)], [trust, whole ? '1' : ''])));
+    await Promise.all(shards.map((shard) => this.#raise([redisKeys.trustVersion(shard)], [trust, whole ? '1' : ''])));
     this.#trust = trust;
   }
 

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { PROOF_METRIC, PROOF_UNIT, PROVER_KEY } from '../../../contracts/redis/probe-device.ts';
+import { PROBE_METRIC, PROBE_UNIT, PROBE_KEY_ID } from '../../../contracts/redis/probe-device.ts';
 import type {
   ApiKeyRecord,
   DeviceRecordJson,
@@ -151,8 +151,8 @@ const ALWAYS = `'not_before_ms', NULL, 'not_after_ms', NULL, 'revoked_at_ms', NU
 const PROVERS = `
   SELECT json_build_object(
     'id', p.id, 'class', 'fixed', 'disabled', false, 'site', NULL, 'owner', NULL, 'position', NULL, 'status', 'Test',
-    'tags', json_build_array(), 'zones', json_build_array(), 'metrics', json_build_object('${PROOF_METRIC}', '${PROOF_UNIT}'),
-    'keys', json_build_object('${PROVER_KEY}', json_build_object(
+    'tags', json_build_array(), 'zones', json_build_array(), 'metrics', json_build_object('${PROBE_METRIC}', '${PROBE_UNIT}'),
+    'keys', json_build_object('${PROBE_KEY_ID}', json_build_object(
       'public_key', ${base64url('p.public_key')}, 'thumbprint', p.thumbprint, ${ALWAYS}))) AS record,
     p.api_key_id, json_build_object('device', p.id, 'hash', ${base64url('p.api_key_hash')}, ${ALWAYS}) AS api_key
   FROM prover p WHERE p.registry_version > $1`;

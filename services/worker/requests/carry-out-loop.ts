@@ -3,8 +3,8 @@ import {
   encodeRequestState,
   parseRegistryRequest,
   REGISTRY_REQUEST_FIELD,
-  REQUEST_STATE_KEPT_S,
-  stateOf,
+  REQUEST_STATE_TTL_S,
+  requestStateOf,
   type RegistryRequest,
   type RequestOutcome,
 } from '../../../contracts/redis/registry-request.ts';
@@ -35,7 +35,7 @@ export class CarryOutLoop {
   ) {
     this.#reader = new GroupReader({
       reader: connections.reader,
-      group: consumerGroups.carryOut,
+      group: consumerGroups.executeRequests,
       consumer: CONSUMER,
       field: REGISTRY_REQUEST_FIELD,
       count: () => READ_COUNT,
@@ -66,10 +66,10 @@ export class CarryOutLoop {
     } else {
       const outcome = await executeRegistryRequest(this.#stores, request);
       this.#report(request, outcome);
-      const state = encodeRequestState(stateOf(request, outcome));
-      await this.#redis.set(redisKeys.requestState(request.id), state, 'EX', REQUEST_STATE_KEPT_S);
+      const state = encodeRequestState(requestStateOf(request, outcome));
+      await this.#redis.set(redisKeys.requestState(request.id), state, 'EX', REQUEST_STATE_TTL_S);
     }
-    await this.#redis.xack(redisKeys.requests, consumerGroups.carryOut, id);
+    await this.#redis.xack(redisKeys.requests, consumerGroups.executeRequests, id);
     // The length of the stream is the backlog that ingest bounds.
     await this.#redis.xdel(redisKeys.requests, id);
   }

@@ -88,7 +88,7 @@ test('why a device is silent that sends is told by its last refusal', async () =
     since_ms: atMs,
     count: 2,
   };
-  await api.stores.redis.hset(redisKeys.refusals, 'silent-a', JSON.stringify([refusal]));
+  await api.stores.redis.hset(redisKeys.rejections, 'silent-a', JSON.stringify([refusal]));
   assert.equal((await list('')).items[0]?.refused, 'timestamp-skew');
 });
 

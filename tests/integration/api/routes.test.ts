@@ -33,7 +33,7 @@ before(async () => {
   await region.sumUp();
   const [from, to] = [nowMs - 3_600_000, nowMs + 60_000].map((ms) => new Date(ms).toISOString());
   made.set('range', `from=${from}&to=${to}`);
-  await api.stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.carryOut, '0', 'MKSTREAM');
+  await api.stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.executeRequests, '0', 'MKSTREAM');
   workers = [await startStoringAlerts(api.stores), startRegistryWorker(api.stores)];
   const log = new AlertLog(api.stores.redis);
   for (const [index, zone] of (['north', 'south'] as const).entries()) {

@@ -178,9 +178,9 @@ test('what Redis has counted is forgotten once its time is over', async () => {
   await using api = await openApi();
   const region = await ObservedRegion.open(api.stores);
   const closed = `${Math.floor(Date.now() / 900_000 - 40) * 900}`;
-  await api.stores.redis.hset(redisKeys.intake(0), `${closed}|north`, '[5,50]');
-  await api.stores.redis.hset(redisKeys.refusalCounts, `${closed}|replay-detected|`, '5');
+  await api.stores.redis.hset(redisKeys.ingestCounts(0), `${closed}|north`, '[5,50]');
+  await api.stores.redis.hset(redisKeys.rejectionCounts, `${closed}|replay-detected|`, '5');
   await region.sumUp();
-  assert.deepEqual(await api.stores.redis.hgetall(redisKeys.intake(0)), {});
-  assert.deepEqual(await api.stores.redis.hgetall(redisKeys.refusalCounts), {});
+  assert.deepEqual(await api.stores.redis.hgetall(redisKeys.ingestCounts(0)), {});
+  assert.deepEqual(await api.stores.redis.hgetall(redisKeys.rejectionCounts), {});
 });

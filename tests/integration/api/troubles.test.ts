@@ -81,7 +81,7 @@ test('a wrong clock is told with what it costs', async () => {
   await api.stores.database.query(`UPDATE device_clocks SET offset_ms = 45000 WHERE device_id = 'north-1'`);
   const atMs = Date.now() + 1000;
   const refusal = { code: 'timestamp-skew', detail: '', at_ms: atMs, since_ms: atMs, count: 1 };
-  await api.stores.redis.hset(redisKeys.refusals, 'north-1', JSON.stringify([refusal]));
+  await api.stores.redis.hset(redisKeys.rejections, 'north-1', JSON.stringify([refusal]));
   const clocks = (await troublesOf(api, ['north'])).find(({ kind }) => kind === 'clocks-off');
   assert.deepEqual(clocks, {
     kind: 'clocks-off',

@@ -42,7 +42,7 @@ export async function openPlatform() {
     return resource;
   };
   await stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
-  await stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.carryOut, '0', 'MKSTREAM');
+  await stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.executeRequests, '0', 'MKSTREAM');
   own(
     await startBroadcasterHere(stores.server.url, {
       TELLTALE_BROADCASTER_PORT: port,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { formatContact } from '../../../contracts/redis/intake.ts';
+import { formatContact } from '../../../contracts/redis/ingest-counts.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';

@@ -124,7 +124,7 @@ before(async () => {
   stores = await openWorkerStores();
   const keyRing = KeyRing.parse(KeyRing.createKey('test'));
   people = { database: stores.database, keyRing, passwords: new PasswordHasher() };
-  await stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.carryOut, '0', 'MKSTREAM');
+  await stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.executeRequests, '0', 'MKSTREAM');
   worker = startRegistryWorker(stores);
 });
 after(async () => {

@@ -29,7 +29,7 @@ after(async () => {
 });
 
 async function beginLog(shard: number, createdMs: number): Promise<void> {
-  await redis.set(redisKeys.epoch(shard), formatShardEpoch({ createdMs, refuseAtOrBeforeMs: 0 }));
+  await redis.set(redisKeys.epoch(shard), formatShardEpoch({ createdMs, rejectAtOrBeforeMs: 0 }));
 }
 
 const admit = (device: string, nonce: number) =>

@@ -44,7 +44,7 @@ test('a log that nobody has begun, and another one than the caller knows, admit 
 
 test('a log refuses what was created up to its border, and nothing after it', async () => {
   const script = createAdmitScript(logs, 64);
-  const epoch = formatShardEpoch({ createdMs: CREATED_MS, refuseAtOrBeforeMs: CREATED_MS });
+  const epoch = formatShardEpoch({ createdMs: CREATED_MS, rejectAtOrBeforeMs: CREATED_MS });
   const shard = await logs.begin(epoch);
   const envelopes = [-1, 0, 1].map((offsetMs) => createAdmittable(10 + offsetMs, { createdMs: CREATED_MS + offsetMs }));
   const reply = await run(script, shard, epoch, envelopes);

@@ -28,7 +28,7 @@ test('a number in another spelling is refused with the right one, and texts go o
   const device = await platform.addDevice();
   assert.equal(
     await refusal(device, [{ n: 'temp', u: 'Cel', vs: '45,5' }]),
-    '/0/vs 45,5 is no number: write 45.5, as "v"',
+    '/0/vs 45,5 is not a number: write 45.5, as "v"',
   );
   assert.match(await refusal(device, [{ n: 'temp', vs: '\u22125' }]), /write -5, as "v"/);
   assert.match(await refusal(device, [{ n: 'temp', vs: '21.5°C' }]), /write 21\.5 with the unit Cel/);
@@ -55,7 +55,7 @@ test('a number in another spelling is refused with the right one, and texts go o
   );
   await learnMetrics(device);
   assertAccepted(await send(platform.port, device.pack([{ n: 'codes', vs: '12,5', t: -1 }])), 1);
-  assert.match(await refusal(device, [{ n: 'level', vs: '20,5' }]), /20,5 is no number: write 20\.5/);
+  assert.match(await refusal(device, [{ n: 'level', vs: '20,5' }]), /20,5 is not a number: write 20\.5/);
 });
 
 test('a metric that was there before anybody looked goes on as it is', async () => {
@@ -93,7 +93,7 @@ test('one broken sensor is named, so that the others can be sent without it', as
   const problem = assertProblem(await send(platform.port, device.request({ body })), 400, 'malformed-body');
   assert.equal(
     problem.detail,
-    'the content is not JSON: the record of temp: nan is no value: leave the record out until there is one',
+    'the content is not JSON: the record of temp: nan is not a value: omit the record until there is one',
   );
   assert.match(
     await refusal(device, [

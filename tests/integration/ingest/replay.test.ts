@@ -129,7 +129,7 @@ test('64 clients with envelopes of their own are all accepted, each once', async
 test('a new log refuses what was signed before it and the clock skew after it, so that nothing old is replayed', async () => {
   const device = await platform.addDevice();
   const nowS = Math.floor(Date.now() / 1000);
-  await platform.registry.replaceEpoch(device, { createdMs: Date.now(), refuseAtOrBeforeMs: nowS * 1000 });
+  await platform.registry.replaceEpoch(device, { createdMs: Date.now(), rejectAtOrBeforeMs: nowS * 1000 });
   for (const createdS of [nowS - 200, nowS - 1, nowS]) {
     assertProblem(await send(platform.port, device.request({ createdS })), 409, 'nonce-too-old');
   }

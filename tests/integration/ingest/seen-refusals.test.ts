@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { parseRefusals, type Refusal } from '../../../contracts/redis/refusal.ts';
+import { parseDeviceRejections, type DeviceRejection } from '../../../contracts/redis/rejection.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { Registry } from '../../support/registry.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -18,8 +18,8 @@ before(async () => {
 });
 after(() => platform[Symbol.asyncDispose]());
 
-const refusalsOf = async ({ id }: SignedDevice): Promise<readonly Refusal[]> =>
-  parseRefusals(await platform.stores.redis.hget(redisKeys.refusals, id));
+const refusalsOf = async ({ id }: SignedDevice): Promise<readonly DeviceRejection[]> =>
+  parseDeviceRejections(await platform.stores.redis.hget(redisKeys.rejections, id));
 
 const telltale = (...args: readonly string[]) =>
   runTelltale(args, { DATABASE_URL: platform.stores.databaseUrl, REDIS_URL: platform.stores.server.url });
@@ -57,7 +57,7 @@ test('a flood of refusals is a few writes, and names that nobody has are not kep
   await send(platform.port, device.request({ apiKey: 'x', keyId: 'nobody/1' }));
   await eventually(async () => assert.equal((await refusalsOf(device))[0]?.count, 60), 20_000);
   assert.ok((await writes()) - before <= 4);
-  assert.equal(await platform.stores.redis.hget(redisKeys.refusals, 'nobody'), null);
+  assert.equal(await platform.stores.redis.hget(redisKeys.rejections, 'nobody'), null);
 });
 
 test('a device that is retired is refused, and neither its id nor its keys come back by accident', async () => {

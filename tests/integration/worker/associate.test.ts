@@ -175,7 +175,7 @@ test('devices that are online and silent keep a quorum from being reached, and t
   await loop.checkpoint();
   await associate.pass(1);
   assert.deepEqual(await describeTransitions(stores.redis), []);
-  await stores.redis.del(...Array.from(EVERY_SHARD.keys(), (shard) => redisKeys.heard(shard)));
+  await stores.redis.del(...Array.from(EVERY_SHARD.keys(), (shard) => redisKeys.presence(shard)));
   const other = startAssociating(stores);
   await stores.redis.del(redisKeys.associate);
   await other.pass(2);
@@ -229,7 +229,7 @@ test('a damaged state keeps nobody from associating', async () => {
   await using stores = await openWorkerStores();
   await projectQuorum(stores.redis, 3);
   await stores.redis.hset(redisKeys.associate, 'state:shaken-city', '{"open":null}');
-  await stores.redis.hset(redisKeys.heard(0), 'shaken|dev-9', 'nothing');
+  await stores.redis.hset(redisKeys.presence(0), 'shaken|dev-9', 'nothing');
   const { loop } = startDetecting(stores);
   await stores.redis.hset(redisKeys.detect(1), 'state:shaken|dev-1', '{"kind":"threshold"}');
   await shake(stores, [0, 1, 2], nowUs());

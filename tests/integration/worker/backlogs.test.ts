@@ -66,7 +66,7 @@ test('what waits is counted and has an age, read or not, until it is acknowledge
 });
 
 test('the other streams and the dead letters are counted by whoever has them', async () => {
-  await redis.xgroup('CREATE', redisKeys.requests, consumerGroups.carryOut, '0', 'MKSTREAM');
+  await redis.xgroup('CREATE', redisKeys.requests, consumerGroups.executeRequests, '0', 'MKSTREAM');
   await redis.xadd(redisKeys.requests, '*', 'request', '1');
   await redis.xadd(redisKeys.deadLetters(1), '*', 'reason', 'unreadable');
   await redis.xadd(redisKeys.deadLetters(1), '*', 'reason', 'unreadable');

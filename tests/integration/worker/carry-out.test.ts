@@ -47,7 +47,7 @@ async function ask(stores: WorkerStores, request: RegistryRequest): Promise<void
 
 async function openStores(): Promise<WorkerStores> {
   const stores = await openWorkerStores();
-  await stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.carryOut, '0', 'MKSTREAM');
+  await stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.executeRequests, '0', 'MKSTREAM');
   return stores;
 }
 
@@ -74,7 +74,7 @@ async function readTrust(stores: WorkerStores): Promise<unknown> {
 }
 
 async function countUnacknowledged(stores: WorkerStores): Promise<number> {
-  const [count] = await stores.redis.xpending(redisKeys.requests, consumerGroups.carryOut);
+  const [count] = await stores.redis.xpending(redisKeys.requests, consumerGroups.executeRequests);
   return Number(count);
 }
 
@@ -84,7 +84,7 @@ test('a worker that dies between commit and acknowledgement leaves one device, a
   await ask(stores, request);
   // What the dead worker did: read, commit, and nothing more.
   const { redis } = stores;
-  await redis.xreadgroup('GROUP', consumerGroups.carryOut, 'worker', 'STREAMS', redisKeys.requests, '>');
+  await redis.xreadgroup('GROUP', consumerGroups.executeRequests, 'worker', 'STREAMS', redisKeys.requests, '>');
   const first = await executeRegistryRequest(stores, request);
   assert.equal(first.state, 'done');
   const before = await readTrust(stores);
@@ -101,7 +101,7 @@ test('a worker that dies before its commit leaves nothing, and the next one carr
   await using stores = await openStores();
   const request = enrolmentOf('dev-1', await giveToken(stores));
   await ask(stores, request);
-  await stores.redis.xreadgroup('GROUP', consumerGroups.carryOut, 'worker', 'STREAMS', redisKeys.requests, '>');
+  await stores.redis.xreadgroup('GROUP', consumerGroups.executeRequests, 'worker', 'STREAMS', redisKeys.requests, '>');
   await carryOutAll(stores);
   assert.equal((await readState(stores, request))?.outcome?.state, 'done');
 });

@@ -45,7 +45,7 @@ test('a stuck sensor is reported and is no listener, until its values change aga
     await admit(stores, atMs, { device: 'dev-1', readings });
   };
   const listenedUntilS = async (): Promise<number> => {
-    const [json = '[]'] = await stores.redis.hvals(redisKeys.heard(shardOf('dev-1', SHARD_COUNT)));
+    const [json = '[]'] = await stores.redis.hvals(redisKeys.presence(shardOf('dev-1', SHARD_COUNT)));
     return (Number((JSON.parse(json) as unknown[])[4]) / 1000 - startMs) / 1000;
   };
   for (let second = 1; second <= 48; second += 1) await send(second, () => 0.5);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatHeard, heardField } from '../../../contracts/redis/presence.ts';
+import { formatPresence, presenceField } from '../../../contracts/redis/presence.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Heard } from '../../../core/detection/quorum/heard.ts';
 import { HeardDevices } from '../../../services/worker/associate/heard-devices.ts';
@@ -32,25 +32,25 @@ test('what is read again and again is what is there, and another place or device
     for (let change = below(6); change > 0; change -= 1) {
       const number = below(12);
       const [rule, device, shard] = [RULES[below(2)] ?? '', `dev-${number}`, number % SHARD_COUNT];
-      const key = heardField(rule, device);
+      const key = presenceField(rule, device);
       const before = written.get(key);
       if (below(4) === 0) {
         written.delete(key);
-        await redis.hdel(redisKeys.heard(shard), key);
+        await redis.hdel(redisKeys.presence(shard), key);
         continue;
       }
       const atUs = below(8) === 0 ? NOW_US - 2 * DAY_US : NOW_US - below(1000);
       const position =
         before !== undefined && below(3) > 0 ? before.position : { lat: 40 + below(5), lon: 19 + below(5) };
       const heard: Heard = { device, site: null, owner: null, position, untilUs: atUs, atUs };
-      await redis.hset(redisKeys.heard(shard), key, formatHeard(heard));
+      await redis.hset(redisKeys.presence(shard), key, formatPresence(heard));
       if (atUs < NOW_US - DAY_US) written.delete(key);
       else written.set(key, heard);
     }
-    if (below(5) === 0) await redis.hset(redisKeys.heard(below(SHARD_COUNT)), 'shaken|dev-x', 'nothing');
+    if (below(5) === 0) await redis.hset(redisKeys.presence(below(SHARD_COUNT)), 'shaken|dev-x', 'nothing');
     const read = await devices.read(NOW_US);
     const flat = [...read].flatMap(([rule, heard]) =>
-      [...heard].map(([id, one]) => [heardField(rule, id), one] as const),
+      [...heard].map(([id, one]) => [presenceField(rule, id), one] as const),
     );
     assert.deepEqual(new Map(flat), written);
     const isMoved =
@@ -62,7 +62,7 @@ test('what is read again and again is what is there, and another place or device
   }
   assert.ok(told > 10 && told < 60, `${told} of 60`);
   for (let shard = 0; shard < SHARD_COUNT; shard += 1) {
-    const fields = Object.keys(await redis.hgetall(redisKeys.heard(shard)));
+    const fields = Object.keys(await redis.hgetall(redisKeys.presence(shard)));
     assert.ok(
       fields.every((field) => written.has(field)),
       'what is old or unreadable stays',
@@ -77,7 +77,7 @@ test('a record that does not change is read once', async () => {
   const position = { lat: 47.5, lon: 19 };
   const hear = async (device: string, atUs: number) => {
     const heard: Heard = { device, site: null, owner: null, position, untilUs: atUs, atUs };
-    await redis.hset(redisKeys.heard(1), heardField('shaken', device), formatHeard(heard));
+    await redis.hset(redisKeys.presence(1), presenceField('shaken', device), formatPresence(heard));
   };
   await hear('dev-1', NOW_US);
   await hear('dev-2', NOW_US);
@@ -98,10 +98,10 @@ test('a shard whose version stays is not read again at once, and one without a v
   const hear = async (device: string, shard: number) => {
     const position = { lat: 47.5, lon: 19 };
     const heard: Heard = { device, site: null, owner: null, position, untilUs: NOW_US, atUs: NOW_US };
-    await redis.hset(redisKeys.heard(shard), heardField('shaken', device), formatHeard(heard));
+    await redis.hset(redisKeys.presence(shard), presenceField('shaken', device), formatPresence(heard));
   };
   const read = async () => [...((await devices.read(NOW_US)).get('shaken')?.keys() ?? [])].sort();
-  await redis.incr(redisKeys.heardVersion(1));
+  await redis.incr(redisKeys.presenceVersion(1));
   await hear('dev-1', 1);
   assert.deepEqual(await read(), ['dev-1']);
   // As a worker of an earlier build does.
@@ -111,6 +111,6 @@ test('a shard whose version stays is not read again at once, and one without a v
   clock.advance(2000);
   assert.deepEqual(await read(), ['dev-1', 'dev-2', 'dev-3']);
   await hear('dev-4', 1);
-  await redis.incr(redisKeys.heardVersion(1));
+  await redis.incr(redisKeys.presenceVersion(1));
   assert.deepEqual(await read(), ['dev-1', 'dev-2', 'dev-3', 'dev-4']);
 });

@@ -30,7 +30,7 @@ test('what is typed is a number, true, false or a text', () => {
 });
 
 test('what is nearly a number is refused with the right one', () => {
-  assert.throws(() => measured('45,5', 'Cel'), /45,5 is no number: write 45\.5; --text sends it as a text/);
+  assert.throws(() => measured('45,5', 'Cel'), /45,5 is not a number: write 45\.5; --text sends it as a text/);
   assert.throws(() => measured('\u22125', 'Cel'), /write -5;/);
   assert.throws(() => measured('21.5°C'), /write 21\.5 with the unit Cel;/);
   assert.throws(() => measured('12V'), /write 12 with the unit V;/);

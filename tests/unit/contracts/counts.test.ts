@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nextQuakeMs, parseDemo } from '../../../contracts/redis/demo.ts';
-import { formatRuleWork, parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
+import { nextQuakeMs, parseDemoStatus } from '../../../contracts/redis/demo.ts';
+import { formatRuleEngineLoad, parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import {
   formatContact,
-  formatIntake,
-  intakeField,
+  formatIngestCounts,
+  ingestCountsField,
   parseContacts,
-  parseIntake,
-  parseRefusalCounts,
-  quarterOf,
-  refusalCountField,
-} from '../../../contracts/redis/intake.ts';
-import { parseRefusals } from '../../../contracts/redis/refusal.ts';
-import type { Contact } from '../../../core/telemetry/contact.ts';
+  parseIngestCounts,
+  parseRejectionCounts,
+  quarterHourStartS,
+  rejectionCountField,
+} from '../../../contracts/redis/ingest-counts.ts';
+import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
+import type { LastSeen } from '../../../core/telemetry/last-seen.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 
 test('a quarter of an hour begins with it', () => {
-  assert.deepEqual([899_999, 900_000, 1_799_999].map(quarterOf), [0, 900, 900]);
+  assert.deepEqual([899_999, 900_000, 1_799_999].map(quarterHourStartS), [0, 900, 900]);
 });
 
 test('contacts are read as they were written; a device whose contact is damaged is counted anew', () => {
@@ -27,7 +27,7 @@ test('contacts are read as they were written; a device whose contact is damaged 
   assert.equal(hash.b, '[2,1,null,7,9]');
   assert.deepEqual(
     parseContacts(hash),
-    new Map<string, Contact>([
+    new Map<string, LastSeen>([
       ['a', often],
       ['b', once],
     ]),
@@ -36,12 +36,12 @@ test('contacts are read as they were written; a device whose contact is damaged 
 
 test('what came in a quarter is counted by the zones that it came from, in any order', () => {
   assert.deepEqual(
-    [[], ['b'], ['b', 'a']].map((zones) => intakeField(900, zones)),
+    [[], ['b'], ['b', 'a']].map((zones) => ingestCountsField(900, zones)),
     ['900|', '900|b', '900|a,b'],
   );
-  const json = formatIntake({ packs: 2, readings: 30 });
+  const json = formatIngestCounts({ packs: 2, readings: 30 });
   assert.deepEqual(
-    parseIntake({ '900|': json, '1800|a,b': json, '2700|': '[1]' }),
+    parseIngestCounts({ '900|': json, '1800|a,b': json, '2700|': '[1]' }),
     new Map([
       ['900|', { fromS: 900, zones: [], packs: 2, readings: 30 }],
       ['1800|a,b', { fromS: 1800, zones: ['a', 'b'], packs: 2, readings: 30 }],
@@ -51,25 +51,25 @@ test('what came in a quarter is counted by the zones that it came from, in any o
 
 test('refusals are counted by code and device, and by code for all', () => {
   const ofAll = { fromS: 900, code: 'blocked', device: '' };
-  const field = refusalCountField(ofAll);
+  const field = rejectionCountField(ofAll);
   assert.equal(field, '900|blocked|');
-  assert.deepEqual([...parseRefusalCounts({ [field]: '12' })], [[field, { ...ofAll, count: 12 }]]);
-  assert.equal(parseRefusalCounts({ '900|blocked|dev-1': '1' }).get('900|blocked|dev-1')?.device, 'dev-1');
+  assert.deepEqual([...parseRejectionCounts({ [field]: '12' })], [[field, { ...ofAll, count: 12 }]]);
+  assert.equal(parseRejectionCounts({ '900|blocked|dev-1': '1' }).get('900|blocked|dev-1')?.device, 'dev-1');
 });
 
 test('the newest refusal comes first, and none is damaged', () => {
   const refusal = { code: 'blocked', detail: 'why', at_ms: 5, since_ms: 1, count: 2 };
   const newer = { ...refusal, code: 'key-expired', at_ms: 9 };
-  assert.deepEqual(parseRefusals(JSON.stringify([refusal, newer])), [newer, refusal]);
-  assert.deepEqual(parseRefusals(null), []);
+  assert.deepEqual(parseDeviceRejections(JSON.stringify([refusal, newer])), [newer, refusal]);
+  assert.deepEqual(parseDeviceRejections(null), []);
   for (const { what, record } of damageEach([refusal])) {
-    assert.throws(() => parseRefusals(JSON.stringify(record)), what);
+    assert.throws(() => parseDeviceRejections(JSON.stringify(record)), what);
   }
-  assert.throws(() => parseRefusals(JSON.stringify([{ ...refusal, code: 'tired' }])));
+  assert.throws(() => parseDeviceRejections(JSON.stringify([{ ...refusal, code: 'tired' }])));
 });
 
 test('a worker says how far behind rules are, and who keeps them busy', () => {
-  assert.equal(formatRuleWork({ busy: 0.974, packUs: new Map([['a:b', 71_000.4]]) }), '0.97 71000:a:b');
+  assert.equal(formatRuleEngineLoad({ busy: 0.974, packUs: new Map([['a:b', 71_000.4]]) }), '0.97 71000:a:b');
   assert.deepEqual(parseDetectionLag('812 17-0 0.97 71000:a:b 2400:c'), {
     ...{ ms: 812, oldest: '17-0', busy: 0.97 },
     packUs: new Map([
@@ -82,10 +82,11 @@ test('a worker says how far behind rules are, and who keeps them busy', () => {
 
 test('the simulation shakes again and again from its first earthquake on', () => {
   const demo = { devices: 9, first_quake_ms: 1000, quake_every_ms: 60 };
-  assert.deepEqual(parseDemo(JSON.stringify(demo)), demo);
-  assert.equal(parseDemo(null), undefined);
-  for (const { what, record } of damageEach(demo)) assert.equal(parseDemo(JSON.stringify(record)), undefined, what);
-  assert.equal(parseDemo(JSON.stringify({ ...demo, quake_every_ms: 0 })), undefined);
+  assert.deepEqual(parseDemoStatus(JSON.stringify(demo)), demo);
+  assert.equal(parseDemoStatus(null), undefined);
+  for (const { what, record } of damageEach(demo))
+    assert.equal(parseDemoStatus(JSON.stringify(record)), undefined, what);
+  assert.equal(parseDemoStatus(JSON.stringify({ ...demo, quake_every_ms: 0 })), undefined);
   assert.deepEqual(
     [0, 1000, 1001, 1060, 1061].map((nowMs) => nextQuakeMs(demo, nowMs)),
     [1000, 1000, 1060, 1060, 1120],

@@ -157,5 +157,5 @@ test('a request to the registry has names and hashes of their exact form', () =>
 });
 
 test('the epoch of a log is two times', () => {
-  assert.equal(formatShardEpoch({ createdMs: 12, refuseAtOrBeforeMs: 3 }), '12:3');
+  assert.equal(formatShardEpoch({ createdMs: 12, rejectAtOrBeforeMs: 3 }), '12:3');
 });

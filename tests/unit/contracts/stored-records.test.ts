@@ -5,7 +5,7 @@ import { parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { formatAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
 import { alertMessageSchema } from '../../../contracts/alerts/alert-stream.ts';
 import { parseTransition } from '../../../contracts/alerts/alert-transition.ts';
-import { HeardReader } from '../../../contracts/redis/presence.ts';
+import { PresenceReader } from '../../../contracts/redis/presence.ts';
 import {
   parseApiKeyRecord,
   parseDeviceRecord,
@@ -17,7 +17,7 @@ import {
   parseRegistryRequest,
   parseRequestOutcome,
   parseRequestState,
-  stateOf,
+  requestStateOf,
 } from '../../../contracts/redis/registry-request.ts';
 import { parseSecurityEvent } from '../../../contracts/redis/security-event.ts';
 import { parseBlockChange, parseBlockRecord } from '../../../contracts/redis/source-block.ts';
@@ -174,7 +174,7 @@ const RECORDS: readonly (readonly [string, (json: string) => unknown, object, (r
   ],
   [
     'who has been heard',
-    (json) => new HeardReader().read({ 'shaking|dev-1': json }).heard.get('shaking|dev-1'),
+    (json) => new PresenceReader().read({ 'shaking|dev-1': json }).heard.get('shaking|dev-1'),
     ['school', null, 47.5, 19.25, US, US + 1, 1e6],
   ],
 ];
@@ -252,7 +252,7 @@ test('the state of a request names its device, its key and what became of it', (
   const parsed = parseRegistryRequest(JSON.stringify(entry));
   assert.ok(parsed !== undefined);
   const outcome = { state: 'done', version: '17' };
-  assert.deepEqual(stateOf(parsed, parseRequestOutcome(outcome)), {
+  assert.deepEqual(requestStateOf(parsed, parseRequestOutcome(outcome)), {
     kind: 'key',
     device: 'gauge-1',
     key: 'k1',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
 import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
-import { proofPath } from '../../../contracts/redis/probe-device.ts';
+import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import { REGISTRY_REQUEST_FIELD } from '../../../contracts/redis/registry-request.ts';
 import { SECURITY_EVENT_FIELD } from '../../../contracts/redis/security-event.ts';
 import { BLOCK_CHANGE_FIELD } from '../../../contracts/redis/source-block.ts';
@@ -18,5 +18,5 @@ test('services of two versions find the entries and proofs of each other under t
   assert.equal(SECURITY_EVENT_FIELD, 'event');
   assert.equal(BLOCK_CHANGE_FIELD, 'block');
   assert.equal(TRIGGER_FIELD, 'trigger');
-  assert.equal(proofPath('7'), '/v1/proofs/7');
+  assert.equal(probeStatusPath('7'), '/v1/proofs/7');
 });

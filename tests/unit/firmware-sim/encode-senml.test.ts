@@ -5,7 +5,7 @@ import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { parsePack } from '../../../core/telemetry/senml-pack.ts';
 import { encodeSenml } from '../../../firmware-sim/envelope/encode-senml.ts';
 import { createAccelerationPack } from '../../../firmware-sim/pack.ts';
-import { hasDuplicateMember } from '../../../core/telemetry/json-members.ts';
+import { hasDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';
 
 const deviceId = parseDeviceId('openeew-018')!;
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
@@ -22,7 +22,7 @@ test('the server reads exactly the microseconds and values that the ledger notes
     fc.property(samples, (measured) => {
       const pack = createAccelerationPack(deviceId, measured);
       const json = Buffer.from(encodeSenml(pack)).toString();
-      assert.equal(hasDuplicateMember(json), false);
+      assert.equal(hasDuplicateJsonKey(json), false);
       const context = { deviceId, createdUs: pack.readings[0]?.[1] ?? 0, maxAgeUs: 1e15, maxAheadUs: 1e15 };
       const parsed = parsePack(JSON.parse(json), context);
       assert.ok(parsed.ok);

@@ -104,7 +104,7 @@ export async function openVisitors(parts: VisitorParts): Promise<Visitors> {
 /** One process at a time does it for all: the lease runs out by itself before the next time. */
 async function watchInTurn({ config, stores, log }: VisitorParts, everyMs: number): Promise<void> {
   const leaseMs = Math.round(everyMs * 0.9);
-  const lease = await stores.redis.set(redisKeys.visitorWatch, process.pid, 'PX', leaseMs, 'NX');
+  const lease = await stores.redis.set(redisKeys.trafficMonitorLock, process.pid, 'PX', leaseMs, 'NX');
   if (lease === null) return;
   const limits = {
     refused: config.TELLTALE_API_BLOCK_AFTER_REFUSED,

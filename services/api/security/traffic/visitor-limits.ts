@@ -75,7 +75,7 @@ export class VisitorLimits {
     const known = this.#known.get(key);
     if (known !== undefined) return known;
     if (this.#known.size >= MOST_KNOWN) this.#forget(nowUs);
-    const allowance = new Allowance(redisKeys.visitorLimit(key), 0, policies);
+    const allowance = new Allowance(redisKeys.clientLimit(key), 0, policies);
     this.#known.set(key, allowance);
     return allowance;
   }

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatHeard, heardField, HeardReader, ruleOfHeardField } from '../../../../contracts/redis/presence.ts';
+import {
+  formatPresence,
+  presenceField,
+  PresenceReader,
+  ruleOfPresenceField,
+} from '../../../../contracts/redis/presence.ts';
 
 const ONCE = {
   device: 'dev|1',
@@ -12,21 +17,21 @@ const ONCE = {
 };
 
 test('who was heard is read as it was written, with its period once there is one', () => {
-  const field = heardField('shaking', 'dev|1');
+  const field = presenceField('shaking', 'dev|1');
   assert.equal(field, 'shaking|dev|1');
-  assert.equal(ruleOfHeardField(field), 'shaking');
-  assert.equal(formatHeard(ONCE), '["school",null,47.5,19.25,1795252273000000,1795252273000001,null]');
+  assert.equal(ruleOfPresenceField(field), 'shaking');
+  assert.equal(formatPresence(ONCE), '["school",null,47.5,19.25,1795252273000000,1795252273000001,null]');
   for (const heard of [ONCE, { ...ONCE, periodUs: 1_000_000 }]) {
-    const read = new HeardReader().read({ [field]: formatHeard(heard) });
+    const read = new PresenceReader().read({ [field]: formatPresence(heard) });
     assert.deepEqual(read, { heard: new Map([[field, heard]]), unreadable: [] });
   }
 });
 
 test('a record that has not changed is the same object again; one that is damaged is named, and the others are read', () => {
-  const reader = new HeardReader();
-  const json = formatHeard(ONCE);
+  const reader = new PresenceReader();
+  const json = formatPresence(ONCE);
   const first = reader.read({ 'r|a': json, 'r|b': json }).heard;
-  const second = reader.read({ 'r|a': json, 'r|b': formatHeard({ ...ONCE, untilUs: 5 }), 'r|c': '[' });
+  const second = reader.read({ 'r|a': json, 'r|b': formatPresence({ ...ONCE, untilUs: 5 }), 'r|c': '[' });
   assert.equal(second.heard.get('r|a'), first.get('r|a'));
   assert.equal(second.heard.get('r|b')?.untilUs, 5);
   assert.deepEqual(second.unreadable, ['r|c']);

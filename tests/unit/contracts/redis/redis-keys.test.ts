@@ -3,10 +3,30 @@ import { test } from 'node:test';
 import { consumerGroups, redisChannels, redisKeys } from '../../../../contracts/redis/redis-keys.ts';
 
 test('what is stored is found under the same names by every release', () => {
-  const { readings, epoch, barrier, trust, replay, metrics, deviceLimit, addressLimit, deadLetters } = redisKeys;
-  const { detect, heard, heardVersion, lease, ownTimes, requestState, admittedFrom, contacts, intake, ...others } =
-    redisKeys;
-  const { createdBy, serviceNonce, ...names } = others;
+  const {
+    readings,
+    epoch,
+    barrier,
+    trustVersion: trust,
+    replay,
+    metrics,
+    deviceLimit,
+    addressLimit,
+    deadLetters,
+  } = redisKeys;
+  const {
+    detect,
+    presence: heard,
+    presenceVersion: heardVersion,
+    lease,
+    ownTimes,
+    requestState,
+    admittedFrom,
+    contacts,
+    ingestCounts: intake,
+    ...others
+  } = redisKeys;
+  const { idempotentResponse: createdBy, serviceNonce, ...names } = others;
   assert.deepEqual(
     [readings, epoch, barrier, trust, deadLetters, detect, heard, heardVersion, ownTimes, contacts, intake].map(
       (keyOf) => keyOf(7),

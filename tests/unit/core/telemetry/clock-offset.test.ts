@@ -5,7 +5,7 @@ import {
   addClockSample,
   estimateClockOffset,
   MAX_CLOCK_SAMPLES,
-  sampleClock,
+  sampleClockOffset,
   type ClockSamples,
 } from '../../../../core/telemetry/clock-offset.ts';
 
@@ -59,7 +59,7 @@ test('the offset is the error of the clock and at most the delay and one second 
   fc.assert(
     fc.property(behindUs, fc.array(sending, { minLength: 1, maxLength: 40 }), (behind, sendings) => {
       const { offsetMs, lowestMs, highestMs } = estimate(
-        collect(sendings.map((one) => sampleClock(witness(behind, one)))),
+        collect(sendings.map((one) => sampleClockOffset(witness(behind, one)))),
       );
       const errorUs = offsetMs * 1000 - behind;
       assert.ok(errorUs >= -ROUNDING_US, `${errorUs} us`);
@@ -73,7 +73,7 @@ test('a reading that was taken just before the envelope was signed leaves its ag
   fc.assert(
     fc.property(behindUs, sending, (behind, one) => {
       const seen = witness(behind, { ...one, readingAgeUs: 5000 });
-      const sample = sampleClock(seen);
+      const sample = sampleClockOffset(seen);
       assert.ok(sample !== undefined);
       const errorUs = sample * 1000 - behind - one.delayUs;
       // Where the second began after the reading, created is the newer one.
@@ -108,7 +108,7 @@ test('fewer than half of the samples cannot move the offset out of what the othe
 test('what a gateway may have held is no sample, and a clock that is ahead always is', () => {
   const receivedUs = NOW_US;
   const sample = (behindS: number) =>
-    sampleClock({ createdUs: receivedUs - behindS * SECOND_US, receivedUs, newestReadingUs: undefined });
+    sampleClockOffset({ createdUs: receivedUs - behindS * SECOND_US, receivedUs, newestReadingUs: undefined });
   assert.equal(sample(300), 300_000);
   assert.equal(sample(300.001), undefined);
   assert.equal(sample(86_400), undefined);
@@ -119,9 +119,9 @@ test('readings of another second than created say nothing about the clock', () =
   const createdUs = 1_795_250_000e6;
   const receivedUs = createdUs + 700_000;
   for (const newestReadingUs of [undefined, createdUs - 1, createdUs, createdUs + SECOND_US, createdUs + 30e6]) {
-    assert.equal(sampleClock({ createdUs, receivedUs, newestReadingUs }), 700);
+    assert.equal(sampleClockOffset({ createdUs, receivedUs, newestReadingUs }), 700);
   }
-  assert.equal(sampleClock({ createdUs, receivedUs, newestReadingUs: createdUs + 600_000 }), 100);
+  assert.equal(sampleClockOffset({ createdUs, receivedUs, newestReadingUs: createdUs + 600_000 }), 100);
 });
 
 test('a clock that is set again is believed after eight samples, and the old error is forgotten after fifteen', () => {

@@ -35,7 +35,7 @@ test('an absolute time in a position holds for its other parts, and for nothing 
 test('a doubt says whether it is about a text or a unit, and a plain word raises none', () => {
   const readings = readingsOf({ n: 'level', vs: '4,5' }, { n: 'temp', u: 'C', v: 21 }, { n: 'fault', vs: 'none' });
   assert.deepEqual(
-    readings.map(({ doubt }) => doubt?.about),
+    readings.map(({ warning: doubt }) => doubt?.about),
     ['text', 'unit', undefined],
   );
 });

@@ -31,12 +31,12 @@ test('each rule of a pack has a refusal of its own', () => {
     [[{ v: 1 }], '/0/n: the record has no name'],
     [
       [{ n: 'a b', v: 1 }],
-      '/0/n: "a b" is no name: a metric has letters, digits and _ . -, a letter or digit first, at most 64',
+      '/0/n: "a b" is not a valid metric name: use up to 64 letters, digits and _ . -, starting with a letter or digit',
     ],
     [[{ n: `x${'x'.repeat(128)}`, v: 1 }], '/0/n: the name is too long: a metric has at most 64 characters'],
-    [[{ n: 'a', vs: 'a\0' }], '/0/vs: contains NUL or a lone surrogate: leave it out'],
-    [[{ n: 'a', vs: long }], '/0/vs: a text has at most 4096 characters'],
-    [[{ n: 'a', v: 1, bver: 1.5 }], '/0/bver: bver is a whole number: leave it out'],
+    [[{ n: 'a', vs: 'a\0' }], '/0/vs: contains NUL or a lone surrogate: remove it'],
+    [[{ n: 'a', vs: long }], '/0/vs: a string has at most 4096 characters'],
+    [[{ n: 'a', v: 1, bver: 1.5 }], '/0/bver: bver must be an integer: omit it'],
     [
       [
         { n: 'a', v: 1, bver: 5 },
@@ -44,13 +44,13 @@ test('each rule of a pack has a refusal of its own', () => {
       ],
       '/1/bver: all records of a pack have one version',
     ],
-    [[{ n: 'a', v: 1, x_: 1 }], '/0/x_: this label must be understood and is not'],
+    [[{ n: 'a', v: 1, x_: 1 }], '/0/x_: this label ends in _ and is not supported'],
     [
       [
         { n: 'a', v: 1 },
         { n: 'a', v: 1 },
       ],
-      '/1: a record before this one has the same metric and time',
+      '/1: an earlier record has the same metric and time',
     ],
     [
       [
@@ -78,7 +78,7 @@ test('each rule of a pack has a refusal of its own', () => {
     [[lon], '/0: the latitude of this time is missing'],
     [[{ ...lat, v: 91 }, lon], '/0/v: lat is a number of degrees from -90 to 90'],
     [[lat, { ...lon, v: 181 }], '/1/v: lon is a number of degrees from -180 to 180'],
-    [[lat, lon, { ...lat, n: 'y' }], '/2: a record before this one has lat at this time'],
+    [[lat, lon, { ...lat, n: 'y' }], '/2: an earlier record has lat at this time'],
   ] as const) {
     assert.deepEqual(refusalsOf(pack), [refusal]);
   }
@@ -107,7 +107,7 @@ test('a reading says in which unit the device sent it, where that is not the one
 });
 
 test('the base name of another device is refused', () => {
-  assert.match(refusalsOf([{ bn: 'dev-2:', n: 'a', v: 1 }]).join(), /dev-2:a is no metric of this device/);
+  assert.match(refusalsOf([{ bn: 'dev-2:', n: 'a', v: 1 }]).join(), /dev-2:a is not a metric of this device/);
   for (const n of ['a/b', 'a: b']) assert.match(refusalsOf([{ n, v: 1 }]).join(), /is no name/, n);
 });
 

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { isHeld, isLate, isOld } from '../../../../core/telemetry/reading.ts';
+import { isDelayedEnvelope, isLateReading, isStaleReading } from '../../../../core/telemetry/reading.ts';
 
 const NOW_US = 1_795_250_000_000_000;
 const SECOND_US = 1e6;
 
 test('a reading is late when it was over a minute old as its envelope was signed', () => {
   const envelope = { createdUs: NOW_US, receivedUs: NOW_US + 500_000 };
-  assert.equal(isLate(NOW_US - 60 * SECOND_US, envelope), false);
-  assert.equal(isLate(NOW_US - 60 * SECOND_US - 1, envelope), true);
-  assert.equal(isLate(NOW_US + 30 * SECOND_US, envelope), false);
+  assert.equal(isLateReading(NOW_US - 60 * SECOND_US, envelope), false);
+  assert.equal(isLateReading(NOW_US - 60 * SECOND_US - 1, envelope), true);
+  assert.equal(isLateReading(NOW_US + 30 * SECOND_US, envelope), false);
 });
 
 test('an envelope was held when it took over five minutes, and makes all its readings late', () => {
   const onTheWay = (us: number) => ({ createdUs: NOW_US, receivedUs: NOW_US + us });
-  assert.equal(isHeld(onTheWay(300 * SECOND_US)), false);
-  assert.equal(isHeld(onTheWay(300 * SECOND_US + 1)), true);
-  assert.equal(isLate(NOW_US, onTheWay(300 * SECOND_US)), false);
-  assert.equal(isLate(NOW_US, onTheWay(300 * SECOND_US + 1)), true);
+  assert.equal(isDelayedEnvelope(onTheWay(300 * SECOND_US)), false);
+  assert.equal(isDelayedEnvelope(onTheWay(300 * SECOND_US + 1)), true);
+  assert.equal(isLateReading(NOW_US, onTheWay(300 * SECOND_US)), false);
+  assert.equal(isLateReading(NOW_US, onTheWay(300 * SECOND_US + 1)), true);
 });
 
 test('a clock that is up to 300 s behind or 30 s ahead makes nothing late', () => {
@@ -27,12 +27,12 @@ test('a clock that is up to 300 s behind or 30 s ahead makes nothing late', () =
   fc.assert(
     fc.property(errorUs, ageUs, (behindUs, age) => {
       const createdUs = NOW_US - behindUs;
-      assert.equal(isLate(createdUs - age, { createdUs, receivedUs: NOW_US }), false);
+      assert.equal(isLateReading(createdUs - age, { createdUs, receivedUs: NOW_US }), false);
     }),
   );
 });
 
 test('a reading is old a minute after its time', () => {
-  assert.equal(isOld(NOW_US, NOW_US + 60 * SECOND_US), false);
-  assert.equal(isOld(NOW_US, NOW_US + 60 * SECOND_US + 1), true);
+  assert.equal(isStaleReading(NOW_US, NOW_US + 60 * SECOND_US), false);
+  assert.equal(isStaleReading(NOW_US, NOW_US + 60 * SECOND_US + 1), true);
 });

@@ -271,19 +271,22 @@ const details = (pack: unknown): string[] => errors(pack).map(({ detail }) => de
 
 test('a refusal names the value and what to write instead', () => {
   const refusals: readonly (readonly [pack: unknown, detail: string])[] = [
-    [[{ n: 'soil', v: null }], 'soil has no value (v is null): leave the record out until there is one'],
-    [[{ n: 'soil', v: NaN }], 'soil has no value (v is NaN): leave the record out until there is one'],
-    [[{ n: 'soil', v: '45,5' }], '45,5 is no number: write 45.5, without quotes'],
-    [[{ n: 'soil', u: 'Cel', vs: '45,5' }], '45,5 is no number: write 45.5, as "v"'],
+    [[{ n: 'soil', v: null }], 'soil has no value (v is null): omit the record until there is one'],
+    [[{ n: 'soil', v: NaN }], 'soil has no value (v is NaN): omit the record until there is one'],
+    [[{ n: 'soil', v: '45,5' }], '45,5 is not a number: write 45.5, without quotes'],
+    [[{ n: 'soil', u: 'Cel', vs: '45,5' }], '45,5 is not a number: write 45.5, as "v"'],
     [[{ n: 'soil', u: '°C', v: 5 }], '"°C" is no SenML unit: write Cel'],
     [[{ n: 'soil', u: 'HPA', v: 5 }], '"HPA" is no SenML unit: write hPa'],
-    [[{ n: 'dev-2:soil', v: 5 }], 'dev-2:soil is no metric of this device: write dev-1:<metric>, or the metric alone'],
+    [
+      [{ n: 'dev-2:soil', v: 5 }],
+      'dev-2:soil is not a metric of this device: write dev-1:<metric>, or the metric alone',
+    ],
     [
       [{ n: 'soil', v: 5, t: '2026-12-17T10:00:00+01:00' }],
-      't is a number, and not "2026-12-17T10:00:00+01:00": write Unix seconds, 1797498000',
+      't must be a number, not "2026-12-17T10:00:00+01:00": write Unix seconds, 1797498000',
     ],
-    [[{ n: 'soil', v: 5, bt: '17.12.2026 10:00' }], 'bt is a number, and not "17.12.2026 10:00": write Unix seconds'],
-    [[{ n: 'soil', v: 5, bver: 27 }], 'SenML version 27 is not known: write 10, or leave bver out'],
+    [[{ n: 'soil', v: 5, bt: '17.12.2026 10:00' }], 'bt must be a number, not "17.12.2026 10:00": write Unix seconds'],
+    [[{ n: 'soil', v: 5, bver: 27 }], 'SenML version 27 is not known: write 10, or omit bver'],
   ];
   for (const [pack, detail] of refusals) assert.deepEqual(details(pack), [detail]);
 });
@@ -311,7 +314,7 @@ test('lower versions are read, and a first record may have nothing but what all 
 });
 
 test('what is probably a mistake is a doubt: a text that is a number, and degrees in coulomb', () => {
-  const doubts = (pack: unknown) => readings(pack).map(({ doubt }) => doubt?.pointer);
+  const doubts = (pack: unknown) => readings(pack).map(({ warning: doubt }) => doubt?.pointer);
   assert.deepEqual(
     doubts([
       { n: 'a', vs: '45,5' },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { parsePack } from '../../../../core/telemetry/senml-pack.ts';
-import { explainFinerTime } from '../../../../core/telemetry/time-unit.ts';
+import { explainTimeUnitError } from '../../../../core/telemetry/time-unit.ts';
 
 const CREATED_S = 1_797_531_926;
 const context = {
@@ -29,5 +29,5 @@ test('a time in a finer unit is refused with that unit and with what to write', 
 });
 
 test('what may be seconds, or is no time in any unit, is not explained', () => {
-  for (const time of [0, -5, CREATED_S, 4e9, 9.9e10, 1e20, 1e300]) assert.equal(explainFinerTime(time), undefined);
+  for (const time of [0, -5, CREATED_S, 4e9, 9.9e10, 1e20, 1e300]) assert.equal(explainTimeUnitError(time), undefined);
 });

@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { converterBetween, isKnownUnit, meantUnit, unitsThatFit } from '../../../../core/telemetry/unit-conversion.ts';
-import { explainUnit } from '../../../../core/telemetry/unit-mistake.ts';
+import {
+  converterBetween,
+  isKnownUnit,
+  meantUnit,
+  compatibleUnits,
+} from '../../../../core/telemetry/unit-conversion.ts';
+import { explainUnknownUnit } from '../../../../core/telemetry/unit-errors.ts';
 import { primaryUnitOf, SENML_UNITS } from '../../../../core/telemetry/units.ts';
 
 const cases: readonly (readonly [value: number, from: string, to: string, expected: number])[] = [
@@ -62,7 +67,7 @@ test('what people write for a unit is understood', () => {
 });
 
 test('the units that fit a metric begin with its own', () => {
-  assert.deepEqual(unitsThatFit('Cel'), ['Cel', 'K', 'degF']);
+  assert.deepEqual(compatibleUnits('Cel'), ['Cel', 'K', 'degF']);
 });
 
 test('a unit is understood in rules and in packs however people write it', () => {
@@ -82,7 +87,7 @@ test('a unit is understood in rules and in packs however people write it', () =>
       assert.equal(meantUnit(spelling), unit, spelling);
       // A pack may have per cent as a unit of its own.
       const written = unit === '/100' ? '%' : unit;
-      assert.equal(explainUnit(spelling), `"${spelling}" is no SenML unit: write ${written}`);
+      assert.equal(explainUnknownUnit(spelling), `"${spelling}" is no SenML unit: write ${written}`);
     }
   }
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isValueOf, positionPartOf } from '../../../../core/telemetry/position-record.ts';
+import { isValidCoordinate, positionPartOf } from '../../../../core/telemetry/position-record.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 import { primaryUnitOf } from '../../../../core/telemetry/units.ts';
 
@@ -52,8 +52,13 @@ test('latitudes, longitudes and altitudes are told by their units, the last one 
   );
   assert.deepEqual([positionPartOf('alt', null), positionPartOf('alt', 'km')], [undefined, undefined]);
   assert.deepEqual(
-    [isValueOf('lat', -90), isValueOf('lat', 90.1), isValueOf('lon', 180), isValueOf('lon', -180.1)],
+    [
+      isValidCoordinate('lat', -90),
+      isValidCoordinate('lat', 90.1),
+      isValidCoordinate('lon', 180),
+      isValidCoordinate('lon', -180.1),
+    ],
     [...[true, false], ...[true, false]],
   );
-  assert.deepEqual([isValueOf('altM', -1e6), isValueOf('altM', '1')], [true, false]);
+  assert.deepEqual([isValidCoordinate('altM', -1e6), isValidCoordinate('altM', '1')], [true, false]);
 });

@@ -28,7 +28,7 @@ function admit(text: string): { readonly usual: unknown; readonly long: unknown 
   const long = input && parsePack(input.json, context);
   const readings = long?.ok === true ? long.value : undefined;
   const isPlain = readings?.every(
-    ({ isRelative, sentIn, doubt }) => isRelative !== true && sentIn === undefined && doubt === undefined,
+    ({ isRelative, sentIn, warning: doubt }) => isRelative !== true && sentIn === undefined && doubt === undefined,
   );
   return {
     usual: usual && JSON.parse(encodeUsualPack(origin, usual)),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { Verification } from '../../../../../services/ingest/verify/envelope.ts';
-import { fromColumns, toColumns } from '../../../../../services/ingest/verify/verified-batch.ts';
+import { fromVerifiedBatch, toVerifiedBatch } from '../../../../../services/ingest/verify/verified-batch.ts';
 
 test('what became of a batch survives its way as columns to another thread', () => {
   const verified = fc.record({
@@ -28,7 +28,7 @@ test('what became of a batch survives its way as columns to another thread', () 
   fc.assert(
     fc.property(fc.array(fc.oneof(verified, refused)), (verifications: Verification[]) => {
       const copies = verifications.map((each) => structuredClone(each));
-      assert.deepEqual(fromColumns(structuredClone(toColumns(verifications))), copies);
+      assert.deepEqual(fromVerifiedBatch(structuredClone(toVerifiedBatch(verifications))), copies);
     }),
   );
 });

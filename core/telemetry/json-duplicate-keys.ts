@@ -1,13 +1,13 @@
 /**
- * Whether an object in a JSON text names a member twice. `JSON.parse` lets the last one win, and two readers that differ
- * there read two different packs from one signature. The text must be valid JSON already.
+ * Whether any object in valid JSON text has a duplicate key. `JSON.parse` keeps the last value but other parsers keep
+ * the first, so one signature could cover two different packs.
  */
-export function hasDuplicateMember(json: string): boolean {
-  return findRepeatedMember(json) !== undefined;
+export function hasDuplicateJsonKey(json: string): boolean {
+  return findDuplicateJsonKey(json) !== undefined;
 }
 
-/** The first such member. */
-export function findRepeatedMember(json: string): string | undefined {
+/** Returns the first duplicate key in valid JSON text. */
+export function findDuplicateJsonKey(json: string): string | undefined {
   const open: (Set<string> | undefined)[] = [];
   let expectName = false;
   for (let at = 0; at < json.length; at += 1) {
@@ -67,7 +67,7 @@ function precedingBackslashes(json: string, at: number): number {
   return count;
 }
 
-/** "bn" and its escaped form name the same member. */
+/** Unescapes the key, because `"bn"` and its escaped form are the same key. */
 function nameOf(quoted: string): string {
   return quoted.includes('\\') ? String(JSON.parse(quoted)) : quoted.slice(1, -1);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasDuplicateMember } from '../../../../core/telemetry/json-members.ts';
+import { hasDuplicateJsonKey } from '../../../../core/telemetry/json-duplicate-keys.ts';
 import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 test('a member that is named twice in one object is found, at any depth and in escaped form', () => {
@@ -12,7 +12,7 @@ test('a member that is named twice in one object is found, at any depth and in e
     '{"":1,"":2}',
     '{"a\\"":1 , "a\\"" : 2}',
   ]) {
-    assert.equal(hasDuplicateMember(json), true, json);
+    assert.equal(hasDuplicateJsonKey(json), true, json);
   }
 });
 
@@ -25,7 +25,7 @@ test('the same name in other objects and the same text as a value are no duplica
     '"a"',
     '1',
   ]) {
-    assert.equal(hasDuplicateMember(json), false, json);
+    assert.equal(hasDuplicateJsonKey(json), false, json);
   }
 });
 
@@ -33,10 +33,10 @@ test('no JSON that was written by JSON.stringify has a duplicate, and one that i
   fc.assert(
     fc.property(fc.dictionary(anyText(), fc.jsonValue(), { minKeys: 1 }), fc.nat(), (object, seed) => {
       const json = JSON.stringify(object);
-      assert.equal(hasDuplicateMember(json), false, json);
+      assert.equal(hasDuplicateJsonKey(json), false, json);
       const names = Object.keys(object);
       const again = JSON.stringify(names[seed % names.length]);
-      assert.equal(hasDuplicateMember(`${json.slice(0, -1)},${again}:0}`), true, json);
+      assert.equal(hasDuplicateJsonKey(`${json.slice(0, -1)},${again}:0}`), true, json);
     }),
     { numRuns: 1000 },
   );
@@ -45,6 +45,6 @@ test('no JSON that was written by JSON.stringify has a duplicate, and one that i
 test('an object with as many members as a message can hold is read in milliseconds, not seconds', () => {
   const members = Array.from({ length: 37_000 }, (_, index) => `"${index.toString(36)}":1`);
   const before = process.cpuUsage();
-  assert.equal(hasDuplicateMember(`{${members.join(',')}}`), false);
+  assert.equal(hasDuplicateJsonKey(`{${members.join(',')}}`), false);
   assert.ok(process.cpuUsage(before).user < 500_000);
 });

@@ -1,16 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SensorMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
-import { judgeContact, meet as meetWith, type Contact, type HeardPack } from '../../../../core/telemetry/contact.ts';
+import {
+  connectionStatusOf,
+  updateLastSeen as meetWith,
+  type LastSeen,
+  type ReceivedPack,
+} from '../../../../core/telemetry/last-seen.ts';
 import { Downtime } from '../../../../core/telemetry/downtime.ts';
 
 const SECOND_US = 1e6;
 const START_US = 1_790_000_000 * SECOND_US;
 
-const monitors = new WeakMap<Contact, SensorMonitor>();
+const monitors = new WeakMap<LastSeen, SensorMonitor>();
 
 /** With the interval that detection learns. */
-function meet(before: Contact | undefined, pack: Omit<HeardPack, 'periodUs'>): Contact {
+function meet(before: LastSeen | undefined, pack: Omit<ReceivedPack, 'periodUs'>): LastSeen {
   const { receivedUs, newestUs: timeUs } = pack;
   const monitor = (before && monitors.get(before)) ?? new SensorMonitor();
   monitor.observe({ createdUs: receivedUs, receivedUs, readings: [{ metric: 'x', timeUs, value: 1 }] });
@@ -20,7 +25,7 @@ function meet(before: Contact | undefined, pack: Omit<HeardPack, 'periodUs'>): C
 }
 
 /** A pack of a reading every so many seconds, each as old as told when it comes. */
-function hearEvery(periodS: number, packs: number, ageS = 0, before?: Contact): Contact {
+function hearEvery(periodS: number, packs: number, ageS = 0, before?: LastSeen): LastSeen {
   let contact = before;
   const beganUs = (before?.atUs ?? START_US - periodS * SECOND_US) + periodS * SECOND_US;
   for (let pack = 0; pack < packs; pack += 1) {
@@ -31,13 +36,14 @@ function hearEvery(periodS: number, packs: number, ageS = 0, before?: Contact): 
   return contact;
 }
 
-const stateAfter = (contact: Contact, seconds: number) => judgeContact(contact, contact.atUs + seconds * SECOND_US);
+const stateAfter = (contact: LastSeen, seconds: number) =>
+  connectionStatusOf(contact, contact.atUs + seconds * SECOND_US);
 
 test('a device is online within three of its periods, or five seconds', () => {
   const [fast, slow] = [hearEvery(1, 10), hearEvery(60, 10)];
   assert.deepEqual([stateAfter(fast, 5), stateAfter(fast, 6)], ['online', 'silent']);
   assert.deepEqual([stateAfter(slow, 179), stateAfter(slow, 181)], ['online', 'silent']);
-  assert.equal(judgeContact(undefined, START_US), 'silent');
+  assert.equal(connectionStatusOf(undefined, START_US), 'silent');
 });
 
 test('what sends readings that are over a minute old is late', () => {
@@ -74,13 +80,14 @@ test('one longer gap leaves the period as it is, and a second one changes it', (
 
 test('an interval that an operator has set replaces the learned one', () => {
   const contact = hearEvery(1, 10);
-  const after = (seconds: number) => judgeContact(contact, contact.atUs + seconds * SECOND_US, { intervalUs: 3600e6 });
+  const after = (seconds: number) =>
+    connectionStatusOf(contact, contact.atUs + seconds * SECOND_US, { intervalUs: 3600e6 });
   assert.deepEqual([after(10_800), after(10_801)], ['online', 'silent']);
 });
 
 test('platform downtime is not silence', () => {
   const contact = hearEvery(10, 10);
   const downtime = new Downtime([[contact.atUs + 5 * SECOND_US, contact.atUs + 605 * SECOND_US]]);
-  const after = (seconds: number) => judgeContact(contact, contact.atUs + seconds * SECOND_US, { downtime });
+  const after = (seconds: number) => connectionStatusOf(contact, contact.atUs + seconds * SECOND_US, { downtime });
   assert.deepEqual([after(630), after(631)], ['online', 'silent']);
 });

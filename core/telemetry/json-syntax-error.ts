@@ -1,39 +1,39 @@
-import { explainNumberText, isNoNumber } from './number-text.ts';
+import { explainNumberText, isMissingValueText } from './number-text.ts';
 
-/** Sticky: they match at `lastIndex` or not at all. */
+/** Sticky patterns match only at `lastIndex`. */
 const SPACE = /[ \t\r\n]*/y;
 // oxlint-disable-next-line no-control-regex -- JSON allows none in a string.
 const STRING = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y;
 const VALUE = /-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?|true|false|null/y;
-/** What somebody meant to be one value. */
+/** A run of characters that was probably meant as one value. */
 const WORD = /[^,:[\]{}"\r\n]*/y;
 const DECIMAL_COMMA = /[^\s,:[\]{}"]+,[0-9]+/y;
-const LONGEST_QUOTED = 24;
+const MAX_QUOTED_LENGTH = 24;
 
 type Expected = 'value' | 'first value' | 'name' | 'first name' | 'colon' | 'comma' | 'nothing';
 
 /**
- * Where a text stops being JSON, and what to write there, for who has built it with printf. The text must not be valid JSON.
- * Only short words of it are repeated.
+ * Explains where invalid JSON goes wrong and how to fix it, for firmware that builds JSON with printf. Quotes only
+ * short fragments of the input.
  */
-export function explainJsonMistake(text: string): string {
-  if (text.charCodeAt(0) === BYTE_ORDER_MARK) return 'it begins with a byte order mark: leave it out';
-  const mistake = findMistake(text);
-  const metric = nameOfRecord(text, mistake.at);
-  const what = explain(text, mistake);
+export function explainJsonSyntaxError(text: string): string {
+  if (text.charCodeAt(0) === BYTE_ORDER_MARK) return 'it begins with a byte order mark: remove it';
+  const error = locateError(text);
+  const metric = nameOfRecord(text, error.at);
+  const what = explain(text, error);
   return metric === undefined ? what : `the record of ${metric}: ${what}`;
 }
 
 const BYTE_ORDER_MARK = 0xfeff;
 
-interface Mistake {
+interface SyntaxErrorLocation {
   readonly at: number;
   readonly expected: Expected;
-  /** Where the value before it begins. */
+  /** Start of the preceding value. */
   readonly valueAt: number;
 }
 
-function findMistake(text: string): Mistake {
+function locateError(text: string): SyntaxErrorLocation {
   const open: ('{' | '[')[] = [];
   let expected: Expected = 'value';
   let at = 0;
@@ -83,21 +83,21 @@ function wordAt(pattern: RegExp, text: string, at: number): string {
   return text.slice(at, endOf(pattern, text, at) ?? at);
 }
 
-function explain(text: string, mistake: Mistake): string {
-  const { at, expected } = mistake;
+function explain(text: string, error: SyntaxErrorLocation): string {
+  const { at, expected } = error;
   if (text.trim() === '') return 'it is empty';
   if (at >= text.length) return 'it ends too early: is a buffer too small?';
-  if (expected === 'nothing') return `something follows behind its end, from character ${at + 1} on`;
-  const word = wordOf(text, mistake);
-  if (isNoNumber(word)) return `${word} is no value: leave the record out until there is one`;
+  if (expected === 'nothing') return `unexpected text after the end, at character ${at + 1}`;
+  const word = wordOf(text, error);
+  if (isMissingValueText(word)) return `${word} is not a value: omit the record until there is one`;
   const number = explainNumberText(word);
   if (number !== undefined) return number;
-  if (/^(?:true|false)$/i.test(word)) return `${word} is no value: write ${word.toLowerCase()}`;
-  return explainCharacter(text, mistake) ?? `it is no JSON from character ${at + 1} on${quote(word)}`;
+  if (/^(?:true|false)$/i.test(word)) return `${word} is not a JSON value: write ${word.toLowerCase()}`;
+  return explainCharacter(text, error) ?? `invalid JSON at character ${at + 1}${quote(word)}`;
 }
 
-/** The value that is meant where it stops: a number may have begun well, as in `45,5` and `21.5 V`. */
-function wordOf(text: string, { at, expected, valueAt }: Mistake): string {
+/** The text of the intended value at the error. A number may have started validly, as in `45,5` or `21.5 V`. */
+function wordOf(text: string, { at, expected, valueAt }: SyntaxErrorLocation): string {
   if (expected === 'value' || expected === 'first value') {
     return wordAt(DECIMAL_COMMA, text, at) || wordAt(WORD, text, at).trimEnd();
   }
@@ -106,23 +106,24 @@ function wordOf(text: string, { at, expected, valueAt }: Mistake): string {
   return valueAt + word.length > at ? word : '';
 }
 
-function explainCharacter(text: string, { at, expected }: Mistake): string | undefined {
+function explainCharacter(text: string, { at, expected }: SyntaxErrorLocation): string | undefined {
   const character = text.charAt(at);
   const before = text.slice(0, at).trimEnd().at(-1);
-  if (character === "'") return `texts stand between " and not between '`;
+  if (character === "'") return `strings need double quotes, not single quotes`;
   if (expected === 'comma')
     return /["{[0-9]/.test(character) ? `a comma is missing before character ${at + 1}` : undefined;
-  if (character === '"' && expected !== 'colon') return 'a text has no end, or a line break or a single \\ in it';
+  if (character === '"' && expected !== 'colon')
+    return 'a string is unterminated, or contains a line break or an unescaped \\';
   if (!/[,}\]]/.test(character)) return undefined;
-  if (before === ':') return 'a member has no value: leave the record out until there is one';
-  return before === ',' ? 'there is a comma too many' : undefined;
+  if (before === ':') return 'a field has no value: omit the record until there is one';
+  return before === ',' ? 'there is an extra comma' : undefined;
 }
 
 function quote(word: string): string {
-  return word === '' || word.length > LONGEST_QUOTED ? '' : `, at ${word}`;
+  return word === '' || word.length > MAX_QUOTED_LENGTH ? '' : `, near ${word}`;
 }
 
-/** Of the record in which something is wrong: its name may stand before or behind that. */
+/** The metric name of the record that contains the error, whether it comes before or after the error. */
 function nameOfRecord(text: string, at: number): string | undefined {
   const begin = text.lastIndexOf('{', at);
   const end = text.indexOf('}', at);

@@ -1,28 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { explainJsonMistake } from '../../../../core/telemetry/json-mistake.ts';
+import { explainJsonSyntaxError } from '../../../../core/telemetry/json-syntax-error.ts';
 
 test('what printf makes of a pack is told with its record and what to write', () => {
-  const leaveOut = 'is no value: leave the record out until there is one';
+  const leaveOut = 'is not a value: omit the record until there is one';
   for (const [value, advice] of [
     ['nan', `nan ${leaveOut}`],
     ['-nan(ind)', `-nan(ind) ${leaveOut}`],
     ['1.#INF', `1.#INF ${leaveOut}`],
     ['None', `None ${leaveOut}`],
-    ['45,5', '45,5 is no number: write 45.5'],
-    ['\u22125', '\u22125 is no number: write -5'],
-    ['21.5°C', '21.5°C is no number: write 21.5 with the unit Cel'],
-    ['007', '007 is no number: write 7'],
-    ['.5', '.5 is no number: write 0.5'],
-    ['True', 'True is no value: write true'],
-    ['', 'a member has no value: leave the record out until there is one'],
+    ['45,5', '45,5 is not a number: write 45.5'],
+    ['\u22125', '\u22125 is not a number: write -5'],
+    ['21.5°C', '21.5°C is not a number: write 21.5 with the unit Cel'],
+    ['007', '007 is not a number: write 7'],
+    ['.5', '.5 is not a number: write 0.5'],
+    ['True', 'True is not a JSON value: write true'],
+    ['', 'a field has no value: omit the record until there is one'],
     ['0x10', 'it is no JSON from character 33 on, at 0x10'],
   ] as const) {
     for (const record of [`{"n":"soil","v":1},{"v":${value},"n":"temp"}`, `{"n":"soil"},{"n":"temp","v":${value}}`]) {
       if (value !== '0x10' || record.startsWith('{"n":"soil"}')) {
         assert.equal(
-          explainJsonMistake(`[${record}]`).replace(/character \d+/, 'character 33'),
+          explainJsonSyntaxError(`[${record}]`).replace(/character \d+/, 'character 33'),
           `the record of temp: ${advice}`,
         );
       }
@@ -34,15 +34,15 @@ test('what is wrong around the records is told too', () => {
   for (const [text, advice] of [
     ['', 'it is empty'],
     ['[{"n":"a","v":1}', 'it ends too early: is a buffer too small?'],
-    ['[{"n":"a","v":1},]', 'there is a comma too many'],
+    ['[{"n":"a","v":1},]', 'there is an extra comma'],
     ['[{"n":"a","v":1}{"v":1}]', 'a comma is missing before character 17'],
     ['[{"n":"a","v":1}] 1', 'something follows behind its end, from character 19 on'],
     ["['a']", `texts stand between " and not between '`],
-    ['\ufeff[]', 'it begins with a byte order mark: leave it out'],
+    ['\ufeff[]', 'it begins with a byte order mark: remove it'],
   ] as const) {
-    assert.equal(explainJsonMistake(text), advice);
+    assert.equal(explainJsonSyntaxError(text), advice);
   }
-  assert.equal(explainJsonMistake('['.repeat(200_000)), 'it ends too early: is a buffer too small?');
+  assert.equal(explainJsonSyntaxError('['.repeat(200_000)), 'it ends too early: is a buffer too small?');
 });
 
 test('every text that is no JSON is explained, in a few words', () => {
@@ -71,7 +71,7 @@ test('every text that is no JSON is explained, in a few words', () => {
       try {
         JSON.parse(text);
       } catch {
-        const explained = explainJsonMistake(text);
+        const explained = explainJsonSyntaxError(text);
         assert.ok(explained !== '' && explained.length < 200, explained);
       }
     }),
@@ -86,18 +86,21 @@ test('a mistake in the punctuation is told with its place, and only a short word
     ['{"v" "a"}', 'it is no JSON from character 6 on'],
     ['[1:2]', 'it is no JSON from character 3 on'],
     ['[}', 'it is no JSON from character 2 on'],
-    ['{"v":1, }', 'there is a comma too many'],
-    ['{"v":4,5}', '4,5 is no number: write 4.5'],
-    ['[True ]', 'True is no value: write true'],
+    ['{"v":1, }', 'there is an extra comma'],
+    ['{"v":4,5}', '4,5 is not a number: write 4.5'],
+    ['[True ]', 'True is not a JSON value: write true'],
     ['{"v":untrue}', 'it is no JSON from character 6 on, at untrue'],
     [`[${'x'.repeat(25)}]`, 'it is no JSON from character 2 on'],
     ['{"n":"a","vs":"b', 'the record of a: a text has no end, or a line break or a single \\ in it'],
-    ['[{"v":True},{"n":"b"}]', 'True is no value: write true'],
+    ['[{"v":True},{"n":"b"}]', 'True is not a JSON value: write true'],
   ] as const) {
-    assert.equal(explainJsonMistake(text), advice, text);
+    assert.equal(explainJsonSyntaxError(text), advice, text);
   }
 });
 
 test('good escapes, numbers and spaces before a mistake are not blamed for it', () => {
-  assert.equal(explainJsonMistake('["\\n\\u00e9",  1.25e10, 1e-3, {"v":4,25}]'), '4,25 is no number: write 4.25');
+  assert.equal(
+    explainJsonSyntaxError('["\\n\\u00e9",  1.25e10, 1e-3, {"v":4,25}]'),
+    '4,25 is not a number: write 4.25',
+  );
 });

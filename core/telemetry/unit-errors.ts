@@ -1,0 +1,70 @@
+import { fahrenheitToCelsius } from './number-text.ts';
+import { findUnitIgnoringCase } from './units.ts';
+
+/** Common unit spellings, in lower case, and their SenML names. */
+const SPELLINGS: ReadonlyMap<string, string> = new Map([
+  ['°c', 'Cel'],
+  ['ºc', 'Cel'],
+  ['℃', 'Cel'],
+  ['degc', 'Cel'],
+  ['deg c', 'Cel'],
+  ['celsius', 'Cel'],
+  ['°', 'deg'],
+  ['percent', '%'],
+  ['pct', '%'],
+  ['rh', '%RH'],
+  ['% rh', '%RH'],
+  ['%rf', '%RH'],
+  ['volt', 'V'],
+  ['volts', 'V'],
+  ['amp', 'A'],
+  ['ampere', 'A'],
+  ['watt', 'W'],
+  ['ohm', 'Ohm'],
+  ['ω', 'Ohm'],
+  ['lux', 'lx'],
+  ['mbar', 'hPa'],
+  ['sec', 's'],
+  ['kmh', 'km/h'],
+  ['kph', 'km/h'],
+  ['m/s^2', 'm/s2'],
+  ['m/s²', 'm/s2'],
+  ['m³', 'm3'],
+  ['m²', 'm2'],
+  ['µg/m3', 'ug/m3'],
+  ['µg/m³', 'ug/m3'],
+  ['μg/m³', 'ug/m3'],
+  ['ug/m³', 'ug/m3'],
+]);
+const MAX_QUOTED_LENGTH = 24;
+const CHARGE = 'C';
+const CAPACITANCE = 'F';
+const TEMPERATURE = /temp|therm|celsius|fahrenheit|dew_?point/i;
+
+const IMPLIES_UNIT = /temp|humid|press|volt|celsius|fahrenheit/i;
+
+/** Whether the metric name suggests a quantity that always has a unit. */
+export function nameImpliesUnit(metric: string): boolean {
+  return IMPLIES_UNIT.test(metric);
+}
+
+/** Error message for a unit that SenML does not define, with a suggestion if there is one. */
+export function explainUnknownUnit(unit: string): string {
+  const meant = SPELLINGS.get(unit.trim().toLowerCase()) ?? findUnitIgnoringCase(unit.trim());
+  const quoted = unit.length <= MAX_QUOTED_LENGTH ? `"${unit}" is` : 'this is';
+  return `${quoted} not a SenML unit${meant === undefined ? ': see RFC 8428 and RFC 8798' : `: write ${meant}`}`;
+}
+
+/** Explains `C` (coulomb) or `F` (farad) on a metric that is named like a temperature. Returns undefined otherwise. */
+export function explainTemperatureUnit(metric: string, unit: string, value: unknown): string | undefined {
+  const explanation = explainCoulombOrFarad(unit, value);
+  return explanation !== undefined && TEMPERATURE.test(metric) ? explanation : undefined;
+}
+
+/** Explains the units `C` and `F`, which are often mistaken for degrees. */
+export function explainCoulombOrFarad(unit: string, value: unknown): string | undefined {
+  if (unit === CHARGE) return 'C is coulomb, a charge: write Cel for degrees Celsius';
+  if (unit !== CAPACITANCE) return undefined;
+  const celsius = typeof value === 'number' ? ` ${fahrenheitToCelsius(value)} with the unit` : ' degrees with the unit';
+  return `F is farad, a capacitance: write${celsius} Cel for degrees Fahrenheit`;
+}
