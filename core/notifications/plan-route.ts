@@ -8,7 +8,6 @@ import {
 } from './earthquake-notifications.ts';
 import { nextEscalationOrReminder, nextForMachine, nextForPerson } from './next-notification.ts';
 import type { RouteProgress } from './notification-log.ts';
-import { withoutMachineChannels } from './past-alerts.ts';
 import { quietUntilMs } from './quiet-hours.ts';
 import { overlapsZones, passesRouteFilters } from './route-match.ts';
 import {
@@ -115,7 +114,10 @@ class RoutePlanner {
 
   run(): RouteProgress {
     const { routing, plan } = this.#context;
-    const route = this.#alert.isPast === true ? withoutMachineChannels(routing, this.#route.route) : this.#route.route;
+    // A past alert goes to people only: a machine would actuate something for a condition that has ended.
+    const isAllowed = (id: string): boolean =>
+      this.#alert.isPast !== true || routing.channels.get(id)?.isMachine === false;
+    const route = { ...this.#route.route, channels: this.#route.route.channels.filter(isAllowed) };
     const zoned = toZonedAlert(this.#alert.latest);
     const first = findFallbackChains(routing, this.#route, route, zoned);
     const steps = route.escalation.map(({ to, channels = route.channels }) =>

@@ -6,15 +6,15 @@ import { changeWithAudit } from '../../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { refuse, type Outcome } from '../../outcome.ts';
 import { subjectOfRoute } from './stored-route.ts';
+import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 
 const PURPOSE = 'route-mails';
 /** Cannot occur in a route id. */
 const SEPARATOR = '~';
 
-/** Token for the unsubscribe link in a route's emails. It is an HMAC, so it need not be stored. */
+/** Token for the unsubscribe link in a route's emails. */
 export function createOptOutToken(keyRing: KeyRing, route: string, account: string): string {
-  const id = `${route}${SEPARATOR}${account}`;
-  return `${id}.${keyRing.hash(PURPOSE, id).toString('base64url')}`;
+  return signLinkToken(keyRing, PURPOSE, `${route}${SEPARATOR}${account}`);
 }
 
 /** Whether an unsubscribe token belongs to an account rather than a public subscriber. */
@@ -32,11 +32,10 @@ export async function setRouteEmailsEnabled(
   isEnabled: boolean,
   from: string | null,
 ): Promise<Outcome<null>> {
-  const [id = '', signature = ''] = token.split('.');
+  const id = verifyLinkToken(keyRing, PURPOSE, token) ?? '';
   const [route = '', account = ''] = id.split(SEPARATOR);
-  const isValid = keyRing.isHash(Buffer.from(signature, 'base64url'), PURPOSE, id);
   const { rows } = await database.query<{ handle: string }>('SELECT handle FROM accounts WHERE id = $1', [account]);
-  const handle = isValid ? rows[0]?.handle : undefined;
+  const handle = id === '' ? undefined : rows[0]?.handle;
   if (handle === undefined) return refuse('not-found', 'this link has expired');
   const actor: Actor = { name: `operator:${handle}`, via: 'api', from, role: 'viewer', zones: null };
   return await changeWithAudit(database, actor, 'viewer', async (client) => {

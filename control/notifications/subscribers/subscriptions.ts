@@ -11,6 +11,7 @@ import { refuse, type Outcome } from '../../outcome.ts';
 import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
 import { nameSubscriptionArea } from './name-place.ts';
+import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 
 const CONFIRM_WITHIN = '2 days';
 /** Maximum number of pending confirmation emails per address. */
@@ -24,14 +25,8 @@ const subjectOf = (id: string): string => `subscriber:${id}`;
 /** Subscribers have no account, so the audit log records the platform and the client's IP address. */
 const actorFrom = (from: string | null): Actor => ({ ...PLATFORM, via: 'api', from });
 
-/** Token for the confirm and unsubscribe links in a subscriber's emails. It is an HMAC, so it need not be stored. */
-export const createSubscriberToken = (keyRing: KeyRing, id: string): string =>
-  `${id}.${keyRing.hash(PURPOSE, id).toString('base64url')}`;
-
-function verifyToken(keyRing: KeyRing, token: string): string | undefined {
-  const [id = '', signature = ''] = token.split('.');
-  return keyRing.isHash(Buffer.from(signature, 'base64url'), PURPOSE, id) ? id : undefined;
-}
+/** Token for the confirm and unsubscribe links in a subscriber's emails. */
+export const createSubscriberToken = (keyRing: KeyRing, id: string): string => signLinkToken(keyRing, PURPOSE, id);
 
 /**
  * Double opt-in: sends a confirmation email. An existing subscription of the address stays active until the new one is
@@ -104,7 +99,7 @@ export async function confirmSubscription(
   token: string,
   from: string | null,
 ): Promise<Outcome<Subscription>> {
-  const id = verifyToken(keyRing, token);
+  const id = verifyLinkToken(keyRing, PURPOSE, token);
   return await changeWithAudit(database, actorFrom(from), 'admin', async (client) => {
     const { rows } = await client.query<
       Subscription & { minimum: number | null; email_hash: Buffer; was_confirmed: boolean }
@@ -134,7 +129,7 @@ export async function endSubscription(
   token: string,
   from: string | null,
 ): Promise<Outcome<null>> {
-  const id = verifyToken(keyRing, token);
+  const id = verifyLinkToken(keyRing, PURPOSE, token);
   return await changeWithAudit(database, actorFrom(from), 'admin', async (client) => {
     if (id === undefined) return noSuchSubscription();
     const { rows } = await client.query<{ place: string }>('DELETE FROM subscribers WHERE id = $1 RETURNING place', [

@@ -1,7 +1,8 @@
-import { summaryTitle, type AlertContent } from '../messages/alert-content.ts';
+import type { AlertContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { noticeSubject } from '../messages/notice.ts';
 import type { Urgency } from '../messages/urgency.ts';
+import { summaryTitle } from '../messages/summary-title.ts';
 
 /** A message as plain text. `title` and `text` contain user input, which each channel must escape. */
 export interface MessageText {

@@ -4,9 +4,8 @@ import { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
 import { AddressGuard, type ResolveHost } from '../../../platform/sending/web/address-guard.ts';
 import { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
 import type { NotifierConfig } from '../config.ts';
-import type { ChannelSender } from './channel-type.ts';
+import { channelTypeDefinitionOf, type ChannelSender } from './channel-type.ts';
 import type { ChannelTypeSender } from './type-definition.ts';
-import { channelTypeDefinitionOf } from './types.ts';
 
 export interface SenderOptions {
   readonly config: NotifierConfig;

@@ -1,7 +1,7 @@
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
 import { findTownsAround } from '../../../control/alerting/places/gazetteer.ts';
 import { placeLabels, type PixelBox, type MapLabel } from '../../../core/geo/place-labels.ts';
-import { distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
+import { destination, distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { landWithin } from './land.ts';
@@ -77,15 +77,8 @@ export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRe
 const fillOf = (intensity: number): string => FILLS[intensity - WARNING_INTENSITY] ?? INK;
 
 /** Points of a geodesic circle, which the projection distorts. */
-function circleAround({ lat, lon }: Position, radiusM: number): readonly Position[] {
-  const [arc, from] = [(radiusM / EARTH_CIRCUMFERENCE_M) * 2 * Math.PI, (lat * Math.PI) / 180];
-  return Array.from({ length: RING_POINTS }, (_, index) => {
-    const bearing = (index / RING_POINTS) * 2 * Math.PI;
-    const sine = Math.sin(from) * Math.cos(arc) + Math.cos(from) * Math.sin(arc) * Math.cos(bearing);
-    const east = Math.atan2(Math.sin(bearing) * Math.sin(arc) * Math.cos(from), Math.cos(arc) - Math.sin(from) * sine);
-    return { lat: (Math.asin(sine) * 180) / Math.PI, lon: lon + (east * 180) / Math.PI };
-  });
-}
+const circleAround = (centre: Position, radiusM: number): Position[] =>
+  Array.from({ length: RING_POINTS }, (_, index) => destination(centre, (360 * index) / RING_POINTS, radiusM));
 
 /** The first places that are in view and far enough apart to be labelled. */
 function spreadOut(view: Viewport, places: readonly Place[]): readonly Place[] {

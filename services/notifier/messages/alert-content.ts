@@ -14,8 +14,6 @@ import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
 import { urgencyOf, type Urgency } from './urgency.ts';
 
-export { summaryTitle } from './summary-title.ts';
-
 /** The localized content of a notification about one alert. Each channel type formats it. */
 export interface AlertContent {
   readonly alert: RecipientAlert;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { endAsLost } from '../../../../core/notifications/tracked-alert.ts';
-import { summaryTitle } from '../../../../services/notifier/messages/alert-content.ts';
+import { summaryTitle } from '../../../../services/notifier/messages/summary-title.ts';
 import { formatTimestamp, formatValue } from '../../../../services/notifier/messages/format.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
 
