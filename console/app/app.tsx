@@ -2,7 +2,7 @@ import { useEffect } from 'preact/hooks';
 import { me, owed } from '../api/session.ts';
 import { listen, stopListening } from '../live/live-alerts.ts';
 import { renewPush } from '../live/push.ts';
-import { ResetDialog } from '../pages/profile/reset-dialog.tsx';
+import { PasswordResetDialog } from '../pages/profile/reset-dialog.tsx';
 import { SignInPage } from '../pages/sign-in/sign-in-page.tsx';
 import { Sprite } from '../components/sprite.tsx';
 import { language, texts } from '../i18n/texts.ts';
@@ -15,7 +15,7 @@ import { address } from './router.ts';
 import { finishSignIn, start, startFailure, wasSignedIn } from './start.ts';
 import { Toasts } from './toast.tsx';
 
-const OwedPage = lazy(async () => (await import('../pages/profile/owed-page.tsx')).OwedPage);
+const OwedPage = lazy(async () => (await import('../pages/profile/credential-setup-page.tsx')).CredentialSetupPage);
 
 export function App() {
   useEffect(() => void start(), []);
@@ -44,7 +44,7 @@ export function App() {
         <Frame>
           <Page />
           {who?.is_resetting_password === true && owed.value !== 'password-missing' && (
-            <ResetDialog username={who.handle} />
+            <PasswordResetDialog username={who.handle} />
           )}
         </Frame>
       ) : (
@@ -57,7 +57,7 @@ export function App() {
 }
 
 function Page() {
-  if (owed.value !== undefined) return <OwedPage what={owed.value} />;
+  if (owed.value !== undefined) return <OwedPage missing={owed.value} />;
   const found = findPage(address.value.pathname);
   const t = texts.value.frame;
   if (found === undefined) return <NoPage title={t.lost} hint={t.lostHint} />;

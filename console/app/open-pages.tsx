@@ -2,11 +2,11 @@ import type { JSX } from 'preact';
 import { lazy } from './lazy.tsx';
 import { address } from './router.ts';
 
-const PublicPage = lazy(async () => (await import('../pages/open/public-page.tsx')).PublicPage);
-const EmbedPage = lazy(async () => (await import('../pages/open/embed-page.tsx')).EmbedPage);
-const ConfirmPage = lazy(async () => (await import('../pages/open/confirm-page.tsx')).ConfirmPage);
-const LeavePage = lazy(async () => (await import('../pages/open/confirm-page.tsx')).LeavePage);
-const GotItPage = lazy(async () => (await import('../pages/open/got-it-page.tsx')).GotItPage);
+const PublicPage = lazy(async () => (await import('../pages/public/public-page.tsx')).PublicPage);
+const EmbedPage = lazy(async () => (await import('../pages/public/embed-page.tsx')).EmbedPage);
+const ConfirmPage = lazy(async () => (await import('../pages/public/subscription-pages.tsx')).ConfirmSubscriptionPage);
+const LeavePage = lazy(async () => (await import('../pages/public/subscription-pages.tsx')).UnsubscribePage);
+const GotItPage = lazy(async () => (await import('../pages/public/drill-response-page.tsx')).DrillResponsePage);
 
 /** What anybody may see, signed in or not; undefined where one has to be. */
 export function openPage(): JSX.Element | undefined {

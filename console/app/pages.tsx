@@ -27,7 +27,11 @@ export interface ConsolePage {
 
 /** All pages: another one is a line here, and its folder in `pages/`. The first of a section is what the navigation opens. */
 export const PAGES: readonly ConsolePage[] = [
-  { path: '/', section: 'now', Page: lazy(async () => (await import('../pages/now/now-page.tsx')).NowPage) },
+  {
+    path: '/',
+    section: 'now',
+    Page: lazy(async () => (await import('../pages/overview/overview-page.tsx')).OverviewPage),
+  },
   {
     path: '/alerts',
     section: 'alerts',
@@ -129,7 +133,7 @@ export const PAGES: readonly ConsolePage[] = [
     section: 'security',
     isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.sessions,
-    Page: lazy(async () => (await import('../pages/signed-in/signed-in-page.tsx')).SignedInPage),
+    Page: lazy(async () => (await import('../pages/sessions/sessions-page.tsx')).SessionsPage),
   },
   {
     path: '/security/audit',

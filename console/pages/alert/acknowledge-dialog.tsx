@@ -10,7 +10,7 @@ interface Props {
   readonly show: (alert: Alert) => void;
 }
 
-/** The target of a notification's acknowledge link. Opening it changes nothing, because mail scanners open links too. */
+/** Opened by a notification's acknowledge link. It asks for confirmation, because email scanners open links too. */
 export function AcknowledgeDialog({ alert, show }: Props) {
   const t = texts.value;
   const dropHash = (): void => go(location.pathname + location.search, 'replace');

@@ -9,22 +9,22 @@ import { WaitingPage } from '../../components/loaded.tsx';
 import { loadPlaces } from '../../components/load-places.ts';
 import { useDeliveries } from '../../components/use-deliveries.ts';
 import { texts } from '../../i18n/texts.ts';
-import { Cause } from './cause.tsx';
-import { Comments } from './comments.tsx';
+import { CausePanel } from './cause-panel.tsx';
+import { CommentsPanel } from './comments-panel.tsx';
 import { ExpectedShaking } from './expected-shaking.tsx';
-import { Lead } from './lead.tsx';
-import { Section } from './section.tsx';
-import { Source } from './source.tsx';
-import { Timeline } from './timeline.tsx';
-import { Told } from './told.tsx';
-import { Votes } from './votes.tsx';
-import { Where } from './where.tsx';
+import { AlertHeader } from './alert-header.tsx';
+import { RecordSection } from './record-section.tsx';
+import { AlertSourceLinks } from './source-links.tsx';
+import { AlertTimeline } from './timeline.tsx';
+import { DeliveriesPanel } from './deliveries-panel.tsx';
+import { TriggeredStationsPanel } from './triggered-stations-panel.tsx';
+import { LocationPanel } from './location-panel.tsx';
 import './alert.css';
 
-/** Readings are still being stored while it goes on. */
+/** Waveforms are polled because readings are still being stored while an alert is active. */
 const WAVEFORMS_EVERY_MS = 10_000;
 
-/** Why was this told, and how much warning did people have? */
+/** Alert details: evidence, warning times, notifications and timeline. */
 export function AlertPage({ id }: { readonly id: string }) {
   const t = texts.value;
   const path = `/v1/alerts/${encodeURIComponent(id)}`;
@@ -54,20 +54,20 @@ export function AlertPage({ id }: { readonly id: string }) {
     <main id="main" class={`alert${alert.status === 'Actual' ? '' : ' is-exercise'}`} tabIndex={-1}>
       <Band alert={alert} says />
       <div class="page">
-        <Lead alert={alert} show={show} />
+        <AlertHeader alert={alert} show={show} />
         <div class="cols">
           <div>
             <ExpectedShaking alert={alert} />
-            <Votes alert={alert} waveforms={traces} />
-            <Section alert={alert} waveforms={traces} />
-            <Source alert={alert} />
+            <TriggeredStationsPanel alert={alert} waveforms={traces} />
+            <RecordSection alert={alert} waveforms={traces} />
+            <AlertSourceLinks alert={alert} />
           </div>
           <div>
-            <Where alert={alert} places={known} />
-            <Comments alert={alert} reload={details.reload} />
-            <Cause alert={alert} show={show} />
-            <Told deliveries={deliveries} />
-            <Timeline alert={alert} deliveries={deliveries ?? []} />
+            <LocationPanel alert={alert} places={known} />
+            <CommentsPanel alert={alert} reload={details.reload} />
+            <CausePanel alert={alert} show={show} />
+            <DeliveriesPanel deliveries={deliveries} />
+            <AlertTimeline alert={alert} deliveries={deliveries ?? []} />
           </div>
         </div>
       </div>

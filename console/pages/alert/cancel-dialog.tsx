@@ -10,10 +10,10 @@ interface CancelDialogProps {
   readonly closed: () => void;
 }
 
-const LONGEST_REASON = 200;
+const MAX_REASON_LENGTH = 200;
 
-/** It was none: everybody is told, and why. */
-export function CancelDialog({ alert, show, closed }: CancelDialogProps) {
+/** Cancels an alert as a false alarm; its recipients are notified with the reason. */
+export function CancelAlertDialog({ alert, show, closed }: CancelDialogProps) {
   const t = texts.value.one;
   const cancel = async (given: FormData): Promise<void> => {
     const body = { reason: textOf(given, 'reason') };
@@ -22,7 +22,7 @@ export function CancelDialog({ alert, show, closed }: CancelDialogProps) {
   return (
     <Dialog title={t.cancelTitle} hint={t.cancelHint} action={t.cancelDo} keep={t.keep} run={cancel} closed={closed}>
       <label class="field">
-        {t.cancelReason} <input class="input" name="reason" required maxLength={LONGEST_REASON} autofocus />
+        {t.cancelReason} <input class="input" name="reason" required maxLength={MAX_REASON_LENGTH} autofocus />
       </label>
     </Dialog>
   );

@@ -3,20 +3,20 @@ import type { Delivery } from '../../../contracts/api/notifications.ts';
 import { formatClock, formatZone } from '../../format/times.ts';
 import { halfToldAt } from '../../components/use-deliveries.ts';
 import { reader, texts } from '../../i18n/texts.ts';
-import { happeningsOf } from './happenings.ts';
+import { buildTimeline } from './timeline-events.ts';
 
 const MINUTE_MS = 60_000;
 
 interface TimelineProps {
   readonly alert: AlertDetails;
-  /** Messages about it. */
+  /** The alert's notification deliveries. */
   readonly deliveries: readonly Delivery[];
 }
 
-export function Timeline({ alert, deliveries }: TimelineProps) {
+export function AlertTimeline({ alert, deliveries }: TimelineProps) {
   const t = texts.value;
   const read = reader.value;
-  const happenings = happeningsOf({ alert, halfToldMs: halfToldAt(deliveries) }, t, read.locale);
+  const events = buildTimeline({ alert, halfNotifiedMs: halfToldAt(deliveries) }, t, read.locale);
   return (
     <section class="panel" aria-labelledby="line">
       <header>
@@ -24,8 +24,8 @@ export function Timeline({ alert, deliveries }: TimelineProps) {
         <span class="end">{formatZone(Date.parse(alert.began_at), read)}</span>
       </header>
       <ol class="line">
-        {happenings.map(({ atMs, text, more, isKey }, index) => {
-          const before = happenings[index - 1]?.atMs;
+        {events.map(({ atMs, text, more, isKey }, index) => {
+          const before = events[index - 1]?.atMs;
           const isSameMinute = before !== undefined && Math.floor(before / MINUTE_MS) === Math.floor(atMs / MINUTE_MS);
           const clock = formatClock(atMs, read, 'tenth');
           return (

@@ -4,15 +4,15 @@ import { intensityAt } from '../../../core/seismology/shaking.ts';
 import { positionOf } from '../../components/arrivals.ts';
 
 interface FirstWarning {
-  /** Until the S wave; negative if the wave came first. */
+  /** Seconds from the warning to the S-wave arrival; negative if the wave arrived first. */
   readonly seconds: number;
-  /** The intensity class expected then, if it was lower than it is now. */
+  /** The intensity class expected at that time, if lower than the current estimate. */
   readonly lowerClass: number | undefined;
 }
 
 /**
- * The first version that warned a place. A distant place is often warned only after the magnitude has grown. Undefined without an
- * origin.
+ * Finds the first alert version that warned a place. A distant place is often warned only after the magnitude has
+ * grown. Undefined without an origin.
  */
 export function firstWarning(
   { transitions }: Pick<AlertDetails, 'transitions'>,

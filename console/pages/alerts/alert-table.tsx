@@ -5,7 +5,7 @@ import { proofOf, titleOf } from '../../components/alert-words.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 
-/** Those that are active first. */
+/** Lists alerts in two groups: active, then ended. */
 export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
   const t = texts.value.alerts;
   const groups = [
@@ -32,7 +32,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
             </th>
           </tr>
           {group.alerts.map((alert) => (
-            <AlertLine key={alert.id} alert={alert} />
+            <AlertTableRow key={alert.id} alert={alert} />
           ))}
         </tbody>
       ))}
@@ -40,7 +40,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
   );
 }
 
-function AlertLine({ alert }: { readonly alert: Alert }) {
+function AlertTableRow({ alert }: { readonly alert: Alert }) {
   const t = texts.value;
   const read = reader.value;
   const raisedMs = Date.parse(alert.past === true ? alert.began_at : alert.raised_at);
@@ -67,13 +67,13 @@ function AlertLine({ alert }: { readonly alert: Alert }) {
         <small>{alert.state === 'cancelled' ? t.alert.cancelled : proofOf(alert, t, read.locale)}</small>
       </td>
       <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>
-      <td class="by soft">{takenOnBy(alert, t)}</td>
+      <td class="by soft">{acknowledgedBy(alert, t)}</td>
       <td class="was">{alert.cause?.text ?? <span class="quiet">–</span>}</td>
     </tr>
   );
 }
 
-function takenOnBy({ acknowledged, raised_at: raisedAt, state, warned_only: isWarnedOnly }: Alert, t: Texts) {
+function acknowledgedBy({ acknowledged, raised_at: raisedAt, state, warned_only: isWarnedOnly }: Alert, t: Texts) {
   if (isWarnedOnly) return <span class="quiet">{t.alert.outsideZones}</span>;
   if (acknowledged === null) return state === 'active' ? <b>{t.alert.nobodyShort}</b> : <span class="quiet">–</span>;
   const afterS = (Date.parse(acknowledged.at) - Date.parse(raisedAt)) / 1000;

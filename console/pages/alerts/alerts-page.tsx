@@ -17,9 +17,9 @@ import { Empty, Listed } from '../../components/loaded.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { AlertTable } from './alert-table.tsx';
-import { Days } from './days.tsx';
+import { AlertCalendar } from './alert-calendar.tsx';
 import { exportAlerts } from './export-alerts.ts';
-import { OpenAlert } from './open-alert.tsx';
+import { UnacknowledgedAlert } from './unacknowledged-alert.tsx';
 import './alerts.css';
 
 const PAGE = 50;
@@ -28,33 +28,33 @@ const DAYS = 30;
 const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor'] as const satisfies readonly Severity[];
 const DATE = /^\d{4}-\d{2}-\d{2}$/;
 
-/** Which alert needs somebody, and what were the others? */
+/** Unacknowledged alerts, followed by the filterable alert history. */
 export function AlertsPage() {
   const t = texts.value.alerts;
   const { timeZone, locale } = reader.value;
   const query = address.value.searchParams;
-  const given = (name: string): string | undefined => query.get(name) ?? undefined;
-  const dateIn = (name: string): string | undefined => (DATE.test(given(name) ?? '') ? given(name) : undefined);
-  const severity = severitySchema.safeParse(given('severity')).data;
-  const isPractice = given('status') === 'practice';
-  const pages = Number(given('pages') ?? 1);
+  const param = (name: string): string | undefined => query.get(name) ?? undefined;
+  const dateIn = (name: string): string | undefined => (DATE.test(param(name) ?? '') ? param(name) : undefined);
+  const severity = severitySchema.safeParse(param('severity')).data;
+  const isPractice = param('status') === 'practice';
+  const pages = Number(param('pages') ?? 1);
   const [today, day] = [dateOf(nowMs(), timeZone), dateIn('day')];
   const last = dateIn('until') ?? today;
   const days = daysUntil(last, DAYS);
   const startOf = (date: string): string => new Date(midnightOf(Date.parse(date), timeZone)).toISOString();
-  const behind = (date: string): string => startOf(new Date(Date.parse(date) + DAY_MS).toISOString().slice(0, 10));
+  const endOfDay = (date: string): string => startOf(new Date(Date.parse(date) + DAY_MS).toISOString().slice(0, 10));
   const choice = {
-    ...{ text: given('text'), zone: given('zone'), rule: given('rule') },
+    ...{ text: param('text'), zone: param('zone'), rule: param('rule') },
     status: isPractice ? ['Exercise', 'Test'] : ['Actual'],
   };
 
   const path = withQuery('/v1/alerts', {
     ...{ ...choice, severity, limit: PAGE * pages },
-    ...{ from: startOf(day ?? days[0] ?? last), to: behind(day ?? last) },
+    ...{ from: startOf(day ?? days[0] ?? last), to: endOfDay(day ?? last) },
   });
   const past = useResource(path, (signal) => ask(alertsSchema, path, { signal }), EVERY_MS);
   const daysPath = withQuery('/v1/alerts/days', {
-    ...{ ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: behind(last) },
+    ...{ ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
   });
   const counted = useResource(daysPath, (signal) => ask(alertDaysSchema, daysPath, { signal }), EVERY_MS);
   const activePath = withQuery('/v1/alerts', { state: 'active', limit: 200 });
@@ -73,7 +73,7 @@ export function AlertsPage() {
   }, [t]);
   const known = active.data.value;
   const open = known?.filter(needsSomebody) ?? [];
-  const isDeaf = hearing.value.state === 'deaf';
+  const isDisconnected = hearing.value.state === 'deaf';
   const found = past.data.value;
   const counts = countsOf(counted.data.value, day);
   const read = { locale, timeZone: 'UTC' };
@@ -82,7 +82,7 @@ export function AlertsPage() {
     <main id="main" class="page alerts" tabIndex={-1}>
       <header class="page-head">
         <h1>{t.title}</h1>
-        {known !== undefined && !isDeaf && <span class="soft">{t.summary(known.length, open.length)}</span>}
+        {known !== undefined && !isDisconnected && <span class="soft">{t.summary(known.length, open.length)}</span>}
         <div class="end">
           <button
             class="btn"
@@ -93,12 +93,12 @@ export function AlertsPage() {
           </button>
         </div>
       </header>
-      {isDeaf && <Deaf />}
-      {open.slice(0, MOST_LARGE).map((alert) => (
-        <OpenAlert key={alert.id} alert={alert} show={(changed) => showIn(active, changed)} />
+      {isDisconnected && <Deaf />}
+      {open.slice(0, MAX_CARDS).map((alert) => (
+        <UnacknowledgedAlert key={alert.id} alert={alert} show={(changed) => replaceAlert(active, changed)} />
       ))}
       <div class="toolbar" role="search">
-        <Search text={given('text') ?? ''} label={t.search} hint={t.searchHint} />
+        <Search text={param('text') ?? ''} label={t.search} hint={t.searchHint} />
         <Switch
           label={t.severity}
           look="levels"
@@ -111,8 +111,8 @@ export function AlertsPage() {
           ]}
           choose={(value) => setQuery({ severity: value === 'all' ? undefined : value, pages: undefined })}
         />
-        <ZoneFilter zone={given('zone')} />
-        <RuleFilter rule={given('rule')} />
+        <ZoneFilter zone={param('zone')} />
+        <RuleFilter rule={param('rule')} />
         <select
           class="select"
           aria-label={t.status}
@@ -127,14 +127,14 @@ export function AlertsPage() {
         <header>
           <h2 id="month">{texts.value.statistics.range(range[0] ?? '', range[1] ?? '')}</h2>
         </header>
-        <Days
+        <AlertCalendar
           days={days}
           counted={counted.data.value}
           isActual={!isPractice}
           chosen={day}
           choose={(chosen) => setQuery({ day: chosen, pages: undefined })}
         />
-        <Listed from={past} empty={<Nothing isFiltered={query.size > 0} />}>
+        <Listed from={past} empty={<NoAlerts isFiltered={query.size > 0} />}>
           {(items) => <AlertTable alerts={items} />}
         </Listed>
       </section>
@@ -163,13 +163,13 @@ export function AlertsPage() {
   );
 }
 
-const MOST_LARGE = 3;
+const MAX_CARDS = 3;
 
 function shift(date: string, days: number): string {
   return new Date(Date.parse(date) + days * DAY_MS).toISOString().slice(0, 10);
 }
 
-/** Of one day, or of all that are shown. */
+/** Counts alerts by severity for the selected day, or for all displayed days. */
 function countsOf(counted: AlertDays | undefined, day: string | undefined) {
   if (counted === undefined) return undefined;
   const of: Partial<Record<Severity, number>> = {};
@@ -185,11 +185,11 @@ function countsOf(counted: AlertDays | undefined, day: string | undefined) {
   return { all, of };
 }
 
-function showIn(active: Resource<readonly Alert[]>, changed: Alert): void {
+function replaceAlert(active: Resource<readonly Alert[]>, changed: Alert): void {
   active.change((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
 }
 
-function Nothing({ isFiltered }: { readonly isFiltered: boolean }) {
+function NoAlerts({ isFiltered }: { readonly isFiltered: boolean }) {
   const t = texts.value.alerts;
   return (
     <Empty title={isFiltered ? t.noneFits : t.noneThen}>

@@ -6,7 +6,7 @@ import type { Texts } from '../../i18n/en.ts';
 
 const COLUMNS = ['raised_at', 'ended_at', 'severity', 'status', 'alert', 'proof', 'zones', 'taken_on_by', 'was', 'id'];
 
-/** What the list shows, a line each alert. */
+/** Downloads the listed alerts as CSV, one row per alert. */
 export function exportAlerts(alerts: readonly Alert[], t: Texts, locale: string): void {
   const lines = alerts.map((alert) => [
     alert.raised_at,

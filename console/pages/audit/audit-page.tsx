@@ -7,17 +7,17 @@ import { address, setQuery } from '../../app/router.ts';
 import { formatMoment } from '../../format/times.ts';
 import { Empty, Listed } from '../../components/loaded.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { differencesOf, type Difference } from '../rule/definition.ts';
+import { diffFields, type FieldDifference } from '../rule/definition.ts';
 import './audit.css';
 
 const PAGE = 100;
-const MEMBERS = ['actor', 'subject'] as const;
+const FILTERS = ['actor', 'subject'] as const;
 
-/** Who changed what, with what it was. */
+/** The audit log: who changed what, with the old and new values. */
 export function AuditPage() {
   const t = texts.value.audit;
   const query = address.value.searchParams;
-  const [actor, subject] = MEMBERS.map((member) => query.get(member) ?? undefined);
+  const [actor, subject] = FILTERS.map((filter) => query.get(filter) ?? undefined);
   const before = query.get('before') ?? undefined;
   const path = withQuery('/v1/audit', { actor, subject, after: before, limit: PAGE });
   const entries = useResource(path, (signal) => ask(auditSchema, path, { signal }));
@@ -32,14 +32,14 @@ export function AuditPage() {
         <span class="soft">{t.hint}</span>
       </header>
       <div class="toolbar" role="search">
-        {MEMBERS.map((member) => (
+        {FILTERS.map((filter) => (
           <input
-            key={member}
+            key={filter}
             class="input"
-            aria-label={t[member]}
-            placeholder={t[member]}
-            defaultValue={query.get(member) ?? ''}
-            onChange={(event) => setQuery({ [member]: event.currentTarget.value.trim(), before: undefined })}
+            aria-label={t[filter]}
+            placeholder={t[filter]}
+            defaultValue={query.get(filter) ?? ''}
+            onChange={(event) => setQuery({ [filter]: event.currentTarget.value.trim(), before: undefined })}
           />
         ))}
       </div>
@@ -82,30 +82,30 @@ function Entry({ entry }: { readonly entry: AuditEntry }) {
   );
 }
 
-/** What it was, struck out, then what it is. */
-function Changes({ changes }: { readonly changes: readonly Difference[] }) {
+/** Shows each changed field with its old value struck out, followed by the new value. */
+function Changes({ changes }: { readonly changes: readonly FieldDifference[] }) {
   if (changes.length === 0) return null;
   return (
     <p class="changes">
       {changes.map(({ path, before, after }) => (
         <span key={path}>
-          {path.replaceAll('/', '.')} {isSaid(before) && <del>{textOf(before)}</del>}
-          {isSaid(before) && isSaid(after) && ' → '}
-          {isSaid(after) && <ins>{textOf(after)}</ins>}
+          {path.replaceAll('/', '.')} {hasValue(before) && <del>{formatValue(before)}</del>}
+          {hasValue(before) && hasValue(after) && ' → '}
+          {hasValue(after) && <ins>{formatValue(after)}</ins>}
         </span>
       ))}
     </p>
   );
 }
 
-/** Members that were and are nothing tell nothing. */
-const changesOf = ({ before, after }: AuditEntry): readonly Difference[] =>
-  differencesOf(before ?? {}, after ?? {}).filter((each) => isSaid(each.before) || isSaid(each.after));
+/** The entry's changed fields, omitting those that are empty both before and after. */
+const changesOf = ({ before, after }: AuditEntry): readonly FieldDifference[] =>
+  diffFields(before ?? {}, after ?? {}).filter((each) => hasValue(each.before) || hasValue(each.after));
 
-const isSaid = (value: unknown): boolean =>
+const hasValue = (value: unknown): boolean =>
   value !== undefined && value !== null && !(Array.isArray(value) && value.length === 0);
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
 const PAGES: Readonly<Record<string, string | undefined>> = {
   device: '/devices/',
@@ -114,7 +114,7 @@ const PAGES: Readonly<Record<string, string | undefined>> = {
   alert: '/alerts/',
 };
 
-/** Where somebody sees what was changed. */
+/** The console page of an audit subject such as `device:id`, if it has one. */
 function pageOf(subject: string): string | undefined {
   const [, kind = '', id = ''] = /^([a-z-]+):(.+)$/.exec(subject) ?? [];
   const page = PAGES[kind];

@@ -7,7 +7,7 @@ interface Props {
   readonly change: (route: Route) => void;
 }
 
-export function AllClear({ route, disabled, change }: Props) {
+export function AllClearCheckbox({ route, disabled, change }: Props) {
   return (
     <label class="all-clear">
       <input

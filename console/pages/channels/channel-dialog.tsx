@@ -7,13 +7,13 @@ import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelFields } from './channel-fields.tsx';
 import { isMachineChannel } from './channel-traits.ts';
-import { readChannel } from './read-channel.ts';
+import { parseChannelForm } from './parse-channel-form.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 interface DialogProps {
-  /** Null for a new one. */
+  /** The channel to edit; null to create one. */
   readonly channel: Channel | null;
-  /** @param secret by which the receiver of a new one checks what it gets, told once */
+  /** @param secret the signing secret of a new webhook, which the API returns only once */
   readonly saved: (secret: string | null) => void;
   readonly closed: () => void;
 }
@@ -54,7 +54,7 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
     <Dialog
       title={channel?.name ?? t.add}
       action={t.save}
-      run={(given) => save(readChannel(given, kind, channel?.settings))}
+      run={(given) => save(parseChannelForm(given, kind, channel?.settings))}
       other={
         channel === null
           ? undefined

@@ -5,7 +5,7 @@ import { texts } from '../../i18n/texts.ts';
 import { Choice, Field, Secret, Section } from './inputs.tsx';
 
 interface FieldsProps {
-  /** Undefined for a new channel. */
+  /** The stored settings; undefined for a new channel. */
   readonly settings: Channel['settings'] | undefined;
 }
 

@@ -11,7 +11,7 @@ import { reader, texts } from '../../i18n/texts.ts';
 
 interface TableProps {
   readonly channels: readonly Channel[];
-  /** Undefined for who may change nothing. */
+  /** Opens the edit dialog; undefined if the user may not edit channels. */
   readonly edit: ((channel: Channel) => void) | undefined;
   readonly reload: () => void;
 }
@@ -55,10 +55,10 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
               )}
             </td>
             <td class="result">
-              <Result channel={channel} />
+              <LastDelivery channel={channel} />
             </td>
             <td class="last">
-              <Tries recent={channel.recent} />
+              <RecentDeliveries recent={channel.recent} />
             </td>
             <td class="num used">
               {channel.half_within_s === null
@@ -73,7 +73,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
                     {t.change}
                   </button>
                 ) : (
-                  <Try channel={channel} reload={reload} />
+                  <SendTestButton channel={channel} reload={reload} />
                 ))}
             </td>
           </tr>
@@ -83,7 +83,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
   );
 }
 
-function Result({ channel }: { readonly channel: Channel }) {
+function LastDelivery({ channel }: { readonly channel: Channel }) {
   const t = texts.value.channels;
   const { state, last, failure, failing_since: since } = channel;
   const clock = (at: string): string => formatMoment(Date.parse(at), reader.value, now.value);
@@ -112,22 +112,22 @@ function Result({ channel }: { readonly channel: Channel }) {
   );
 }
 
-function Tries({ recent }: { readonly recent: readonly boolean[] }) {
+function RecentDeliveries({ recent }: { readonly recent: readonly boolean[] }) {
   const t = texts.value.channels;
-  const failures = recent.filter((isWell) => !isWell).length;
+  const failures = recent.filter((isDelivered) => !isDelivered).length;
   return (
     <span class="tries" role="img" aria-label={failures === 0 ? t.noFailures : t.failures(failures, recent.length)}>
-      {recent.map((isWell, index) => (
-        <i key={index} class={isWell ? undefined : 'no'} />
+      {recent.map((isDelivered, index) => (
+        <i key={index} class={isDelivered ? undefined : 'no'} />
       ))}
     </span>
   );
 }
 
-const LOOK_EVERY_MS = 500;
-const LOOKS = 60;
+const POLL_INTERVAL_MS = 500;
+const MAX_POLLS = 60;
 
-function Try({ channel, reload }: { readonly channel: Channel; readonly reload: () => void }) {
+function SendTestButton({ channel, reload }: { readonly channel: Channel; readonly reload: () => void }) {
   const t = texts.value.channels;
   const [isBusy, setBusy] = useState(false);
   const send = async (): Promise<void> => {
@@ -136,7 +136,7 @@ function Try({ channel, reload }: { readonly channel: Channel; readonly reload: 
       const path = `/v1/channels/${encodeURIComponent(channel.id)}/test`;
       const { delivery } = await ask(triedChannelSchema, path, { method: 'POST' });
       tell(t.trying);
-      tell(await outcomeOf(delivery, channel));
+      tell(await waitForOutcome(delivery, channel));
     } catch (error) {
       tellFailure(error);
     } finally {
@@ -151,13 +151,13 @@ function Try({ channel, reload }: { readonly channel: Channel; readonly reload: 
   );
 }
 
-async function outcomeOf(id: string, { name, unconfirmed }: Channel): Promise<string> {
+async function waitForOutcome(id: string, { name, unconfirmed }: Channel): Promise<string> {
   const t = texts.value.channels;
-  for (let look = 0; look < LOOKS; look += 1) {
+  for (let poll = 0; poll < MAX_POLLS; poll += 1) {
     const { state, reason } = await ask(deliverySchema, `/v1/deliveries/${id}`);
     if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.works(name);
     if (reason !== null) return t.fails(reason);
-    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
   return t.trying;
 }

@@ -6,6 +6,6 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 export const hasOwnRecipients = ({ kind, settings }: Channel): boolean =>
   kind === 'email' ? (settings.recipients ?? 0) > 0 : kind !== 'push';
 
-/** Whether the receiver is a program that keeps alert state. It gets no reminders or summaries. */
+/** Whether the receiver is a program that tracks alert state. Such channels get no reminders or summaries. */
 export const isMachineChannel = ({ kind, settings: { preset = 'standard' } }: Channel): boolean =>
   kind === 'pagerduty' || (kind === 'webhook' && (preset === 'standard' || preset === 'home-assistant'));

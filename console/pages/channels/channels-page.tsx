@@ -12,12 +12,12 @@ import { Empty, Listed } from '../../components/loaded.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelDialog } from './channel-dialog.tsx';
 import { ChannelTable } from './channel-table.tsx';
-import { Routes } from './routes.tsx';
+import { RoutesPanel } from './routes-panel.tsx';
 import './channels.css';
 
 const EVERY_MS = 5000;
 
-/** Which channel fails, and who is told what? */
+/** Notification channels with their delivery health, and the notification routes. */
 export function ChannelsPage() {
   const t = texts.value.channels;
   const isAdmin = me.value?.role === 'admin';
@@ -31,9 +31,9 @@ export function ChannelsPage() {
   const people = useResource(isAdmin ? 'people' : undefined, (signal) =>
     ask(accountsSchema, '/v1/accounts?limit=2000', { signal }),
   );
-  /** What the dialog is about: null for a new one, undefined while there is none. */
+  /** The channel being edited: null for a new one, undefined while the dialog is closed. */
   const [edited, edit] = useState<Channel | null>();
-  const [secret, tellSecret] = useState<string | null>(null);
+  const [secret, setSecret] = useState<string | null>(null);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
@@ -64,7 +64,7 @@ export function ChannelsPage() {
           </Listed>
         </section>
         {known !== undefined && known.length > 0 && (
-          <Routes
+          <RoutesPanel
             routes={routes.data.value?.items ?? []}
             choices={{ channels: known, zones: zones.data.value?.items ?? [], people: people.data.value?.items ?? [] }}
             reload={routes.reload}
@@ -74,15 +74,15 @@ export function ChannelsPage() {
       {edited !== undefined && (
         <ChannelDialog
           channel={edited}
-          saved={(made) => {
-            tellSecret(made);
+          saved={(newSecret) => {
+            setSecret(newSecret);
             channels.reload();
           }}
           closed={() => edit(undefined)}
         />
       )}
       {secret !== null && (
-        <Dialog title={t.secret} action={t.done} keep={null} run={() => undefined} closed={() => tellSecret(null)}>
+        <Dialog title={t.secret} action={t.done} keep={null} run={() => undefined} closed={() => setSecret(null)}>
           <Command text={secret} />
         </Dialog>
       )}

@@ -3,7 +3,7 @@ import type { Audience, Route } from '../../../contracts/operations/routes.ts';
 import { ROLES } from '../../../core/roles.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { hasOwnRecipients, isMachineChannel } from './channel-traits.ts';
-import type { Choices } from './choices.ts';
+import type { RouteChoices } from './route-choices.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 
@@ -12,13 +12,13 @@ const nameOf = (id: string, all: readonly { readonly id: string; readonly name: 
 
 const isEmpty = ({ people, roles }: Audience): boolean => people.length + roles.length === 0;
 
-/** Phrases for any stored route, including values that only the API can set. */
+/** Describes any stored route in words, including values that can be set only through the API. */
 export class RouteDescription {
   readonly #route: Route;
-  readonly #choices: Choices;
+  readonly #choices: RouteChoices;
   readonly #t: Texts;
 
-  constructor(route: Route, choices: Choices, t: Texts) {
+  constructor(route: Route, choices: RouteChoices, t: Texts) {
     this.#route = route;
     this.#choices = choices;
     this.#t = t;
@@ -80,7 +80,7 @@ export class RouteDescription {
     return this.#route.every_channel ? and(names) : names.reduce((earlier, name) => t.fallback(earlier, name));
   }
 
-  /** All steps, in the order in which they fall due. */
+  /** Describes all escalation steps in the order in which they fall due. */
   escalation(): string {
     const t = this.#t.routes;
     const steps = this.#route.escalation
@@ -93,7 +93,7 @@ export class RouteDescription {
     return t.escalate(steps.join('; '));
   }
 
-  /** Exact, unlike `spanOf`, which rounds. */
+  /** Formats a duration exactly, unlike `roundDuration`. */
   duration(seconds: number): string {
     const { span } = this.#t;
     if (seconds % 86_400 === 0) return span({ count: seconds / 86_400, unit: 'days' });
@@ -101,7 +101,7 @@ export class RouteDescription {
     return span(seconds % 60 === 0 ? { count: seconds / 60, unit: 'min' } : { count: seconds, unit: 's' });
   }
 
-  /** Sentences for the settings that have no slot. */
+  /** Sentences for the route settings that have no inline control. */
   notes(): readonly string[] {
     const { status, summary_at: summaryAt, remind_every_s: remindS, time_zone: timeZone, to } = this.#route;
     const { and, routes: t } = this.#t;

@@ -26,7 +26,7 @@ export function Field({ label, name, value, type = 'text', required = false, pla
   );
 }
 
-/** Write-only: left empty, a stored secret stays as it is. */
+/** A write-only field: leaving it empty keeps the stored secret. */
 export function Secret({ isStored, required = false, ...field }: FieldProps & { readonly isStored: boolean }) {
   const t = texts.value.channels;
   const stored = isStored ? { placeholder: t.kept, hint: t.secretAgain } : {};
@@ -34,7 +34,7 @@ export function Secret({ isStored, required = false, ...field }: FieldProps & { 
 }
 
 interface ChoiceProps extends Pick<FieldProps, 'label' | 'name' | 'value'> {
-  /** Value to label. */
+  /** Option labels by value. */
   readonly options: Readonly<Record<string, string>>;
 }
 

@@ -8,7 +8,7 @@ interface Props {
   readonly change: (route: Route) => void;
 }
 
-/** Shown only for a route that can match earthquakes. */
+/** A route's minimum intensity; shown only if the route can match earthquakes. */
 export function RouteIntensity({ route, disabled, change }: Props) {
   if (route.kinds?.includes('quorum') === false) return null;
   const { min_intensity: value, ...rest } = route;

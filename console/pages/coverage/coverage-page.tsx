@@ -13,7 +13,7 @@ import { scenePlacesOf } from '../../map/scene-of-alert.ts';
 import { Icon } from '../../components/icon.tsx';
 import { WaitingPage } from '../../components/loaded.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { isCovered, shapesOf } from './coverage-shapes.ts';
+import { isCovered, coverageFeatures } from './coverage-shapes.ts';
 import { WarningTimes } from './warning-times.tsx';
 import './coverage.css';
 
@@ -23,16 +23,16 @@ const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 /** Where an event would be detected, how much warning named places get, and which repair helps most. */
 export function CoveragePage() {
   const t = texts.value.coverage;
-  const spots = useResource('spots', (signal) => ask(blindSpotsSchema, '/v1/blind-spots', { signal }), EVERY_MS);
+  const report = useResource('spots', (signal) => ask(blindSpotsSchema, '/v1/blind-spots', { signal }), EVERY_MS);
   const devices = useResource('map', async (signal) => {
     return (await ask(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
   });
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
-  const found = spots.data.value;
+  const found = report.data.value;
   if (found === undefined || devices.data.value === undefined)
-    return <WaitingPage error={spots.error.value ?? devices.error.value} reload={spots.reload} />;
+    return <WaitingPage error={report.error.value ?? devices.error.value} reload={report.reload} />;
   if (found.rule === null || found.cells.length === 0) {
     return (
       <main id="main" class="page" tabIndex={-1}>
@@ -54,21 +54,27 @@ export function CoveragePage() {
   );
 }
 
-/** The grid is too coarse for more than two digits. */
+/** Rounds to two significant digits; the grid is too coarse for more. */
 const roundArea = (km2: number): number => Number(km2.toPrecision(2));
 
-function Summary({ spots, rule }: { readonly spots: BlindSpots; readonly rule: NonNullable<BlindSpots['rule']> }) {
+function Summary({
+  spots: report,
+  rule,
+}: {
+  readonly spots: BlindSpots;
+  readonly rule: NonNullable<BlindSpots['rule']>;
+}) {
   const t = texts.value.coverage;
   const { locale } = reader.value;
-  const { repairs, new_device: newDevice, online, places } = spots;
-  const area = spots.coverage.area_km2;
-  // The sum of the rounded parts, so that the figures add up.
+  const { repairs, new_device: newDevice, online, places } = report;
+  const area = report.coverage.area_km2;
+  // Sum the rounded parts, so that the displayed numbers add up.
   const total = roundArea(area.soon) + roundArea(area.late);
   const formatArea = (value: number): string => `${formatNumber(value, locale)}${JOINED}km²`;
   const km2 = (value: number): string => formatArea(roundArea(value));
   const gain = ({ soon, noticed }: { readonly soon: number; readonly noticed: number }): string =>
     noticed > 0 ? `+${km2(noticed)}` : t.sooner(km2(soon));
-  const gainLabel = spots.in_zones ? t.gainInZones : t.gain;
+  const gainLabel = report.in_zones ? t.gainInZones : t.gain;
   return (
     <section class="say" aria-labelledby="gist">
       <header>
@@ -80,13 +86,13 @@ function Summary({ spots, rule }: { readonly spots: BlindSpots; readonly rule: N
           {(['soon', 'late'] as const).map((part) => (
             <li key={part}>
               <i class={part} />
-              {t[part](spots.soon_s)} <b>{km2(area[part])}</b>
+              {t[part](report.soon_s)} <b>{km2(area[part])}</b>
             </li>
           ))}
-          {spots.in_zones && (
+          {report.in_zones && (
             <li>
               <i class="never" />
-              {t.never} <b>{km2(spots.area_km2.never)}</b>
+              {t.never} <b>{km2(report.area_km2.never)}</b>
             </li>
           )}
           <li>
@@ -102,7 +108,7 @@ function Summary({ spots, rule }: { readonly spots: BlindSpots; readonly rule: N
       <h2 class="group">
         {t.repairs} <span>{gainLabel}</span>
       </h2>
-      {repairs.length === 0 && <p class="nothing">{spots.in_zones ? t.noRepairInZones : t.noRepair}</p>}
+      {repairs.length === 0 && <p class="nothing">{report.in_zones ? t.noRepairInZones : t.noRepair}</p>}
       <ul>
         {repairs.map(({ id, name, state, gain_km2: wins }) => (
           <li key={id} class="try">
@@ -128,24 +134,30 @@ function Summary({ spots, rule }: { readonly spots: BlindSpots; readonly rule: N
   );
 }
 
-function CoverageMap({ spots, devices }: { readonly spots: BlindSpots; readonly devices: readonly MapDevice[] }) {
+function CoverageMap({
+  spots: report,
+  devices,
+}: {
+  readonly spots: BlindSpots;
+  readonly devices: readonly MapDevice[];
+}) {
   const t = texts.value.coverage;
   const layer = useRef<AreaLayer | undefined>(undefined);
-  const cells = useMemo(() => shapesOf(spots), [spots]);
+  const cells = useMemo(() => coverageFeatures(report), [report]);
   useEffect(() => layer.current?.show(cells), [cells]);
   const colours = theme.value;
   useEffect(() => layer.current?.paint(), [colours]);
-  const view = useMemo(() => boundsOf(cornersOf(spots)), []);
+  const view = useMemo(() => boundsOf(cornersOf(report)), []);
   const scene = useMemo((): Scene => {
-    const silent = new Set(spots.repairs.map(({ id }) => id));
+    const offline = new Set(report.repairs.map(({ id }) => id));
     const shown = devices.flatMap(({ id, name, position, state }) => {
       if (position === null) return [];
       const [lon, lat] = position.coordinates;
-      return [{ id, position: { lat, lon }, name: silent.has(id) ? (name ?? id) : undefined, note: undefined, state }];
+      return [{ id, position: { lat, lon }, name: offline.has(id) ? (name ?? id) : undefined, note: undefined, state }];
     });
-    const places = scenePlacesOf(undefined, spots.places?.map((place) => ({ ...place, named: true })) ?? []);
+    const places = scenePlacesOf(undefined, report.places?.map((place) => ({ ...place, named: true })) ?? []);
     return { wave: null, isExercise: false, votes: [], alerts: [], places, devices: shown, isSmall: false };
-  }, [devices, spots]);
+  }, [devices, report]);
   return (
     <MapView
       {...{ devices, scene, view }}

@@ -3,13 +3,19 @@ import type { BlindSpots, CoverageGrid } from '../../../contracts/api/blind-spot
 
 type Cell = CoverageGrid['cells'][number];
 
-/** Opacities; coverage.css has the same. */
+/** Fill opacities; keep in sync with the legend in coverage.css. */
 const SHADES = { soon: 0.3, late: 0.12, never: 0.3 } as const;
 
 export const isCovered = ({ s }: Cell): boolean => s !== null;
 
-/** Covered cells, the edge around them, and the uncovered cells of the zones. */
-export function shapesOf({ coverage, cells, cell, in_zones: inZones, soon_s: soonS }: BlindSpots): FeatureCollection {
+/** GeoJSON for the covered cells, their outline, and the uncovered cells within zones. */
+export function coverageFeatures({
+  coverage,
+  cells,
+  cell,
+  in_zones: inZones,
+  soon_s: soonS,
+}: BlindSpots): FeatureCollection {
   const covered = coverage.cells.filter(isCovered);
   const missed = inZones ? cells.filter((each) => !isCovered(each)) : [];
   return {
@@ -19,7 +25,11 @@ export function shapesOf({ coverage, cells, cell, in_zones: inZones, soon_s: soo
         square(each, coverage.cell, { shade: SHADES[(each.s ?? 0) <= soonS ? 'soon' : 'late'], isAccent: true }),
       ),
       ...missed.map((each) => square(each, cell, { shade: SHADES.never })),
-      { type: 'Feature', properties: {}, geometry: { type: 'MultiLineString', coordinates: edgeOf(coverage) } },
+      {
+        type: 'Feature',
+        properties: {},
+        geometry: { type: 'MultiLineString', coordinates: coverageOutline(coverage) },
+      },
     ],
   };
 }
@@ -30,8 +40,11 @@ function square({ lon, lat }: Cell, [width, height]: CoverageGrid['cell'], prope
   return { type: 'Feature', properties, geometry: { type: 'Polygon', coordinates: [ring] } };
 }
 
-/** The sides between a covered and an uncovered cell. Where the grid just ends, coverage may go on: no edge is drawn. */
-export function edgeOf({ cells, cell: [width, height] }: Pick<CoverageGrid, 'cells' | 'cell'>): number[][][] {
+/**
+ * The line segments between covered and uncovered cells. No outline is drawn at the grid's boundary, where coverage may
+ * continue.
+ */
+export function coverageOutline({ cells, cell: [width, height] }: Pick<CoverageGrid, 'cells' | 'cell'>): number[][][] {
   const [first] = cells;
   if (first === undefined) return [];
   const keyOf = (lon: number, lat: number): string =>

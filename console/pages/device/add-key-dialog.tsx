@@ -15,7 +15,7 @@ interface AddKeyDialogProps {
 const DAY_S = 86_400;
 const KEY_ID = '[A-Za-z0-9_\\-]{1,32}';
 
-/** A device gets another key, and may use the others a while longer. */
+/** Adds a signing key to a device, optionally expiring its other keys after an overlap period. */
 export function AddKeyDialog({ device, reload, closed }: AddKeyDialogProps) {
   const t = texts.value.device;
   const add = async (given: FormData): Promise<void> => {
@@ -52,7 +52,7 @@ export function AddKeyDialog({ device, reload, closed }: AddKeyDialogProps) {
   );
 }
 
-/** The first number that is free. */
+/** Suggests an unused numeric key id. */
 function nextId({ keys }: Device): string {
   const taken = new Set(keys.map(({ id }) => id));
   for (let number = keys.length + 1; ; number++) if (!taken.has(String(number))) return String(number);

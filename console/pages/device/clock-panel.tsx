@@ -12,8 +12,8 @@ const LEFT = 48;
 const HEIGHT = 112;
 const HALF = 44;
 const MIDDLE = 52;
-/** Three lines that are nearer to each other have no room for words. */
-const CLOSEST = 28;
+/** Minimum pixel height of the tolerance band at which its three grid lines can be labelled. */
+const MIN_BAND_HEIGHT = 28;
 
 export function ClockPanel({ id }: { readonly id: string }) {
   const t = texts.value;
@@ -30,37 +30,37 @@ export function ClockPanel({ id }: { readonly id: string }) {
         {samples.length > 0 && <span class="end">{t.device.lastPacks(samples.length)}</span>}
       </header>
       <p class="say">
-        {behindMs === null ? t.device.clockUnknown : <b>{sayOffset(behindMs, t, locale)}</b>}{' '}
-        {toleranceMs !== null && t.device.quorumAllows(sayShort(toleranceMs, t, locale))}
+        {behindMs === null ? t.device.clockUnknown : <b>{describeOffset(behindMs, t, locale)}</b>}{' '}
+        {toleranceMs !== null && t.device.quorumAllows(formatDuration(toleranceMs, t, locale))}
       </p>
-      <div class="clock-plot">{samples.length > 1 && <Samples clock={clock} />}</div>
+      <div class="clock-plot">{samples.length > 1 && <OffsetPlot clock={clock} />}</div>
     </section>
   );
 }
 
-function sayOffset(behindMs: number, t: Texts, locale: string): string {
+function describeOffset(behindMs: number, t: Texts, locale: string): string {
   if (Math.abs(behindMs) < 1) return t.device.clockRight;
-  return t.device.clockIs(t.off(sayShort(Math.abs(behindMs), t, locale), behindMs > 0));
+  return t.device.clockIs(t.off(formatDuration(Math.abs(behindMs), t, locale), behindMs > 0));
 }
 
-/** `20 ms`, `1.2 s`, `32 min` */
-function sayShort(ms: number, t: Texts, locale: string): string {
+/** Formats a duration as `20 ms`, `1.2 s` or `32 min`. */
+function formatDuration(ms: number, t: Texts, locale: string): string {
   if (ms < 1000) return `${formatNumber(ms, locale)} ms`;
   return ms < 90_000 ? `${formatNumber(ms / 1000, locale, 1)} s` : t.span(spanOf(ms / 1000));
 }
 
-/** How far it was ahead, and between which lines a quorum allows it to be. */
-function Samples({ clock: { samples, tolerance_ms: toleranceMs } }: { readonly clock: Clock }) {
+/** Plots the device's clock offset over time against the tolerance of the quorum rules. */
+function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonly clock: Clock }) {
   const t = texts.value;
   const { locale } = reader.value;
   const ahead = samples.map(({ behind_ms: ms }) => -ms);
-  const most = Math.max(strengthOf(ahead), toleranceMs ?? 0) * 1.2 || 1;
-  const y = (ms: number): number => MIDDLE - (ms / most) * HALF;
-  const line = toleranceMs ?? most / 1.2;
+  const fullScale = Math.max(strengthOf(ahead), toleranceMs ?? 0) * 1.2 || 1;
+  const y = (ms: number): number => MIDDLE - (ms / fullScale) * HALF;
+  const line = toleranceMs ?? fullScale / 1.2;
   const ends = [samples[0]?.at, samples.at(-1)?.at].map((at) =>
     !at ? '' : formatClock(Date.parse(at), reader.value, 'minute'),
   );
-  const range = [Math.min(...ahead), Math.max(...ahead)].map((ms) => sayShort(Math.abs(ms), t, locale));
+  const range = [Math.min(...ahead), Math.max(...ahead)].map((ms) => formatDuration(Math.abs(ms), t, locale));
   return (
     <Plot label={t.device.clockLabel(range[0] ?? '', range[1] ?? '')} height={HEIGHT}>
       {(width) => {
@@ -70,7 +70,7 @@ function Samples({ clock: { samples, tolerance_ms: toleranceMs } }: { readonly c
             {toleranceMs !== null && (
               <rect x={LEFT} y={y(line)} width={width - LEFT} height={y(-line) - y(line)} fill="var(--hover)" />
             )}
-            {(y(-line) - y(line) < CLOSEST ? [0] : [line, 0, -line]).map((ms) => (
+            {(y(-line) - y(line) < MIN_BAND_HEIGHT ? [0] : [line, 0, -line]).map((ms) => (
               <g key={ms}>
                 <path class="grid" d={`M${LEFT} ${y(ms)}H${width}`} />
                 <text x={LEFT - 6} y={y(ms) + 4} text-anchor="end">

@@ -10,20 +10,20 @@ import { Dialog } from '../../components/dialog.tsx';
 import { State } from '../../components/state.tsx';
 import { WaitingPage } from '../../components/loaded.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { About } from './about.tsx';
-import { ApiKeys } from './api-keys.tsx';
-import { changeDevice, type KnownDevice } from './change-device.ts';
+import { DeviceDetailsPanel } from './details-panel.tsx';
+import { ApiKeysPanel } from './api-keys-panel.tsx';
+import { updateDevice, type DeviceResponse } from './update-device.ts';
 import { ClockPanel } from './clock-panel.tsx';
-import { EditDialog } from './edit-dialog.tsx';
-import { HealthPanel } from './health-panel.tsx';
-import { Keys } from './keys.tsx';
+import { EditDeviceDialog } from './edit-dialog.tsx';
+import { SensorHealthPanel } from './health-panel.tsx';
+import { SigningKeysPanel } from './signing-keys-panel.tsx';
 import { ReadingsPanel } from './readings-panel.tsx';
-import { RefusalsPanel } from './refusals-panel.tsx';
+import { RejectionsPanel } from './rejections-panel.tsx';
 import './device.css';
 
 const EVERY_MS = 5000;
 
-/** Is it well, and if not, what do I do? */
+/** Device details: readings, sensor health, rejected messages, clock and keys. */
 export function DevicePage({ id }: { readonly id: string }) {
   const t = texts.value.device;
   const loaded = useResource(
@@ -39,7 +39,7 @@ export function DevicePage({ id }: { readonly id: string }) {
   if (known === undefined) return <WaitingPage error={loaded.error.value} reload={loaded.reload} />;
   const device = known.data;
   const mayChange = me.value?.role !== 'viewer' && device.retired_at === null;
-  const heardMs = device.heard_at === null ? undefined : Date.parse(device.heard_at);
+  const lastSeenMs = device.heard_at === null ? undefined : Date.parse(device.heard_at);
   return (
     <main id="main" class="page device" tabIndex={-1}>
       <header class="page-head">
@@ -50,32 +50,32 @@ export function DevicePage({ id }: { readonly id: string }) {
         <span class="soft">
           {device.retired_at !== null
             ? t.retired(formatDay(Date.parse(device.retired_at), reader.value, now.value))
-            : heardMs === undefined
+            : lastSeenMs === undefined
               ? t.neverHeard
-              : t.heard(texts.value.ago(spanOf((now.value - heardMs) / 1000)))}
+              : t.heard(texts.value.ago(spanOf((now.value - lastSeenMs) / 1000)))}
         </span>
         {me.value?.role !== 'viewer' && <Actions known={known} loaded={loaded} />}
       </header>
       <ReadingsPanel device={device} />
       <div class="cols">
         <div class="stack">
-          <HealthPanel device={device} />
-          <RefusalsPanel id={id} />
+          <SensorHealthPanel device={device} />
+          <RejectionsPanel id={id} />
         </div>
         <div class="stack">
           <ClockPanel id={id} />
-          <Keys device={device} mayChange={mayChange} reload={loaded.reload} />
-          <ApiKeys device={device} mayChange={mayChange} reload={loaded.reload} />
+          <SigningKeysPanel device={device} mayChange={mayChange} reload={loaded.reload} />
+          <ApiKeysPanel device={device} mayChange={mayChange} reload={loaded.reload} />
         </div>
-        <About device={device} />
+        <DeviceDetailsPanel device={device} />
       </div>
     </main>
   );
 }
 
 interface ActionsProps {
-  readonly known: KnownDevice;
-  readonly loaded: Resource<KnownDevice>;
+  readonly known: DeviceResponse;
+  readonly loaded: Resource<DeviceResponse>;
 }
 
 function Actions({ known, loaded }: ActionsProps) {
@@ -84,7 +84,7 @@ function Actions({ known, loaded }: ActionsProps) {
   const close = (): void => open(undefined);
   const { id, name: given, state, retired_at: retiredAt } = known.data;
   const name = given ?? id;
-  const retireIt = async (): Promise<void> => {
+  const retire = async (): Promise<void> => {
     await ask(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { method: 'DELETE' });
     tell(t.isRetired(name));
     loaded.reload();
@@ -92,7 +92,7 @@ function Actions({ known, loaded }: ActionsProps) {
   if (retiredAt !== null) {
     return (
       <div class="end">
-        <button class="btn" onClick={() => void changeDevice(known, { disabled: false, retired: false }, loaded)}>
+        <button class="btn" onClick={() => void updateDevice(known, { disabled: false, retired: false }, loaded)}>
           {t.bringBack}
         </button>
       </div>
@@ -104,7 +104,7 @@ function Actions({ known, loaded }: ActionsProps) {
         {t.edit}
       </button>
       {state === 'disabled' ? (
-        <button class="btn" onClick={() => void changeDevice(known, { disabled: false }, loaded)}>
+        <button class="btn" onClick={() => void updateDevice(known, { disabled: false }, loaded)}>
           {t.enable}
         </button>
       ) : (
@@ -115,18 +115,18 @@ function Actions({ known, loaded }: ActionsProps) {
       <button class="btn" onClick={() => open('retire')}>
         {t.retire}
       </button>
-      {dialog === 'edit' && <EditDialog known={known} loaded={loaded} closed={close} />}
+      {dialog === 'edit' && <EditDeviceDialog known={known} loaded={loaded} closed={close} />}
       {dialog === 'disable' && (
         <Dialog
           title={t.disableTitle(name)}
           hint={t.disableHint}
           action={t.disableDo}
-          run={() => void changeDevice(known, { disabled: true }, loaded)}
+          run={() => void updateDevice(known, { disabled: true }, loaded)}
           closed={close}
         />
       )}
       {dialog === 'retire' && (
-        <Dialog title={t.retireTitle(name)} hint={t.retireHint} action={t.retireDo} run={retireIt} closed={close} />
+        <Dialog title={t.retireTitle(name)} hint={t.retireHint} action={t.retireDo} run={retire} closed={close} />
       )}
     </div>
   );

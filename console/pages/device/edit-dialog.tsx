@@ -3,20 +3,20 @@ import type { Resource } from '../../api/use-resource.ts';
 import { textOf } from '../../format/text-of.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { changeDevice, type KnownDevice } from './change-device.ts';
+import { updateDevice, type DeviceResponse } from './update-device.ts';
 
-const LONGEST_NAME = 100;
+const MAX_NAME_LENGTH = 100;
 const LONGEST_INTERVAL_S = 2_592_000;
-/** One or more tags with spaces between them. */
+/** Input pattern for space-separated tags. */
 const TAGS = '\\s*([A-Za-z0-9][A-Za-z0-9_.\\-]*\\s*)*';
 
 interface EditDialogProps {
-  readonly known: KnownDevice;
-  readonly loaded: Resource<KnownDevice>;
+  readonly known: DeviceResponse;
+  readonly loaded: Resource<DeviceResponse>;
   readonly closed: () => void;
 }
 
-export function EditDialog({ known, loaded, closed }: EditDialogProps) {
+export function EditDeviceDialog({ known, loaded, closed }: EditDialogProps) {
   const t = texts.value.device;
   const { id, name, tags, status, report_interval_s: intervalS } = known.data;
   const save = (given: FormData): void => {
@@ -26,12 +26,12 @@ export function EditDialog({ known, loaded, closed }: EditDialogProps) {
       status: capStatusSchema.parse(given.get('status')),
       report_interval_s: Number(textOf(given, 'interval')) || null,
     };
-    void changeDevice(known, change, loaded);
+    void updateDevice(known, change, loaded);
   };
   return (
     <Dialog title={name ?? id} action={t.save} run={save} closed={closed}>
       <label class="field">
-        {t.name} <input class="input" name="name" maxLength={LONGEST_NAME} defaultValue={name ?? ''} autofocus />
+        {t.name} <input class="input" name="name" maxLength={MAX_NAME_LENGTH} defaultValue={name ?? ''} autofocus />
       </label>
       <label class="field">
         {t.tags} <input class="input" name="tags" pattern={TAGS} defaultValue={tags.join(' ')} />

@@ -11,8 +11,8 @@ type Skipped = SensorHealth['skipped'][number];
 const significant = (value: number): string =>
   Math.abs(value).toLocaleString(reader.value.locale, { maximumSignificantDigits: 3 });
 
-/** Faults with their cause and fix, skipped readings, and what was measured. */
-export function HealthPanel({ device: { health, problems = [] } }: { readonly device: Device }) {
+/** Sensor faults with their cause and fix, skipped readings, and accelerometer statistics. */
+export function SensorHealthPanel({ device: { health, problems = [] } }: { readonly device: Device }) {
   const t = texts.value.sensorHealth;
   if (health === undefined) return null;
   const isCurrent = ({ rule, reason }: Skipped): boolean =>

@@ -10,25 +10,25 @@ import { Icon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
 type Key = Device['api_keys'][number];
-type Standing = 'signs' | 'notYet' | 'expired' | 'revoked';
+type KeyStatus = 'signs' | 'notYet' | 'expired' | 'revoked';
 
 interface KeyRowProps {
   readonly item: Key;
-  /** What one does that holds. */
-  readonly holding: string;
-  /** Where it is in the API; undefined for who may not revoke it. */
+  /** Status label shown while the key is valid. */
+  readonly validLabel: string;
+  /** API path for revoking the key; undefined if the user may not revoke it. */
   readonly path: string | undefined;
   readonly reload: () => void;
 }
 
-/** A key of either kind, since or until when it holds, and the end of it. */
-export function KeyRow({ item, holding, path, reload }: KeyRowProps) {
+/** A signing key or API key with its validity period and a Revoke button. */
+export function KeyRow({ item, validLabel, path, reload }: KeyRowProps) {
   const t = texts.value.device;
-  const [isEnding, setEnding] = useState(false);
-  const standing = standingOf(item, now.value);
+  const [isRevoking, setRevoking] = useState(false);
+  const status = keyStatus(item, now.value);
   const day = (at: string): string => formatDay(Date.parse(at), reader.value, now.value);
   const end = item.revoked_at ?? item.not_after;
-  const holds = standing === 'signs' || standing === 'notYet';
+  const isRevocable = status === 'signs' || status === 'notYet';
   const revoke = async (): Promise<void> => {
     await ask(z.unknown(), path ?? '', { method: 'DELETE' });
     tell(t.keyRevoked(item.id));
@@ -36,37 +36,37 @@ export function KeyRow({ item, holding, path, reload }: KeyRowProps) {
   };
   return (
     <li class="row">
-      <Icon name={standing === 'signs' ? 'check' : 'disabled'} />
+      <Icon name={status === 'signs' ? 'check' : 'disabled'} />
       <div>
-        <h3 class={standing === 'signs' ? undefined : 'soft'}>
-          <code>{item.id}</code> {standing === 'signs' ? holding : t[standing]}
+        <h3 class={status === 'signs' ? undefined : 'soft'}>
+          <code>{item.id}</code> {status === 'signs' ? validLabel : t[status]}
         </h3>
-        <p>{standing === 'signs' && end !== null ? t.until(day(end)) : t.since(day(item.created_at))}</p>
+        <p>{status === 'signs' && end !== null ? t.until(day(end)) : t.since(day(item.created_at))}</p>
       </div>
-      {holds && path !== undefined ? (
-        <button class="link act" aria-label={`${t.revoke} ${item.id}`} onClick={() => setEnding(true)}>
+      {isRevocable && path !== undefined ? (
+        <button class="link act" aria-label={`${t.revoke} ${item.id}`} onClick={() => setRevoking(true)}>
           {t.revoke}
         </button>
       ) : (
-        <span class="aside">{standing === 'signs' || end === null ? '' : day(end)}</span>
+        <span class="aside">{status === 'signs' || end === null ? '' : day(end)}</span>
       )}
-      {isEnding && (
+      {isRevoking && (
         <Dialog
           title={t.revokeTitle(item.id)}
           hint={t.revokeHint}
           action={t.revoke}
           run={revoke}
-          closed={() => setEnding(false)}
+          closed={() => setRevoking(false)}
         />
       )}
     </li>
   );
 }
 
-/** The newest first. */
-export const byAge = (a: Key, b: Key): number => Date.parse(b.created_at) - Date.parse(a.created_at);
+/** Sorts keys newest first. */
+export const newestKeyFirst = (a: Key, b: Key): number => Date.parse(b.created_at) - Date.parse(a.created_at);
 
-function standingOf({ not_before: from, not_after: to, revoked_at: revoked }: Key, nowMs: number): Standing {
+function keyStatus({ not_before: from, not_after: to, revoked_at: revoked }: Key, nowMs: number): KeyStatus {
   const isPast = (at: string | null): boolean => at !== null && Date.parse(at) <= nowMs;
   if (isPast(revoked)) return 'revoked';
   if (isPast(to)) return 'expired';

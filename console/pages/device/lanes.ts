@@ -2,35 +2,38 @@ import type { Readings } from '../../../contracts/api/devices.ts';
 
 type Series = Readings['series'][number];
 
-/** A metric in a lane of its own. Those of one unit have the same height of values, each around its own middle. */
-export interface Lane {
+/**
+ * One metric's horizontal band in the readings plot. Metrics with the same unit share a value range, each centred on
+ * its own midpoint.
+ */
+export interface MetricLane {
   readonly metric: string;
   readonly unit: string | null;
   readonly low: number;
   readonly high: number;
 }
 
-export interface PlotData {
-  readonly lanes: readonly Lane[];
-  /** Unix seconds. */
+export interface ReadingsPlotData {
+  readonly lanes: readonly MetricLane[];
+  /** Sample times in Unix seconds. */
   readonly times: readonly number[];
   /**
-   * By lane, from 0 at the bottom of its lane to 1 at its top, and the lane's place added. Null breaks the line: nothing came;
-   * undefined does not, because another metric was measured then.
+   * One series per lane, scaled to 0..1 plus the lane's index. Null is a gap in the data and breaks the line; undefined
+   * only marks another metric's sample time.
    */
   readonly lines: readonly (readonly (number | null | undefined)[])[];
 }
 
-/** Of the steps of a series; nothing for longer means that something is missing. */
+/** An interval longer than this many median steps is drawn as a gap. */
 const MISSING_STEPS = 4;
 const LANE_FILLED = 0.86;
 
-export function plotDataOf({ from, series }: Readings): PlotData {
+export function toReadingsPlotData({ from, series }: Readings): ReadingsPlotData {
   const fromMs = Date.parse(from);
   const measured = series.map((each) => ({ ...each, ...extentOf(each) })).filter(({ low }) => Number.isFinite(low));
   const heights = new Map<string | null, number>();
   for (const { unit, low, high } of measured) heights.set(unit, Math.max(heights.get(unit) ?? 0, high - low));
-  const lanes = measured.map(({ metric, unit, low, high }): Lane => {
+  const lanes = measured.map(({ metric, unit, low, high }): MetricLane => {
     const height = heights.get(unit) ?? 0;
     const half = height === 0 ? Math.abs(high) || 1 : height / 2;
     const middle = (low + high) / 2;
@@ -45,7 +48,7 @@ export function plotDataOf({ from, series }: Readings): PlotData {
   };
 }
 
-const NO_LANE: Lane = { metric: '', unit: null, low: 0, high: 1 };
+const NO_LANE: MetricLane = { metric: '', unit: null, low: 0, high: 1 };
 
 function extentOf({ min, max }: Series): { readonly low: number; readonly high: number } {
   let low = Infinity;
@@ -55,21 +58,21 @@ function extentOf({ min, max }: Series): { readonly low: number; readonly high: 
   return { low, high };
 }
 
-/** By milliseconds after the beginning: the smallest and the largest of each step, one after the other. */
+/** Scaled values by millisecond offset: each step's minimum, followed by its maximum. */
 function pointsOf(
   { at_ms: at, min, max }: Series,
-  { low, high }: Lane,
-  place: number,
+  { low, high }: MetricLane,
+  laneIndex: number,
 ): ReadonlyMap<number, number | null> {
   const points = new Map<number, number | null>();
-  const usual = medianStep(at);
+  const stepMs = medianStep(at);
   const scaled = (value: number | null | undefined): number | null =>
-    value === null || value === undefined ? null : place + 0.5 + ((value - low) / (high - low) - 0.5) * LANE_FILLED;
+    value === null || value === undefined ? null : laneIndex + 0.5 + ((value - low) / (high - low) - 0.5) * LANE_FILLED;
   at.forEach((ms, index) => {
     const before = at[index - 1];
-    if (before !== undefined && ms - before > usual * MISSING_STEPS) points.set(before + usual, null);
+    if (before !== undefined && ms - before > stepMs * MISSING_STEPS) points.set(before + stepMs, null);
     points.set(ms, scaled(min[index]));
-    if (min[index] !== max[index]) points.set(ms + usual / 2, scaled(max[index]));
+    if (min[index] !== max[index]) points.set(ms + stepMs / 2, scaled(max[index]));
   });
   return points;
 }

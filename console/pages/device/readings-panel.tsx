@@ -11,28 +11,28 @@ import { titleOf } from '../../components/alert-words.ts';
 import { Switch } from '../../components/switch.tsx';
 import { Empty, Loaded } from '../../components/loaded.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { plotDataOf } from './lanes.ts';
+import { toReadingsPlotData } from './lanes.ts';
 import { plotReadings } from './readings-plot.ts';
 
-const LENGTHS = { minutes: 600_000, hour: 3_600_000, day: 86_400_000, month: 30 * 86_400_000 } as const;
-type Length = keyof typeof LENGTHS;
+const RANGE_MS = { minutes: 600_000, hour: 3_600_000, day: 86_400_000, month: 30 * 86_400_000 } as const;
+type RangeName = keyof typeof RANGE_MS;
 type Range = readonly [from: number, to: number];
 
-/** While somebody looks at the newest ones; the longer the plot, the less a second changes it. */
-const EVERY_MS: Readonly<Record<Length, number>> = { minutes: 5000, hour: 30_000, day: 60_000, month: 600_000 };
+/** Refresh interval per time range while not zoomed in; longer ranges change less visibly. */
+const EVERY_MS: Readonly<Record<RangeName, number>> = { minutes: 5000, hour: 30_000, day: 60_000, month: 600_000 };
 const MOST_PAGES = 30;
 
-/** What it measures; drag to look closer. */
+/** Plots the device's readings; dragging zooms in. */
 export function ReadingsPanel({ device }: { readonly device: Device }) {
   const t = texts.value;
-  const [length, setLength] = useState<Length>('minutes');
+  const [length, setLength] = useState<RangeName>('minutes');
   const [zoom, setZoom] = useState<Range | undefined>(undefined);
   const [pointed, point] = useState<number | undefined>(undefined);
   const loaded = useResource(
     `${device.id} ${length} ${zoom?.join() ?? ''}`,
     async (signal) => {
       const to = nowMs();
-      const range: Range = zoom ?? [to - LENGTHS[length], to];
+      const range: Range = zoom ?? [to - RANGE_MS[length], to];
       const [readings, alerts] = await Promise.all([
         loadReadings(device.id, range, signal),
         loadAlerts(device.id, range, signal),
@@ -60,7 +60,7 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
           <Switch
             label={t.device.length}
             value={length}
-            choices={(Object.keys(LENGTHS) as Length[]).map((value) => ({ value, text: t.device.lengths[value] }))}
+            choices={(Object.keys(RANGE_MS) as RangeName[]).map((value) => ({ value, text: t.device.lengths[value] }))}
             choose={(value) => {
               setZoom(undefined);
               setLength(value);
@@ -108,7 +108,7 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
       const { paddingLeft, paddingRight } = getComputedStyle(node);
       setWidth(Math.floor(node.clientWidth - parseFloat(paddingLeft) - parseFloat(paddingRight)));
     };
-    // At once, and not a frame later: there would be a hole in the page until then.
+    // Measure synchronously, or the plot would be missing for one frame.
     measure();
     const observer = new ResizeObserver(measure);
     observer.observe(node);
@@ -125,7 +125,7 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
     }));
     const plot = plotReadings(host.current, {
       width,
-      data: plotDataOf(readings),
+      data: toReadingsPlotData(readings),
       range,
       marks,
       reader: read,
@@ -134,7 +134,7 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
     });
     return () => plot.destroy();
   }, [width, readings, colours, t]);
-  const most = readings.series.map(({ metric, unit, min, max }) => {
+  const summaries = readings.series.map(({ metric, unit, min, max }) => {
     const ends = [
       Math.min(...min.map((value) => value ?? Infinity)),
       Math.max(...max.map((value) => value ?? -Infinity)),
@@ -148,19 +148,19 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
       ref={host}
       class="readings"
       role="img"
-      aria-label={t.device.plotLabel(from ?? '', to ?? '', most.join(', '))}
+      aria-label={t.device.plotLabel(from ?? '', to ?? '', summaries.join(', '))}
     />
   );
 }
 
-/** `acceleration, m/s²`; where others are measured their units alone. */
+/** The plot's subtitle: `acceleration, m/s²`, or just the units for other metrics. */
 function measuredIn({ series }: Readings): string {
   const units = [...new Set(series.map(({ unit }) => signOf(unit)))].filter(Boolean).join(', ');
   const isMotion = series.length > 0 && series.every(({ metric }) => metric.startsWith('acc_'));
   return isMotion ? `${texts.value.device.acceleration}, ${units}` : units;
 }
 
-/** The values next to the pointer. */
+/** The time and values under the pointer. */
 function readOut({ from, series }: Readings, atMs: number): string {
   const { locale } = reader.value;
   const after = atMs - Date.parse(from);
@@ -178,13 +178,13 @@ async function loadReadings(id: string, [from, to]: Range, signal: AbortSignal):
   const path = `/v1/devices/${encodeURIComponent(id)}/readings`;
   let all = await ask(readingsSchema, withQuery(path, query), { signal });
   for (let page = 1; page < MOST_PAGES && all.next !== null; page++) {
-    all = join(all, await ask(readingsSchema, withQuery(path, { ...query, after: all.next }), { signal }));
+    all = mergePages(all, await ask(readingsSchema, withQuery(path, { ...query, after: all.next }), { signal }));
   }
   return all;
 }
 
-/** Pages go on where the one before has ended, in time or in metrics. */
-function join(first: Readings, second: Readings): Readings {
+/** Merges two pages of readings; a page continues the previous one in time or with further metrics. */
+function mergePages(first: Readings, second: Readings): Readings {
   const series = new Map(first.series.map((each) => [each.metric, each]));
   for (const more of second.series) {
     const known = series.get(more.metric);

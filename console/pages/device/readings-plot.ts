@@ -3,28 +3,28 @@ import 'uplot/dist/uPlot.min.css';
 import { colourOf } from '../../app/theme.ts';
 import { formatStrength } from '../../format/measures.ts';
 import { formatClock, formatDay, type Reader } from '../../format/times.ts';
-import type { Lane, PlotData } from './lanes.ts';
+import type { MetricLane, ReadingsPlotData } from './lanes.ts';
 
-/** Something that happened while it was measured. */
+/** An annotation on the readings plot, such as an alert. */
 export interface Mark {
   readonly atMs: number;
   readonly text: string;
-  /** Where there is no room for all of it. */
+  /** Short label, used if `text` does not fit. */
   readonly word: string;
-  /** Token of its colour. */
+  /** Name of a colour token. */
   readonly colour: string;
 }
 
 interface PlotOptions {
   readonly width: number;
-  readonly data: PlotData;
-  /** Unix milliseconds. */
+  readonly data: ReadingsPlotData;
+  /** The plotted time range in Unix milliseconds. */
   readonly range: readonly [from: number, to: number];
   readonly marks: readonly Mark[];
   readonly reader: Reader;
-  /** Somebody wants to look closer. */
+  /** Called when the user selects a time range by dragging. */
   readonly zoom: (from: number, to: number) => void;
-  /** Unix milliseconds, undefined when the pointer has gone. */
+  /** Called with the time under the pointer in Unix milliseconds, or undefined when the pointer leaves. */
   readonly point: (atMs: number | undefined) => void;
 }
 
@@ -125,8 +125,8 @@ function stepOf(splits: readonly number[]): number {
   return (splits[1] ?? 60) - (splits[0] ?? 0);
 }
 
-/** The name of each, and how far its values go. */
-function drawLanes({ ctx, bbox }: UPlot, lanes: readonly Lane[], locale: string, font: string): void {
+/** Draws each lane's metric name and value range. */
+function drawLanes({ ctx, bbox }: UPlot, lanes: readonly MetricLane[], locale: string, font: string): void {
   const ratio = devicePixelRatio;
   const height = bbox.height / Math.max(1, lanes.length);
   ctx.save();
@@ -148,7 +148,7 @@ function drawLanes({ ctx, bbox }: UPlot, lanes: readonly Lane[], locale: string,
   ctx.restore();
 }
 
-/** `acc_x` is read as x; other names as they are, as far as there is room. */
+/** Shortens `acc_x` to `x`, and truncates other long metric names. */
 function shortName(metric: string): string {
   const axis = /^acc_([xyz])$/.exec(metric)?.[1];
   return axis ?? (metric.length > 7 ? `${metric.slice(0, 6)}…` : metric);
@@ -160,7 +160,7 @@ function drawMarks(plot: UPlot, marks: readonly Mark[], font: string): void {
   let free = -Infinity;
   ctx.save();
   ctx.font = scaled(`600 ${font}`, ratio);
-  for (const { atMs, text: whole, word, colour } of marks) {
+  for (const { atMs, text: fullText, word, colour } of marks) {
     const x = Math.round(plot.valToPos(atMs / 1000, 'x', true));
     if (x < bbox.left || x > bbox.left + bbox.width) continue;
     ctx.strokeStyle = ctx.fillStyle = colourOf(colour);
@@ -169,7 +169,7 @@ function drawMarks(plot: UPlot, marks: readonly Mark[], font: string): void {
     ctx.moveTo(x, bbox.top);
     ctx.lineTo(x, bbox.top + bbox.height);
     ctx.stroke();
-    const text = ctx.measureText(whole).width > bbox.width * 0.6 ? word : whole;
+    const text = ctx.measureText(fullText).width > bbox.width * 0.6 ? word : fullText;
     const width = ctx.measureText(text).width;
     const at = Math.min(x + 6 * ratio, bbox.left + bbox.width - width);
     if (at < free) continue;

@@ -1,8 +1,8 @@
 /**
- * How a device is added: here, with a token for it; by the command line; as a device does it itself, with bash, curl and openssl; or as firmware of an ESP32, with
- * what is in examples/esp32.
+ * How a device is added: with an enrolment token (`here`), with the CLI, with bash, curl and openssl (`shell`), or with
+ * the firmware in examples/esp32.
  */
-export type Kind = 'here' | 'cli' | 'shell' | 'esp32';
+export type SetupMethod = 'here' | 'cli' | 'shell' | 'esp32';
 
 export interface NewDevice {
   readonly id: string;
@@ -10,8 +10,8 @@ export interface NewDevice {
   readonly lon: number;
 }
 
-/** What to run in a shell. */
-export function commandFor(kind: Exclude<Kind, 'here'>, { id, lat, lon }: NewDevice): string {
+/** The shell commands that register the device. */
+export function setupCommands(kind: Exclude<SetupMethod, 'here'>, { id, lat, lon }: NewDevice): string {
   const place = `--lat ${lat} --lon ${lon}`;
   switch (kind) {
     case 'cli':
@@ -30,16 +30,16 @@ export function commandFor(kind: Exclude<Kind, 'here'>, { id, lat, lon }: NewDev
   }
 }
 
-/** As the device itself, with a key that it makes. */
-export function commandToEnrol({ id }: Pick<NewDevice, 'id'>, token: string): string {
+/** The shell commands with which a device generates its key and enrols itself. */
+export function enrolmentCommands({ id }: Pick<NewDevice, 'id'>, token: string): string {
   return [
     `export API_KEY=$(examples/device.sh enrol ${id} ${token})`,
     `examples/device.sh post ${id} acc_z m/s2 0.02`,
   ].join('\n');
 }
 
-/** C for ESP-IDF, where the key is a file of the project: `EMBED_TXTFILES` in its CMakeLists.txt. */
-export function firmwareFor({ id }: Pick<NewDevice, 'id'>): string {
+/** C snippet for ESP-IDF. The key file must be embedded with `EMBED_TXTFILES` in the project's CMakeLists.txt. */
+export function firmwareSnippet({ id }: Pick<NewDevice, 'id'>): string {
   const symbol = `${id}.pem`.replaceAll(/[^A-Za-z0-9]/g, '_');
   return `extern const char pem[] asm("_binary_${symbol}_start");
 

@@ -7,11 +7,11 @@ import { spanOf } from '../../format/times.ts';
 import { Spark } from '../../components/spark.tsx';
 import { State } from '../../components/state.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
-import { AlertMark } from './alert-mark.tsx';
+import { ActiveAlertLink } from './active-alert-link.tsx';
 import { LatestValue } from './latest-value.tsx';
 
 const EVERY_MS = 5000;
-/** As many as the API tells at once. */
+/** The activity endpoint accepts at most this many devices per request. */
 const MOST_PLOTTED = 100;
 
 export function DeviceTable({ devices }: { readonly devices: readonly DeviceOverview[] }) {
@@ -57,7 +57,7 @@ interface DeviceRowProps {
 
 function DeviceRow({ device, activity }: DeviceRowProps) {
   const t = texts.value;
-  const why = whyOf(device, now.value, t);
+  const stateDetail = describeState(device, now.value, t);
   return (
     <tr>
       <td>
@@ -66,12 +66,12 @@ function DeviceRow({ device, activity }: DeviceRowProps) {
             {device.name ?? device.id}
           </a>
           {device.name !== null && <span class="mono">{device.id}</span>}
-          {device.alert !== undefined && <AlertMark alert={device.alert} />}
+          {device.alert !== undefined && <ActiveAlertLink alert={device.alert} />}
         </span>
       </td>
       <td>
         <State state={device.state} />
-        {why !== undefined && <span class="why">{why}</span>}
+        {stateDetail !== undefined && <span class="why">{stateDetail}</span>}
         {device.problems !== undefined && <span class="why bad">{labelsOf(device.problems, t)}</span>}
       </td>
       <td class="zone soft">{device.zones.map(({ name }) => name).join(', ')}</td>
@@ -92,23 +92,24 @@ function labelsOf(problems: NonNullable<DeviceOverview['problems']>, { sensorHea
   );
 }
 
-const OFF_MS = 10_000;
+const MAX_CLOCK_OFFSET_MS = 10_000;
 
-/** How far the clock is ahead, as clocks are read. */
+/** A device's clock offset; positive if its clock is ahead. */
 export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) {
   const t = texts.value;
   if (behindMs === null) return <span class="quiet">–</span>;
   const seconds = Math.abs(behindMs) / 1000;
-  if (Math.abs(behindMs) > OFF_MS) return <span class="bad">{t.off(t.span(spanOf(seconds)), behindMs > 0)}</span>;
+  if (Math.abs(behindMs) > MAX_CLOCK_OFFSET_MS)
+    return <span class="bad">{t.off(t.span(spanOf(seconds)), behindMs > 0)}</span>;
   const sign = seconds < 0.005 ? '' : behindMs > 0 ? '−' : '+';
   return <>{`${sign}${formatNumber(seconds, reader.value.locale, 2)} s`}</>;
 }
 
-/** Why it is not simply online. */
-function whyOf(device: DeviceOverview, nowMs: number, t: Texts): string | undefined {
-  const { state, refused, heard_at: heardAt, late_by_s: lateByS } = device;
+/** Explains why a device is late or offline. */
+function describeState(device: DeviceOverview, nowMs: number, t: Texts): string | undefined {
+  const { state, refused, heard_at: lastSeenAt, late_by_s: lateByS } = device;
   if (state === 'late' && lateByS !== null) return t.devices.lateBy(t.span(spanOf(lateByS)));
   if (state !== 'silent') return undefined;
   if (refused !== null) return t.devices.refused((t.refusal[refused]?.[0] ?? refused).toLowerCase());
-  return heardAt === null ? t.devices.never : t.devices.for(t.span(spanOf((nowMs - Date.parse(heardAt)) / 1000)));
+  return lastSeenAt === null ? t.devices.never : t.devices.for(t.span(spanOf((nowMs - Date.parse(lastSeenAt)) / 1000)));
 }

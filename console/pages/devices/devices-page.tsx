@@ -9,8 +9,8 @@ import { Search } from '../../components/search.tsx';
 import { Switch } from '../../components/switch.tsx';
 import { Empty, Listed } from '../../components/loaded.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { AddDevice } from './add-device.tsx';
-import { DeviceFiles } from './device-files.tsx';
+import { AddDeviceDrawer } from './add-device-drawer.tsx';
+import { DeviceImportExport } from './import-export.tsx';
 import { DeviceTable } from './device-table.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
 import './devices.css';
@@ -18,7 +18,7 @@ import './devices.css';
 const EVERY_MS = 5000;
 const PAGE = 100;
 
-/** Who is silent, and why? */
+/** The device list with filters by text, state and zone. */
 export function DevicesPage() {
   const t = texts.value.devices;
   const { searchParams: query, hash } = address.value;
@@ -48,14 +48,14 @@ export function DevicesPage() {
         </header>
         <div class="toolbar">
           <Search text={text ?? ''} label={t.search} hint={t.searchHint} />
-          {found !== undefined && <States state={state} devices={found} />}
+          {found !== undefined && <StateFilter state={state} devices={found} />}
           <ZoneFilter zone={zone} />
-          <DeviceFiles />
+          <DeviceImportExport />
         </div>
         <section class="panel" aria-label={t.title}>
           <Listed
             from={devices}
-            empty={found && <Nothing devices={found} isSearch={text !== undefined || zone !== undefined} />}
+            empty={found && <NoDevices devices={found} isSearch={text !== undefined || zone !== undefined} />}
           >
             {(items) => <DeviceTable devices={items} />}
           </Listed>
@@ -66,7 +66,7 @@ export function DevicesPage() {
           </button>
         )}
       </div>
-      {isAdding && <AddDevice />}
+      {isAdding && <AddDeviceDrawer />}
     </main>
   );
 }
@@ -90,7 +90,7 @@ function totalOf({ counts }: Devices): number {
 
 const ORDER: readonly DeviceState[] = ['silent', 'late', 'online', 'disabled'];
 
-function States({ state, devices }: { readonly state: DeviceState | undefined; readonly devices: Devices }) {
+function StateFilter({ state, devices }: { readonly state: DeviceState | undefined; readonly devices: Devices }) {
   const t = texts.value;
   return (
     <Switch
@@ -106,7 +106,7 @@ function States({ state, devices }: { readonly state: DeviceState | undefined; r
   );
 }
 
-function Nothing({ devices, isSearch }: { readonly devices: Devices; readonly isSearch: boolean }) {
+function NoDevices({ devices, isSearch }: { readonly devices: Devices; readonly isSearch: boolean }) {
   const t = texts.value.devices;
   const total = totalOf(devices);
   if (total === 0 && !isSearch) {

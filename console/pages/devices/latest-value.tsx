@@ -10,7 +10,9 @@ interface LatestValueProps {
   readonly activity: Activity | undefined;
 }
 
-/** The latest reading and its age. Accelerometers show their recent peak, since one sample of one axis says nothing. */
+/**
+ * The latest reading and its age. Accelerometers show their recent peak, because one sample of one axis is meaningless.
+ */
 export function LatestValue({ latest, activity }: LatestValueProps) {
   const t = texts.value;
   const { locale } = reader.value;

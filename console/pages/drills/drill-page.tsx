@@ -10,16 +10,16 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { WaitingPage } from '../../components/loaded.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { AnswerPlot } from './answer-plot.tsx';
-import { AnswerTables } from './answer-tables.tsx';
-import { isCalledOff } from './called-off.ts';
+import { ResponseTimePlot } from './response-time-plot.tsx';
+import { ResponseTables } from './response-tables.tsx';
+import { isDrillCancelled } from './drill-cancelled.ts';
 import { exportDrill } from './export-drill.ts';
-import { NextDrill } from './next-drill.tsx';
+import { NextDrillPanel } from './next-drill.tsx';
 import './drills.css';
 
 const EVERY_MS = 2000;
 
-/** Who was not reached, and why? */
+/** A drill's report: who responded and how fast, and who was not reached and why. */
 export function DrillPage({ id }: { readonly id: string }) {
   const t = texts.value;
   const report = useResource(
@@ -32,10 +32,10 @@ export function DrillPage({ id }: { readonly id: string }) {
     document.title = `${drill?.name ?? t.drills.title} · Telltale`;
   }, [drill?.name, t]);
   if (drill === undefined) return <WaitingPage error={report.error.value} reload={report.reload} />;
-  const silent = drill.participants.filter(({ state }) => state !== 'answered');
-  const unreached = silent.filter(({ state }) => state === 'unreached').length;
-  const wasCalledOff = isCalledOff(drill);
-  const isAsking = drill.state !== 'planned' && !wasCalledOff;
+  const unanswered = drill.participants.filter(({ state }) => state !== 'answered');
+  const unreached = unanswered.filter(({ state }) => state === 'unreached').length;
+  const wasCancelled = isDrillCancelled(drill);
+  const hasStarted = drill.state !== 'planned' && !wasCancelled;
   return (
     <main id="main" class="drill is-exercise" tabIndex={-1}>
       <div class="band band-exercise">
@@ -46,22 +46,25 @@ export function DrillPage({ id }: { readonly id: string }) {
         <header class="lead">
           <div>
             <h1>
-              {wasCalledOff
+              {wasCancelled
                 ? t.drills.calledOff
-                : isAsking
+                : hasStarted
                   ? t.drills.answered(drill.answered, drill.people)
                   : t.drills.asks(drill.people)}
             </h1>
             <Summary drill={drill} />
           </div>
           <div class="do">
-            {silent.length > 0 && drill.state === 'over' && isAsking && (
-              <a class="btn main" href={`/drills?people=${silent.map(({ person }) => person.handle).join('+')}#start`}>
-                {t.drills.again(silent.length)}
+            {unanswered.length > 0 && drill.state === 'over' && hasStarted && (
+              <a
+                class="btn main"
+                href={`/drills?people=${unanswered.map(({ person }) => person.handle).join('+')}#start`}
+              >
+                {t.drills.again(unanswered.length)}
               </a>
             )}
             {drill.state !== 'over' && !drill.read_only && <EndDrill drill={drill} reload={report.reload} />}
-            {isAsking && (
+            {hasStarted && (
               <button class="btn" onClick={() => exportDrill(drill)}>
                 {t.drills.export}
               </button>
@@ -73,13 +76,17 @@ export function DrillPage({ id }: { readonly id: string }) {
             <section class="panel" aria-labelledby="silent">
               <header>
                 <h2 id="silent">
-                  {!isAsking ? t.drills.asked : silent.length === 0 ? t.drills.all : t.drills.silent(silent.length)}
+                  {!hasStarted
+                    ? t.drills.asked
+                    : unanswered.length === 0
+                      ? t.drills.all
+                      : t.drills.silent(unanswered.length)}
                 </h2>
                 {unreached > 0 && <span class="end">{t.drills.unreachedOf(unreached)}</span>}
               </header>
               <ul>
-                {silent.map((participant) => (
-                  <Silent key={participant.person.handle} participant={participant} isPlanned={!isAsking} />
+                {unanswered.map((participant) => (
+                  <UnansweredRow key={participant.person.handle} participant={participant} isPlanned={!hasStarted} />
                 ))}
               </ul>
             </section>
@@ -90,15 +97,15 @@ export function DrillPage({ id }: { readonly id: string }) {
                   <span class="end">{t.drills.dot}</span>
                 </header>
                 <div class="fast">
-                  <AnswerPlot drill={drill} />
+                  <ResponseTimePlot drill={drill} />
                 </div>
               </section>
             )}
-            <Answers participants={drill.participants.filter(({ state }) => state === 'answered')} />
+            <Responses participants={drill.participants.filter(({ state }) => state === 'answered')} />
           </div>
           <div>
-            {isAsking && <AnswerTables participants={drill.participants} />}
-            {drill.state !== 'planned' && <NextDrill />}
+            {hasStarted && <ResponseTables participants={drill.participants} />}
+            {drill.state !== 'planned' && <NextDrillPanel />}
           </div>
         </div>
       </div>
@@ -108,12 +115,12 @@ export function DrillPage({ id }: { readonly id: string }) {
 
 function Summary({ drill }: { readonly drill: DrillReport }) {
   const t = texts.value;
-  const { state, half_within_s: half, previous, ended_by: endedBy, starts_at: startsAt } = drill;
+  const { state, half_within_s: medianS, previous, ended_by: endedBy, starts_at: startsAt } = drill;
   const time = (seconds: number): string => t.span(spanOf(seconds));
   return (
     <p>
-      {half !== null && <b>{t.drills.half(time(half))} </b>}
-      {previous !== null && half !== null && (
+      {medianS !== null && <b>{t.drills.half(time(medianS))} </b>}
+      {previous !== null && medianS !== null && (
         <>
           {t.drills.before(
             formatLongDay(Date.parse(previous.starts_at), reader.value),
@@ -132,7 +139,7 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
   );
 }
 
-/** Before its time, or before it has begun. */
+/** Button that ends a running drill early, or cancels a planned one. */
 function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly reload: () => void }) {
   const t = texts.value.drills;
   const [isEnding, setEnding] = useState(false);
@@ -161,12 +168,12 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
   );
 }
 
-interface SilentProps {
+interface UnansweredRowProps {
   readonly participant: Participant;
   readonly isPlanned: boolean;
 }
 
-function Silent({ participant, isPlanned }: SilentProps) {
+function UnansweredRow({ participant, isPlanned }: UnansweredRowProps) {
   const t = texts.value.drills;
   const { person, state, channel, reached_at: reachedAt, reason, zones } = participant;
   const title = state === 'reached' ? t.reached : state === 'waiting' ? t.waiting : t.unreached;
@@ -186,7 +193,7 @@ function Silent({ participant, isPlanned }: SilentProps) {
   );
 }
 
-function Answers({ participants }: { readonly participants: readonly Participant[] }) {
+function Responses({ participants }: { readonly participants: readonly Participant[] }) {
   const t = texts.value;
   if (participants.length === 0) return null;
   return (

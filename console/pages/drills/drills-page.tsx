@@ -10,12 +10,12 @@ import { formatMoment } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Empty, Listed } from '../../components/loaded.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
-import { isCalledOff } from './called-off.ts';
+import { isDrillCancelled } from './drill-cancelled.ts';
 import './drills.css';
 
 const EVERY_MS = 10_000;
 
-/** Those that were, and the next one. */
+/** Lists past and planned drills, with a form to start one. */
 export function DrillsPage() {
   const t = texts.value.drills;
   const drills = useResource('drills', (signal) => ask(drillsSchema, '/v1/drills', { signal }), EVERY_MS);
@@ -63,7 +63,7 @@ export function DrillsPage() {
 
 function outcomeOf(drill: Drill, t: Texts['drills']): string {
   if (drill.state === 'planned') return t.by(drill.people, drill.channels);
-  return isCalledOff(drill) ? t.calledOff : t.answered(drill.answered, drill.people);
+  return isDrillCancelled(drill) ? t.calledOff : t.answered(drill.answered, drill.people);
 }
 
 function StartDrill() {

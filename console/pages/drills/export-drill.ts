@@ -4,7 +4,7 @@ import { saveFile } from '../../components/save-file.ts';
 
 const COLUMNS = ['handle', 'name', 'zones', 'state', 'channel', 'reached_at', 'after_s', 'reason'];
 
-/** A line for each person. */
+/** Downloads a drill's results as CSV, one row per participant. */
 export function exportDrill({ participants, starts_at: startsAt }: DrillReport): void {
   const lines = participants.map(
     ({ person, zones, state, channel, reached_at: reachedAt, after_s: afterS, reason }) => [

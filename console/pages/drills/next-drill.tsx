@@ -4,8 +4,8 @@ import { Icon } from '../../components/icon.tsx';
 import { useDrills } from '../../components/use-drills.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
-/** When people are asked again. */
-export function NextDrill() {
+/** Shows the next planned drill, or a link to plan one. */
+export function NextDrillPanel() {
   const t = texts.value.drills;
   const drills = useDrills();
   if (drills === undefined) return null;

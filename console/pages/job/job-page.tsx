@@ -12,7 +12,7 @@ import { texts } from '../../i18n/texts.ts';
 
 const EVERY_MS = 1000;
 
-/** One job with what it has found. */
+/** A background job's progress and result. */
 export function JobPage({ id }: { readonly id: string }) {
   const t = texts.value.jobs;
   const path = `/v1/jobs/${encodeURIComponent(id)}`;
@@ -47,7 +47,7 @@ export function JobPage({ id }: { readonly id: string }) {
 
 function ImportReport({ result }: { readonly result: ImportResult }) {
   const t = texts.value.jobs;
-  const { devices, mistakes, mistake_count: wrong, added, changed, tokens, ignored_columns: ignored } = result;
+  const { devices, mistakes, mistake_count: errorCount, added, changed, tokens, ignored_columns: ignored } = result;
   const [isPrinting, setPrinting] = useState(false);
   const saveTokens = (): void => {
     const rows = tokens.map(({ device, token }) => [device, token]);
@@ -56,7 +56,7 @@ function ImportReport({ result }: { readonly result: ImportResult }) {
   return (
     <section class="panel" aria-labelledby="report">
       <header>
-        <h2 id="report">{wrong > 0 ? t.mistakes(wrong) : t.imported(devices, added, changed)}</h2>
+        <h2 id="report">{errorCount > 0 ? t.mistakes(errorCount) : t.imported(devices, added, changed)}</h2>
         {tokens.length > 0 && (
           <span class="end">
             <button class="btn" aria-expanded={isPrinting} onClick={() => setPrinting(!isPrinting)}>

@@ -12,13 +12,13 @@ import { hasGlobalRole } from '../../api/permissions.ts';
 
 const EVERY_MS = 2000;
 
-/** Pages of the API, which lets nobody in before it was asked with an access token. */
+/** Opens the queue dashboard, which admits a browser only after an authenticated request has granted it access. */
 async function openQueues(): Promise<void> {
   await ask(z.unknown(), '/v1/jobs/queues', { method: 'POST' });
   location.assign('/admin/jobs');
 }
 
-/** What runs for people beside everything else, and what has become of it. */
+/** Lists background jobs, such as imports and backtests, with their state. */
 export function JobsPage() {
   const t = texts.value.jobs;
   const jobs = useResource('jobs', (signal) => ask(jobsSchema, '/v1/jobs', { signal }), EVERY_MS);

@@ -7,7 +7,7 @@ import { Command } from '../../components/command.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 
-/** An admin edits an account's name and address, or helps its owner back in. */
+/** Lets an admin edit an account's name and email address, or reset its credentials. */
 export function AccountDialog({ account, closed }: { readonly account: Account; readonly closed: () => void }) {
   const { people: t, signIn } = texts.value;
   const path = `/v1/accounts/${encodeURIComponent(account.handle)}`;

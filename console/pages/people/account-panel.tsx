@@ -11,7 +11,7 @@ import { Empty } from '../../components/loaded.tsx';
 import { Switch } from '../../components/switch.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AccountDialog } from './account-dialog.tsx';
-import { ZonesDialog } from './zones-dialog.tsx';
+import { AccountZonesDialog } from './zones-dialog.tsx';
 
 type Accounts = readonly Account[];
 
@@ -21,18 +21,20 @@ interface AccountPanelProps {
 }
 
 const ROLES = [...roleSchema.options].reverse();
-/** A password alone is a problem only for who can change something. */
-const lacksFactor = ({ has_second_factor: hasFactor, role }: Account): boolean => !hasFactor && role !== 'viewer';
+/** Missing two-factor authentication is flagged only for roles that can make changes. */
+const lacksTwoFactor = ({ has_second_factor: hasFactor, role }: Account): boolean => !hasFactor && role !== 'viewer';
 
 export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
   const t = texts.value.people;
   const [text, setText] = useState('');
   const [role, setRole] = useState<Role | 'all'>('all');
-  const wanted = text.trim().toLowerCase();
-  const called = accounts.filter((account) => namesOf(account).toLowerCase().includes(wanted));
-  const shown = called
+  const query = text.trim().toLowerCase();
+  const matching = accounts.filter((account) => searchTextOf(account).toLowerCase().includes(query));
+  const shown = matching
     .filter((account) => role === 'all' || account.role === role)
-    .sort((a, b) => Number(lacksFactor(b)) - Number(lacksFactor(a)) || ROLES.indexOf(a.role) - ROLES.indexOf(b.role));
+    .sort(
+      (a, b) => Number(lacksTwoFactor(b)) - Number(lacksTwoFactor(a)) || ROLES.indexOf(a.role) - ROLES.indexOf(b.role),
+    );
   return (
     <>
       <div class="toolbar">
@@ -52,9 +54,9 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
           value={role}
           choose={setRole}
           choices={[
-            { value: 'all' as const, text: t.all, count: called.length },
+            { value: 'all' as const, text: t.all, count: matching.length },
             ...ROLES.map((value) => {
-              return { value, text: t.role[value], count: called.filter((each) => each.role === value).length };
+              return { value, text: t.role[value], count: matching.filter((each) => each.role === value).length };
             }),
           ]}
         />
@@ -95,11 +97,11 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
   );
 }
 
-const namesOf = ({ name, handle, email, pending_email: pending, zones }: Account): string =>
+const searchTextOf = ({ name, handle, email, pending_email: pending, zones }: Account): string =>
   [name, handle, email, pending, ...(zones ?? []).map((zone) => zone.name)].join(' ');
 
-/** Names of zones, or what none and all are called. */
-export function zonesText(zones: Account['zones']): string {
+/** Lists zone names, or the labels for "all zones" and "no zones". */
+export function formatZoneAccess(zones: Account['zones']): string {
   const t = texts.value.people;
   if (zones === null) return t.everywhere;
   return zones.length === 0 ? t.nowhere : zones.map(({ name }) => name).join(', ');
@@ -119,9 +121,9 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
     }
     loaded.reload();
   };
-  const change = async (members: { readonly role?: Role; readonly disabled?: boolean }): Promise<void> => {
-    loaded.change((accounts) => accounts.map((each) => (each.handle === handle ? { ...each, ...members } : each)));
-    await send(members);
+  const change = async (fields: { readonly role?: Role; readonly disabled?: boolean }): Promise<void> => {
+    loaded.change((accounts) => accounts.map((each) => (each.handle === handle ? { ...each, ...fields } : each)));
+    await send(fields);
   };
   return (
     <tr class={disabled ? 'off' : undefined}>
@@ -168,18 +170,18 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
       </td>
       <td class="zone">
         {isOwn ? (
-          zonesText(zones)
+          formatZoneAccess(zones)
         ) : (
           <button
             class="link"
-            aria-label={`${t.people.zonesOf(name)}: ${zonesText(zones)}`}
+            aria-label={`${t.people.zonesOf(name)}: ${formatZoneAccess(zones)}`}
             onClick={() => setChoosing(true)}
           >
-            {zonesText(zones)}
+            {formatZoneAccess(zones)}
           </button>
         )}
         {isChoosing && (
-          <ZonesDialog
+          <AccountZonesDialog
             account={account}
             change={(chosen) => void send({ zones: chosen })}
             closed={() => setChoosing(false)}
@@ -190,7 +192,7 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
         {account.has_second_factor ? (
           t.people.authenticator
         ) : (
-          <span class={lacksFactor(account) ? 'lacks' : 'quiet'} data-label={`${t.people.factor}: `}>
+          <span class={lacksTwoFactor(account) ? 'lacks' : 'quiet'} data-label={`${t.people.factor}: `}>
             {t.people.none}
           </span>
         )}

@@ -16,11 +16,11 @@ import { Command } from '../../components/command.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Switch } from '../../components/switch.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { zonesText } from './account-panel.tsx';
+import { formatZoneAccess } from './account-panel.tsx';
 
 const EVERY_MS = 15_000;
 
-/** A link with which somebody makes an account, and those that nobody has used yet. */
+/** Creates invitation links and lists the unused ones. */
 export function InvitePanel() {
   const t = texts.value.people;
   const sent = useResource(
@@ -31,13 +31,13 @@ export function InvitePanel() {
   const zones = useResource('zones', (signal) => ask(zonesSchema, '/v1/zones?limit=1000', { signal }));
   const [role, setRole] = useState<Role>('viewer');
   const [chosen, setChosen] = useState<readonly string[]>([]);
-  const [made, setMade] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
+  const [created, setCreated] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
   const invite = async (): Promise<void> => {
-    // Without zones to choose from everybody sees everything.
+    // If no zones exist, the invitation grants access to all zones.
     const body = { role, zones: zones.data.value?.items.length === 0 ? null : chosen };
     try {
       const added = await ask(addedInvitationSchema, '/v1/invitations', { method: 'POST', body });
-      setMade({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
+      setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
       sent.reload();
     } catch (error) {
       tellFailure(error);
@@ -45,7 +45,7 @@ export function InvitePanel() {
   };
   const choose = <T,>(set: (value: T) => void) => {
     return (value: T): void => {
-      setMade(undefined);
+      setCreated(undefined);
       set(value);
     };
   };
@@ -90,13 +90,13 @@ export function InvitePanel() {
             </div>
           </div>
         )}
-        {made === undefined ? (
+        {created === undefined ? (
           <button class="btn main">{t.makeLink}</button>
         ) : (
           <div class="field" role="status">
             {t.sendLink}
-            <Command text={made.link} />
-            <small>{t.linkHint(formatLongDay(Date.parse(made.until), reader.value))}</small>
+            <Command text={created.link} />
+            <small>{t.linkHint(formatLongDay(Date.parse(created.until), reader.value))}</small>
           </div>
         )}
       </form>
@@ -114,7 +114,7 @@ export function InvitePanel() {
 function SentInvitation({ invitation, reload }: { readonly invitation: Invitation; readonly reload: () => void }) {
   const t = texts.value.people;
   const { id, role, zones, created_at: createdAt } = invitation;
-  const withdraw = async (): Promise<void> => {
+  const revoke = async (): Promise<void> => {
     await ask(z.unknown(), `/v1/invitations/${id}`, { method: 'DELETE' }).catch(tellFailure);
     reload();
   };
@@ -122,10 +122,10 @@ function SentInvitation({ invitation, reload }: { readonly invitation: Invitatio
     <li class="row">
       <Icon name="clock" />
       <div>
-        <h3>{t.invited(t.role[role], zonesText(zones))}</h3>
+        <h3>{t.invited(t.role[role], formatZoneAccess(zones))}</h3>
         <p>{t.notOpened(formatLongDay(Date.parse(createdAt), reader.value))}</p>
       </div>
-      <button class="link act" onClick={() => void withdraw()}>
+      <button class="link act" onClick={() => void revoke()}>
         {t.takeBack}
       </button>
     </li>

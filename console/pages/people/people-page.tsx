@@ -7,13 +7,13 @@ import { Loaded } from '../../components/loaded.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AccountPanel } from './account-panel.tsx';
 import { InvitePanel } from './invite-panel.tsx';
-import { TokenPanel } from './token-panel.tsx';
+import { ApiTokenPanel } from './token-panel.tsx';
 import './people.css';
 
 const EVERY_MS = 15_000;
 const PAGE = 1000;
 
-/** Who can change something, and who of them has only a password? Others than admins see what is theirs. */
+/** Accounts, invitations and API tokens. Users other than admins see only their own tokens. */
 export function PeoplePage() {
   const t = texts.value.people;
   const isAdmin = me.value?.role === 'admin';
@@ -32,7 +32,7 @@ export function PeoplePage() {
       <div class="cols">
         <div>
           {isAdmin && <Loaded from={accounts}>{(all) => <AccountPanel accounts={all} loaded={accounts} />}</Loaded>}
-          <TokenPanel />
+          <ApiTokenPanel />
         </div>
         <div>{isAdmin && <InvitePanel />}</div>
       </div>

@@ -12,16 +12,16 @@ import { Command } from '../../components/command.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Listed } from '../../components/loaded.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { zonesText } from './account-panel.tsx';
+import { formatZoneAccess } from './account-panel.tsx';
 
 const EVERY_MS = 15_000;
-/** Nobody seems to need one that was used longer ago. */
-const FORGOTTEN_MS = 30 * 86_400_000;
+/** A token unused for this long is highlighted as probably obsolete. */
+const IDLE_WARNING_MS = 30 * 86_400_000;
 const DAY_MS = 86_400_000;
-const LIVES = [30, 90, 365];
+const LIFETIMES_DAYS = [30, 90, 365];
 
-/** What programs send, and whether any of it is forgotten. */
-export function TokenPanel() {
+/** Lists, creates and revokes API tokens. */
+export function ApiTokenPanel() {
   const t = texts.value.people;
   const tokens = useResource('tokens', (signal) => ask(tokensSchema, '/v1/tokens?limit=1000', { signal }), EVERY_MS);
   const [isAdding, setAdding] = useState(false);
@@ -90,13 +90,13 @@ function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: (
         </span>
       </td>
       <td>
-        {t.people.scope[scope]}, {zones === null ? t.people.sameZonesAs(token.account) : zonesText(zones)}
+        {t.people.scope[scope]}, {zones === null ? t.people.sameZonesAs(token.account) : formatZoneAccess(zones)}
       </td>
       <td class="until soft">
         {expiresAt === null ? t.people.neverEnds : formatLongDay(Date.parse(expiresAt), reader.value)}
       </td>
       <td class="num">
-        <span class={idleMs > FORGOTTEN_MS ? 'lacks' : undefined}>
+        <span class={idleMs > IDLE_WARNING_MS ? 'lacks' : undefined}>
           {usedAt === null ? t.people.never : t.ago(spanOf(idleMs / 1000))}
         </span>
         <br />
@@ -162,8 +162,8 @@ function NewToken({ close }: { readonly close: () => void }) {
       <label class="field">
         {t.until}{' '}
         <select class="select" name="days">
-          {LIVES.map((days) => (
-            <option key={days} value={days} selected={days === LIVES[1]}>
+          {LIFETIMES_DAYS.map((days) => (
+            <option key={days} value={days} selected={days === LIFETIMES_DAYS[1]}>
               {t.days(days)}
             </option>
           ))}

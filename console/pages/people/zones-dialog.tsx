@@ -9,13 +9,13 @@ import { hasGlobalRole } from '../../api/permissions.ts';
 
 interface ZonesDialogProps {
   readonly account: Account;
-  /** Null for everywhere. */
+  /** Receives the selected zone ids; null for all zones. */
   readonly change: (zones: readonly string[] | null) => void;
   readonly closed: () => void;
 }
 
-/** Where somebody sees and changes things. */
-export function ZonesDialog({ account, change, closed }: ZonesDialogProps) {
+/** Selects the zones that an account can access. */
+export function AccountZonesDialog({ account, change, closed }: ZonesDialogProps) {
   const t = texts.value.people;
   const zones = useResource('zones', (signal) => ask(zonesSchema, '/v1/zones?limit=1000', { signal }));
   const [chosen, setChosen] = useState(account.zones?.map(({ id }) => id) ?? null);

@@ -78,13 +78,13 @@ export function PlacesPage() {
 }
 
 interface PlaceDialogProps {
-  /** Undefined to add one. */
+  /** The place to edit; undefined to add one. */
   readonly place: Place | undefined;
   readonly changed: () => void;
   readonly closed: () => void;
 }
 
-/** Accepts a decimal comma. Text that is no number is sent as typed, so that the API's error quotes it. */
+/** Accepts a decimal comma. Non-numeric text is sent as typed, so that the API's error quotes it. */
 function degreesOf(text: string): number | string {
   const degrees = Number(text.replace(',', '.').replace('\u2212', '-'));
   return text.trim() === '' || Number.isNaN(degrees) ? text : degrees;

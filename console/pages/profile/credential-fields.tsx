@@ -15,7 +15,7 @@ export function NewPasswordField({ label }: { readonly label: string }) {
   );
 }
 
-/** Asks for what the session needs before it may change a credential. */
+/** Asks for the current password, or a new sign-in, if the session must reauthenticate before changing a credential. */
 export function ReauthenticationField() {
   const { people, profile } = texts.value;
   if (me.value?.reauthentication === 'sign-in') return <p>{profile.signInAgain}</p>;
@@ -39,7 +39,7 @@ export async function changeCredential<Schema extends z.ZodType>(
   try {
     return await ask(schema, path, { method, body: { ...fields, current: textOf(data, 'current') || undefined } });
   } finally {
-    // Also after a refusal: the sign-in may no longer be recent, and the form then has to ask for the password.
+    // Reload after a rejection too: the sign-in may no longer be recent, and the form must then ask for the password.
     await loadMe().catch(() => undefined);
   }
 }

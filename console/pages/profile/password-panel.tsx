@@ -5,12 +5,12 @@ import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField, ReauthenticationField, savePassword } from './credential-fields.tsx';
 
-/** @param isOpen whether it asks at once */
+/** @param isOpen whether the form is shown initially */
 export function PasswordPanel({ isOpen = false }: { readonly isOpen?: boolean }) {
   const t = texts.value.people;
-  const [isAsking, setAsking] = useState(isOpen);
+  const [isEditing, setEditing] = useState(isOpen);
   const [problem, setProblem] = useState<string | undefined>(undefined);
-  const has = me.value?.has_password === true;
+  const hasPassword = me.value?.has_password === true;
   const send = async (given: FormData): Promise<void> => {
     try {
       await savePassword(given);
@@ -19,14 +19,14 @@ export function PasswordPanel({ isOpen = false }: { readonly isOpen?: boolean })
       return;
     }
     setProblem(undefined);
-    setAsking(false);
+    setEditing(false);
   };
   return (
     <section class="panel" aria-labelledby="password">
       <header>
         <h2 id="password">{t.passwordTitle}</h2>
       </header>
-      {isAsking ? (
+      {isEditing ? (
         <form
           class="form"
           onSubmit={(event) => {
@@ -38,21 +38,21 @@ export function PasswordPanel({ isOpen = false }: { readonly isOpen?: boolean })
           <ReauthenticationField />
           <NewPasswordField label={t.passwordNew} />
           <div class="do">
-            <button type="button" class="btn" onClick={() => setAsking(false)}>
+            <button type="button" class="btn" onClick={() => setEditing(false)}>
               {texts.value.frame.cancel}
             </button>
-            <button class="btn main">{has ? t.passwordChange : t.passwordChoose}</button>
+            <button class="btn main">{hasPassword ? t.passwordChange : t.passwordChoose}</button>
           </div>
         </form>
       ) : (
         <div class="row">
-          <Icon name={has ? 'check' : 'late'} />
+          <Icon name={hasPassword ? 'check' : 'late'} />
           <div>
-            <h3>{has ? t.passwordOn : t.passwordOff}</h3>
-            <p>{has ? t.passwordOnHint : t.passwordOffHint}</p>
+            <h3>{hasPassword ? t.passwordOn : t.passwordOff}</h3>
+            <p>{hasPassword ? t.passwordOnHint : t.passwordOffHint}</p>
           </div>
-          <button class="link act" onClick={() => setAsking(true)}>
-            {has ? t.passwordChange : t.passwordChoose}
+          <button class="link act" onClick={() => setEditing(true)}>
+            {hasPassword ? t.passwordChange : t.passwordChoose}
           </button>
         </div>
       )}

@@ -4,18 +4,18 @@ import { useResource } from '../../api/use-resource.ts';
 import { useSignInWays } from '../../api/use-sign-in-ways.ts';
 import { texts } from '../../i18n/texts.ts';
 import { EmailPanel } from './email-panel.tsx';
-import { FactorPanel } from './factor-panel.tsx';
+import { TwoFactorPanel } from './two-factor-panel.tsx';
 import { PasswordPanel } from './password-panel.tsx';
 import { SessionPanel } from './session-panel.tsx';
 import { SsoPanel } from './sso-panel.tsx';
 import '../people/people.css';
 
-/** The address is usually confirmed in another tab. */
+/** Poll the account, because the email address is usually confirmed in another tab. */
 const REFRESH_MS = 15_000;
 
 export function ProfilePage() {
   const t = texts.value.profile;
-  const ways = useSignInWays();
+  const methods = useSignInWays();
   useResource('me', loadMe, REFRESH_MS);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
@@ -30,10 +30,10 @@ export function ProfilePage() {
       {account && (
         <div class="cols">
           <div>
-            <EmailPanel account={account} canSend={ways?.password_reset !== false} />
+            <EmailPanel account={account} canSend={methods?.password_reset !== false} />
             <PasswordPanel />
-            <FactorPanel />
-            {ways?.provider && <SsoPanel provider={ways.provider.name} isLinked={account.has_sso} />}
+            <TwoFactorPanel />
+            {methods?.provider && <SsoPanel provider={methods.provider.name} isLinked={account.has_sso} />}
           </div>
           <div>
             <SessionPanel />

@@ -15,8 +15,8 @@ async function save(data: FormData): Promise<void> {
   }
 }
 
-/** Follows a reset link. It can be dismissed, so that it never stands between somebody and an alert. */
-export function ResetDialog({ username }: { readonly username: string }) {
+/** Asks for a new password after a reset link. It can be dismissed, so that it never blocks access to an alert. */
+export function PasswordResetDialog({ username }: { readonly username: string }) {
   const { profile: t, people } = texts.value;
   const [isOpen, setOpen] = useState(true);
   if (!isOpen) return null;

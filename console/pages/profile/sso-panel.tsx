@@ -4,7 +4,7 @@ import { ssoRedirectSchema } from '../../../contracts/api/sessions.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { explainSsoRefusal } from '../sign-in/explain-refusal.ts';
+import { describeSsoError } from '../sign-in/auth-errors.ts';
 import { changeCredential, ReauthenticationField } from './credential-fields.tsx';
 
 const PATH = '/v1/me/sso';
@@ -13,7 +13,7 @@ export function SsoPanel({ provider, isLinked }: { readonly provider: string; re
   const { profile: t, people } = texts.value;
   const [isConfirming, setConfirming] = useState(false);
   const action = isLinked ? t.unlink(provider) : t.link(provider);
-  const refusal = explainSsoRefusal();
+  const rejection = describeSsoError();
   const run = async (data: FormData): Promise<void> => {
     if (isLinked) await changeCredential(z.unknown(), 'DELETE', PATH, data);
     else location.assign((await changeCredential(ssoRedirectSchema, 'POST', PATH, data)).url);
@@ -28,9 +28,9 @@ export function SsoPanel({ provider, isLinked }: { readonly provider: string; re
         <div>
           <h3>{isLinked ? t.linked : t.notLinked}</h3>
           <p>{isLinked ? t.linkedHint(provider) : t.linkHint(provider)}</p>
-          {refusal !== undefined && (
+          {rejection !== undefined && (
             <p class="lacks" role="alert">
-              {refusal}
+              {rejection}
             </p>
           )}
         </div>

@@ -10,15 +10,15 @@ import { formatMoment } from '../../format/times.ts';
 import { Switch } from '../../components/switch.tsx';
 import { LoadFailure } from '../../components/trouble.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { nameOfCountry } from '../security/anomaly-words.ts';
-import { saveRequests } from './save-requests.ts';
+import { formatCountry } from '../security/describe-anomaly.ts';
+import { exportRequests } from './export-requests.ts';
 import './requests.css';
 
 const PAGE = 100;
 const FILTERS = ['address', 'who', 'route', 'country'] as const;
 const ONLY = ['all', 'refused', 'failed-sign-ins'] as const;
 
-/** What the API was asked, by whom and from where. */
+/** The API request log, with filters by address, user, route and country. */
 export function RequestsPage() {
   const t = texts.value.security;
   const query = address.value.searchParams;
@@ -39,7 +39,7 @@ export function RequestsPage() {
         <h1>{t.requests}</h1>
         <span class="soft">{t.requestsHint}</span>
         <div class="end">
-          <button class="btn" onClick={() => void saveRequests(choice).catch(tellFailure)}>
+          <button class="btn" onClick={() => void exportRequests(choice).catch(tellFailure)}>
             {t.export}
           </button>
         </div>
@@ -102,7 +102,7 @@ function RequestRow({ request }: { readonly request: LoggedRequest }) {
   const read = reader.value;
   const { at, address: from, country, city, who, tried, method, route, probe, status, times } = request;
   const place =
-    country === null ? '' : [city, nameOfCountry(country, read.locale)].filter((part) => part !== null).join(', ');
+    country === null ? '' : [city, formatCountry(country, read.locale)].filter((part) => part !== null).join(', ');
   return (
     <tr>
       <td>

@@ -1,55 +1,58 @@
-/** What a rule says, as docs/rules.md has it. Functions without a DOM: tests/unit/console. */
-export type Definition = Readonly<Record<string, unknown>>;
+/** A rule definition as documented in docs/rules.md. This module must not use the DOM. */
+export type RuleDraft = Readonly<Record<string, unknown>>;
 
-/** `levels/0/limit` */
-export type MemberPath = string;
+/** A slash-separated path into a rule definition, such as `levels/0/limit`. */
+export type FieldPath = string;
 
-export function memberOf(definition: unknown, path: MemberPath): unknown {
+export function getField(definition: unknown, path: FieldPath): unknown {
   return path.split('/').reduce<unknown>((value, name) => {
     return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[name] : undefined;
   }, definition);
 }
 
-/** @param value undefined takes the member away */
-export function withMember(definition: Definition, path: MemberPath, value: unknown): Definition {
+/**
+ * Returns a copy of the definition with one field set.
+ * @param value undefined removes the field
+ */
+export function withField(definition: RuleDraft, path: FieldPath, value: unknown): RuleDraft {
   const [name = '', ...rest] = path.split('/');
   const inner = definition[name];
-  const next = rest.length === 0 ? value : withMember(isRecord(inner) ? inner : {}, rest.join('/'), value);
+  const next = rest.length === 0 ? value : withField(isRecord(inner) ? inner : {}, rest.join('/'), value);
   const { [name]: _before, ...others } = definition;
-  // In its place, so that the text of the rule does not turn around.
+  // Preserve the key order, so that the JSON editor's text does not jump.
   if (next !== undefined && name in definition) return { ...definition, [name]: next };
   return next === undefined ? others : { ...definition, [name]: next };
 }
 
-export interface Difference {
-  readonly path: MemberPath;
+export interface FieldDifference {
+  readonly path: FieldPath;
   readonly before: unknown;
   readonly after: unknown;
 }
 
-/** Each member that is another one; lists are compared as a whole. */
-export function differencesOf(before: Definition, after: Definition, above = ''): readonly Difference[] {
+/** The fields that differ between two definitions; arrays are compared as a whole. */
+export function diffFields(before: RuleDraft, after: RuleDraft, prefix = ''): readonly FieldDifference[] {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   return names.flatMap((name) => {
     const [was, is] = [before[name], after[name]];
-    if (isSame(was, is)) return [];
-    const path = `${above}${name}`;
-    return isRecord(was) && isRecord(is) ? differencesOf(was, is, `${path}/`) : [{ path, before: was, after: is }];
+    if (isJsonEqual(was, is)) return [];
+    const path = `${prefix}${name}`;
+    return isRecord(was) && isRecord(is) ? diffFields(was, is, `${path}/`) : [{ path, before: was, after: is }];
   });
 }
 
-/** What one has typed on top of what somebody else has saved meanwhile. */
-export function mergeChanges(base: Definition, mine: Definition, theirs: Definition): Definition {
-  return differencesOf(base, mine).reduce((merged, { path, after }) => withMember(merged, path, after), theirs);
+/** Three-way merge: applies the user's edits on top of a version that another user has saved. */
+export function mergeChanges(base: RuleDraft, mine: RuleDraft, theirs: RuleDraft): RuleDraft {
+  return diffFields(base, mine).reduce((merged, { path, after }) => withField(merged, path, after), theirs);
 }
 
-export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(sorted(a)) === JSON.stringify(sorted(b));
+export const isJsonEqual = (a: unknown, b: unknown): boolean => JSON.stringify(sorted(a)) === JSON.stringify(sorted(b));
 
-function isRecord(value: unknown): value is Definition {
+function isRecord(value: unknown): value is RuleDraft {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The order of members says nothing. */
+/** Sorts keys recursively, so that key order does not affect comparison. */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (!isRecord(value)) return value;

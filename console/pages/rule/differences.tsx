@@ -1,8 +1,8 @@
 import { texts } from '../../i18n/texts.ts';
-import type { Difference } from './definition.ts';
+import type { FieldDifference } from './definition.ts';
 
-/** What it was, struck out, then what it is. */
-export function Differences({ differences }: { readonly differences: readonly Difference[] }) {
+/** Shows each changed field with its old value struck out, followed by the new value. */
+export function FieldDifferences({ differences }: { readonly differences: readonly FieldDifference[] }) {
   const t = texts.value.rule;
   return (
     <dl class="facts differences">
@@ -10,11 +10,11 @@ export function Differences({ differences }: { readonly differences: readonly Di
         <div key={path}>
           <dt class="mono">{path.replaceAll('/', '.')}</dt>
           <dd>
-            {before !== undefined && before !== null && <del>{textOf(before)}</del>}{' '}
+            {before !== undefined && before !== null && <del>{formatValue(before)}</del>}{' '}
             {after === undefined || after === null ? (
               <span class="quiet">{t.nothing}</span>
             ) : (
-              <ins>{textOf(after)}</ins>
+              <ins>{formatValue(after)}</ins>
             )}
           </dd>
         </div>
@@ -23,4 +23,4 @@ export function Differences({ differences }: { readonly differences: readonly Di
   );
 }
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));

@@ -1,32 +1,32 @@
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { memberOf, withMember, type Definition } from './definition.ts';
-import { intensityLevelOf, withIntensityLevel, type Field } from './fields.ts';
-import { Typed } from './typed.tsx';
+import { getField, withField, type RuleDraft } from './definition.ts';
+import { intensityLevelOf, withIntensityLevel, type RuleField } from './fields.ts';
+import { RuleFieldInput } from './rule-field-input.tsx';
 
 interface EarthquakeFieldsProps {
-  readonly draft: Definition;
-  readonly mistakeAt: (path: string) => string | undefined;
-  readonly row: (field: Field) => preact.JSX.Element;
-  readonly change: (draft: Definition) => void;
+  readonly draft: RuleDraft;
+  readonly errorAt: (path: string) => string | undefined;
+  readonly row: (field: RuleField) => preact.JSX.Element;
+  readonly change: (draft: RuleDraft) => void;
 }
 
-const INTENSITY: Field = { path: 'strong_motion/intensity', label: 'strongMotionIntensity', input: 'number' };
+const INTENSITY: RuleField = { path: 'strong_motion/intensity', label: 'strongMotionIntensity', input: 'number' };
 const SEVERITIES: readonly Severity[] = severitySchema.options.filter((each) => each !== 'Unknown').toReversed();
 
-/** The options of a quorum with a wave. */
-export function EarthquakeFields({ draft, mistakeAt, row, change }: EarthquakeFieldsProps) {
+/** Form fields specific to earthquake rules (quorum rules with `wave`). */
+export function EarthquakeFields({ draft, errorAt, row, change }: EarthquakeFieldsProps) {
   const t = texts.value.rule;
-  const hasStrongMotion = memberOf(draft, 'strong_motion') !== undefined;
-  const mistake = mistakeAt('intensity_levels');
+  const hasStrongMotion = getField(draft, 'strong_motion') !== undefined;
+  const error = errorAt('intensity_levels');
   return (
     <>
       <label class="option">
         <input
           type="checkbox"
           checked={draft['adaptive'] === true}
-          onChange={({ currentTarget }) => change(withMember(draft, 'adaptive', currentTarget.checked || undefined))}
+          onChange={({ currentTarget }) => change(withField(draft, 'adaptive', currentTarget.checked || undefined))}
         />{' '}
         {t.adaptive}
       </label>
@@ -35,7 +35,7 @@ export function EarthquakeFields({ draft, mistakeAt, row, change }: EarthquakeFi
           type="checkbox"
           checked={hasStrongMotion}
           onChange={({ currentTarget }) =>
-            change(withMember(draft, 'strong_motion', currentTarget.checked ? { intensity: 3 } : undefined))
+            change(withField(draft, 'strong_motion', currentTarget.checked ? { intensity: 3 } : undefined))
           }
         />{' '}
         {t.strongMotion}
@@ -50,19 +50,19 @@ export function EarthquakeFields({ draft, mistakeAt, row, change }: EarthquakeFi
                 <Icon name={severityIcon(severity)} />
                 {texts.value.severity[severity]}
               </span>
-              <Typed
+              <RuleFieldInput
                 label={t.fromIntensity(texts.value.severity[severity])}
                 value={intensityLevelOf(draft, severity)}
                 field={INTENSITY}
-                isWrong={false}
+                isInvalid={false}
                 set={(text) => change(withIntensityLevel(draft, severity, text))}
               />
             </li>
           ))}
         </ul>
-        {mistake !== undefined && (
+        {error !== undefined && (
           <small class="mistake" role="status">
-            {mistake}
+            {error}
           </small>
         )}
       </div>

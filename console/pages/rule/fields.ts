@@ -1,33 +1,33 @@
 import type { Texts } from '../../i18n/texts.ts';
-import { withMember, type Definition, type MemberPath } from './definition.ts';
+import { withField, type RuleDraft, type FieldPath } from './definition.ts';
 
-/** What people fill in. The rest of a rule is in its text, below the form. */
-export interface Field {
-  readonly path: MemberPath;
+/** Describes one field of the rule form. Other rule settings are editable only as JSON. */
+export interface RuleField {
+  readonly path: FieldPath;
   readonly label: keyof Texts['rule']['fields'];
-  /** `words` are a list with spaces between them; `unit` is the one of the limits. */
+  /** `words` is a space-separated list. */
   readonly input: 'number' | 'words' | 'text' | 'choice';
   readonly after?: 'unit' | 's' | 'm' | 'Hz';
   readonly choices?: readonly string[];
-  /** Beside the one before it. */
+  /** Whether the field takes half of a row. */
   readonly isHalf?: boolean;
 }
 
-const METRICS: Field = { path: 'scope/metrics', label: 'metrics', input: 'words' };
-const SCOPE: readonly Field[] = [
+const METRICS: RuleField = { path: 'scope/metrics', label: 'metrics', input: 'words' };
+const SCOPE: readonly RuleField[] = [
   { path: 'scope/zones', label: 'zones', input: 'words' },
   { path: 'scope/devices', label: 'devices', input: 'words' },
   { path: 'scope/tags', label: 'tags', input: 'words' },
 ];
-const LIMITS: readonly Field[] = [
+const LIMITS: readonly RuleField[] = [
   { path: 'when', label: 'when', input: 'choice', choices: ['above', 'below', 'beyond'], isHalf: true },
   { path: 'limit', label: 'limit', input: 'number', after: 'unit', isHalf: true },
   { path: 'clear_limit', label: 'clearLimit', input: 'number', after: 'unit', isHalf: true },
   { path: 'duration_s', label: 'duration', input: 'number', after: 's', isHalf: true },
 ];
-const UNIT: Field = { path: 'unit', label: 'unit', input: 'text' };
+const UNIT: RuleField = { path: 'unit', label: 'unit', input: 'text' };
 
-export const FIELDS: Readonly<Record<string, readonly Field[]>> = {
+export const FIELDS_BY_KIND: Readonly<Record<string, readonly RuleField[]>> = {
   threshold: [METRICS, ...LIMITS, UNIT],
   rate: [METRICS, { path: 'over_s', label: 'over', input: 'number', after: 's' }, ...LIMITS, UNIT],
   deviation: [
@@ -56,11 +56,11 @@ export const FIELDS: Readonly<Record<string, readonly Field[]>> = {
   ],
 };
 
-/** Who is watched; a quorum has the devices of its triggers. */
-export const scopeOf = (kind: string): readonly Field[] => (kind === 'quorum' ? [] : SCOPE);
+/** The fields that select a rule's devices. A quorum has none: it uses the devices of its trigger rules. */
+export const scopeFieldsOf = (kind: string): readonly RuleField[] => (kind === 'quorum' ? [] : SCOPE);
 
-/** Of a field, as what was typed. Undefined for nothing. */
-export function readTyped({ input }: Field, text: string): unknown {
+/** Parses a field's input text; undefined if it is empty. */
+export function parseFieldText({ input }: RuleField, text: string): unknown {
   const typed = text.trim();
   if (input === 'words') {
     const words = typed.split(/[\s,;]+/).filter((word) => word !== '');
@@ -68,12 +68,12 @@ export function readTyped({ input }: Field, text: string): unknown {
   }
   if (typed === '') return undefined;
   if (input !== 'number') return typed;
-  // What is no number is sent as it is: the answer says what is wrong with it.
+  // Non-numeric text is sent as typed, so that the API's validation error explains it.
   const number = Number(typed.replace(',', '.').replace('\u2212', '-'));
   return Number.isNaN(number) ? typed : number;
 }
 
-export function writeTyped(value: unknown): string {
+export function formatFieldText(value: unknown): string {
   if (value === undefined || value === null) return '';
   if (Array.isArray(value)) return value.join(' ');
   return typeof value === 'string' ? value : JSON.stringify(value);
@@ -85,24 +85,27 @@ interface IntensityLevel {
 }
 
 /** The JSON editor can put anything into the draft. */
-function intensityLevelsOf({ intensity_levels: levels }: Definition): readonly IntensityLevel[] {
+function intensityLevelsOf({ intensity_levels: levels }: RuleDraft): readonly IntensityLevel[] {
   return Array.isArray(levels)
     ? levels.filter((level): level is object => typeof level === 'object' && level !== null)
     : [];
 }
 
-export function intensityLevelOf(draft: Definition, severity: string): unknown {
+export function intensityLevelOf(draft: RuleDraft, severity: string): unknown {
   return intensityLevelsOf(draft).find((level) => level.severity === severity)?.intensity;
 }
 
-/** Empty text removes the level, and with the last one the field: a rule must not have an empty list. */
-export function withIntensityLevel(draft: Definition, severity: string, text: string): Definition {
-  const intensity = readTyped({ path: '', label: 'limit', input: 'number' }, text);
+/**
+ * Sets a severity's intensity level. Empty text removes the level, and removing the last one removes the field, because
+ * an empty list is invalid.
+ */
+export function withIntensityLevel(draft: RuleDraft, severity: string, text: string): RuleDraft {
+  const intensity = parseFieldText({ path: '', label: 'limit', input: 'number' }, text);
   const levels = intensityLevelsOf(draft);
   const all = levels.some((level) => level.severity === severity) ? levels : [...levels, { severity }];
   const next = all.flatMap((level) => {
     if (level.severity !== severity) return [level];
     return intensity === undefined ? [] : [{ severity, intensity }];
   });
-  return withMember(draft, 'intensity_levels', next.length === 0 ? undefined : next);
+  return withField(draft, 'intensity_levels', next.length === 0 ? undefined : next);
 }

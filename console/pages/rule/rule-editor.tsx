@@ -7,24 +7,24 @@ import { go } from '../../app/router.ts';
 import { tell } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
-import type { Definition } from './definition.ts';
-import { Differences } from './differences.tsx';
+import type { RuleDraft } from './definition.ts';
+import { FieldDifferences } from './differences.tsx';
 import { RuleForm } from './rule-form.tsx';
-import { ToldPanel } from './told-panel.tsx';
+import { BacktestPanel } from './backtest-panel.tsx';
 import { useBacktest } from './use-backtest.ts';
-import { useCheck } from './use-check.ts';
-import { useDraft, type KnownRule } from './use-draft.ts';
+import { useRuleValidation } from './use-rule-validation.ts';
+import { useRuleDraft, type RuleResponse } from './use-rule-draft.ts';
 
-export function RuleEditor({ known: loaded }: { readonly known: KnownRule }) {
+export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) {
   const t = texts.value.rule;
-  const draft = useDraft(loaded);
-  const { known, definition, isChanged, isSaving, meanwhile } = draft;
+  const draft = useRuleDraft(loaded);
+  const { known, definition, isChanged, isSaving, conflict } = draft;
   const [period, setPeriod] = useState<BacktestPeriod>('day');
   const mayChange = me.value?.role !== 'viewer';
-  const check = useCheck(definition);
-  const mistakes = check?.errors ?? [];
-  const isRight = check !== undefined && mistakes.length === 0;
-  const backtest = useBacktest(isRight && mayChange ? definition : undefined, period);
+  const check = useRuleValidation(definition);
+  const errors = check?.errors ?? [];
+  const isValid = check !== undefined && errors.length === 0;
+  const backtest = useBacktest(isValid && mayChange ? definition : undefined, period);
   const [isDeleting, setDeleting] = useState(false);
   const remove = async (): Promise<void> => {
     await ask(deletedRuleSchema, `/v1/rules/${encodeURIComponent(known.id)}`, { method: 'DELETE' });
@@ -58,7 +58,7 @@ export function RuleEditor({ known: loaded }: { readonly known: KnownRule }) {
             {known.enabled ? (
               <button
                 class="btn main"
-                disabled={!isRight || !isChanged || isSaving}
+                disabled={!isValid || !isChanged || isSaving}
                 onClick={() => void draft.save(true)}
               >
                 {t.saveAs(known.version + 1)}
@@ -66,11 +66,11 @@ export function RuleEditor({ known: loaded }: { readonly known: KnownRule }) {
             ) : (
               <>
                 {isChanged && (
-                  <button class="btn" disabled={!isRight || isSaving} onClick={() => void draft.save(false)}>
+                  <button class="btn" disabled={!isValid || isSaving} onClick={() => void draft.save(false)}>
                     {t.saveOff}
                   </button>
                 )}
-                <button class="btn main" disabled={!isRight || isSaving} onClick={() => void draft.save(true)}>
+                <button class="btn main" disabled={!isValid || isSaving} onClick={() => void draft.save(true)}>
                   {t.enable}
                 </button>
               </>
@@ -88,17 +88,17 @@ export function RuleEditor({ known: loaded }: { readonly known: KnownRule }) {
           </div>
         )}
       </header>
-      {meanwhile !== undefined && (
+      {conflict !== undefined && (
         <section class="panel meanwhile" role="alert">
           <header>
-            <h2>{t.meanwhile(meanwhile.version)}</h2>
+            <h2>{t.meanwhile(conflict.version)}</h2>
           </header>
-          <Differences differences={meanwhile.differences} />
+          <FieldDifferences differences={conflict.differences} />
         </section>
       )}
       <div class="cols">
         <div class="stack">
-          <RuleForm draft={definition} stored={known.definition} mistakes={mistakes} change={draft.change} />
+          <RuleForm draft={definition} stored={known.definition} errors={errors} change={draft.change} />
           {check !== undefined && check.warnings.length > 0 && (
             <ul class="panel warnings" role="status">
               {check.warnings.map((warning) => (
@@ -106,14 +106,14 @@ export function RuleEditor({ known: loaded }: { readonly known: KnownRule }) {
               ))}
             </ul>
           )}
-          <AsText definition={definition} change={draft.change} />
+          <JsonEditor definition={definition} change={draft.change} />
         </div>
         {mayChange && (
-          <ToldPanel
+          <BacktestPanel
             {...{ backtest, period, setPeriod, definition }}
             stored={known.definition}
             change={draft.change}
-            isWrong={mistakes.length > 0}
+            isInvalid={errors.length > 0}
           />
         )}
       </div>
@@ -121,35 +121,35 @@ export function RuleEditor({ known: loaded }: { readonly known: KnownRule }) {
   );
 }
 
-interface AsTextProps {
-  readonly definition: Definition;
-  readonly change: (definition: Definition) => void;
+interface JsonEditorProps {
+  readonly definition: RuleDraft;
+  readonly change: (definition: RuleDraft) => void;
 }
 
-/** Whatever a rule can say, such as hours and texts of CAP messages. */
-function AsText({ definition, change }: AsTextProps) {
+/** Edits the rule as JSON, including settings that the form lacks, such as schedules and CAP texts. */
+function JsonEditor({ definition, change }: JsonEditorProps) {
   const t = texts.value.rule;
-  const [isWrong, setWrong] = useState(false);
+  const [isInvalid, setInvalid] = useState(false);
   const set = (text: string): void => {
     try {
       const parsed: unknown = JSON.parse(text);
       const isRule = typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed);
-      setWrong(!isRule);
-      if (isRule) change(parsed as Definition);
+      setInvalid(!isRule);
+      if (isRule) change(parsed as RuleDraft);
     } catch {
-      setWrong(true);
+      setInvalid(true);
     }
   };
   return (
     <details class="panel as-text">
       <summary>{t.asText}</summary>
       <label class="field">
-        {isWrong ? t.noJson : t.asTextHint}
+        {isInvalid ? t.noJson : t.asTextHint}
         <textarea
           class="input mono"
           rows={16}
           spellcheck={false}
-          aria-invalid={isWrong}
+          aria-invalid={isInvalid}
           ref={(area) => {
             if (area !== null && document.activeElement !== area) area.value = JSON.stringify(definition, null, 2);
           }}

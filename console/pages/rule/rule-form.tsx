@@ -3,22 +3,22 @@ import { signOf } from '../../format/measures.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { Switch } from '../../components/switch.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { isSame, memberOf, withMember, type Definition } from './definition.ts';
+import { isJsonEqual, getField, withField, type RuleDraft } from './definition.ts';
 import { EarthquakeFields } from './earthquake-fields.tsx';
-import { FIELDS, readTyped, scopeOf, writeTyped, type Field } from './fields.ts';
-import { Typed } from './typed.tsx';
+import { FIELDS_BY_KIND, parseFieldText, scopeFieldsOf, formatFieldText, type RuleField } from './fields.ts';
+import { RuleFieldInput } from './rule-field-input.tsx';
 
-export interface Mistake {
+export interface RuleValidationError {
   readonly pointer: string;
   readonly detail: string;
 }
 
 interface RuleFormProps {
-  readonly draft: Definition;
-  /** What is stored. */
-  readonly stored: Definition;
-  readonly mistakes: readonly Mistake[];
-  readonly change: (draft: Definition) => void;
+  readonly draft: RuleDraft;
+  /** The saved definition, for highlighting changed fields. */
+  readonly stored: RuleDraft;
+  readonly errors: readonly RuleValidationError[];
+  readonly change: (draft: RuleDraft) => void;
 }
 
 interface Level {
@@ -27,21 +27,21 @@ interface Level {
   readonly clear_limit?: number;
 }
 
-/** Kinds that have other severities at other limits. */
+/** Rule kinds that support a separate threshold per severity. */
 const WITH_LEVELS = new Set(['threshold', 'rate', 'deviation']);
 
-export function RuleForm({ draft, stored, mistakes, change }: RuleFormProps) {
+export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
   const t = texts.value.rule;
   const kind = String(draft['kind']);
-  const fields = FIELDS[kind] ?? [];
-  const mistakeAt = (path: string) => mistakes.find(({ pointer }) => `${pointer}/`.startsWith(`/${path}/`))?.detail;
-  const row = (field: Field) => (
-    <TypedField
+  const fields = FIELDS_BY_KIND[kind] ?? [];
+  const errorAt = (path: string) => errors.find(({ pointer }) => `${pointer}/`.startsWith(`/${path}/`))?.detail;
+  const row = (field: RuleField) => (
+    <LabelledField
       key={field.path}
       field={field}
       draft={draft}
-      isChanged={!isSame(memberOf(draft, field.path), memberOf(stored, field.path))}
-      mistake={mistakeAt(field.path)}
+      isChanged={!isJsonEqual(getField(draft, field.path), getField(stored, field.path))}
+      mistake={errorAt(field.path)}
       change={change}
     />
   );
@@ -54,23 +54,21 @@ export function RuleForm({ draft, stored, mistakes, change }: RuleFormProps) {
       <div class="form">
         {row({ path: 'headline', label: 'headline', input: 'text' })}
         <div class="halves">{fields.map(row)}</div>
-        {scopeOf(kind).length > 0 && (
+        {scopeFieldsOf(kind).length > 0 && (
           <details>
             <summary>{t.whichDevices}</summary>
-            <div class="form">{scopeOf(kind).map(row)}</div>
+            <div class="form">{scopeFieldsOf(kind).map(row)}</div>
           </details>
         )}
         <Severities draft={draft} change={change} />
-        {kind === 'quorum' && draft['wave'] !== undefined && (
-          <EarthquakeFields {...{ draft, mistakeAt, row, change }} />
-        )}
+        {kind === 'quorum' && draft['wave'] !== undefined && <EarthquakeFields {...{ draft, errorAt, row, change }} />}
         <div class="field">
           {t.alertsAre}
           <Switch
             label={t.alertsAre}
             value={status}
             choices={capStatusSchema.options.map((value) => ({ value, text: texts.value.status[value] }))}
-            choose={(value) => change(withMember(draft, 'status', value))}
+            choose={(value) => change(withField(draft, 'status', value))}
           />
         </div>
       </div>
@@ -78,30 +76,30 @@ export function RuleForm({ draft, stored, mistakes, change }: RuleFormProps) {
   );
 }
 
-interface TypedFieldProps {
-  readonly field: Field;
-  readonly draft: Definition;
+interface LabelledFieldProps {
+  readonly field: RuleField;
+  readonly draft: RuleDraft;
   readonly isChanged: boolean;
   readonly mistake: string | undefined;
-  readonly change: (draft: Definition) => void;
+  readonly change: (draft: RuleDraft) => void;
 }
 
-function TypedField({ field, draft, isChanged, mistake, change }: TypedFieldProps) {
+function LabelledField({ field, draft, isChanged, mistake: error, change }: LabelledFieldProps) {
   const t = texts.value.rule;
   const { path, label, input, after, choices, isHalf = false } = field;
-  const value = memberOf(draft, path);
-  const sign = after === 'unit' ? signOf(writeTyped(draft['unit']) || null) : after;
-  const look = `field${isHalf ? ' half' : ''}${isChanged ? ' changed' : ''}`;
+  const value = getField(draft, path);
+  const sign = after === 'unit' ? signOf(formatFieldText(draft['unit']) || null) : after;
+  const className = `field${isHalf ? ' half' : ''}${isChanged ? ' changed' : ''}`;
   const set = (text: string): void => {
-    const typed = readTyped(field, text);
-    // What is half typed, such as "0.", stays as it is.
-    if (!isSame(typed, value)) change(withMember(draft, path, typed));
+    const typed = parseFieldText(field, text);
+    // Ignore input that parses to the same value, so that partial text such as "0." is not overwritten.
+    if (!isJsonEqual(typed, value)) change(withField(draft, path, typed));
   };
   return (
-    <label class={look}>
+    <label class={className}>
       {t.fields[label]}{' '}
       {input === 'choice' ? (
-        <select class="select" value={writeTyped(value)} onChange={(event) => set(event.currentTarget.value)}>
+        <select class="select" value={formatFieldText(value)} onChange={(event) => set(event.currentTarget.value)}>
           {(choices ?? []).map((choice) => (
             <option key={choice} value={choice}>
               {t.choices[choice] ?? choice}
@@ -110,20 +108,20 @@ function TypedField({ field, draft, isChanged, mistake, change }: TypedFieldProp
         </select>
       ) : (
         <span class="with-unit">
-          <Typed value={value} field={field} isWrong={mistake !== undefined} set={set} />
+          <RuleFieldInput value={value} field={field} isInvalid={error !== undefined} set={set} />
           {sign !== undefined && sign !== '' && <span>{sign}</span>}
         </span>
       )}
-      {mistake !== undefined && (
+      {error !== undefined && (
         <small class="mistake" role="status">
-          {mistake}
+          {error}
         </small>
       )}
     </label>
   );
 }
 
-/** The severity from the limit on, and worse ones from others. */
+/** The rule's base severity, and optional thresholds for higher severities. */
 function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) {
   const t = texts.value.rule;
   const severities: readonly Severity[] = severitySchema.options.filter((each) => each !== 'Unknown');
@@ -131,12 +129,12 @@ function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) 
   const levels = (Array.isArray(draft['levels']) ? draft['levels'] : []) as readonly Level[];
   const worse = WITH_LEVELS.has(String(draft['kind'])) ? severities.slice(0, Math.max(0, severities.indexOf(own))) : [];
   const setLevel = (severity: Severity, text: string): void => {
-    const limit = readTyped({ path: '', label: 'limit', input: 'number' }, text);
+    const limit = parseFieldText({ path: '', label: 'limit', input: 'number' }, text);
     const others = levels.filter((level) => level.severity !== severity);
     const known = levels.find((level) => level.severity === severity);
     const clear = known?.clear_limit ?? draft['clear_limit'];
     const next = limit === undefined ? others : [...others, { severity, limit, clear_limit: clear }];
-    change(withMember(draft, 'levels', next));
+    change(withField(draft, 'levels', next));
   };
   return (
     <div class="field">
@@ -145,7 +143,7 @@ function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) 
         <select
           class="select"
           value={own}
-          onChange={(event) => change(withMember(draft, 'severity', event.currentTarget.value))}
+          onChange={(event) => change(withField(draft, 'severity', event.currentTarget.value))}
         >
           {severitySchema.options.map((severity) => (
             <option key={severity} value={severity}>
@@ -162,11 +160,11 @@ function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) 
                 <Icon name={severityIcon(severity)} />
                 {texts.value.severity[severity]}
               </span>
-              <Typed
+              <RuleFieldInput
                 label={t.severeFrom(texts.value.severity[severity])}
                 value={levels.find((level) => level.severity === severity)?.limit}
                 field={{ path: '', label: 'limit', input: 'number' }}
-                isWrong={false}
+                isInvalid={false}
                 set={(text) => setLevel(severity, text)}
               />
             </li>

@@ -6,7 +6,7 @@ import { WaitingPage } from '../../components/loaded.tsx';
 import { RuleEditor } from './rule-editor.tsx';
 import './rule.css';
 
-/** Which alerts would go away, and is one among them that matters? */
+/** Loads a rule and shows its editor with a backtest. */
 export function RulePage({ id }: { readonly id: string }) {
   const path = `/v1/rules/${encodeURIComponent(id)}`;
   const loaded = useResource(id, (signal) => askTagged(ruleResourceSchema, path, { signal }));

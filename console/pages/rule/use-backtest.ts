@@ -7,43 +7,46 @@ import {
   type JobDetails,
 } from '../../../contracts/api/jobs.ts';
 import { ask } from '../../api/api.ts';
-import type { Definition } from './definition.ts';
+import type { RuleDraft } from './definition.ts';
 
-export interface Backtest {
-  /** Of the one before it, until another one is there. */
+export interface BacktestState {
+  /** The latest result; it stays visible while the next backtest runs. */
   readonly result: BacktestResult | undefined;
-  /** From 0 to 1 while it runs. */
+  /** Progress from 0 to 1; undefined when no backtest is running. */
   readonly progress: number | undefined;
   readonly error: unknown;
 }
 
-/** Nobody types or drags any more. */
-const SETTLED_MS = 600;
-const LOOK_EVERY_MS = 400;
+/** Wait until the user has stopped typing or dragging. */
+const DEBOUNCE_MS = 600;
+const POLL_INTERVAL_MS = 400;
 const ENDED = new Set(['done', 'failed', 'stopped']);
 
-/** What a rule would have told, found anew whenever it has changed. @param rule undefined while something is wrong with it */
-export function useBacktest(rule: Definition | undefined, period: BacktestPeriod): Backtest {
-  const [backtest, setBacktest] = useState<Backtest>({ result: undefined, progress: undefined, error: undefined });
+/**
+ * Backtests a rule, again after every change.
+ * @param rule undefined while the draft is invalid
+ */
+export function useBacktest(rule: RuleDraft | undefined, period: BacktestPeriod): BacktestState {
+  const [backtest, setBacktest] = useState<BacktestState>({ result: undefined, progress: undefined, error: undefined });
   const key = rule === undefined ? undefined : JSON.stringify([rule, period]);
   useEffect(() => {
     if (rule === undefined) return undefined;
     const abort = new AbortController();
-    const tell = (change: Partial<Backtest>): void => {
+    const update = (change: Partial<BacktestState>): void => {
       if (!abort.signal.aborted) setBacktest((before) => ({ ...before, ...change }));
     };
     const run = async (): Promise<void> => {
-      tell({ progress: 0, error: undefined });
+      update({ progress: 0, error: undefined });
       try {
-        const job = await follow(rule, period, abort.signal, (progress) => tell({ progress }));
+        const job = await runBacktestJob(rule, period, abort.signal, (progress) => update({ progress }));
         const result = job?.result?.kind === 'rule-backtest' ? job.result : undefined;
-        tell({ progress: undefined, ...(result !== undefined && { result }) });
-        if (job?.problem) tell({ error: new Error(job.problem) });
+        update({ progress: undefined, ...(result !== undefined && { result }) });
+        if (job?.problem) update({ error: new Error(job.problem) });
       } catch (error) {
-        tell({ progress: undefined, error });
+        update({ progress: undefined, error });
       }
     };
-    const timer = setTimeout(() => void run(), SETTLED_MS);
+    const timer = setTimeout(() => void run(), DEBOUNCE_MS);
     return () => {
       clearTimeout(timer);
       abort.abort();
@@ -52,19 +55,19 @@ export function useBacktest(rule: Definition | undefined, period: BacktestPeriod
   return backtest;
 }
 
-/** Undefined when nobody wants it any more. */
-async function follow(
-  rule: Definition,
+/** Starts a backtest job and polls until it ends. If aborted, cancels the job and returns undefined. */
+async function runBacktestJob(
+  rule: RuleDraft,
   period: BacktestPeriod,
   signal: AbortSignal,
-  tell: (progress: number) => void,
+  update: (progress: number) => void,
 ): Promise<JobDetails | undefined> {
   const { id } = await ask(jobSchema, '/v1/rules/backtests', { method: 'POST', body: { rule, period } });
   while (!signal.aborted) {
     const job = await ask(jobDetailsSchema, `/v1/jobs/${id}`);
     if (ENDED.has(job.state)) return job;
-    tell(job.progress);
-    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+    update(job.progress);
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
   await ask(jobSchema, `/v1/jobs/${id}/cancellation`, { method: 'POST' }).catch(() => undefined);
   return undefined;

@@ -9,12 +9,12 @@ import { formatDay } from '../../format/times.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { Listed } from '../../components/loaded.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
-import { NewRule } from './new-rule.tsx';
+import { RuleTemplatePicker } from './template-picker.tsx';
 import './rules.css';
 
 const EVERY_MS = 30_000;
 
-/** What is watched for, and by what nobody is told any more? */
+/** Lists all rules and offers templates for new ones. */
 export function RulesPage() {
   const t = texts.value.rules;
   const rules = useResource('rules', (signal) => ask(rulesSchema, '/v1/rules?limit=1000', { signal }), EVERY_MS);
@@ -35,7 +35,7 @@ export function RulesPage() {
           </a>
         )}
       </header>
-      {isAdding && <NewRule known={found ?? []} />}
+      {isAdding && <RuleTemplatePicker known={found ?? []} />}
       <Listed from={rules} empty={null}>
         {(all) => <RuleTable rules={all} />}
       </Listed>

@@ -5,15 +5,15 @@ import { textOf } from '../../format/text-of.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 
-const LENGTHS_S = [3600, 86_400, 604_800, 0] as const;
+const DURATIONS_S = [3600, 86_400, 604_800, 0] as const;
 
 interface BlockDialogProps {
   readonly reload: () => void;
   readonly closed: () => void;
 }
 
-/** Refuses an address, a network or a country. */
-export function BlockDialog({ reload, closed }: BlockDialogProps) {
+/** Blocks API access from an IP address, a network or a country. */
+export function BlockClientDialog({ reload, closed }: BlockDialogProps) {
   const t = texts.value.security;
   const block = async (given: FormData): Promise<void> => {
     const [whom = '', reason = ''] = ['whom', 'reason'].map((name) => textOf(given, name).trim());
@@ -34,7 +34,7 @@ export function BlockDialog({ reload, closed }: BlockDialogProps) {
       <label class="field">
         {t.howLong}{' '}
         <select class="select" name="for_s">
-          {LENGTHS_S.map((seconds) => (
+          {DURATIONS_S.map((seconds) => (
             <option key={seconds} value={seconds}>
               {t.lengths[seconds]}
             </option>

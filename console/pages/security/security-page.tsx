@@ -5,16 +5,16 @@ import { useResource } from '../../api/use-resource.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { LoadFailure } from '../../components/trouble.tsx';
 import { texts, type Texts } from '../../i18n/texts.ts';
-import { saveRequests } from '../requests/save-requests.ts';
-import { Anomalies } from './anomalies.tsx';
-import { BlockDialog } from './block-dialog.tsx';
-import { Changes } from './changes.tsx';
-import { WhoCame } from './who-came.tsx';
+import { exportRequests } from '../requests/export-requests.ts';
+import { AnomaliesPanel } from './anomalies-panel.tsx';
+import { BlockClientDialog } from './block-dialog.tsx';
+import { RecentChangesPanel } from './recent-changes-panel.tsx';
+import { TrafficPanel } from './traffic-panel.tsx';
 import './security.css';
 
 const EVERY_MS = 15_000;
 
-/** Did anybody get in, and what does one do about it? */
+/** Security overview: anomalies, API traffic and recent changes. */
 export function SecurityPage() {
   const t = texts.value.security;
   const [isBlocking, setBlocking] = useState(false);
@@ -31,7 +31,7 @@ export function SecurityPage() {
           <button class="btn" onClick={() => setBlocking(true)}>
             {t.block}
           </button>{' '}
-          <button class="btn" onClick={() => void saveRequests({}).catch(tellFailure)}>
+          <button class="btn" onClick={() => void exportRequests({}).catch(tellFailure)}>
             {t.export}
           </button>
         </div>
@@ -41,37 +41,41 @@ export function SecurityPage() {
       ) : (
         <Overview security={security} reload={loaded.reload} />
       )}
-      <Changes proof={security?.audit ?? null} />
-      {isBlocking && <BlockDialog reload={loaded.reload} closed={() => setBlocking(false)} />}
+      <RecentChangesPanel proof={security?.audit ?? null} />
+      {isBlocking && <BlockClientDialog reload={loaded.reload} closed={() => setBlocking(false)} />}
     </main>
   );
 }
 
 function Overview({ security, reload }: { readonly security: Security; readonly reload: () => void }) {
   const t = texts.value;
-  const [stopped, open] = [security.anomalies.filter(isDone), security.anomalies.filter((each) => !isDone(each))];
+  const [stopped, open] = [security.anomalies.filter(isHandled), security.anomalies.filter((each) => !isHandled(each))];
   return (
     <>
       <p class="gist">
-        <b>{gistOf(stopped, t)}</b> {open.length > 0 && t.security.needs(open.length)}{' '}
+        <b>{summarise(stopped, t)}</b> {open.length > 0 && t.security.needs(open.length)}{' '}
         {stopped.length > 0 && t.security.devicesGoOn}
       </p>
       <div class="cols">
         <div>
-          <Anomalies id="look" title={open.length === 0 ? t.security.lookNone : t.security.look} anomalies={open} />
-          {stopped.length > 0 && <Anomalies id="stopped" title={t.security.stopped} anomalies={stopped} />}
+          <AnomaliesPanel
+            id="look"
+            title={open.length === 0 ? t.security.lookNone : t.security.look}
+            anomalies={open}
+          />
+          {stopped.length > 0 && <AnomaliesPanel id="stopped" title={t.security.stopped} anomalies={stopped} />}
         </div>
-        <WhoCame security={security} reload={reload} />
+        <TrafficPanel security={security} reload={reload} />
       </div>
     </>
   );
 }
 
-/** A token in a loop is stopped too, and somebody has to mend the program. */
-const isDone = ({ stopped, kind }: Anomaly): boolean =>
+/** Whether an anomaly needs no further action. A looping token or a stolen session does, even though it was stopped. */
+const isHandled = ({ stopped, kind }: Anomaly): boolean =>
   stopped && kind !== 'refused-often' && kind !== 'session-stolen';
 
-function gistOf(stopped: readonly Anomaly[], { security: t }: Texts): string {
-  const visitors = new Set(stopped.map(({ address }) => address)).size;
-  return visitors === 0 ? t.quiet : `${t.tried(visitors)} ${t.allBlocked(visitors)}`;
+function summarise(stopped: readonly Anomaly[], { security: t }: Texts): string {
+  const clients = new Set(stopped.map(({ address }) => address)).size;
+  return clients === 0 ? t.quiet : `${t.tried(clients)} ${t.allBlocked(clients)}`;
 }

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Icon } from '../../components/icon.tsx';
-import { explainRefusal } from './explain-refusal.ts';
+import { describeAuthError } from './auth-errors.ts';
 
 interface AuthFormProps {
   readonly title: string;
@@ -10,7 +10,7 @@ interface AuthFormProps {
   readonly submit: (data: FormData) => Promise<void>;
   /** Error messages by problem code. */
   readonly messages?: Readonly<Record<string, string>>;
-  /** Shown unless a submission has failed since. */
+  /** An initial error message, shown until a submission fails with another. */
   readonly problem?: string | undefined;
   readonly children: ComponentChildren;
 }
@@ -27,7 +27,7 @@ export function AuthForm({ title, action, submit, messages = {}, problem, childr
       await submit(new FormData(form));
       setFailure(undefined);
     } catch (error) {
-      setFailure(explainRefusal(error, messages));
+      setFailure(describeAuthError(error, messages));
       form.querySelector<HTMLInputElement>('[autocomplete=current-password]')?.select();
     } finally {
       setBusy(false);
@@ -42,7 +42,7 @@ export function AuthForm({ title, action, submit, messages = {}, problem, childr
       }}
     >
       <h1>{title}</h1>
-      <Problem text={failure ?? problem} />
+      <AuthError text={failure ?? problem} />
       {children}
       {action !== undefined && (
         <button class="btn main" disabled={isBusy}>
@@ -53,7 +53,7 @@ export function AuthForm({ title, action, submit, messages = {}, problem, childr
   );
 }
 
-export function Problem({ text }: { readonly text: string | undefined }) {
+export function AuthError({ text }: { readonly text: string | undefined }) {
   if (text === undefined) return null;
   return (
     <p class="problem" role="alert">

@@ -6,7 +6,7 @@ import { challenge, startFailure } from '../../app/start.ts';
 import { textOf } from '../../format/text-of.ts';
 import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
-import { explainSsoRefusal } from './explain-refusal.ts';
+import { describeSsoError } from './auth-errors.ts';
 
 async function submit(data: FormData): Promise<void> {
   try {
@@ -19,7 +19,7 @@ async function submit(data: FormData): Promise<void> {
 
 export function PasswordForm() {
   const t = texts.value.signIn;
-  const problem = startFailure.value === 'link-used' ? t.linkUsed : explainSsoRefusal();
+  const problem = startFailure.value === 'link-used' ? t.linkUsed : describeSsoError();
   return (
     <AuthForm
       title={isAcknowledgeLink() ? t.toAcknowledge : t.title}

@@ -6,9 +6,9 @@ import { Flag } from '../../app/flag.tsx';
 import { challenge, invitation, startFailure } from '../../app/start.ts';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { CodeForm } from './code-form.tsx';
-import { ForgotForm } from './forgot-form.tsx';
-import { JoinForm } from './join-form.tsx';
+import { TwoFactorForm } from './two-factor-form.tsx';
+import { ForgotPasswordForm } from './forgot-password-form.tsx';
+import { SignUpForm } from './sign-up-form.tsx';
 import { PasswordForm } from './password-form.tsx';
 import './sign-in.css';
 
@@ -36,10 +36,10 @@ export function SignInPage() {
 
 function Forms() {
   const t = texts.value.signIn;
-  const ways = useSignInWays();
+  const methods = useSignInWays();
   const [chosen, choose] = useState<'forgot' | 'sign-up'>();
-  const provider = ways?.provider?.name;
-  const canSend = ways?.password_reset !== false;
+  const provider = methods?.provider?.name;
+  const canSend = methods?.password_reset !== false;
   if (challenge.value === undefined && invitation.value === undefined && chosen === undefined) {
     return (
       <>
@@ -52,7 +52,7 @@ function Forms() {
         <button class="btn bare" onClick={() => choose('forgot')}>
           {t.forgot}
         </button>
-        {ways?.sign_up === true && (
+        {methods?.sign_up === true && (
           <button class="btn bare" onClick={() => choose('sign-up')}>
             {t.join}
           </button>
@@ -69,11 +69,11 @@ function Forms() {
   return (
     <>
       {challenge.value !== undefined ? (
-        <CodeForm challenge={challenge.value} />
+        <TwoFactorForm challenge={challenge.value} />
       ) : chosen === 'forgot' ? (
-        <ForgotForm canSend={canSend} />
+        <ForgotPasswordForm canSend={canSend} />
       ) : (
-        <JoinForm code={invitation.value} provider={provider} canSend={canSend} />
+        <SignUpForm code={invitation.value} provider={provider} canSend={canSend} />
       )}
       <button class="btn bare" onClick={goBack}>
         {t.back}

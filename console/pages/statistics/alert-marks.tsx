@@ -9,9 +9,9 @@ const SHAPES: Readonly<Record<Severity, string>> = {
   Minor: 'M-5-5h10v10h-10z',
   Unknown: 'M-5-5h10v10h-10zM-3.500-3.500v7h7v-7z',
 };
-/** As many as there is room for; more are a number. */
-const MOST = 4;
-const APART = 16;
+/** Maximum stacked icons; further alerts are shown as a count. */
+const MAX_MARKS = 4;
+const MARK_SPACING = 16;
 
 interface AlertMarksProps {
   readonly counts: Statistics['steps'][number]['alerts'];
@@ -20,13 +20,13 @@ interface AlertMarksProps {
   readonly isSmall: boolean;
 }
 
-/** The worst at the bottom, where the eye begins. */
+/** A stack of severity icons for one time step, the most severe at the bottom. */
 export function AlertMarks({ counts, x, floor, isSmall }: AlertMarksProps) {
   const all = severitySchema.options.flatMap((severity) =>
-    Array<Severity>(Math.min(MOST + 1, counts[severity] ?? 0)).fill(severity),
+    Array<Severity>(Math.min(MAX_MARKS + 1, counts[severity] ?? 0)).fill(severity),
   );
   const total = severitySchema.options.reduce((sum, severity) => sum + (counts[severity] ?? 0), 0);
-  const shown = all.slice(0, total > MOST ? MOST - 1 : MOST);
+  const shown = all.slice(0, total > MAX_MARKS ? MAX_MARKS - 1 : MAX_MARKS);
   return (
     <>
       {shown.map((severity, index) => (
@@ -34,11 +34,11 @@ export function AlertMarks({ counts, x, floor, isSmall }: AlertMarksProps) {
           key={index}
           d={SHAPES[severity]}
           fill={`var(--${severity.toLowerCase()})`}
-          transform={`translate(${x} ${floor - 10 - index * APART})${isSmall ? ' scale(.8)' : ''}`}
+          transform={`translate(${x} ${floor - 10 - index * MARK_SPACING})${isSmall ? ' scale(.8)' : ''}`}
         />
       ))}
       {total > shown.length && (
-        <text x={x} y={floor - 6 - shown.length * APART} text-anchor="middle">
+        <text x={x} y={floor - 6 - shown.length * MARK_SPACING} text-anchor="middle">
           +{total - shown.length}
         </text>
       )}

@@ -5,8 +5,8 @@ import { saveFile } from '../../components/save-file.ts';
 
 const COLUMNS = ['from', 'devices_heard', 'readings', 'packs', 'refused_packs'];
 
-/** What the page shows over time, a line each hour or day. */
-export function exportCsv({ steps, from }: Statistics): void {
+/** Downloads the statistics as CSV, one row per hour or day. */
+export function exportStatistics({ steps, from }: Statistics): void {
   const severities = severitySchema.options;
   const lines = [
     [...COLUMNS, ...severities.map((severity) => `alerts_${severity.toLowerCase()}`)],

@@ -10,14 +10,14 @@ import { formatLongDay, formatMoment, spanOf } from '../../format/times.ts';
 import { Loaded } from '../../components/loaded.tsx';
 import { Switch } from '../../components/switch.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
-import { exportCsv } from './export-csv.ts';
-import { Lanes } from './lanes.tsx';
-import { RefusalCodes, Zones } from './tables.tsx';
+import { exportStatistics } from './export-csv.ts';
+import { StatisticsTimeline } from './statistics-timeline.tsx';
+import { RejectionCodesPanel, ZoneStatisticsPanel } from './tables.tsx';
 import './statistics.css';
 
 const EVERY_MS = 30_000;
 
-/** Did it work, and when did it not? */
+/** Uptime, alerts, notification delay and rejected messages over a selectable period. */
 export function StatisticsPage() {
   const t = texts.value.statistics;
   const { timeZone } = reader.value;
@@ -48,7 +48,11 @@ export function StatisticsPage() {
             choices={LENGTHS.map((value) => ({ value, text: t.lengths[value] }))}
             choose={(value: Length) => setQuery({ length: value })}
           />
-          <button class="btn" disabled={statistics === undefined} onClick={() => statistics && exportCsv(statistics)}>
+          <button
+            class="btn"
+            disabled={statistics === undefined}
+            onClick={() => statistics && exportStatistics(statistics)}
+          >
             {t.export}
           </button>
         </div>
@@ -57,8 +61,8 @@ export function StatisticsPage() {
         {(statistics) => (
           <>
             <p class="gist">
-              <b>{heardOf(statistics, texts.value)}</b> {alertsOf(statistics, texts.value)}{' '}
-              {toldOf(statistics, texts.value)}
+              <b>{describeUptime(statistics, texts.value)}</b> {describeAlerts(statistics, texts.value)}{' '}
+              {describeNotificationDelay(statistics, texts.value)}
             </p>
             <section class="panel" aria-labelledby="time">
               <header>
@@ -66,12 +70,12 @@ export function StatisticsPage() {
                 <span class="end">{(statistics.step === 'day' ? t.daysOf : t.hoursOf)(cityOf(timeZone))}</span>
               </header>
               <div class="lanes">
-                <Lanes statistics={statistics} />
+                <StatisticsTimeline statistics={statistics} />
               </div>
             </section>
             <div class="cols">
-              <Zones statistics={statistics} />
-              <RefusalCodes statistics={statistics} />
+              <ZoneStatisticsPanel statistics={statistics} />
+              <RejectionCodesPanel statistics={statistics} />
             </div>
           </>
         )}
@@ -80,20 +84,20 @@ export function StatisticsPage() {
   );
 }
 
-function heardOf({ availability }: Statistics, t: Texts): string {
+function describeUptime({ availability }: Statistics, t: Texts): string {
   if (availability === null) return t.statistics.noDevices;
   return t.statistics.heardOf(formatShare(availability, reader.value.locale));
 }
 
-function alertsOf({ totals, acknowledged }: Statistics, t: Texts): string {
+function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string {
   const count = Object.values(totals.alerts).reduce((sum, each) => sum + each, 0);
   const { alerts, slowest_s: slowestS } = acknowledged;
-  // Said of all or of none: one that nobody took on is what matters.
+  // State the acknowledgement time only if every alert was acknowledged; otherwise it would hide the missed ones.
   if (count === 0 || alerts < count || slowestS === null) return t.statistics.alerts(count);
   return t.statistics.alertsTaken(count, t.span(spanOf(slowestS)));
 }
 
-function toldOf({ told: { median_s: medianS } }: Statistics, t: Texts): string {
+function describeNotificationDelay({ told: { median_s: medianS } }: Statistics, t: Texts): string {
   if (medianS === null) return '';
   const { locale } = reader.value;
   return t.statistics.toldWithin(medianS < 10 ? `${formatNumber(medianS, locale, 1)} s` : t.span(spanOf(medianS)));
@@ -107,7 +111,7 @@ function rangeOf({ from, to, step }: Statistics, t: Texts): string {
     : t.statistics.range(formatMoment(fromMs, read, toMs), formatMoment(toMs, read, fromMs));
 }
 
-/** `America/Mexico_City` is read as Mexico City. */
+/** Formats `America/Mexico_City` as "Mexico City". */
 function cityOf(timeZone: string): string {
   return (timeZone.split('/').at(-1) ?? timeZone).replaceAll('_', ' ');
 }

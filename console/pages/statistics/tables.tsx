@@ -2,7 +2,7 @@ import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { formatNumber, formatShare } from '../../format/measures.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
-export function Zones({ statistics: { zones } }: { readonly statistics: Statistics }) {
+export function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statistics: Statistics }) {
   const t = texts.value.statistics;
   const { locale } = reader.value;
   const number = (value: number): string => formatNumber(value, locale);
@@ -49,9 +49,9 @@ export function Zones({ statistics: { zones } }: { readonly statistics: Statisti
 
 const BAR = 96;
 
-export function RefusalCodes({ statistics: { refusals } }: { readonly statistics: Statistics }) {
+export function RejectionCodesPanel({ statistics: { refusals } }: { readonly statistics: Statistics }) {
   const t = texts.value;
-  const most = Math.max(1, ...refusals.map(({ count }) => count));
+  const maxCount = Math.max(1, ...refusals.map(({ count }) => count));
   return (
     <section class="panel" aria-labelledby="codes">
       <header>
@@ -68,7 +68,7 @@ export function RefusalCodes({ statistics: { refusals } }: { readonly statistics
                 </td>
                 <td>
                   <svg class="bar" width={BAR} height={6} aria-hidden="true">
-                    <rect width={Math.max(2, (count / most) * BAR)} height={6} fill="var(--trace-quiet)" />
+                    <rect width={Math.max(2, (count / maxCount) * BAR)} height={6} fill="var(--trace-quiet)" />
                   </svg>
                 </td>
                 <td class="num">{formatNumber(count, reader.value.locale)}</td>

@@ -19,13 +19,13 @@ import { MapView } from '../../map/map-view.tsx';
 import type { Scene } from '../../map/scene.ts';
 import { WaitingPage } from '../../components/loaded.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { readCorners, ringOf, writeCorners, type Corner } from './corners.ts';
+import { parseVertices, toClosedRing, formatVertices, type Vertex } from './vertices.ts';
 import './zone.css';
 
 const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 const SHADE = 0.15;
 
-/** Draws one area by its corners: on the map, or in words. */
+/** Edits a zone's polygon, by clicking on the map or typing coordinates. */
 export function ZonePage({ id }: { readonly id: string }) {
   const isNew = id === 'new';
   const path = `/v1/zones/${encodeURIComponent(id)}`;
@@ -49,15 +49,16 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
   const t = texts.value.zones;
   const before = useMemo(() => cornersOf(known?.data), [known]);
   const [name, setName] = useState(known?.data.name ?? '');
-  const [corners, setCorners] = useState<readonly Corner[]>(before ?? []);
+  const [corners, setCorners] = useState<readonly Vertex[]>(before ?? []);
   const layer = useRef<AreaLayer | undefined>(undefined);
   const latest = useRef(corners);
   latest.current = corners;
   useEffect(() => {
     document.title = `${known?.data.name ?? t.draw} · Telltale`;
   }, [known, t]);
-  // One of several parts, or with holes, stays as it is until somebody draws it anew.
-  const area = corners.length === 0 ? known?.data.area : { type: 'Polygon' as const, coordinates: [ringOf(corners)] };
+  // A multi-part polygon, or one with holes, is left unchanged until the user redraws it.
+  const area =
+    corners.length === 0 ? known?.data.area : { type: 'Polygon' as const, coordinates: [toClosedRing(corners)] };
   useEffect(() => layer.current?.show(featuresOf(area)), [area]);
   const view = useMemo(() => boundsOf(pointsOf(known?.data, devices)), []);
   const scene = useMemo((): Scene => sceneOf(devices), [devices]);
@@ -68,10 +69,10 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
   };
   const save = async (): Promise<void> => {
     const id = known?.data.id ?? idOf(name);
-    const seen = known === undefined ? { 'if-none-match': '*' } : { 'if-match': known.etag ?? '*' };
+    const precondition = known === undefined ? { 'if-none-match': '*' } : { 'if-match': known.etag ?? '*' };
     const body = { name: name.trim(), area };
     try {
-      const saved = await askTagged(drawnZoneSchema, `/v1/zones/${id}`, { method: 'PUT', body, headers: seen });
+      const saved = await askTagged(drawnZoneSchema, `/v1/zones/${id}`, { method: 'PUT', body, headers: precondition });
       go('/settings/zones');
       tell([t.saved(saved.data.name), ...saved.data.changes].join(' '));
     } catch (error) {
@@ -111,9 +112,9 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
             rows={8}
             spellcheck={false}
             ref={(area_) => {
-              if (area_ !== null && document.activeElement !== area_) area_.value = writeCorners(corners);
+              if (area_ !== null && document.activeElement !== area_) area_.value = formatVertices(corners);
             }}
-            onInput={(event) => setCorners(readCorners(event.currentTarget.value) ?? corners)}
+            onInput={(event) => setCorners(parseVertices(event.currentTarget.value) ?? corners)}
           />
           <small>
             {known !== undefined && before === undefined && corners.length === 0 ? t.manyParts : t.cornersHint}
@@ -143,8 +144,8 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
   );
 }
 
-/** Undefined for an area that is more than one ring. */
-function cornersOf(zone: ZoneWithArea | undefined): readonly Corner[] | undefined {
+/** The zone's vertices; undefined if its area has more than one ring. */
+function cornersOf(zone: ZoneWithArea | undefined): readonly Vertex[] | undefined {
   const [polygon, ...others] = zone?.area.coordinates ?? [];
   const [ring = [], ...holes] = polygon ?? [];
   if (others.length > 0 || holes.length > 0) return undefined;

@@ -11,11 +11,11 @@ import { Empty, Listed } from '../../components/loaded.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
-/** Named areas: who may see what, and what rules are about. */
+/** Lists and imports zones, the named areas that scope accounts and rules. */
 export function ZonesPage() {
   const t = texts.value.zones;
   const zones = useResource('zones', (signal) => ask(zonesSchema, '/v1/zones?limit=2000', { signal }));
-  /** What is to be said of the last file. */
+  /** Changes or validation errors reported for the last imported file. */
   const [notes, setNotes] = useState<readonly string[]>([]);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
@@ -29,9 +29,9 @@ export function ZonesPage() {
       tell(t.imported(imported.length));
       zones.reload();
     } catch (error) {
-      const wrong = error instanceof ApiError ? error.problem?.errors : undefined;
-      if (wrong === undefined) tellFailure(error);
-      else setNotes(wrong.map(({ detail }) => detail));
+      const errors = error instanceof ApiError ? error.problem?.errors : undefined;
+      if (errors === undefined) tellFailure(error);
+      else setNotes(errors.map(({ detail }) => detail));
     }
   };
   return (

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { wordsOfAnomaly } from '../../../console/pages/security/anomaly-words.ts';
+import { describeAnomaly } from '../../../console/pages/security/describe-anomaly.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 import type { Anomaly } from '../../../contracts/api/security.ts';
@@ -11,17 +11,17 @@ const STRANGER: Anomaly = {
 };
 
 test('an anomaly says who, what it means, and the one thing that helps', () => {
-  assert.deepEqual(wordsOfAnomaly(STRANGER, en, 'en-GB'), {
+  assert.deepEqual(describeAnomaly(STRANGER, en, 'en-GB'), {
     icon: 'search',
     title: 'Vulnerability scan',
     means: '212 requests for paths such as /.env and /wp-login.php, from 198.51.100.23.',
     link: { to: '/security/requests?address=198.51.100.23', text: 'View requests' },
     signOut: undefined,
   });
-  const guessed = wordsOfAnomaly({ ...STRANGER, kind: 'wrong-passwords', count: 14, tried: ['luis'] }, en, 'en-GB');
+  const guessed = describeAnomaly({ ...STRANGER, kind: 'wrong-passwords', count: 14, tried: ['luis'] }, en, 'en-GB');
   assert.equal(guessed.title, '14 failed sign-ins for luis');
   const loop = { ...STRANGER, kind: 'refused-often', who: 'token:x1', name: 'scada-export', count: 1904 } as const;
-  const { title, means, link } = wordsOfAnomaly(loop, en, 'en-GB');
+  const { title, means, link } = describeAnomaly(loop, en, 'en-GB');
   assert.equal(title, 'scada-export: many rate-limited or forbidden requests');
   assert.match(means, /^1,904 requests rejected in an hour/);
   assert.equal(link?.to, '/settings/people');
@@ -32,11 +32,11 @@ test('a sign-in from a new country offers to sign out everywhere, in each langua
     ...STRANGER,
     ...{ kind: 'new-country', address: null, who: 'operator:ximena', count: null, country: 'GT', before: ['MX'] },
   };
-  const english = wordsOfAnomaly(travel, en, 'en-GB');
+  const english = describeAnomaly(travel, en, 'en-GB');
   assert.deepEqual(
     [english.title, english.means],
     ['ximena signed in from a new country', 'Guatemala. Previously only Mexico.'],
   );
   assert.equal(english.signOut, 'ximena');
-  assert.equal(wordsOfAnomaly({ ...travel, country: 'DE' }, es, 'es').means, 'Alemania. Antes solo México.');
+  assert.equal(describeAnomaly({ ...travel, country: 'DE' }, es, 'es').means, 'Alemania. Antes solo México.');
 });

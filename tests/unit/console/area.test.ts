@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { areaOf, countWarnings, sortForMenu, withOwnPlace } from '../../../console/pages/open/area.ts';
+import { resolveArea, countWarnings, sortPlacesForMenu, withOwnPlace } from '../../../console/pages/public/area.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { shakingOfSites } from '../../support/shaking.ts';
 
@@ -12,13 +12,14 @@ const TOWNS = [
 const away = (km: number, town: string): string => `${km} km from ${town}`;
 
 test('an area is named by the town in which its middle is, or by the nearest one', () => {
-  const nameOf = (choice: Parameters<typeof areaOf>[0]): string | undefined => areaOf(choice, TOWNS, away)?.name;
+  const nameOf = (choice: Parameters<typeof resolveArea>[0]): string | undefined =>
+    resolveArea(choice, TOWNS, away)?.name;
   assert.equal(nameOf({ radiusKm: 100 }), 'Acapulco');
   assert.equal(nameOf({ radiusKm: 100, townId: 'ometepec' }), 'Ometepec');
   assert.equal(nameOf({ radiusKm: 100, townId: 'acapulco', spot: { lat: 16.7, lon: -98.4 } }), 'Ometepec');
-  const between = areaOf({ radiusKm: 30, spot: { lat: 16.69, lon: -98.9 } }, TOWNS, away);
+  const between = resolveArea({ radiusKm: 30, spot: { lat: 16.69, lon: -98.9 } }, TOWNS, away);
   assert.deepEqual([between?.name, between?.townId], ['52 km from Ometepec', undefined]);
-  assert.equal(areaOf({ radiusKm: 100 }, [], away), undefined);
+  assert.equal(resolveArea({ radiusKm: 100 }, [], away), undefined);
 });
 
 /** Intensity IV within 30 km of a site at this longitude, at the latitude of Acapulco. */
@@ -37,7 +38,7 @@ const quake = (lon: number): PublicAlert => ({
 });
 
 test('an alert counts for an area if it warned any part of it, or its centre with the chosen intensity', () => {
-  const area = areaOf({ radiusKm: 30 }, TOWNS, away) ?? assert.fail();
+  const area = resolveArea({ radiusKm: 30 }, TOWNS, away) ?? assert.fail();
   // 51 and 72 km from the middle.
   const [near, far] = [quake(-99.4), quake(-99.2)];
   assert.equal(countWarnings([near, far], area), 1);
@@ -52,11 +53,11 @@ test('the menu lists named places first, then towns alphabetically', () => {
   const places = ['School', 'Hospital', 'Zacatlán', 'Álamo', 'Puebla'].map((name, index) => {
     return { id: name, name, position: point(17, -99), ...(index < 2 && { named: true as const }) };
   });
-  const names = sortForMenu(places, 'es').map(({ name }) => name);
+  const names = sortPlacesForMenu(places, 'es').map(({ name }) => name);
   assert.deepEqual(names, ['School', 'Hospital', 'Álamo', 'Puebla', 'Zacatlán']);
 });
 
 test("the visitor's place comes first, also if it is not warned", () => {
-  const [own] = withOwnPlace(quake(-98.4), areaOf({ radiusKm: 30 }, TOWNS, away));
+  const [own] = withOwnPlace(quake(-98.4), resolveArea({ radiusKm: 30 }, TOWNS, away));
   assert.deepEqual([own?.name, own?.intensity], ['Acapulco', 1]);
 });

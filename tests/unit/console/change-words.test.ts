@@ -1,27 +1,32 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isChange, pageOf, thingOf, wordOf } from '../../../console/pages/security/change-words.ts';
+import {
+  isConfigurationChange,
+  auditSubjectPath,
+  formatAuditSubject,
+  formatAuditValue,
+} from '../../../console/pages/security/describe-change.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 
 test('a change says what was changed, and where it is changed again', () => {
-  assert.equal(thingOf('rule:strong-motion', en.security.things), 'Rule strong-motion');
-  assert.equal(thingOf('rule:strong-motion', es.security.things), 'Regla strong-motion');
-  assert.equal(thingOf('something:else', en.security.things), 'something else');
-  assert.equal(pageOf('device:mx-001'), '/devices/mx-001');
-  assert.equal(pageOf('partition:readings_p20260101'), undefined);
+  assert.equal(formatAuditSubject('rule:strong-motion', en.security.things), 'Rule strong-motion');
+  assert.equal(formatAuditSubject('rule:strong-motion', es.security.things), 'Regla strong-motion');
+  assert.equal(formatAuditSubject('something:else', en.security.things), 'something else');
+  assert.equal(auditSubjectPath('device:mx-001'), '/devices/mx-001');
+  assert.equal(auditSubjectPath('partition:readings_p20260101'), undefined);
 });
 
 test('who signs in or reads has changed nothing', () => {
   const changes = ['session.open', 'audit.read', 'rule.change', 'account.link', 'account.change', 'device.export'];
   assert.deepEqual(
-    changes.filter((action) => isChange({ action })),
+    changes.filter((action) => isConfigurationChange({ action })),
     ['rule.change', 'account.change'],
   );
 });
 
 test('a member is a few words', () => {
-  assert.equal(wordOf(0.15), '0.15');
-  assert.equal(wordOf('2026-12-23T01:36:41.573Z'), '2026-12-23 01:36 UTC');
-  assert.equal(wordOf({ text: 'x'.repeat(100) }).length, 61);
+  assert.equal(formatAuditValue(0.15), '0.15');
+  assert.equal(formatAuditValue('2026-12-23T01:36:41.573Z'), '2026-12-23 01:36 UTC');
+  assert.equal(formatAuditValue({ text: 'x'.repeat(100) }).length, 61);
 });

@@ -6,7 +6,7 @@ import { earthquakeBounds } from '../../../console/map/bounds.ts';
 import { intensityAreas, labelledRings } from '../../../console/map/intensity-rings.ts';
 import { repeatsName } from '../../../console/map/repeated-name.ts';
 import { firstWarning } from '../../../console/pages/alert/warning-times.ts';
-import { edgeOf } from '../../../console/pages/coverage/coverage-shapes.ts';
+import { coverageOutline } from '../../../console/pages/coverage/coverage-shapes.ts';
 import { summaryOf, type Earthquake } from '../../../console/components/earthquake.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
@@ -103,7 +103,7 @@ test('badges leave the epicentre and each other visible, and stay at their stati
 
 test('the edge of coverage runs between covered and uncovered cells, not where the grid ends', () => {
   const cells = [5, 12, null].map((s, lon) => ({ lon, lat: 0, s }));
-  assert.deepEqual(edgeOf({ cells, cell: [1, 1] }).flat(2), [1.5, -0.5, 1.5, 0.5]);
+  assert.deepEqual(coverageOutline({ cells, cell: [1, 1] }).flat(2), [1.5, -0.5, 1.5, 0.5]);
 });
 
 test('no coast or border of the world map jumps across the globe', async () => {

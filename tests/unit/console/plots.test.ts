@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { placeLabels, type MapLabel } from '../../../core/geo/place-labels.ts';
-import { plotDataOf } from '../../../console/pages/device/lanes.ts';
+import { toReadingsPlotData } from '../../../console/pages/device/lanes.ts';
 
 const FROM = '2026-11-21T00:00:00.000Z';
 const series = (metric: string, unit: string | null, at: number[], values: number[]) => ({
@@ -27,7 +27,7 @@ test('metrics of one unit have lanes of one height, each around its own middle',
       series('temperature', 'Cel', at, [20, 20, 20]),
     ],
   };
-  const { lanes, times, lines } = plotDataOf(readings);
+  const { lanes, times, lines } = toReadingsPlotData(readings);
   assert.deepEqual(
     times,
     [0, 1, 2].map((s) => Date.parse(FROM) / 1000 + s),
@@ -52,7 +52,7 @@ test('a line breaks where nothing came, and not where another metric was measure
       series('b', null, [500, 1500, 2500], [1, 2, 1]),
     ],
   };
-  const [line = []] = plotDataOf(readings).lines;
+  const [line = []] = toReadingsPlotData(readings).lines;
   assert.equal(line.filter((value) => value === null).length, 1);
   assert.equal(line.filter((value) => value === undefined).length, 3);
 });

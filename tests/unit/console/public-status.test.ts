@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decideStatus, findCancellation } from '../../../console/pages/open/public-status.ts';
+import { derivePublicStatus, findCancellation } from '../../../console/pages/public/public-status.ts';
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
 
 const page: PublicPage = {
@@ -14,23 +14,23 @@ const page: PublicPage = {
 };
 
 test('the public page says "no earthquake" only from fresh data with sensors online', () => {
-  assert.equal(decideStatus(page, 2000, false).network, 'quiet');
-  assert.equal(decideStatus(undefined, 0, false).network, 'loading');
-  assert.equal(decideStatus(undefined, 11_000, false).network, 'unavailable');
-  assert.equal(decideStatus(page, 11_000, false).network, 'unavailable');
-  assert.equal(decideStatus(page, 2000, true).network, 'unavailable');
-  assert.equal(decideStatus({ ...page, stations_online: 0 }, 2000, false).network, 'offline');
-  assert.equal(decideStatus({ ...page, detection: 'unavailable' }, 2000, false).network, 'impaired');
+  assert.equal(derivePublicStatus(page, 2000, false).network, 'quiet');
+  assert.equal(derivePublicStatus(undefined, 0, false).network, 'loading');
+  assert.equal(derivePublicStatus(undefined, 11_000, false).network, 'unavailable');
+  assert.equal(derivePublicStatus(page, 11_000, false).network, 'unavailable');
+  assert.equal(derivePublicStatus(page, 2000, true).network, 'unavailable');
+  assert.equal(derivePublicStatus({ ...page, stations_online: 0 }, 2000, false).network, 'offline');
+  assert.equal(derivePublicStatus({ ...page, detection: 'unavailable' }, 2000, false).network, 'impaired');
   const frozenWorker = { ...page, online: 0, stations_online: null, detection: 'unavailable' } as const;
-  assert.equal(decideStatus(frozenWorker, 2000, false).network, 'impaired');
-  assert.equal(decideStatus({ ...page, detection: 'unknown' }, 2000, false).network, 'unverified');
+  assert.equal(derivePublicStatus(frozenWorker, 2000, false).network, 'impaired');
+  assert.equal(derivePublicStatus({ ...page, detection: 'unknown' }, 2000, false).network, 'unverified');
 });
 
 test('an earthquake stays on the page when it takes the sensors or the server down', () => {
   const earthquake = { state: 'active' } as PublicAlert;
   const shaking = { ...page, alerts: [earthquake], stations_online: 0 };
-  assert.deepEqual(decideStatus(shaking, 0, false), { network: 'offline', earthquake });
-  assert.deepEqual(decideStatus(shaking, 0, true), { network: 'unavailable', earthquake });
+  assert.deepEqual(derivePublicStatus(shaking, 0, false), { network: 'offline', earthquake });
+  assert.deepEqual(derivePublicStatus(shaking, 0, true), { network: 'unavailable', earthquake });
 });
 
 test('a cancellation is announced for 15 minutes, but never over a real earthquake', () => {

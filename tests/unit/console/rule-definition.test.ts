@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { differencesOf, memberOf, mergeChanges, withMember } from '../../../console/pages/rule/definition.ts';
-import { withFreeIds } from '../../../console/pages/rules/free-ids.ts';
-import { scaleOf } from '../../../console/pages/rule/limit-scale.ts';
+import { diffFields, getField, mergeChanges, withField } from '../../../console/pages/rule/definition.ts';
+import { withUniqueRuleIds } from '../../../console/pages/rules/unique-ids.ts';
+import { createThresholdScale } from '../../../console/pages/rule/threshold-scale.ts';
 
 const RULE = { id: 'too-warm', limit: 8, scope: { metrics: ['t'], zones: ['a'] }, levels: [] };
 
 test('a member is read and changed wherever it is, and the others stay as they are', () => {
-  assert.equal(memberOf(RULE, 'scope/metrics/0'), 't');
-  assert.equal(memberOf(RULE, 'cap/event'), undefined);
-  assert.deepEqual(withMember(RULE, 'scope/zones', undefined).scope, { metrics: ['t'] });
-  assert.deepEqual(withMember(RULE, 'cap/event', 'Heat').cap, { event: 'Heat' });
-  assert.deepEqual(Object.keys(withMember(RULE, 'limit', 9)), Object.keys(RULE));
+  assert.equal(getField(RULE, 'scope/metrics/0'), 't');
+  assert.equal(getField(RULE, 'cap/event'), undefined);
+  assert.deepEqual(withField(RULE, 'scope/zones', undefined).scope, { metrics: ['t'] });
+  assert.deepEqual(withField(RULE, 'cap/event', 'Heat').cap, { event: 'Heat' });
+  assert.deepEqual(Object.keys(withField(RULE, 'limit', 9)), Object.keys(RULE));
 });
 
 test('a difference names the member; the order of members is none', () => {
-  assert.deepEqual(differencesOf(RULE, { ...RULE, limit: 9, scope: { zones: ['b'], metrics: ['t'] } }), [
+  assert.deepEqual(diffFields(RULE, { ...RULE, limit: 9, scope: { zones: ['b'], metrics: ['t'] } }), [
     { path: 'limit', before: 8, after: 9 },
     { path: 'scope/zones', before: ['a'], after: ['b'] },
   ]);
-  assert.deepEqual(differencesOf(RULE, { levels: [], scope: RULE.scope, limit: 8, id: 'too-warm' }), []);
+  assert.deepEqual(diffFields(RULE, { levels: [], scope: RULE.scope, limit: 8, id: 'too-warm' }), []);
 });
 
 test('what was typed is kept on top of what somebody else has saved', () => {
@@ -33,20 +33,20 @@ test('a limit is found again where it was put, on both scales', () => {
     [0.002, 0.4, 2],
     [-18, 4, 9],
   ]) {
-    const scale = scaleOf(values, 300);
+    const scale = createThresholdScale(values, 300);
     for (const value of values) assert.ok(Math.abs(scale.valueAt(scale.yOf(value)) / value - 1) < 0.02, String(value));
     assert.ok(scale.ticks.length >= 3);
   }
-  assert.equal(scaleOf([0.002, 0.4, 2], 300).isLogarithmic, true);
+  assert.equal(createThresholdScale([0.002, 0.4, 2], 300).isLogarithmic, true);
 });
 
 test('rules of a template get ids that nobody has, and still belong together', () => {
   const template = [{ id: 'shaking' }, { id: 'earthquake', triggers: ['shaking'] }];
-  assert.deepEqual(withFreeIds(template, new Set(['earthquake'])), [
+  assert.deepEqual(withUniqueRuleIds(template, new Set(['earthquake'])), [
     { id: 'shaking' },
     { id: 'earthquake-2', triggers: ['shaking'] },
   ]);
-  assert.deepEqual(withFreeIds(template, new Set(['shaking', 'shaking-2']))[1], {
+  assert.deepEqual(withUniqueRuleIds(template, new Set(['shaking', 'shaking-2']))[1], {
     id: 'earthquake',
     triggers: ['shaking-3'],
   });

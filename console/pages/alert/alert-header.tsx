@@ -1,0 +1,86 @@
+import { useRef, useState } from 'preact/hooks';
+import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
+import { now } from '../../api/clock.ts';
+import { me } from '../../api/session.ts';
+import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
+import { agreementOf, strongestOf, titleOf } from '../../components/alert-words.ts';
+import { sizeOf, summaryOf } from '../../components/earthquake.ts';
+import { takeAlert } from '../../components/take-alert.ts';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { AcknowledgeDialog } from './acknowledge-dialog.tsx';
+import { CancelAlertDialog } from './cancel-dialog.tsx';
+import { firstWarning } from './warning-times.ts';
+
+interface AlertHeaderProps {
+  readonly alert: AlertDetails;
+  readonly show: (alert: Alert) => void;
+}
+
+const HOUR_MS = 3_600_000;
+
+/** The alert's title, summary and action buttons. */
+export function AlertHeader({ alert, show }: AlertHeaderProps) {
+  const t = texts.value;
+  const { locale } = reader.value;
+  const length = useRef<HTMLSelectElement>(null);
+  const [isCancelling, setCancelling] = useState(false);
+  const evidence = agreementOf(alert, t, locale) ?? strongestOf(alert, t, locale);
+  const summary = alert.state === 'active' ? summaryOf(alert, now.value, t, locale) : sizeOf(alert, t, locale);
+  const [first, ...rest] = [summary, evidence, describeWarningTime(alert, t)].filter(Boolean);
+  const isViewer = me.value?.role === 'viewer';
+  const mayAct = alert.state === 'active' && !isViewer && !alert.warned_only;
+  const wantsAcknowledge = isAcknowledgeLink() && alert.state === 'active' && alert.acknowledged === null;
+  return (
+    <header class="lead">
+      <div>
+        <h1>{titleOf(alert, t)}</h1>
+        <p class="why">
+          <b>{first}</b> {rest.join(' ')}
+        </p>
+        {alert.past === true && <p class="why">{t.sensorHealth.pastAlertHint}</p>}
+        {wantsAcknowledge && isViewer && (
+          <p class="why" role="status">
+            <b>{t.alert.needsOperator}</b>
+          </p>
+        )}
+      </div>
+      {mayAct && (
+        <div class="do">
+          <span class="take">
+            <button
+              class="btn main"
+              onClick={() => void takeAlert(alert, Number(length.current?.value) || undefined, show)}
+            >
+              {t.alert.take}
+            </button>
+            <select ref={length} class="select" aria-label={t.one.howLong}>
+              <option value={HOUR_MS}>{t.one.forHour}</option>
+              <option value={8 * HOUR_MS}>{t.one.forShift}</option>
+              <option value="">{t.one.toEnd}</option>
+            </select>
+          </span>
+          {!alert.spans_other_zones && (
+            <button class="btn" onClick={() => setCancelling(true)}>
+              {t.one.cancel}
+            </button>
+          )}
+          {wantsAcknowledge && <AcknowledgeDialog alert={alert} show={show} />}
+          {isCancelling && <CancelAlertDialog alert={alert} show={show} closed={() => setCancelling(false)} />}
+        </div>
+      )}
+    </header>
+  );
+}
+
+/** Describes the warning time of the first named place or, without one, of the town with the longest warning. */
+function describeWarningTime(alert: AlertDetails, t: Texts): string | undefined {
+  const { places = [], state } = alert;
+  const place = places.find(({ named }) => named) ?? places.at(-1);
+  const warning = place && firstWarning(alert, place);
+  if (place === undefined || warning === undefined || state === 'cancelled') return undefined;
+  const { seconds, lowerClass } = warning;
+  if (seconds <= 0) return t.earthquake.hadNoWarning(place.name);
+  const time = t.alert.in(Math.round(seconds));
+  if (lowerClass === undefined) return t.earthquake.hadWarning(place.name, time);
+  return t.earthquake.hadWarningOf(place.name, time, lowerClass);
+}

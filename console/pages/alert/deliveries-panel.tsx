@@ -1,0 +1,93 @@
+import type { Delivery } from '../../../contracts/api/notifications.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { channelIcon } from '../../components/channel-icon.ts';
+import { Icon } from '../../components/icon.tsx';
+import { figuresOf, formatWait, isScheduled, wasMeant } from '../../components/use-deliveries.ts';
+import { reader, texts } from '../../i18n/texts.ts';
+
+const MAX_LISTED_FAILURES = 10;
+
+/** An alert's notification deliveries by channel, followed by those that failed. */
+export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: readonly Delivery[] | undefined }) {
+  const t = texts.value.told;
+  if (known === undefined) return null;
+  const all = known.filter(wasMeant);
+  const scheduled = known.filter(isScheduled).length;
+  const missed = known
+    .filter((delivery) => !isScheduled(delivery))
+    .filter(
+      ({ state, reason, attempts }) =>
+        state === 'failed' ||
+        (state === 'waiting' && reason !== null) ||
+        // Another channel delivered the notification before this one was retried.
+        (state === 'skipped' && attempts.length > 0),
+    );
+  return (
+    <section class="panel" aria-labelledby="told">
+      <header>
+        <h2 id="told">{all.length === 0 ? t.none : t.title(figuresOf(all).arrived, all.length)}</h2>
+      </header>
+      {known.length === 0 && (
+        <p class="body small soft">
+          {t.noneHint} <a href="/settings/channels">{t.sentences}</a>
+        </p>
+      )}
+      {all.length > 0 && <ByChannel deliveries={all} />}
+      {scheduled > 0 && <p class="body small soft">{t.scheduled(scheduled)}</p>}
+      {missed.length > 0 && (
+        <ul aria-label={t.failed}>
+          {missed.slice(0, MAX_LISTED_FAILURES).map(({ id, recipient, channel, state, reason, attempts }) => (
+            <li key={id} class="row">
+              <Icon name={channelIcon(channel.kind)} />
+              <div>
+                <h3>{recipient?.name ?? `${channel.name}, ${t.itself}`}</h3>
+                <p>
+                  {state === 'waiting'
+                    ? t.waiting(reason ?? '')
+                    : state === 'skipped'
+                      ? t.instead(attempts[0]?.failure ?? '')
+                      : reason}
+                </p>
+              </div>
+            </li>
+          ))}
+        </ul>
+      )}
+    </section>
+  );
+}
+
+function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] }) {
+  const t = texts.value;
+  const { locale } = reader.value;
+  const channels = new Map<string, Delivery[]>();
+  for (const delivery of deliveries) {
+    channels.set(delivery.channel.id, [...(channels.get(delivery.channel.id) ?? []), delivery]);
+  }
+  return (
+    <table class="table told">
+      <thead>
+        <tr>
+          <th>{t.told.channel}</th>
+          <th class="num">{t.told.arrived}</th>
+          <th class="num">{t.told.half}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {[...channels.values()].map((own) => {
+          const channel = own[0]?.channel;
+          const { arrived, halfS } = figuresOf(own);
+          return (
+            <tr key={channel?.id}>
+              <td>
+                {channel !== undefined && <Icon name={channelIcon(channel.kind)} />} {channel?.name}
+              </td>
+              <td class="num">{t.told.of(formatNumber(arrived, locale), formatNumber(own.length, locale))}</td>
+              <td class="num">{halfS === undefined ? '–' : formatWait(halfS, t, locale)}</td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}

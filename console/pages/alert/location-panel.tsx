@@ -1,0 +1,65 @@
+import { useMemo } from 'preact/hooks';
+import type { AlertDetails } from '../../../contracts/api/alerts.ts';
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { distanceM } from '../../../core/geo/position.ts';
+import { formatKm, formatPosition } from '../../format/measures.ts';
+import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
+import { MapView } from '../../map/map-view.tsx';
+import type { Scene } from '../../map/scene.ts';
+import { scenePlacesOf, votesOf } from '../../map/scene-of-alert.ts';
+import { positionOf } from '../../components/arrivals.ts';
+import { reader, texts } from '../../i18n/texts.ts';
+
+const PADDING = { top: 8, right: 8, bottom: 8, left: 8 };
+const AROUND_M = 320_000;
+
+/** A small map of the epicentre, intensity rings and triggered stations. */
+export function LocationPanel({ alert, places }: { readonly alert: AlertDetails; readonly places: readonly Place[] }) {
+  const { one: t, earthquake } = texts.value;
+  const { locale } = reader.value;
+  const { wave, position, status } = alert;
+  const scene = useMemo((): Scene => {
+    const real = alert.state === 'cancelled' ? undefined : alert;
+    return {
+      wave,
+      intensity: intensityAreas(real?.shaking),
+      isExercise: status !== 'Actual',
+      votes: votesOf(alert, locale),
+      alerts: [],
+      places: scenePlacesOf(real, places),
+      devices: [],
+      isSmall: true,
+    };
+  }, [alert.version, places, locale]);
+  if (position === null) return null;
+  const { lat, lon } = positionOf(position);
+  const nearby = places.filter((place) => distanceM(positionOf(place.position), { lat, lon }) < AROUND_M);
+  const bounds =
+    alert.shaking === undefined
+      ? boundsOf([
+          position,
+          ...scene.votes.map(({ position: at }) => pointOf(at)),
+          ...nearby.map((place) => place.position),
+        ])
+      : earthquakeBounds(alert);
+  const isUnlocated = wave === null && alert.shaking !== undefined;
+  const where = `${isUnlocated ? `${earthquake.firstStation}: ` : ''}${formatPosition(lat, lon, locale)}`;
+  return (
+    <section class="panel" aria-labelledby="where">
+      <header>
+        <h2 id="where">{t.where}</h2>
+        <span class="end">
+          {wave === null ? where : `${where}, ${t.plusMinus(formatKm(Math.round(wave.error_m / 1000) * 1000, locale))}`}
+        </span>
+      </header>
+      <div class="small-map">
+        <MapView devices={[]} scene={scene} view={bounds} padding={PADDING} label={`${t.where}: ${where}`} isStill />
+      </div>
+    </section>
+  );
+}
+
+function pointOf({ lat, lon }: { readonly lat: number; readonly lon: number }) {
+  return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
+}

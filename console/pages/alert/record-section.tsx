@@ -1,0 +1,130 @@
+import type { AlertDetails, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { spanOf } from '../../format/times.ts';
+import { Icon } from '../../components/icon.tsx';
+import { Plot } from '../../components/plot.tsx';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { buildStationRows, type StationRow } from './station-rows.ts';
+import { RecordSectionRow, type RecordSectionScale } from './record-section-row.tsx';
+
+interface SectionProps {
+  readonly alert: AlertDetails;
+  readonly waveforms: Waveforms | undefined;
+}
+
+const ROW = 34;
+const TOP = 34;
+const NARROW = 600;
+
+/** Plots all stations' waveforms by distance. The gap between the alert and the S-wave arrival is the warning time. */
+export function RecordSection({ alert, waveforms }: SectionProps) {
+  const t = texts.value;
+  const rows = buildStationRows(alert, waveforms);
+  // The chart covers the first minutes of a live alert; no waveforms are stored for a past one.
+  if (rows.length === 0 || alert.past === true) return null;
+  const beganMs = Date.parse(alert.wave?.at ?? alert.began_at);
+  const raisedS = (Date.parse(alert.raised_at) - beganMs) / 1000;
+  const endS = endOf(rows, raisedS);
+  const isQuorum = alert.agreement !== null;
+  return (
+    <section class="panel" aria-labelledby="all">
+      <header>
+        <h2 id="all">{isQuorum ? t.one.every : t.one.readings}</h2>
+        {alert.wave !== null && <span class="end warned">{t.one.legend}</span>}
+      </header>
+      <div class="section">
+        <Plot label={isQuorum ? t.one.everyLabel : t.one.readings} height={TOP + rows.length * ROW + 6}>
+          {(width) => {
+            const isSmall = width < NARROW;
+            const left = isSmall ? 120 : 232;
+            const right = isSmall ? 12 : 148;
+            const x = (s: number): number => left + ((s + BEFORE_S) / (endS + BEFORE_S)) * (width - left - right);
+            const scale: RecordSectionScale = { x, left, right, width, isSmall, raisedS, endS, beganMs };
+            const bottom = TOP + rows.length * ROW;
+            return (
+              <>
+                {ticksOf(endS, isSmall).map((s) => (
+                  <g key={s}>
+                    <path class="grid" d={`M${x(s)} ${TOP}V${bottom}`} />
+                    {Math.abs(x(s) - x(raisedS)) > 32 && (
+                      <text x={x(s)} y={24} text-anchor="middle">
+                        {s > 0
+                          ? `${formatNumber(s, reader.value.locale)} s`
+                          : isSmall || alert.wave === null
+                            ? '0'
+                            : t.one.begins}
+                      </text>
+                    )}
+                  </g>
+                ))}
+                {rows.map((row, index) => (
+                  <RecordSectionRow
+                    key={row.witness.id ?? index}
+                    row={row}
+                    reason={reasonOf(row.witness, Date.parse(alert.raised_at), t)}
+                    middle={TOP + index * ROW + ROW / 2}
+                    scale={scale}
+                  />
+                ))}
+                <path class="raised" d={`M${x(raisedS)} ${TOP - 6}V${bottom}`} />
+                <text class="raised-word" x={x(raisedS)} y={24} text-anchor="middle">
+                  {t.one.alert}
+                </text>
+              </>
+            );
+          }}
+        </Plot>
+      </div>
+      {waveforms?.complete === false && (
+        <p class="hint" role="status">
+          <Icon name="clock" />
+          <span>{t.one.waiting}</span>
+        </p>
+      )}
+      {alert.delay !== null && <Delay delay={alert.delay} />}
+    </section>
+  );
+}
+
+/** Says how much earlier the alert would have been raised had the offline devices been online. */
+function Delay({ delay }: { readonly delay: NonNullable<AlertDetails['delay']> }) {
+  const t = texts.value;
+  return (
+    <p class="hint">
+      <Icon name="silent" />
+      <span>
+        {t.one.sooner(t.and(delay.devices.map(({ name }) => name)), t.span(spanOf(delay.s)))}{' '}
+        <a href="/devices?state=silent">{t.now.seeDevices(delay.devices.length)}</a>
+      </span>
+    </p>
+  );
+}
+
+const BEFORE_S = 5;
+const SHORTEST_S = 30;
+const LONGEST_S = 300;
+
+function endOf(rows: readonly StationRow[], raisedS: number): number {
+  const last = Math.max(
+    raisedS + 10,
+    ...rows.map(({ shakingS, endS }) => Math.min(endS ?? Infinity, (shakingS ?? 0) + 20)),
+  );
+  return Math.min(LONGEST_S, Math.max(SHORTEST_S, last));
+}
+
+function ticksOf(endS: number, isSmall: boolean): readonly number[] {
+  const maxTicks = isSmall ? 3 : 7;
+  const step = [5, 10, 20, 30, 60, 120].find((each) => endS / each <= maxTicks) ?? 300;
+  return Array.from({ length: Math.floor(endS / step) + 1 }, (_, index) => index * step);
+}
+
+/** Describes a station's trigger order, or why it did not count towards the quorum. */
+function reasonOf({ vote, no_vote: noVote }: Witness, raisedMs: number, t: Texts): string {
+  if (vote !== null) return t.one.vote(vote.order);
+  if (noVote === null) return '';
+  const { reason, since, behind_ms: behindMs } = noVote;
+  if (reason === 'clock' && behindMs !== null) {
+    return t.one.noVote(reason, t.off(t.span(spanOf(Math.abs(behindMs) / 1000)), behindMs > 0));
+  }
+  return t.one.noVote(reason, since === null ? '' : t.span(spanOf((raisedMs - Date.parse(since)) / 1000)));
+}

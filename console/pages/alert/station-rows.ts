@@ -1,0 +1,48 @@
+import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
+import { arrivalMs, positionOf } from '../../components/arrivals.ts';
+
+/** One device's row in the record section. Times are seconds after the origin time. */
+export interface StationRow {
+  readonly witness: Witness;
+  readonly whole: Waveform['whole'];
+  readonly unit: string | null;
+  readonly shakingS: number | undefined;
+  /** End of the stored waveform. */
+  readonly endS: number | undefined;
+}
+
+const MOST_ROWS = 40;
+
+/**
+ * Builds the record section's rows, nearest first. Triggered stations are always included; devices in hidden zones have
+ * nothing to plot.
+ */
+export function buildStationRows(alert: AlertDetails, waveforms: Waveforms | undefined): readonly StationRow[] {
+  const { wave, witnesses, device, began_at: beganAt } = alert;
+  const beganMs = Date.parse(wave?.at ?? beganAt);
+  const stored = new Map(waveforms?.items.map((item) => [item.device, item]));
+  const stations =
+    witnesses.length > 0
+      ? witnesses.filter(({ id }) => id !== null)
+      : device === null
+        ? []
+        : [toStationEvidence(device)];
+  const shown = stations.filter(({ vote }, index) => vote !== null || index < MOST_ROWS);
+  return shown.map((witness) => {
+    const { whole = null, unit = null } = stored.get(witness.id ?? '') ?? {};
+    const shakingMs =
+      wave === null || witness.position === null ? undefined : arrivalMs(wave, positionOf(witness.position));
+    return {
+      witness,
+      whole,
+      unit,
+      shakingS: shakingMs === undefined ? undefined : (shakingMs - beganMs) / 1000,
+      endS: whole === null ? undefined : (Date.parse(whole.from) + whole.min.length * whole.step_ms - beganMs) / 1000,
+    };
+  });
+}
+
+/** A single-device alert has no station evidence, so build an entry for the device itself. */
+function toStationEvidence({ id, name }: { readonly id: string; readonly name: string }): Witness {
+  return { id, name, position: null, distance_m: null, vote: null, no_vote: null };
+}

@@ -1,0 +1,114 @@
+import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
+import { formatMeasure } from '../../format/measures.ts';
+import { formatMagnitude } from '../../components/earthquake.ts';
+import type { Texts } from '../../i18n/en.ts';
+
+export interface TimelineEvent {
+  readonly atMs: number;
+  readonly text: string;
+  readonly more?: string | undefined;
+  /** Whether the event changed the alert's state or severity; such events are highlighted. */
+  readonly isKey: boolean;
+}
+
+interface TimelineInput {
+  readonly alert: AlertDetails;
+  /** When half of the recipients had been notified, in Unix milliseconds. */
+  readonly halfNotifiedMs: number | undefined;
+}
+
+/** Beyond this many stations triggering after the quorum, they are summarised in one line. */
+const MAX_EXTRA_STATIONS = 5;
+const MAX_ARRIVALS = 3;
+/** The magnitude is revised about once a second. The timeline shows steps of this size, and the last value. */
+const MAGNITUDE_STEP = 0.5;
+
+/** The events of an alert's timeline in chronological order. */
+export function buildTimeline(
+  { alert, halfNotifiedMs }: TimelineInput,
+  t: Texts,
+  locale: string,
+): readonly TimelineEvent[] {
+  const { wave, witnesses, transitions, agreement } = alert;
+  const events: TimelineEvent[] = [];
+  const addEvent = (at: string | number, text: string, isKey = false, more?: string): void => {
+    events.push({ atMs: typeof at === 'string' ? Date.parse(at) : at, text, isKey, more });
+  };
+  if (wave !== null) addEvent(wave.at, t.one.itBegins);
+  const votes = witnesses.flatMap(({ name, id, vote }) =>
+    vote === null || id === null ? [] : { ...vote, device: name ?? id },
+  );
+  // Stations in zones hidden from the user have no trigger time, so the first transition shows their count.
+  const foreignVotes = witnesses.filter(({ id, vote }) => id === null && vote !== null).length;
+  const needed = agreement?.needed ?? 0;
+  const more = votes.filter(({ order }) => order > needed);
+  // In a dense network, a line per station would bury the other events.
+  const isSummarised = more.length > MAX_EXTRA_STATIONS;
+  for (const { at, order, device } of isSummarised ? votes.filter((vote) => !more.includes(vote)) : votes) {
+    addEvent(at, order === needed ? t.one.feelsEnough(device, order) : t.one.feels(device));
+  }
+  if (isSummarised) addEvent(Math.max(...more.map(({ at }) => Date.parse(at))), t.one.feelMore(more.length));
+  transitions.forEach((transition, index) => {
+    const { text, isKey } = describeTransition(transition, transitions[index - 1], t);
+    const { measure, readings, unit } = transition.evidence;
+    const isWorse = index > 0 && transition.kind === 'updated' && isKey && measure !== undefined && readings.length > 0;
+    const strongest = Math.max(...readings.map(({ value }) => value));
+    const more = isWorse
+      ? t.one.upTo(formatMeasure(strongest, unit ?? alert.strongest?.unit ?? null, locale))
+      : undefined;
+    const foreign = index === 0 && foreignVotes > 0 ? t.one.foreignVotes(foreignVotes) : undefined;
+    const at = alert.past === true ? transition.at : transition.decided_at;
+    // A past alert has the worst severity of its excursion, which may have begun with a lower one.
+    const isPastRaise = alert.past === true && transition.kind === 'raised';
+    const line = isPastRaise ? t.sensorHealth.pastAlertBegan(t.severity[transition.severity]) : text;
+    if (line !== '') addEvent(at, line, isKey, transition.note ?? more ?? foreign);
+  });
+  if (alert.past === true) addEvent(alert.raised_at, t.sensorHealth.pastAlertFound);
+  if (halfNotifiedMs !== undefined) addEvent(halfNotifiedMs, t.told.halfTold);
+  for (const { decided_at: at, text } of revisionsOf(transitions, t, locale)) addEvent(at, text);
+  const places = alert.state === 'cancelled' ? [] : (alert.places ?? []);
+  for (const { name, arrives_at: at } of places.slice(0, MAX_ARRIVALS)) {
+    if (at !== null) addEvent(at, t.earthquake.sWaveReaches(name));
+  }
+  return events.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Timeline lines for the epicentre's first location and for significant magnitude revisions. */
+function revisionsOf(transitions: readonly AlertTransition[], t: Texts, locale: string) {
+  const magnitudes = transitions.map(({ evidence }) => evidence.shaking?.magnitude);
+  const last = magnitudes.findLast((magnitude) => magnitude !== undefined);
+  const settledIndex = magnitudes.findLastIndex((magnitude) => magnitude !== undefined && magnitude !== last) + 1;
+  const locatedIndex = transitions.findIndex(({ evidence }) => evidence.origin !== undefined);
+  let shown: number | undefined;
+  return transitions.flatMap(({ decided_at }, index) => {
+    const lines = index > 0 && index === locatedIndex ? [t.earthquake.located] : [];
+    const magnitude = magnitudes[index];
+    if (magnitude !== undefined && magnitude !== shown) {
+      if (shown === undefined || index >= settledIndex || Math.abs(magnitude - shown) >= MAGNITUDE_STEP) {
+        lines.push(t.earthquake.magnitudeIs(formatMagnitude(magnitude, locale)));
+        shown = magnitude;
+      }
+    }
+    return lines.map((text) => ({ decided_at, text }));
+  });
+}
+
+function describeTransition(
+  { kind, severity, actor, acknowledges }: AlertTransition,
+  before: AlertTransition | undefined,
+  t: Texts,
+): { readonly text: string; readonly isKey: boolean } {
+  switch (kind) {
+    case 'raised':
+      return { text: t.one.raisedAs(t.severity[severity]), isKey: true };
+    case 'updated': {
+      if (acknowledges && actor.kind === 'operator') return { text: t.one.isOnIt(actor.handle), isKey: false };
+      // An update that leaves the severity unchanged gets no line.
+      return { text: severity === before?.severity ? '' : t.severity[severity], isKey: true };
+    }
+    case 'cleared':
+      return { text: t.one.ended, isKey: true };
+    case 'cancelled':
+      return { text: actor.kind === 'operator' ? t.one.cancelledBy(actor.handle) : t.one.withdrawn, isKey: true };
+  }
+}

@@ -1,0 +1,122 @@
+import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
+import { formatKm, formatStrength, signOf } from '../../format/measures.ts';
+import { formatClock } from '../../format/times.ts';
+import { votesOf } from '../../map/scene-of-alert.ts';
+import { Plot } from '../../components/plot.tsx';
+import { lineThrough, strengthOf } from '../../components/trace.ts';
+import { reader, texts } from '../../i18n/texts.ts';
+
+interface Props {
+  readonly alert: AlertDetails;
+  readonly waveforms: Waveforms | undefined;
+}
+
+const MOST_SHOWN = 12;
+
+/** Each triggered station with its waveform around the trigger time. */
+export function TriggeredStationsPanel({ alert, waveforms }: Props) {
+  const t = texts.value.one;
+  const { locale } = reader.value;
+  const all = [...votesOf(alert, locale)].sort((a, b) => a.order - b.order);
+  const votes = all.slice(0, MOST_SHOWN);
+  if (votes.length === 0) return null;
+  const traceOf = (id: string): Waveform | undefined => waveforms?.items.find(({ device }) => device === id);
+  const first = votes.map(({ id }) => traceOf(id)).find((trace) => trace?.near);
+  return (
+    <section class="panel" aria-labelledby="votes">
+      <header>
+        <h2 id="votes">{all.length > votes.length ? t.firstVotes(votes.length, all.length) : t.votes(votes.length)}</h2>
+        {first?.near && <span class="end">{t.window(Math.round(lengthS(first.near)), axesOf(first))}</span>}
+      </header>
+      <ol class="votes">
+        {votes.map(({ id, name, order, severity }) => {
+          const witness = alert.witnesses.find((each) => each.id === id);
+          const trace = traceOf(id);
+          return (
+            <li key={id}>
+              <h3>
+                <b class={`v-${severity.toLowerCase()}`}>{order}</b>
+                <a href={`/devices/${encodeURIComponent(id)}`}>{name}</a>
+                {typeof witness?.distance_m === 'number' && (
+                  <span>{formatKm(Math.round(witness.distance_m / 1000) * 1000, locale)}</span>
+                )}
+              </h3>
+              {witness !== undefined && trace?.near && <Traces witness={witness} near={trace.near} />}
+            </li>
+          );
+        })}
+      </ol>
+    </section>
+  );
+}
+
+type Near = NonNullable<Waveform['near']>;
+
+function lengthS({ step_ms: stepMs, traces }: Near): number {
+  return (((traces[0]?.values.length ?? 1) - 1) * stepMs) / 1000;
+}
+
+/** The axis of a metric: `x` for `acc_x`. */
+function axisOf(metric: string): string {
+  return metric.split('_').at(-1) ?? metric;
+}
+
+/** Describes the plotted axes: `x y z in m/s²`. */
+function axesOf({ near, unit }: Waveform): string {
+  const axes = near?.traces.map(({ metric }) => axisOf(metric)).join(' ') ?? '';
+  return unit === null ? axes : `${axes} ${texts.value.one.inUnit(signOf(unit))}`;
+}
+
+const LEFT = 12;
+const TOP = 40;
+const LANE = 32;
+
+function Traces({ witness, near }: { readonly witness: Witness; readonly near: Near }) {
+  const t = texts.value.one;
+  const read = reader.value;
+  const { traces, step_ms: stepMs } = near;
+  const strongest = strengthOf(...traces.map(({ values }) => values));
+  const fromMs = Date.parse(near.from);
+  const triggerMs = witness.vote === null ? fromMs : Date.parse(witness.vote.at);
+  const endMs = fromMs + lengthS(near) * 1000;
+  const clock = formatClock(triggerMs, read, 'tenth');
+  const bottom = TOP + (traces.length - 1) * LANE + 22;
+  const second = (ms: number): string => `${ms < 0 ? '−' : '+'}${Math.round(Math.abs(ms) / 1000)} s`;
+  return (
+    <Plot label={t.quietThen(witness.name ?? '', clock)} height={bottom + 20}>
+      {(width) => {
+        const x = (ms: number): number => LEFT + ((ms - fromMs) / (endMs - fromMs)) * (width - LEFT);
+        return (
+          <>
+            {traces.map(({ metric, values }, index) => {
+              const middle = TOP + index * LANE;
+              const y = (value: number): number => middle - (value / (strongest || 1)) * 22;
+              return (
+                <g key={metric}>
+                  <path class="grid" d={`M${LEFT} ${middle}H${width}`} />
+                  <text x={0} y={middle + 4}>
+                    {axisOf(metric)}
+                  </text>
+                  <path class="trace" d={lineThrough(values, (each) => x(fromMs + each * stepMs), y)} />
+                </g>
+              );
+            })}
+            <path d={`M${x(triggerMs)} 20V${bottom + 2}`} stroke="var(--severe)" stroke-width={1.5} />
+            <text class="strong" x={Math.max(36, x(triggerMs))} y={14} text-anchor="middle">
+              {clock}
+            </text>
+            <text x={LEFT} y={bottom + 16}>
+              {second(fromMs - triggerMs)}
+            </text>
+            <text x={width} y={bottom + 16} text-anchor="end">
+              {second(endMs - triggerMs)}
+            </text>
+            <text class="halo" x={width} y={14} text-anchor="end">
+              {t.upTo(formatStrength(strongest, read.locale))}
+            </text>
+          </>
+        );
+      }}
+    </Plot>
+  );
+}

@@ -1,0 +1,60 @@
+import type { AlertDays } from '../../../contracts/api/alerts.ts';
+import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
+import { formatDay } from '../../format/times.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
+
+/** Maximum severity icons per day; further alerts are shown as a count. */
+const MOST_MARKS = 3;
+const LABEL_INTERVAL_DAYS = 3;
+
+interface AlertCalendarProps {
+  /** ISO dates, oldest first. */
+  readonly days: readonly string[];
+  readonly counted: AlertDays | undefined;
+  readonly isActual: boolean;
+  readonly chosen: string | undefined;
+  readonly choose: (day: string | undefined) => void;
+}
+
+/** A calendar strip with one column of severity icons per day. Selecting a day filters the list. */
+export function AlertCalendar({ days, counted, isActual, chosen, choose }: AlertCalendarProps) {
+  const t = texts.value;
+  const byDay = new Map(counted?.items.map(({ day, alerts }) => [day, alerts]));
+  const read = { ...reader.value, timeZone: 'UTC' };
+  return (
+    <div class="days" role="group" aria-label={t.alerts.days}>
+      {days.map((day, index) => {
+        const alerts = byDay.get(day) ?? {};
+        const all = severitySchema.options.flatMap((severity) => Array<Severity>(alerts[severity] ?? 0).fill(severity));
+        const name = formatDay(Date.parse(day), read);
+        const summary = severitySchema.options
+          .filter((severity) => alerts[severity] !== undefined)
+          .map((severity) => `${alerts[severity]} ${t.severity[severity]}`);
+        const isLabelled = (days.length - 1 - index) % LABEL_INTERVAL_DAYS === 0 || day === chosen;
+        return (
+          <button
+            key={day}
+            type="button"
+            class="day"
+            disabled={all.length === 0}
+            aria-pressed={day === chosen}
+            aria-label={all.length === 0 ? name : `${name}: ${summary.join(', ')}`}
+            onClick={() => choose(day === chosen ? undefined : day)}
+          >
+            {all.length > MOST_MARKS && <b>+{all.length - MOST_MARKS + 1}</b>}
+            {all
+              .slice(0, all.length > MOST_MARKS ? MOST_MARKS - 1 : MOST_MARKS)
+              .reverse()
+              .map((severity, mark) => (
+                <span key={mark} class={isActual ? `sev-${severity.toLowerCase()}` : 'exercise-mark'}>
+                  <Icon name={severityIcon(severity, isActual ? 'Actual' : 'Exercise')} />
+                </span>
+              ))}
+            {isLabelled && <small>{name}</small>}
+          </button>
+        );
+      })}
+    </div>
+  );
+}

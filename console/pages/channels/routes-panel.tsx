@@ -1,0 +1,231 @@
+import { useState } from 'preact/hooks';
+import { z } from 'zod';
+import { listedRouteSchema, routePreviewSchema, type ListedRoute } from '../../../contracts/api/notifications.ts';
+import { routeSchema, type Route } from '../../../contracts/operations/routes.ts';
+import { ask } from '../../api/api.ts';
+import { me } from '../../api/session.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { tell, tellFailure } from '../../app/toast.tsx';
+import { capitalise, health } from '../../live/health.ts';
+import { Icon } from '../../components/icon.tsx';
+import { Empty } from '../../components/loaded.tsx';
+import { language, reader, texts } from '../../i18n/texts.ts';
+import { AllClearCheckbox } from './all-clear.tsx';
+import type { RouteChoices } from './route-choices.ts';
+import { RouteIntensity } from './route-intensity.tsx';
+import { withRoutePart, toRouteSentence } from './route-sentence.ts';
+import { RouteSentenceEditor } from './route-sentence-editor.tsx';
+
+interface RoutesProps {
+  readonly routes: readonly ListedRoute[];
+  readonly choices: RouteChoices;
+  readonly reload: () => void;
+}
+
+/** Lists the notification routes, each as an editable sentence. */
+export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
+  const t = texts.value.routes;
+  const isAdmin = me.value?.role === 'admin';
+  const [isAdding, setAdding] = useState(false);
+  return (
+    <section class="panel" aria-labelledby="routes">
+      <header>
+        <h2 id="routes">{t.heading}</h2>
+        {isAdmin && (
+          <span class="end">
+            <button class="btn" onClick={() => setAdding(true)}>
+              <Icon name="plus" /> {t.add}
+            </button>
+          </span>
+        )}
+      </header>
+      {isAdding && <DraftRow choices={choices} reload={reload} close={() => setAdding(false)} />}
+      {routes.length === 0 && !isAdding && <Empty title={t.none} hint={t.noneHint} />}
+      {routes.map((route) => (
+        <RouteRow key={`${route.id} ${route.version}`} route={route} choices={choices} reload={reload} />
+      ))}
+    </section>
+  );
+}
+
+interface DraftProps {
+  readonly choices: RouteChoices;
+  readonly reload: () => void;
+  readonly close: () => void;
+}
+
+function defaultRoute({ channels }: RouteChoices): Route {
+  const channel = channels.find(({ zones }) => zones === null) ?? channels[0];
+  return routeSchema.parse({
+    time_zone: reader.value.timeZone,
+    min_severity: 'Moderate',
+    to: { roles: ['operator'] },
+    channels: [channel?.id],
+    all_clear: true,
+    ...(channel?.zones && { zones: channel.zones }),
+  });
+}
+
+/** A new route stays local until it is saved, because a stored route applies to active alerts at once. */
+function DraftRow({ choices, reload, close }: DraftProps) {
+  const t = texts.value.routes;
+  const [id] = useState(() => `route-${Date.now().toString(36)}`);
+  const [initial] = useState(() => defaultRoute(choices));
+  const [route, setRoute] = useState(initial);
+  const [isSaving, setSaving] = useState(false);
+  const save = async (): Promise<void> => {
+    setSaving(true);
+    try {
+      await ask(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
+      reload();
+      close();
+    } catch (error) {
+      tellFailure(error);
+      setSaving(false);
+    }
+  };
+  return (
+    <div class="route changed">
+      <p class="title">
+        <b>{t.draft}</b> {t.draftHint}
+      </p>
+      <p class="sentence">
+        <RouteSentenceEditor
+          route={route}
+          saved={initial}
+          disabled={false}
+          choices={choices}
+          change={(part, value) => setRoute(withRoutePart(route, part, value, reader.value.timeZone))}
+        />
+      </p>
+      <RouteIntensity route={route} disabled={false} change={setRoute} />
+      <AllClearCheckbox route={route} disabled={false} change={setRoute} />
+      <div class="save" role="status">
+        <Preview route={route} />
+        <button class="btn" disabled={isSaving} onClick={close}>
+          {t.discard}
+        </button>
+        <button class="btn main" disabled={isSaving} onClick={() => void save()}>
+          {t.save}
+        </button>
+      </div>
+    </div>
+  );
+}
+
+interface RowProps {
+  readonly route: ListedRoute;
+  readonly choices: RouteChoices;
+  readonly reload: () => void;
+}
+
+function RouteRow({ route: listed, choices, reload }: RowProps) {
+  const t = texts.value.routes;
+  const {
+    id,
+    version,
+    disabled: isDisabled,
+    alerts,
+    without_mails: withoutEmail,
+    read_only: isShared,
+    ...saved
+  } = listed;
+  const mayChange = me.value?.role === 'admin' && !isShared;
+  const [route, setRoute] = useState<Route>(saved);
+  const isChanged =
+    JSON.stringify(toRouteSentence(route)) !== JSON.stringify(toRouteSentence(saved)) ||
+    route.all_clear !== saved.all_clear;
+  const path = `/v1/routes/${encodeURIComponent(id)}`;
+  const save = async (): Promise<void> => {
+    try {
+      const headers = { 'if-match': `"${version}"` };
+      await ask(listedRouteSchema, path, { method: 'PATCH', body: { route: routeSchema.parse(route) }, headers });
+    } catch (error) {
+      tellFailure(error);
+    }
+    reload();
+  };
+  const remove = async (): Promise<void> => {
+    try {
+      await ask(z.unknown(), path, { method: 'DELETE' });
+      const undo = (): void => {
+        void ask(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...saved } })
+          .catch(tellFailure)
+          .finally(reload);
+      };
+      // The API creates routes enabled, so Undo would activate a disabled route.
+      tell(t.removed, isDisabled ? undefined : undo);
+    } catch (error) {
+      tellFailure(error);
+    }
+    reload();
+  };
+  return (
+    <div class={`route${isChanged ? ' changed' : ''}`}>
+      {(saved.name !== '' || isDisabled) && (
+        <p class="title">
+          {saved.name !== '' && <b>{saved.name}</b>} {isDisabled && <strong class="disabled">{t.disabled}</strong>}
+        </p>
+      )}
+      <p class="sentence">
+        <RouteSentenceEditor
+          route={route}
+          saved={saved}
+          disabled={!mayChange}
+          choices={choices}
+          change={(part, value) => setRoute(withRoutePart(route, part, value, reader.value.timeZone))}
+        />
+      </p>
+      <p class="told">
+        <b>{t.alerts(alerts)}</b> {t.inDays}
+        {mayChange && (
+          <button class="btn bare square" aria-label={t.remove} onClick={() => void remove()}>
+            <Icon name="cross" />
+          </button>
+        )}
+      </p>
+      <RouteIntensity route={route} disabled={!mayChange} change={setRoute} />
+      <AllClearCheckbox route={route} disabled={!mayChange} change={setRoute} />
+      {!isChanged &&
+        health.value?.findings
+          .filter(({ subject }) => subject?.type === 'route' && subject.id === id)
+          .map(({ code, title, cause, fix }) => (
+            <p key={code} class="route-warning">
+              {capitalise(title)}: {cause}; {fix}.
+            </p>
+          ))}
+      {isShared && <p class="soft">{texts.value.channels.shared}</p>}
+      {withoutEmail.length > 0 && <p class="soft">{t.withoutMails(withoutEmail.join(', '))}</p>}
+      {isChanged && (
+        <div class="save" role="status">
+          <Preview route={route} before={alerts} />
+          <button class="btn" onClick={() => setRoute(saved)}>
+            {t.discard}
+          </button>
+          <button class="btn main" onClick={() => void save()}>
+            {t.save}
+          </button>
+        </div>
+      )}
+    </div>
+  );
+}
+
+function Preview({ route, before }: { readonly route: Route; readonly before?: number }) {
+  const t = texts.value.routes;
+  const preview = useResource(JSON.stringify(route), (signal) =>
+    ask(routePreviewSchema, `/v1/routes/preview?language=${language.value}`, { method: 'POST', body: route, signal }),
+  );
+  const alerts = preview.data.value?.alerts;
+  if (alerts === undefined) return <span />;
+  return (
+    <span>
+      {before === undefined ? t.would(alerts) : `${t.would(alerts)}, ${t.difference(alerts - before)}`}.
+      {preview.data.value?.warnings?.map((warning) => (
+        <strong key={warning} class="route-warning">
+          {capitalise(warning)}.
+        </strong>
+      ))}
+    </span>
+  );
+}

@@ -1,0 +1,65 @@
+import type { ComponentChildren } from 'preact';
+import type { Device } from '../../../contracts/api/devices.ts';
+import { formatMetrics, formatNumber, formatPosition, formatShare } from '../../format/measures.ts';
+import { spanOf } from '../../format/times.ts';
+import { positionOf } from '../../components/arrivals.ts';
+import { reader, texts } from '../../i18n/texts.ts';
+
+/** The device's properties; empty ones are omitted. */
+export function DeviceDetailsPanel({ device }: { readonly device: Device }) {
+  const t = texts.value.device;
+  const { locale } = reader.value;
+  const { position, metrics, rules, zones, tags, availability } = device;
+  const perS = metrics.reduce((sum, { per_s: each }) => sum + (each ?? 0), 0);
+  const names = formatMetrics(metrics.map(({ name }) => name));
+  const facts: readonly (readonly [string, ComponentChildren])[] = [
+    [t.zone, zones.map(({ name }) => name).join(', ')],
+    [t.place, position === null ? '' : placeOf(position, locale)],
+    [t.site, device.site],
+    [t.owner, device.owner],
+    [t.alertsAre, texts.value.status[device.status]],
+    [t.sends, perS > 0 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
+    [texts.value.sensorHealth.interval, intervalOf(device)],
+    [t.tags, tags.join(', ')],
+    [
+      t.rules,
+      rules.length > 0 &&
+        rules.map(({ id, headline }) => (
+          <span key={id} class="one">
+            <a href={`/rules/${encodeURIComponent(id)}`} title={headline}>
+              {id}
+            </a>
+          </span>
+        )),
+    ],
+    [t.availability, availability === null ? '' : t.ofMonth(formatShare(availability, locale))],
+  ];
+  return (
+    <section class="panel facts-panel" aria-labelledby="facts">
+      <header>
+        <h2 id="facts">{t.about}</h2>
+      </header>
+      <dl class="facts body">
+        {facts
+          .filter(([, value]) => value !== null && value !== '' && value !== false)
+          .map(([name, value]) => (
+            <>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </>
+          ))}
+      </dl>
+    </section>
+  );
+}
+
+function intervalOf({ report_interval_s: setS, learned_interval_s: learnedS }: Device): string {
+  const t = texts.value;
+  if (typeof setS === 'number') return t.span(spanOf(setS));
+  return typeof learnedS === 'number' ? t.sensorHealth.automatic(t.span(spanOf(learnedS))) : '';
+}
+
+function placeOf(position: NonNullable<Device['position']>, locale: string): string {
+  const { lat, lon } = positionOf(position);
+  return formatPosition(lat, lon, locale, 3);
+}

@@ -1,0 +1,65 @@
+import { refusalsSchema, type Refusals } from '../../../contracts/api/devices.ts';
+import { ask } from '../../api/api.ts';
+import { now } from '../../api/clock.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { formatMoment } from '../../format/times.ts';
+import { Icon, type IconName } from '../../components/icon.tsx';
+import { Empty, Listed } from '../../components/loaded.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
+
+const EVERY_MS = 15_000;
+const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', 'replay-detected': 'copy' };
+
+/** Lists the device's rejected messages by error code, each with its fix. */
+export function RejectionsPanel({ id }: { readonly id: string }) {
+  const t = texts.value.device;
+  const { locale } = reader.value;
+  const path = `/v1/devices/${encodeURIComponent(id)}/refusals`;
+  const loaded = useResource(id, (signal) => ask(refusalsSchema, path, { signal }), EVERY_MS);
+  const rejections = loaded.data.value;
+  const rejected = rejections?.items.reduce((sum, { count }) => sum + count, 0) ?? 0;
+  const packs = typeof rejections?.accepted === 'number' ? rejections.accepted + rejected : undefined;
+  return (
+    <section class="panel" aria-labelledby="refusals">
+      <header>
+        <h2 id="refusals">{t.refusals}</h2>
+        {packs !== undefined && packs > 0 && (
+          <span class="end">{t.refusalsOf(formatNumber(rejected, locale), formatNumber(packs, locale))}</span>
+        )}
+      </header>
+      <Listed from={loaded} empty={<Empty title={t.noRefusal} hint={t.noRefusalHint} />}>
+        {(items) => (
+          <ul>
+            {items.map((refusal) => (
+              <RejectionRow key={refusal.code} refusal={refusal} />
+            ))}
+          </ul>
+        )}
+      </Listed>
+    </section>
+  );
+}
+
+function RejectionRow({
+  refusal: { code, count, detail, last_at: at },
+}: {
+  readonly refusal: Refusals['items'][number];
+}) {
+  const t = texts.value;
+  const read = reader.value;
+  const [what, fix] = t.refusal[code] ?? [code, ''];
+  return (
+    <li class="row">
+      <Icon name={ICONS[code] ?? 'cross'} />
+      <div>
+        <h3 title={detail}>{what}</h3>
+        {fix !== '' && <p class="fix">{fix}</p>}
+        <span class="mono">{code}</span>
+      </div>
+      <span class="aside">
+        {t.device.times(formatNumber(count, read.locale), formatMoment(Date.parse(at), read, now.value))}
+      </span>
+    </li>
+  );
+}

@@ -1,0 +1,46 @@
+import { useState } from 'preact/hooks';
+import { addedDeviceSchema } from '../../../contracts/api/devices.ts';
+import { ask } from '../../api/api.ts';
+import { tellFailure } from '../../app/toast.tsx';
+import { Command } from '../../components/command.tsx';
+import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
+import { texts } from '../../i18n/texts.ts';
+import { enrolmentCommands, type NewDevice } from './commands.ts';
+
+/**
+ * Registers a device that generates its own key, and shows its enrolment token as a printable QR code and as a command.
+ */
+export function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }) {
+  const t = texts.value.devices;
+  const [token, setToken] = useState<string | undefined>(undefined);
+  const add = async (): Promise<void> => {
+    const { id, lat, lon } = device;
+    const body = { id, position: { type: 'Point', coordinates: [lon, lat] } };
+    try {
+      const added = await ask(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
+      setToken(added.enrolment_token ?? undefined);
+    } catch (error) {
+      tellFailure(error);
+    }
+  };
+  if (token === undefined) {
+    return (
+      <div class="field">
+        <button type="button" class="btn main" onClick={() => void add()}>
+          {t.addIt}
+        </button>
+        <small>{t.addItHint}</small>
+      </div>
+    );
+  }
+  return (
+    <>
+      <p>{t.tokenOnce}</p>
+      <EnrolmentLabels labels={[{ device: device.id, token }]} />
+      <div class="field">
+        {t.runHere}
+        <Command text={enrolmentCommands(device, token)} />
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,63 @@
+import { useState } from 'preact/hooks';
+import { explain } from '../../app/toast.tsx';
+import { measureHere, measuring, NoMotion, stopMeasuring } from '../../live/phone-sensor.ts';
+import { QrCode } from '../../components/qr-code.tsx';
+import { texts } from '../../i18n/texts.ts';
+
+interface Props {
+  readonly id: string;
+  readonly lat: number;
+  readonly lon: number;
+}
+
+/** Registers the current browser as a device, with a locally generated key, and starts its accelerometer. */
+export function PhoneSensorSetup({ id, lat, lon }: Props) {
+  const t = texts.value.phone;
+  const [state, setState] = useState<'idle' | 'starting' | 'still'>('idle');
+  const [failure, setFailure] = useState<unknown>(undefined);
+  const current = measuring.value;
+  const start = async (): Promise<void> => {
+    setState('starting');
+    setFailure(undefined);
+    try {
+      await measureHere(id, { lat, lon });
+      setState('idle');
+    } catch (error) {
+      setState(error instanceof NoMotion ? 'still' : 'idle');
+      if (!(error instanceof NoMotion)) setFailure(error);
+    }
+  };
+  if (current !== undefined) {
+    return (
+      <div class="field" role="status">
+        <p>{current.refused === null ? t.measures(current.device) : t.refused(current.refused)}</p>
+        <button type="button" class="btn" onClick={stopMeasuring}>
+          {t.stop}
+        </button>
+      </div>
+    );
+  }
+  return (
+    <div class="field">
+      <p class="soft">{t.hint}</p>
+      <button type="button" class="btn main" disabled={state === 'starting'} onClick={() => void start()}>
+        {t.start}
+      </button>
+      {failure !== undefined && <p role="alert">{explain(failure)}</p>}
+      {state === 'still' && <NoMotionSensor />}
+    </div>
+  );
+}
+
+/** Shown if the browser has no motion sensor: explains how to open the console on a phone. */
+function NoMotionSensor() {
+  const t = texts.value.phone;
+  const isReachable = location.protocol === 'https:' && !/^(localhost|127\.|\[::1\])/.test(location.hostname);
+  const address = `${location.origin}/devices#add`;
+  return (
+    <div role="alert">
+      <p>{isReachable ? t.openThere : t.needsAddress}</p>
+      {isReachable && <QrCode text={address} label={address} />}
+    </div>
+  );
+}

@@ -1,0 +1,51 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { now } from '../../api/clock.ts';
+import { agreementOf, strongestOf, titleOf } from '../../components/alert-words.ts';
+import { summaryOf } from '../../components/earthquake.ts';
+import { WarnedPlaces } from '../../components/warned-places.tsx';
+import { Band } from '../../components/band.tsx';
+import { takeAlert } from '../../components/take-alert.ts';
+import { reader, texts } from '../../i18n/texts.ts';
+import { DeliverySummary } from './delivery-summary.tsx';
+
+/** More places would push the buttons off a phone's screen. The alert page lists them all. */
+const MAX_PLACES = 5;
+
+interface AlertCardProps {
+  readonly alert: Alert;
+  /** Whether to load the delivery summary. Off during an alert storm, to avoid one request per alert. */
+  readonly showDeliveries: boolean;
+  readonly show: (alert: Alert) => void;
+}
+
+/** A prominent card for an unacknowledged alert: the only solid colour on the page. */
+export function AlertCard({ alert, showDeliveries, show }: AlertCardProps) {
+  const t = texts.value;
+  const { locale } = reader.value;
+  const id = `alarm-${alert.id}`;
+  const evidence = [agreementOf(alert, t, locale), strongestOf(alert, t, locale)].filter((each) => each !== undefined);
+  return (
+    <article class={`alarm${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-labelledby={id}>
+      <Band alert={alert} />
+      <div class="inside">
+        <h2 id={id}>
+          <a href={`/alerts/${alert.id}`}>{titleOf(alert, t)}</a>
+        </h2>
+        {alert.shaking !== undefined && <p class="summary">{summaryOf(alert, now.value, t, locale)}</p>}
+        <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
+        {evidence.length > 0 && <p>{evidence.join(' ')}</p>}
+        <div class="do">
+          {!alert.warned_only && (
+            <button class="btn main" onClick={() => void takeAlert(alert, undefined, show)}>
+              {t.alert.take}
+            </button>
+          )}
+          <a class="btn" href={`/alerts/${alert.id}`}>
+            {t.alert.why}
+          </a>
+        </div>
+        {showDeliveries && <DeliverySummary alert={alert.id} />}
+      </div>
+    </article>
+  );
+}

@@ -1,0 +1,147 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import type { HealthFinding } from '../../../contracts/api/health.ts';
+import type { Platform } from '../../../contracts/api/platform.ts';
+import { health } from '../../live/health.ts';
+import { hearing } from '../../live/live-alerts.ts';
+import { needsSomebody } from '../../components/band.tsx';
+import { LoadFailure } from '../../components/trouble.tsx';
+import { useDrills } from '../../components/use-drills.ts';
+import { healthTexts } from '../../i18n/health.ts';
+import { texts } from '../../i18n/texts.ts';
+import { AlertCard } from './alert-card.tsx';
+import { AlertRow } from './alert-row.tsx';
+import { Deaf } from '../../components/deaf.tsx';
+import { NoActiveAlerts } from './no-active-alerts.tsx';
+import { DemoRow } from './demo.tsx';
+import { FindingRow } from './finding-row.tsx';
+import { MapDeviceList } from './map-device-list.tsx';
+import { DrillRow } from './drill-row.tsx';
+import { RemoveDemoRow } from './remove-demo.tsx';
+
+interface Props {
+  readonly alerts: readonly Alert[] | undefined;
+  readonly platform: Platform | undefined;
+  readonly devices: readonly MapDevice[] | undefined;
+  readonly error: unknown;
+  /** The API's list is out of date, and `alerts` includes what the stream has sent since. */
+  readonly isStale: boolean;
+  readonly reload: () => void;
+  readonly show: (alert: Alert) => void;
+}
+
+/** Maximum number of full alert cards; further alerts are compact rows, so that they stay visible. */
+const MAX_CARDS = 3;
+/** Maximum rows per group; a link leads to the full list on the alerts page. */
+const MAX_ROWS = 50;
+
+/** The overview's list in order of urgency: unacknowledged alerts, problems, then everything else. */
+export function AttentionList({ alerts, platform, devices, error, isStale, reload, show }: Props) {
+  const t = texts.value.now;
+  const active = alerts ?? [];
+  const unacknowledged = active.filter(needsSomebody).sort(byUrgency);
+  const actual = unacknowledged.filter(({ status }) => status === 'Actual');
+  const practice = unacknowledged.filter(({ status }) => status !== 'Actual');
+  // Exercises and tests get full cards only if there is no actual alert.
+  const [first, rest] = actual.length > 0 ? [actual, practice] : [practice, []];
+  const acknowledged = active.filter((alert) => !needsSomebody(alert));
+  const { running = [], next = null } = useDrills() ?? {};
+  const isDisconnected = hearing.value.state === 'deaf';
+  const hasNoAlerts = alerts !== undefined && active.length === 0 && !isDisconnected && !isStale;
+  return (
+    <>
+      <div class="list">
+        {isDisconnected && <Deaf />}
+        {alerts === undefined && error !== undefined && <LoadFailure error={error} reload={reload} />}
+        {alerts !== undefined && isStale && !isDisconnected && (
+          <p class="stale" role="status">
+            {t.stale}
+          </p>
+        )}
+        {first.slice(0, MAX_CARDS).map((alert) => (
+          <AlertCard key={alert.id} alert={alert} showDeliveries={first.length <= MAX_CARDS} show={show} />
+        ))}
+        <Group name={texts.value.alerts.title} count={first.length - MAX_CARDS}>
+          <AlertRows alerts={first.slice(MAX_CARDS)} />
+        </Group>
+        <Findings level="problem" />
+        {hasNoAlerts && <NoActiveAlerts platform={platform} nextDrill={next} />}
+        <Findings level="unknown" />
+        <Findings level="warning" />
+        <Group name={t.taken} count={acknowledged.length}>
+          <AlertRows alerts={acknowledged} />
+        </Group>
+        <Group name={t.practice} count={rest.length + running.length}>
+          {running.map((drill) => (
+            <DrillRow key={drill.id} drill={drill} />
+          ))}
+          <AlertRows alerts={rest} />
+        </Group>
+        <Findings level="setup" />
+        {platform?.demo && <DemoRow demo={platform.demo} />}
+        {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
+      </div>
+      {!isStale && <MapDeviceList devices={devices} platform={platform} />}
+    </>
+  );
+}
+
+function Findings({ level }: { readonly level: HealthFinding['level'] }) {
+  const { findings = [], finding_count: count = 0 } = health.value ?? {};
+  const shown = findings.filter((finding) => finding.level === level);
+  const unlisted = findings.at(-1)?.level === level ? count - findings.length : 0;
+  return (
+    <Group name={healthTexts.value.groups[level]} count={shown.length}>
+      {shown.map((finding) => (
+        <FindingRow key={`${finding.code} ${finding.title} ${finding.cause}`} finding={finding} />
+      ))}
+      {unlisted > 0 && (
+        <li class="row">
+          <p class="act">{healthTexts.value.more(unlisted)}</p>
+        </li>
+      )}
+    </Group>
+  );
+}
+
+function AlertRows({ alerts }: { readonly alerts: readonly Alert[] }) {
+  return (
+    <>
+      {alerts.slice(0, MAX_ROWS).map((alert) => (
+        <AlertRow key={alert.id} alert={alert} />
+      ))}
+      {alerts.length > MAX_ROWS && (
+        <li class="row">
+          <a class="act" href="/alerts">
+            {texts.value.alerts.showAll}
+          </a>
+        </li>
+      )}
+    </>
+  );
+}
+
+interface GroupProps {
+  readonly name: string;
+  readonly count: number;
+  readonly children: preact.ComponentChildren;
+}
+
+function Group({ name, count, children }: GroupProps) {
+  if (count <= 0) return null;
+  return (
+    <>
+      <h2 class="group">
+        {name} <span>{count}</span>
+      </h2>
+      <ul>{children}</ul>
+    </>
+  );
+}
+
+const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor', 'Unknown'];
+
+function byUrgency(a: Alert, b: Alert): number {
+  const severity = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
+  return severity === 0 ? Date.parse(b.raised_at) - Date.parse(a.raised_at) : severity;
+}

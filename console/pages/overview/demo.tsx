@@ -1,0 +1,60 @@
+import { demoQuakeSchema, type Platform } from '../../../contracts/api/platform.ts';
+import { ask } from '../../api/api.ts';
+import { now } from '../../api/clock.ts';
+import { tell, tellFailure } from '../../app/toast.tsx';
+import { secondsLeft } from '../../components/arrivals.ts';
+import { Icon } from '../../components/icon.tsx';
+import { texts } from '../../i18n/texts.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
+
+/** Map overlay that marks the data as simulated and can start a demo earthquake. */
+export function DemoBanner({ demo }: { readonly demo: NonNullable<Platform['demo']> }) {
+  const t = texts.value;
+  const left = demo.next_quake_at === null ? undefined : secondsLeft(Date.parse(demo.next_quake_at), now.value);
+  return (
+    <div class="over demo">
+      <span class="status status-exercise">{t.status.Exercise}</span>
+      <span class="mid">
+        {t.now.simulated(demo.devices)}
+        {left !== undefined && left >= 0 && <span class="long">{t.now.nextQuake(countdown(left))}</span>}
+      </span>
+      {hasGlobalRole('operator') && (
+        <button class="btn" onClick={() => void startDemoQuake()}>
+          {t.now.shake}
+        </button>
+      )}
+    </div>
+  );
+}
+
+/** The list equivalent of `DemoBanner`, for phones, where the map has no room for it. */
+export function DemoRow({ demo }: { readonly demo: NonNullable<Platform['demo']> }) {
+  const t = texts.value;
+  return (
+    <div class="row exercise striped demo-row">
+      <Icon name="severe-o" />
+      <h3>
+        <span class="status status-exercise">{t.status.Exercise}</span> {t.now.simulated(demo.devices)}
+      </h3>
+      {hasGlobalRole('operator') && (
+        <button class="act link" onClick={() => void startDemoQuake()}>
+          {t.now.shake}
+        </button>
+      )}
+    </div>
+  );
+}
+
+async function startDemoQuake(): Promise<void> {
+  try {
+    await ask(demoQuakeSchema, '/v1/demo/quakes', { method: 'POST' });
+    tell(texts.value.now.shaken);
+  } catch (error) {
+    tellFailure(error);
+  }
+}
+
+/** Formats seconds as `0:34`. */
+function countdown(seconds: number): string {
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+}

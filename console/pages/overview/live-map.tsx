@@ -1,0 +1,105 @@
+import { useEffect, useMemo, useRef } from 'preact/hooks';
+import type { Map as MapLibre } from 'maplibre-gl';
+import { alertDetailsSchema, type Alert } from '../../../contracts/api/alerts.ts';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import type { Platform } from '../../../contracts/api/platform.ts';
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { ask } from '../../api/api.ts';
+import { mayAsk } from '../../api/session.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
+import { MapView } from '../../map/map-view.tsx';
+import { votesOf } from '../../map/scene-of-alert.ts';
+import { Icon } from '../../components/icon.tsx';
+import { byImportance } from '../../components/earthquake.ts';
+import { reader, texts } from '../../i18n/texts.ts';
+import { DemoBanner } from './demo.tsx';
+import { saveMapView, readSavedMapView } from './saved-map-view.ts';
+import { MapLegend } from './legend.tsx';
+import { buildOverviewScene } from './overview-scene.ts';
+
+interface LiveMapProps {
+  readonly alerts: readonly Alert[] | undefined;
+  readonly devices: readonly MapDevice[] | undefined;
+  readonly places: readonly Place[] | undefined;
+  /** Problem descriptions by device id, for map labels. */
+  readonly notes: ReadonlyMap<string, string>;
+  readonly demo: Platform['demo'];
+  readonly sheet: string;
+}
+
+const NONE: readonly MapDevice[] = [];
+const NARROW = matchMedia('(max-width: 820px)');
+
+/** The overview map: devices, active alerts, and the wave front of the most important earthquake. */
+export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMapProps) {
+  const t = texts.value.now;
+  const map = useRef<MapLibre | undefined>(undefined);
+  const focus = focusOf(alerts ?? []);
+  const details = useResource(focus?.id, (signal) =>
+    ask(alertDetailsSchema, `/v1/alerts/${focus?.id ?? ''}`, { signal }),
+  );
+  useEffect(() => {
+    if (focus !== undefined) details.refresh();
+  }, [focus?.version]);
+  const known = details.data.value;
+  const { locale } = reader.value;
+  const votes = useMemo(
+    () => (known !== undefined && known.id === focus?.id ? votesOf(known, locale) : []),
+    [known, focus?.id, locale],
+  );
+  const scene = useMemo(
+    () =>
+      buildOverviewScene({ focus, alerts: alerts ?? [], votes, places: places ?? [], devices: devices ?? [], notes }),
+    [focus, alerts, votes, places, devices, notes],
+  );
+  // Fit the view only once all data has loaded, so that the map does not jump several times.
+  const isLoaded = devices !== undefined && alerts !== undefined && places !== undefined;
+  const savedView = useMemo(readSavedMapView, []);
+  const view = useMemo(() => {
+    if (!isLoaded) return savedView;
+    return (focus && earthquakeBounds(focus)) ?? boundsOf(devices.flatMap(({ position }) => position ?? []));
+  }, [isLoaded, focus, devices]);
+  useEffect(() => {
+    if (isLoaded && focus === undefined) saveMapView(view);
+  }, [isLoaded, focus, view]);
+  // Starting the map blocks the main thread, so wait until the data requests have been sent.
+  if (!mayAsk.value || (!isLoaded && savedView === undefined))
+    return <section class="map" aria-label={t.map} aria-busy="true" />;
+  return (
+    <MapView
+      devices={devices ?? NONE}
+      scene={scene}
+      view={view}
+      isWaiting={!isLoaded}
+      padding={paddingOf(sheet)}
+      label={t.map}
+      onReady={(ready) => (map.current = ready)}
+    >
+      <div class="over zoom">
+        <button class="btn square" aria-label={t.closer} onClick={() => map.current?.zoomIn()}>
+          <Icon name="plus" />
+        </button>
+        <button class="btn square" aria-label={t.farther} onClick={() => map.current?.zoomOut()}>
+          <Icon name="minus" />
+        </button>
+      </div>
+      <MapLegend hasVotes={votes.length > 0} hasOrigin={Boolean(focus?.wave)} isExercise={scene.isExercise} />
+      {demo !== null && <DemoBanner demo={demo} />}
+    </MapView>
+  );
+}
+
+/** The most important earthquake; an exercise only if there is no actual one. */
+function focusOf(alerts: readonly Alert[]): Alert | undefined {
+  const located = alerts.filter(({ wave, shaking }) => wave !== null || shaking !== undefined).sort(byImportance);
+  return located.find(({ status }) => status === 'Actual') ?? located[0];
+}
+
+/** Map padding; on a phone, the bottom sheet covers part of the map. */
+function paddingOf(sheet: string): { top: number; right: number; bottom: number; left: number } {
+  if (!NARROW.matches) return { top: 40, right: 40, bottom: 40, left: 40 };
+  const around = { top: 12, right: 0, bottom: 12, left: 0 };
+  if (sheet === 'no') return around;
+  return { ...around, bottom: Math.round((innerHeight - 100) * 0.62) + 16 };
+}

@@ -1,0 +1,36 @@
+import { useState } from 'preact/hooks';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import type { Platform } from '../../../contracts/api/platform.ts';
+import { Icon } from '../../components/icon.tsx';
+import { State } from '../../components/state.tsx';
+import { texts } from '../../i18n/texts.ts';
+
+interface Props {
+  readonly devices: readonly MapDevice[] | undefined;
+  readonly platform: Platform | undefined;
+}
+
+/** The map's devices as a list, for keyboard and screen reader users. */
+export function MapDeviceList({ devices = [], platform }: Props) {
+  const t = texts.value.now;
+  const [isOpen, open] = useState(false);
+  if (platform === undefined) return <p class="foot" />;
+  const { online, total } = platform.devices;
+  return (
+    <details class="foot" onToggle={(event) => open(event.currentTarget.open)}>
+      <summary>
+        <Icon name={online > 0 ? 'online' : 'silent'} /> {t.heard(online, total)}
+      </summary>
+      {isOpen && (
+        <ul class="on-map">
+          {devices.map(({ id, name, state }) => (
+            <li key={id}>
+              <a href={`/devices/${encodeURIComponent(id)}`}>{name ?? id}</a>
+              <State state={state} />
+            </li>
+          ))}
+        </ul>
+      )}
+    </details>
+  );
+}

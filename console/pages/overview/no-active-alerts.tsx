@@ -1,0 +1,109 @@
+import type { ComponentChildren } from 'preact';
+import { alertsSchema } from '../../../contracts/api/alerts.ts';
+import type { Drill } from '../../../contracts/api/drills.ts';
+import type { Platform } from '../../../contracts/api/platform.ts';
+import { ask } from '../../api/api.ts';
+import { now } from '../../api/clock.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { formatMoment, spanOf } from '../../format/times.ts';
+import { health } from '../../live/health.ts';
+import { titleOf } from '../../components/alert-words.ts';
+import { Icon, type IconName } from '../../components/icon.tsx';
+import { healthTexts } from '../../i18n/health.ts';
+import { reader, texts } from '../../i18n/texts.ts';
+
+interface Props {
+  readonly platform: Platform | undefined;
+  readonly nextDrill: Drill | null;
+}
+
+/** The "No active alerts" state. Render it only while the alert stream is connected. */
+export function NoActiveAlerts({ platform, nextDrill }: Props) {
+  const t = texts.value.now;
+  const counts = platform?.devices;
+  if (counts?.total === 0) {
+    return (
+      <div class="empty">
+        <h2>{t.noDevice}</h2>
+        <p>{t.noDeviceHint}</p>
+        <a class="btn main" href="/devices#add">
+          {texts.value.devices.add}
+        </a>
+      </div>
+    );
+  }
+  return (
+    <>
+      <div class="calm">
+        <h2>{t.calm}</h2>
+        {counts !== undefined && (
+          <p>{counts.online === counts.total ? t.calmAll(counts.total) : t.calmSome(counts.online, counts.total)}</p>
+        )}
+      </div>
+      <ul>
+        <Verified />
+        <LastAlert />
+        {nextDrill !== null && <NextDrill drill={nextDrill} />}
+      </ul>
+    </>
+  );
+}
+
+function Verified() {
+  const t = texts.value;
+  const at = health.value?.status === 'ok' ? health.value.probed_at : null;
+  if (at === null) return null;
+  return (
+    <Fact
+      icon="check"
+      title={healthTexts.value.verified}
+      at={at}
+      age={t.ago(spanOf((now.value - Date.parse(at)) / 1000))}
+    >
+      {healthTexts.value.verifiedHint}
+    </Fact>
+  );
+}
+
+function LastAlert() {
+  const t = texts.value;
+  const past = useResource('last', (signal) => ask(alertsSchema, '/v1/alerts?limit=1', { signal })).data.value;
+  if (past === undefined) return null;
+  const [last] = past.items;
+  return (
+    <Fact icon="wave" title={t.now.lastAlert} at={last?.raised_at}>
+      {last === undefined ? t.now.noAlertYet : <a href={`/alerts/${last.id}`}>{titleOf(last, t)}</a>}
+    </Fact>
+  );
+}
+
+function NextDrill({ drill }: { readonly drill: Drill }) {
+  const t = texts.value.drills;
+  return (
+    <Fact icon="clock" title={t.next} at={drill.starts_at}>
+      <a href={`/drills/${drill.id}`}>{t.by(drill.people, drill.channels)}</a>
+    </Fact>
+  );
+}
+
+interface FactProps {
+  readonly icon: IconName;
+  readonly title: string;
+  readonly at: string | undefined;
+  /** Relative time, shown instead of the timestamp. */
+  readonly age?: string;
+  readonly children: ComponentChildren;
+}
+
+function Fact({ icon, title, at, age, children }: FactProps) {
+  return (
+    <li class="row">
+      <Icon name={icon} />
+      <div>
+        <h3>{title}</h3>
+        <p>{children}</p>
+      </div>
+      {at !== undefined && <time dateTime={at}>{age ?? formatMoment(Date.parse(at), reader.value, now.value)}</time>}
+    </li>
+  );
+}

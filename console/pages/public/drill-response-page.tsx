@@ -1,0 +1,53 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { z } from 'zod';
+import { answeredDrillSchema } from '../../../contracts/api/drills.ts';
+import { ApiError } from '../../api/api-error.ts';
+import { request } from '../../api/request.ts';
+import { address } from '../../app/router.ts';
+import { explain } from '../../app/toast.tsx';
+import { spanOf } from '../../format/times.ts';
+import { texts } from '../../i18n/texts.ts';
+import './link-page.css';
+
+/**
+ * Landing page of the link in a drill notification. Only the button records a response, because email scanners follow
+ * links.
+ */
+export function DrillResponsePage() {
+  const t = texts.value;
+  const receipt = address.value.hash.slice('#got='.length);
+  const [answer, setAnswer] = useState<z.output<typeof answeredDrillSchema>>();
+  const [failure, setFailure] = useState<string>();
+  useEffect(() => {
+    document.title = t.got.title;
+  }, [t]);
+  const respond = async (): Promise<void> => {
+    try {
+      setAnswer((await request(answeredDrillSchema, '/v1/drills/answers', { method: 'POST', body: { receipt } })).data);
+    } catch (error) {
+      const status = error instanceof ApiError ? error.status : undefined;
+      setFailure(status === 404 ? t.got.wrong : status === 409 ? t.got.over : explain(error));
+    }
+  };
+  return (
+    <main id="main" class="open-page is-exercise" tabIndex={-1}>
+      <div class="band band-exercise">{t.got.title}</div>
+      {answer !== undefined ? (
+        <div role="status">
+          <h1>{t.got.thanks(answer.person)}</h1>
+          <p>{t.got.after(t.span(spanOf(answer.after_s)))}</p>
+        </div>
+      ) : (
+        <div>
+          <h1>{t.drills.exercise}</h1>
+          <p role="status">{failure ?? t.got.text}</p>
+          {failure === undefined && (
+            <button class="btn main" onClick={() => void respond()}>
+              {t.got.button}
+            </button>
+          )}
+        </div>
+      )}
+    </main>
+  );
+}

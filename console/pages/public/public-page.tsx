@@ -1,0 +1,256 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import type { PublicAlert, PublicPage as Page } from '../../../contracts/api/public.ts';
+import type { Position } from '../../../core/geo/position.ts';
+import { now } from '../../api/clock.ts';
+import { Flag } from '../../app/flag.tsx';
+import { switchTheme } from '../../app/theme.ts';
+import { formatClock, formatMoment, formatZone } from '../../format/times.ts';
+import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
+import { scenePlacesOf } from '../../map/scene-of-alert.ts';
+import { Grip } from '../../map/grip.ts';
+import { MapView } from '../../map/map-view.tsx';
+import type { Scene } from '../../map/scene.ts';
+import { agreementOf } from '../../components/alert-words.ts';
+import { sizeOf } from '../../components/earthquake.ts';
+import { knownPlaces } from '../../components/known-places.ts';
+import { Command } from '../../components/command.tsx';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { PlaceCredit } from '../../components/place-credit.tsx';
+import { language, languages, reader, speak, texts } from '../../i18n/texts.ts';
+import { resolveArea, type SubscriptionArea, type AreaSelection } from './area.ts';
+import { ActiveEarthquakes } from './earthquakes.tsx';
+import { PublicStatusLine } from './status-line.tsx';
+import { formatPublicAlertTitle } from './alert-title.ts';
+import { findCancellation } from './public-status.ts';
+import { SubscribeForm } from './subscribe-form.tsx';
+import { usePublicPage } from './use-public-page.ts';
+import './public.css';
+
+const NONE: readonly MapDevice[] = [];
+const PADDING = { top: 40, right: 40, bottom: 40, left: 40 };
+const EMBED = `<iframe src="${location.origin}/embed" width="320" height="40" title="Earthquake alerts"></iframe>`;
+
+/** The public page for residents: current earthquakes, safety advice, subscription form and history. */
+export function PublicPage() {
+  const t = texts.value;
+  const { page: known, status } = usePublicPage();
+  const { network, earthquake: current } = status;
+  const cancelled = findCancellation(known?.alerts ?? [], now.value);
+  const title =
+    current === undefined
+      ? t.open[cancelled === undefined ? network : 'cancelled']
+      : formatPublicAlertTitle(current, t);
+  useEffect(() => {
+    document.title = `${title} · Telltale`;
+  }, [title]);
+  const hint = {
+    loading: '',
+    unavailable: t.open.unavailableHint,
+    offline: t.open.offlineHint,
+    impaired: t.open.impairedHint,
+    unverified: t.open.unverifiedHint,
+    quiet: t.open.heard(known?.stations_online ?? 0),
+  }[network];
+  const places = known?.places ?? [];
+  const [choice, choose] = useState<AreaSelection>({ radiusKm: 100 });
+  const area = resolveArea(choice, places, t.open.away);
+  const own = choice.townId === undefined && choice.spot === undefined ? undefined : area;
+  const others = known?.alerts.filter((alert) => alert.state === 'active' && alert !== current) ?? [];
+  return (
+    <>
+      <header class="top">
+        <span class="brand">
+          <Flag /> Telltale
+        </span>
+        <div class="top-end">
+          <time class="clock">
+            {formatClock(now.value, reader.value)} <span>{formatZone(now.value, reader.value)}</span>
+          </time>
+          {languages
+            .filter(({ id }) => id !== language.value)
+            .map(({ id, name }) => (
+              <button key={id} class="link" lang={id} onClick={() => speak(id)}>
+                {name}
+              </button>
+            ))}
+          <button class="btn bare square theme" aria-label={t.frame.theme} onClick={switchTheme}>
+            <Icon name="theme" />
+          </button>
+        </div>
+      </header>
+      <main id="main" class="public page" tabIndex={-1}>
+        <section class="panel hero" aria-label={t.frame.now}>
+          <div>
+            <div role="status">
+              {current === undefined ? (
+                <NetworkStatus
+                  title={title}
+                  text={
+                    cancelled === undefined
+                      ? hint
+                      : t.open.cancelledHint(formatClock(cancelled.atMs, reader.value), cancelled.reason)
+                  }
+                />
+              ) : (
+                <ActiveEarthquakes leading={current} others={others} own={own} />
+              )}
+              {(cancelled !== undefined || (current !== undefined && network !== 'quiet')) && (
+                <div class="state">
+                  <p>
+                    <b>{t.open[network]}.</b> {hint}
+                  </p>
+                </div>
+              )}
+            </div>
+            <p class="unofficial">{t.open.official}</p>
+            {area !== undefined && (
+              <SubscribeForm places={places} area={area} alerts={known?.alerts ?? []} choose={choose} />
+            )}
+          </div>
+          {known !== undefined && (
+            <AreaMap
+              alert={current}
+              page={known}
+              area={area}
+              townId={choice.townId}
+              move={(spot) => choose((before) => ({ ...before, spot }))}
+            />
+          )}
+        </section>
+        <div class="cols">
+          {known !== undefined && (
+            <AlertHistory alerts={known.alerts} isComplete={known.history_complete && network !== 'unavailable'} />
+          )}
+          <section class="panel" aria-labelledby="embed">
+            <header>
+              <h2 id="embed">{t.open.embed}</h2>
+            </header>
+            <div class="body embed">
+              <PublicStatusLine status={status} />
+              <Command text={EMBED} />
+            </div>
+          </section>
+        </div>
+        <PlaceCredit />
+      </main>
+    </>
+  );
+}
+
+function NetworkStatus({ title, text }: { readonly title: string; readonly text: string }) {
+  return (
+    <div class="state">
+      <h1>{title}</h1>
+      <p>{text}</p>
+    </div>
+  );
+}
+
+interface AreaMapProps {
+  readonly alert: PublicAlert | undefined;
+  readonly page: Page;
+  readonly area: SubscriptionArea | undefined;
+  /** The town selected in the list, which the map must show. */
+  readonly townId: string | undefined;
+  readonly move: (spot: Position) => void;
+}
+
+function AreaMap({ alert, page, area, townId, move }: AreaMapProps) {
+  const t = texts.value;
+  const wave = alert?.wave ?? null;
+  const middle = page.places.find(({ id }) => id === townId);
+  const places = [...new Set([...(middle === undefined ? [] : [middle]), ...knownPlaces(page.places)])];
+  const scene: Scene = {
+    wave,
+    intensity: intensityAreas(alert?.shaking),
+    isExercise: false,
+    votes: [],
+    alerts: [],
+    places: scenePlacesOf(alert, places),
+    devices: [],
+    isSmall: false,
+    area: area && { position: area.position, radiusM: area.radiusKm * 1000 },
+  };
+  // Keep a selected town in view, because the resident can drag its area.
+  const view =
+    (townId === undefined && alert && earthquakeBounds(alert)) ||
+    boundsOf([...places.map(({ position }) => position), ...(wave === null ? [] : [wave.origin])]);
+  const marker = useRef<Grip | undefined>(undefined);
+  useEffect(() => {
+    if (area !== undefined) marker.current?.show(area.position, t.open.middle(area.name));
+  }, [area?.position.lat, area?.position.lon, area?.name, t]);
+  return (
+    <MapView
+      devices={NONE}
+      scene={scene}
+      view={view}
+      padding={PADDING}
+      label={t.open.map}
+      onReady={(map) => {
+        if (area === undefined) return;
+        marker.current = new Grip(map, area.position, move);
+        marker.current.show(area.position, t.open.middle(area.name));
+      }}
+    />
+  );
+}
+
+function AlertHistory({
+  alerts,
+  isComplete,
+}: {
+  readonly alerts: readonly PublicAlert[];
+  readonly isComplete: boolean;
+}) {
+  const t = texts.value;
+  return (
+    <section class="panel" aria-labelledby="past">
+      <header>
+        <h2 id="past">{t.open.past}</h2>
+        <span class="end">{t.open.days}</span>
+      </header>
+      {!isComplete && <p class="body soft">{t.open.incomplete}</p>}
+      {alerts.length === 0 ? (
+        isComplete && <p class="body soft">{t.open.none}</p>
+      ) : (
+        <table class="table cards past">
+          <thead>
+            <tr>
+              <th>{t.open.when}</th>
+              <th>{t.open.severity}</th>
+              <th>{t.open.alert}</th>
+              <th>{t.open.what}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {alerts.map((alert) => (
+              <tr key={alert.id}>
+                <td>{formatMoment(Date.parse(alert.began_at), reader.value, now.value)}</td>
+                <td>
+                  <span class={`sev sev-${alert.severity.toLowerCase()}`}>
+                    <Icon name={severityIcon(alert.severity)} /> {t.severity[alert.severity]}
+                  </span>
+                </td>
+                <td>
+                  {formatPublicAlertTitle(alert, t)}
+                  <small>
+                    {sizeOf(alert, t, reader.value.locale)} {agreementOf(alert, t, reader.value.locale)}
+                  </small>
+                </td>
+                <td>
+                  {alert.state === 'active'
+                    ? t.open.goesOn
+                    : alert.state === 'cancelled'
+                      ? t.open.wrong(alert.reason)
+                      : t.open.over}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </section>
+  );
+}

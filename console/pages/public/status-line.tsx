@@ -1,0 +1,35 @@
+import { now } from '../../api/clock.ts';
+import { spanOf } from '../../format/times.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { formatMagnitude } from '../../components/earthquake.ts';
+import { reader, texts } from '../../i18n/texts.ts';
+import { formatPublicAlertTitle } from './alert-title.ts';
+import type { PublicStatus } from './public-status.ts';
+
+/** The public status in one line, as embedded by other sites. */
+export function PublicStatusLine({ status: { network, earthquake } }: { readonly status: PublicStatus }) {
+  const t = texts.value;
+  if (earthquake === undefined) {
+    const isDown = network !== 'loading' && network !== 'quiet';
+    return (
+      <a class={isDown ? 'line deaf' : 'line'} href="/public" target="_top">
+        {network !== 'loading' && <Icon name={isDown ? 'silent' : 'online'} />}
+        <span>{t.open[network]}</span>
+      </a>
+    );
+  }
+  const { severity, began_at: beganAt } = earthquake;
+  const magnitude = earthquake.shaking?.magnitude;
+  return (
+    <a class={`line band-${severity.toLowerCase()}`} href="/public" target="_top">
+      <Icon name={severityIcon(severity)} />
+      <span>
+        {magnitude !== undefined && `~${formatMagnitude(magnitude, reader.value.locale)} `}
+        {formatPublicAlertTitle(earthquake, t)}
+      </span>
+      <time dateTime={beganAt}>
+        {network === 'unavailable' ? t.open.stale : t.span(spanOf((now.value - Date.parse(beganAt)) / 1000))}
+      </time>
+    </a>
+  );
+}

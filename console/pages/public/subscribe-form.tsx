@@ -1,0 +1,112 @@
+import { useEffect, useState } from 'preact/hooks';
+import { z } from 'zod';
+import type { PublicAlert } from '../../../contracts/api/public.ts';
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { request } from '../../api/request.ts';
+import { explain } from '../../app/toast.tsx';
+import { MinIntensitySelect } from '../../components/min-intensity.tsx';
+import { language, reader, texts } from '../../i18n/texts.ts';
+import { countWarnings, sortPlacesForMenu, type SubscriptionArea, type AreaSelection } from './area.ts';
+
+const RADII_KM = [30, 60, 100, 200] as const;
+
+interface SubscribeProps {
+  readonly places: readonly Place[];
+  readonly area: SubscriptionArea;
+  /** Alerts of the last 30 days, to estimate how often the subscriber would be warned. */
+  readonly alerts: readonly PublicAlert[];
+  readonly choose: (change: (known: AreaSelection) => AreaSelection) => void;
+}
+
+/** Subscribes an email address to earthquake warnings for an area, with double opt-in. */
+export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) {
+  const t = texts.value.open;
+  const { position, name, townId, radiusKm } = area;
+  const [email, setEmail] = useState('');
+  const [minIntensity, setMinIntensity] = useState<number>();
+  const [message, setMessage] = useState<string>();
+  // The last message referred to a different area.
+  useEffect(() => setMessage(undefined), [name, radiusKm, minIntensity]);
+  const send = async (): Promise<void> => {
+    const body = {
+      ...{ email, position: { type: 'Point', coordinates: [position.lon, position.lat] } },
+      radius_km: radiusKm,
+      min_intensity: minIntensity,
+      ...{ language: language.value, time_zone: reader.value.timeZone },
+    };
+    try {
+      await request(z.unknown(), '/v1/public/subscriptions', { method: 'POST', body });
+      setMessage(t.sent);
+    } catch (error) {
+      setMessage(explain(error));
+    }
+  };
+  return (
+    <form
+      class="area"
+      onSubmit={(event) => {
+        event.preventDefault();
+        void send();
+      }}
+    >
+      <h2>{t.tellMe}</h2>
+      <div class="pair">
+        <label class="field">
+          {t.around}{' '}
+          <select
+            class="select"
+            value={townId ?? ''}
+            onChange={(event) => {
+              const { value } = event.currentTarget;
+              choose(({ radiusKm: km }) => ({ townId: value, radiusKm: km }));
+            }}
+          >
+            {townId === undefined && <option value="">{name}</option>}
+            {sortPlacesForMenu(places, reader.value.locale).map(({ id, name }) => (
+              <option key={id} value={id}>
+                {name}
+              </option>
+            ))}
+          </select>
+        </label>
+        <label class="field">
+          {t.within}{' '}
+          <select
+            class="select"
+            value={radiusKm}
+            disabled={minIntensity !== undefined}
+            onChange={(event) => {
+              const km = Number(event.currentTarget.value);
+              choose((known) => ({ ...known, radiusKm: km }));
+            }}
+          >
+            {RADII_KM.map((km) => (
+              <option key={km} value={km}>
+                {km} km
+              </option>
+            ))}
+          </select>
+        </label>
+      </div>
+      <label class="field">
+        {texts.value.routes.minIntensity.ofSubscription}{' '}
+        <MinIntensitySelect isOptional value={minIntensity} change={setMinIntensity} />
+      </label>
+      <div class="mail">
+        <label class="field">
+          {t.email}{' '}
+          <input
+            class="input"
+            type="email"
+            autocomplete="email"
+            required
+            value={email}
+            onInput={(event) => setEmail(event.currentTarget.value)}
+          />
+        </label>
+        <button class="btn main">{t.subscribe}</button>
+      </div>
+      <small role="status">{message ?? `${t.would(countWarnings(alerts, area, minIntensity))} ${t.twice}`}</small>
+    </form>
+  );
+}

@@ -1,0 +1,84 @@
+import { useState } from 'preact/hooks';
+import { z } from 'zod';
+import { confirmedSchema } from '../../../contracts/api/public.ts';
+import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { ApiError } from '../../api/api-error.ts';
+import { request } from '../../api/request.ts';
+import { explain } from '../../app/toast.tsx';
+import { texts } from '../../i18n/texts.ts';
+import './link-page.css';
+
+interface StepProps {
+  readonly title: string;
+  readonly text: string;
+  readonly button: string;
+  /** Performs the action and returns the message to display. */
+  readonly act: () => Promise<string>;
+}
+
+/** Landing page of an email link. Only the button acts, because email scanners follow links. */
+function Step({ title, text, button, act }: StepProps) {
+  const t = texts.value.open;
+  const [message, setMessage] = useState<string>();
+  const press = async (): Promise<void> => {
+    try {
+      setMessage(await act());
+    } catch (error) {
+      setMessage(error instanceof ApiError && error.status === 404 ? t.expired : explain(error));
+    }
+  };
+  return (
+    <main id="main" class="open-page" tabIndex={-1}>
+      <div>
+        <h1>{title}</h1>
+        <p role="status">{message ?? text}</p>
+        {message === undefined && (
+          <button class="btn main" onClick={() => void press()}>
+            {button}
+          </button>
+        )}
+      </div>
+    </main>
+  );
+}
+
+export function ConfirmSubscriptionPage({ token }: { readonly token: string }) {
+  const t = texts.value.open;
+  const path = '/v1/public/subscriptions/confirmation';
+  const act = async (): Promise<string> => {
+    const { data } = await request(confirmedSchema, path, { method: 'POST', body: { token } });
+    const { place, radius_km: radiusKm, min_intensity: minimum } = data;
+    if (minimum === undefined) return t.confirmed(place, radiusKm);
+    const { levels, other } = texts.value.routes.minIntensity;
+    return t.confirmedMinimum(place, levels[minimum - WARNING_INTENSITY] ?? other(minimum));
+  };
+  return <Step title={t.tellMe} text={t.confirmHint} button={t.subscribe} act={act} />;
+}
+
+export function UnsubscribePage({ token }: { readonly token: string }) {
+  const t = texts.value.open;
+  const [hasLeft, setLeft] = useState(false);
+  const path = `/leave/${encodeURIComponent(token)}`;
+  // Tokens with `~` belong to a route's recipient, who has an account and can resubscribe.
+  const isRouteRecipient = token.includes('~');
+  const unsubscribe = async (): Promise<string> => {
+    await request(z.unknown(), path, { method: 'POST' });
+    setLeft(isRouteRecipient);
+    return isRouteRecipient ? t.leftRoute : t.left;
+  };
+  const resubscribe = async (): Promise<string> => {
+    await request(z.unknown(), path, { method: 'DELETE' });
+    return t.back;
+  };
+  return hasLeft ? (
+    <Step key="back" title={t.stop} text={t.leftRoute} button={t.again} act={resubscribe} />
+  ) : (
+    <Step
+      key="leave"
+      title={t.stop}
+      text={isRouteRecipient ? t.stopRoute : t.stopHint}
+      button={t.stop}
+      act={unsubscribe}
+    />
+  );
+}

@@ -1,0 +1,153 @@
+import type { BacktestPeriod, BacktestResult, ToldAlert } from '../../../contracts/api/jobs.ts';
+import { now } from '../../api/clock.ts';
+import { explain } from '../../app/toast.tsx';
+import { formatMeasure } from '../../format/measures.ts';
+import { formatMoment, spanOf } from '../../format/times.ts';
+import { Switch } from '../../components/switch.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
+import { getField, withField, type RuleDraft } from './definition.ts';
+import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
+import type { BacktestState } from './use-backtest.ts';
+
+interface BacktestPanelProps {
+  readonly backtest: BacktestState;
+  readonly period: BacktestPeriod;
+  readonly setPeriod: (period: BacktestPeriod) => void;
+  readonly definition: RuleDraft;
+  readonly stored: RuleDraft;
+  readonly change: (definition: RuleDraft) => void;
+  readonly isInvalid: boolean;
+}
+
+const PERIODS = ['day', 'week', 'month'] as const satisfies readonly BacktestPeriod[];
+const MOST_ROWS = 20;
+
+export function BacktestPanel({
+  backtest,
+  period,
+  setPeriod,
+  definition,
+  stored,
+  change,
+  isInvalid,
+}: BacktestPanelProps) {
+  const t = texts.value.rule;
+  const { result, progress, error } = backtest;
+  return (
+    <section class="panel" aria-busy={progress !== undefined}>
+      <header>
+        <h2>{t.wouldHave}</h2>
+        <span class="end">
+          {progress !== undefined && <progress aria-label={t.looking} value={progress} />}
+          <Switch
+            label={t.length}
+            value={period}
+            choices={PERIODS.map((value) => ({ value, text: t.periods[value] }))}
+            choose={setPeriod}
+          />
+        </span>
+      </header>
+      {result === undefined ? (
+        <p class="verdict" role="status">
+          {error !== undefined ? explain(error) : isInvalid ? t.mendFirst : t.looking}
+        </p>
+      ) : (
+        <>
+          <Verdict result={result} />
+          <div class="month">
+            <BacktestPlot result={result} limit={limitOf(definition, stored, change)} />
+          </div>
+          <ChangedAlerts result={result} />
+        </>
+      )}
+    </section>
+  );
+}
+
+const WITH_LIMIT = new Set(['threshold', 'rate', 'deviation']);
+
+function limitOf(
+  definition: RuleDraft,
+  stored: RuleDraft,
+  change: BacktestPanelProps['change'],
+): DraggableThreshold | undefined {
+  const [value, activeValue, unit] = [getField(definition, 'limit'), getField(stored, 'limit'), definition['unit']];
+  const kind = String(definition['kind']);
+  if (!WITH_LIMIT.has(kind) || typeof value !== 'number') return undefined;
+  return {
+    value,
+    // Other rule kinds compare a derived value, whose unit differs from that of the readings.
+    unit: kind === 'threshold' && typeof unit === 'string' ? unit : null,
+    activeValue: typeof activeValue === 'number' ? activeValue : undefined,
+    set: (limit) => change(withClear(withField(definition, 'limit', limit), limit)),
+  };
+}
+
+/** Clamps the recovery threshold so that it never lies beyond the alert threshold. */
+function withClear(definition: RuleDraft, limit: number): RuleDraft {
+  const clear = definition['clear_limit'];
+  const isBeyond = typeof clear === 'number' && (definition['when'] === 'below' ? clear < limit : clear > limit);
+  return isBeyond ? withField(definition, 'clear_limit', limit) : definition;
+}
+
+function Verdict({ result }: { readonly result: BacktestResult }) {
+  const t = texts.value.rule;
+  const { count, count_in_force: before, version_in_force: version } = result;
+  const length = texts.value.span(spanOf((Date.parse(result.to) - Date.parse(result.from)) / 1000));
+  return (
+    <p class="verdict" role="status">
+      <b>{t.alertsIn(count, length)}</b>
+      {version === null ? '.' : t.comparedWith(count - before, version)}{' '}
+      {result.devices === 0 ? t.nobodyWatched : result.shortened && t.shortened}
+    </p>
+  );
+}
+
+/** The alerts that the draft would no longer raise (listed first, as more important) and those that it would add. */
+function ChangedAlerts({ result }: { readonly result: BacktestResult }) {
+  const t = texts.value.rule;
+  const added = result.told.filter(({ told_in_force: known }) => !known);
+  return (
+    <>
+      <BacktestAlertTable title={t.noLonger} alerts={result.no_longer_told} />
+      <BacktestAlertTable title={result.version_in_force === null ? t.told : t.inAddition} alerts={added} />
+    </>
+  );
+}
+
+function BacktestAlertTable({ title, alerts }: { readonly title: string; readonly alerts: readonly ToldAlert[] }) {
+  const t = texts.value.rule;
+  const read = reader.value;
+  if (alerts.length === 0) return null;
+  return (
+    <table class="table cards diff">
+      <thead>
+        <tr>
+          <th>{title}</th>
+          <th class="num">{t.measured}</th>
+          <th>{t.itWas}</th>
+          <td />
+        </tr>
+      </thead>
+      <tbody>
+        {alerts.slice(0, MOST_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
+          <tr key={`${at}${device ?? ''}`}>
+            <td>
+              {formatMoment(Date.parse(at), read, now.value)}, {device ?? t.several}{' '}
+              <span class="quiet">{texts.value.severity[severity]}</span>
+            </td>
+            <td class="num">
+              {magnitude === undefined
+                ? strongest !== null && formatMeasure(strongest, unit, read.locale)
+                : t.magnitude(magnitude.toFixed(1))}
+            </td>
+            <td>{cause ?? <span class="quiet">{t.nobodyKnows}</span>}</td>
+            <td class="num">
+              {device !== null && <a href={`/devices/${encodeURIComponent(device)}`}>{t.readings}</a>}
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

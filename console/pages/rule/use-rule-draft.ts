@@ -1,0 +1,81 @@
+import { useState } from 'preact/hooks';
+import { ruleResourceSchema, savedRuleSchema, type RuleResource } from '../../../contracts/api/zones-and-rules.ts';
+import { askTagged } from '../../api/api.ts';
+import { ApiError } from '../../api/api-error.ts';
+import type { Answer } from '../../api/request.ts';
+import { tell, tellFailure } from '../../app/toast.tsx';
+import { texts } from '../../i18n/texts.ts';
+import { diffFields, mergeChanges, type RuleDraft, type FieldDifference } from './definition.ts';
+
+export type RuleResponse = Answer<RuleResource>;
+
+/** The changes that another user saved while this draft was being edited. */
+export interface EditConflict {
+  readonly version: number;
+  readonly differences: readonly FieldDifference[];
+}
+
+export interface RuleDraftState {
+  readonly known: RuleResource;
+  readonly definition: RuleDraft;
+  readonly isChanged: boolean;
+  readonly isSaving: boolean;
+  readonly conflict: EditConflict | undefined;
+  readonly change: (definition: RuleDraft) => void;
+  readonly discard: () => void;
+  readonly save: (enabled: boolean) => Promise<void>;
+}
+
+/**
+ * Holds a draft of a stored rule. On a save conflict, merges the draft onto the newer version and reports what changed.
+ */
+export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
+  const t = texts.value.rule;
+  const [known, setKnown] = useState(loaded);
+  const [definition, setDefinition] = useState<RuleDraft>(loaded.data.definition);
+  const [conflict, setConflict] = useState<EditConflict | undefined>(undefined);
+  const [isSaving, setSaving] = useState(false);
+  const path = `/v1/rules/${encodeURIComponent(loaded.data.id)}`;
+
+  const mergeLatestVersion = async (): Promise<void> => {
+    const theirs = await askTagged(ruleResourceSchema, path);
+    const before = known.data.definition;
+    setConflict({
+      version: theirs.data.version,
+      differences: diffFields(
+        { ...before, enabled: known.data.enabled },
+        { ...theirs.data.definition, enabled: theirs.data.enabled },
+      ),
+    });
+    setDefinition(mergeChanges(before, definition, theirs.data.definition));
+    setKnown(theirs);
+  };
+
+  const save = async (enabled: boolean): Promise<void> => {
+    setSaving(true);
+    try {
+      const headers = known.etag === null ? {} : { 'if-match': known.etag };
+      const saved = await askTagged(savedRuleSchema, path, {
+        method: 'PUT',
+        body: { ...definition, enabled },
+        headers,
+      });
+      setKnown(saved);
+      setDefinition(saved.data.definition);
+      setConflict(undefined);
+      tell(t.saved(saved.data.version));
+    } catch (error) {
+      if (error instanceof ApiError && error.status === 412) await mergeLatestVersion().catch(tellFailure);
+      else tellFailure(error);
+    } finally {
+      setSaving(false);
+    }
+  };
+
+  return {
+    ...{ known: known.data, definition, conflict, isSaving, save },
+    isChanged: diffFields(known.data.definition, definition).length > 0,
+    change: setDefinition,
+    discard: () => setDefinition(known.data.definition),
+  };
+}

@@ -1,0 +1,65 @@
+import { useState } from 'preact/hooks';
+import {
+  ruleTemplatesSchema,
+  savedRuleSchema,
+  type RuleResource,
+  type RuleTemplate,
+} from '../../../contracts/api/zones-and-rules.ts';
+import { ask } from '../../api/api.ts';
+import { me } from '../../api/session.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { go } from '../../app/router.ts';
+import { tell, tellFailure } from '../../app/toast.tsx';
+import { Loaded } from '../../components/loaded.tsx';
+import { texts } from '../../i18n/texts.ts';
+import { withUniqueRuleIds } from './unique-ids.ts';
+import { restrictTemplatesToZones } from './restrict-templates.ts';
+
+/** A trigger rule raises no alerts itself; quorum rules count its triggers. */
+const isTriggerRule = ({ emits }: Readonly<Record<string, unknown>>): boolean => emits === 'trigger';
+
+/** Creates rules from a template. Rules that raise alerts start disabled, so that they can be backtested first. */
+export function RuleTemplatePicker({ known }: { readonly known: readonly RuleResource[] }) {
+  const t = texts.value.rules;
+  const templates = useResource('templates', (signal) => ask(ruleTemplatesSchema, '/v1/rule-templates', { signal }));
+  const [chosen, setChosen] = useState<string | undefined>(undefined);
+  const add = async ({ id, rules }: RuleTemplate): Promise<void> => {
+    setChosen(id);
+    try {
+      const added = withUniqueRuleIds(rules, new Set(known.map((rule) => rule.id)));
+      for (const rule of added) {
+        await ask(savedRuleSchema, '/v1/rules', { method: 'POST', body: { ...rule, enabled: isTriggerRule(rule) } });
+      }
+      go(`/rules/${String(added.at(-1)?.['id'])}`);
+      const others = added.slice(0, -1).filter((rule) => !isTriggerRule(rule));
+      if (others.length > 0) tell(t.alsoAdded(texts.value.and(others.map(({ headline }) => String(headline)))));
+    } catch (error) {
+      setChosen(undefined);
+      tellFailure(error);
+    }
+  };
+  return (
+    <section class="panel" aria-label={t.add}>
+      <header>
+        <h2>{t.beginWith}</h2>
+      </header>
+      <Loaded from={templates}>
+        {({ items }) => (
+          <ul class="templates">
+            {restrictTemplatesToZones(
+              items.filter(({ superseded_by: successor }) => successor === undefined),
+              me.value?.zones?.map(({ id }) => id),
+            ).map((template) => (
+              <li key={template.id}>
+                <button class="template" disabled={chosen !== undefined} onClick={() => void add(template)}>
+                  <b>{t.templates[template.id]?.[0] ?? template.name}</b>
+                  <span>{t.templates[template.id]?.[1] ?? template.about}</span>
+                </button>
+              </li>
+            ))}
+          </ul>
+        )}
+      </Loaded>
+    </section>
+  );
+}

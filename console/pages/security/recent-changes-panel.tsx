@@ -1,0 +1,83 @@
+import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
+import type { AuditProof } from '../../../contracts/api/security.ts';
+import { ask, withQuery } from '../../api/api.ts';
+import { now } from '../../api/clock.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { formatMoment } from '../../format/times.ts';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts } from '../../i18n/texts.ts';
+import { diffFields } from '../rule/definition.ts';
+import { isConfigurationChange, auditSubjectPath, formatAuditSubject, formatAuditValue } from './describe-change.ts';
+
+const FETCH_LIMIT = 100;
+const MAX_ROWS = 10;
+const MAX_FIELDS = 4;
+
+/** The most recent configuration changes, with a link to the full audit log. */
+export function RecentChangesPanel({ proof }: { readonly proof: AuditProof | null }) {
+  const t = texts.value.security;
+  const path = withQuery('/v1/audit', { limit: FETCH_LIMIT });
+  const entries = useResource('changes', (signal) => ask(auditSchema, path, { signal })).data.value;
+  return (
+    <section class="panel" aria-labelledby="changes">
+      <header>
+        <h2 id="changes">{t.changes}</h2>
+        <span class="end">
+          <a href="/security/audit">{t.allChanges}</a>
+        </span>
+      </header>
+      <ol>
+        {entries?.items
+          .filter(isConfigurationChange)
+          .slice(0, MAX_ROWS)
+          .map((entry) => (
+            <Change key={entry.seq} entry={entry} />
+          ))}
+      </ol>
+      {proof !== null && <ChainVerification proof={proof} />}
+    </section>
+  );
+}
+
+function Change({ entry }: { readonly entry: AuditEntry }) {
+  const t = texts.value.security;
+  const { at, actor, subject, before, after } = entry;
+  const page = auditSubjectPath(subject);
+  return (
+    <li class="change">
+      <time dateTime={at}>{formatMoment(Date.parse(at), reader.value, now.value)}</time>
+      <span class="who">{actor.replace(/^operator:/, '')}</span>
+      <div>
+        {formatAuditSubject(subject, t.things)}
+        {after === null && <span class="soft"> {t.gone}</span>}
+        <span class="diff">
+          {diffFields(before ?? {}, after ?? {})
+            .slice(0, MAX_FIELDS)
+            .map(({ path: name, before: was, after: is }) => (
+              <span key={name}>
+                {name.replaceAll('/', ' ').replaceAll('_', ' ')} {hasValue(was) && <del>{formatAuditValue(was)}</del>}{' '}
+                {hasValue(is) && <ins>{formatAuditValue(is)}</ins>}
+              </span>
+            ))}
+        </span>
+      </div>
+      {page !== undefined && <a href={page}>{t.open}</a>}
+    </li>
+  );
+}
+
+const hasValue = (value: unknown): boolean => value !== undefined && value !== null;
+
+/** The result of verifying the audit log's hash chain, which detects altered, removed and inserted entries. */
+function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }: { readonly proof: AuditProof }) {
+  const t = texts.value.security;
+  const at = formatMoment(Date.parse(verifiedAt), reader.value, now.value);
+  const count = formatNumber(entries, reader.value.locale);
+  return (
+    <p class={broken === null ? 'chain' : 'chain broken'}>
+      <Icon name={broken === null ? 'check' : 'cross'} />
+      <span>{broken === null ? t.whole(count, at) : t.altered(broken.seq, at)}</span>
+    </p>
+  );
+}

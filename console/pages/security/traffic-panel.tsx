@@ -1,0 +1,111 @@
+import { z } from 'zod';
+import type { Security, Visitor, VisitorBlock } from '../../../contracts/api/security.ts';
+import { ask } from '../../api/api.ts';
+import { now } from '../../api/clock.ts';
+import { tell, tellFailure } from '../../app/toast.tsx';
+import { formatNumber } from '../../format/measures.ts';
+import { formatMoment } from '../../format/times.ts';
+import { Icon } from '../../components/icon.tsx';
+import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { formatCountry } from './describe-anomaly.ts';
+import { HourlyRequestsPlot } from './hourly-requests-plot.tsx';
+
+interface Props {
+  readonly security: Security;
+  readonly reload: () => void;
+}
+
+export function TrafficPanel({ security: { hours, visitors }, reload }: Props) {
+  const t = texts.value.security;
+  return (
+    <section class="panel" aria-labelledby="came">
+      <header>
+        <h2 id="came">{t.came}</h2>
+        <span class="end">{t.cameHint}</span>
+      </header>
+      <div class="hours">
+        <HourlyRequestsPlot hours={hours} />
+      </div>
+      <table class="table cards came">
+        <thead>
+          <tr>
+            <th>{t.from}</th>
+            <th>{t.who}</th>
+            <th class="num">{t.refused}</th>
+            <th class="num">{t.done}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {visitors.map((visitor) => (
+            <ClientRow key={visitor.address} visitor={visitor} reload={reload} />
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+function ClientRow({ visitor, reload }: { readonly visitor: Visitor; readonly reload: () => void }) {
+  const t = texts.value;
+  const { locale } = reader.value;
+  const { address, refused, requests, block } = visitor;
+  return (
+    <tr>
+      <td>
+        <a class="mono" href={`/security/requests?address=${encodeURIComponent(address)}`}>
+          {address}
+        </a>
+        <small>{placeOf(visitor, t, locale)}</small>
+      </td>
+      <td>{describeUsers(visitor, t)}</td>
+      <td class="num">{t.security.of(formatNumber(refused, locale), formatNumber(requests, locale))}</td>
+      <td class="num">
+        {block === null ? (
+          <span class="soft">{t.security.letThrough}</span>
+        ) : (
+          <>
+            <BlockedUntil block={block} />
+            <small>
+              <button class="link" onClick={() => void unblock(block).then(reload)}>
+                {t.security.unblock}
+              </button>
+            </small>
+          </>
+        )}
+      </td>
+    </tr>
+  );
+}
+
+export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly block: VisitorBlock }) {
+  const t = texts.value.security;
+  return (
+    <span class="blocked">
+      <Icon name="stop" />
+      {expiresAt === null
+        ? t.blockedForGood
+        : t.blockedUntil(formatMoment(Date.parse(expiresAt), reader.value, now.value))}
+    </span>
+  );
+}
+
+export async function unblock({ id, address, country }: VisitorBlock): Promise<void> {
+  try {
+    await ask(z.unknown(), `/v1/blocks/${id}`, { method: 'DELETE' });
+    tell(texts.value.security.unblocked(address ?? country ?? ''));
+  } catch (error) {
+    tellFailure(error);
+  }
+}
+
+function placeOf({ address, country, city }: Visitor, { security: t }: Texts, locale: string): string {
+  if (address === '127.0.0.1' || address === '::/64') return t.here;
+  if (country === null) return t.unknownPlace;
+  return [city, formatCountry(country, locale)].filter((part) => part !== null).join(', ');
+}
+
+function describeUsers({ people, people_count: count, tried }: Visitor, { security: t, and }: Texts): string {
+  if (people.length > 0)
+    return count === people.length ? and(people) : t.people(people.join(', '), count - people.length);
+  return tried.length > 0 ? t.triedNames(and(tried)) : t.nobodyKnown;
+}

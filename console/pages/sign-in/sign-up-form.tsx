@@ -1,0 +1,91 @@
+import { useEffect, useState } from 'preact/hooks';
+import { invitationPreviewSchema, ssoRedirectSchema, type InvitationPreview } from '../../../contracts/api/sessions.ts';
+import { request } from '../../api/request.ts';
+import { join } from '../../api/session.ts';
+import { tell } from '../../app/toast.tsx';
+import { textOf } from '../../format/text-of.ts';
+import { texts } from '../../i18n/texts.ts';
+import { NewPasswordField } from '../profile/credential-fields.tsx';
+import { AuthForm, AuthError } from './auth-form.tsx';
+import { describeAuthError } from './auth-errors.ts';
+
+const USERNAME_PATTERN = '[a-z0-9][a-z0-9._\\-]{0,31}';
+
+interface SignUpFormProps {
+  /** Invitation code; undefined for open sign-up. */
+  readonly code: string | undefined;
+  readonly provider: string | undefined;
+  readonly canSend: boolean;
+}
+
+export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
+  const { signIn: t, people, profile } = texts.value;
+  const [ssoProblem, setSsoProblem] = useState<string>();
+  const messages = { unauthorized: t.refused['invitation-invalid'], 'account-exists': t.usernameTaken };
+  const registrationOf = (data: FormData) => ({ code, handle: textOf(data, 'handle'), name: textOf(data, 'name') });
+  const submit = async (data: FormData): Promise<void> => {
+    const email = textOf(data, 'email').trim() || undefined;
+    await join({ ...registrationOf(data), email, password: textOf(data, 'password') });
+    if (email !== undefined) tell(canSend ? profile.confirmationSent : profile.pendingNoChannel);
+  };
+  const joinWithSso = async (form: HTMLFormElement | null): Promise<void> => {
+    if (form === null) return;
+    const required = form.querySelectorAll<HTMLInputElement>('[name=name], [name=handle]');
+    if (![...required].every((input) => input.reportValidity())) return;
+    try {
+      const body = registrationOf(new FormData(form));
+      location.assign((await request(ssoRedirectSchema, '/v1/accounts/join/sso', { method: 'POST', body })).data.url);
+    } catch (error) {
+      setSsoProblem(describeAuthError(error, messages));
+    }
+  };
+  return (
+    <AuthForm title={t.joinTitle} action={t.join} submit={submit} messages={messages}>
+      {code !== undefined && <InvitationGrant code={code} />}
+      <label class="field">
+        {people.name} <input class="input" name="name" autocomplete="name" maxLength={100} required />
+      </label>
+      <label class="field">
+        {t.username}{' '}
+        <input
+          class="input"
+          name="handle"
+          autocomplete="username"
+          autocapitalize="none"
+          pattern={USERNAME_PATTERN}
+          required
+        />
+        <small>{t.usernameHint}</small>
+      </label>
+      {provider !== undefined && (
+        <>
+          <AuthError text={ssoProblem} />
+          <button type="button" class="btn" onClick={(event) => void joinWithSso(event.currentTarget.form)}>
+            {t.joinWithProvider(provider)}
+          </button>
+          <p class="or">{t.orPassword}</p>
+        </>
+      )}
+      <label class="field">
+        {t.email} <input class="input" name="email" inputMode="email" autocomplete="email" />
+        <small>{t.emailHint}</small>
+      </label>
+      <NewPasswordField label={t.password} />
+    </AuthForm>
+  );
+}
+
+function InvitationGrant({ code }: { readonly code: string }) {
+  const { signIn: t, people } = texts.value;
+  const [preview, setPreview] = useState<InvitationPreview>();
+  useEffect(() => {
+    request(invitationPreviewSchema, '/v1/accounts/join/preview', { method: 'POST', body: { code } }).then(
+      ({ data }) => setPreview(data),
+      // Submitting the form reports an invalid invitation.
+      () => setPreview(undefined),
+    );
+  }, [code]);
+  if (preview === undefined) return null;
+  const zones = preview.zones?.map(({ name }) => name).join(', ') ?? people.everywhere;
+  return <p>{t.invitationGrant(people.role[preview.role], zones || people.nowhere)}</p>;
+}

@@ -1,0 +1,23 @@
+import { signIn } from '../../api/session.ts';
+import { textOf } from '../../format/text-of.ts';
+import { texts } from '../../i18n/texts.ts';
+import { AuthForm } from './auth-form.tsx';
+
+/** Asks for the two-factor code after a password, link or single sign-on. */
+export function TwoFactorForm({ challenge }: { readonly challenge: string }) {
+  const { signIn: t, people } = texts.value;
+  const submit = (data: FormData) => signIn({ method: 'code', challenge, code: textOf(data, 'code') });
+  return (
+    <AuthForm
+      title={t.codeTitle}
+      action={people.send}
+      submit={submit}
+      messages={{ unauthorized: t.codeExpired, 'code-wrong': t.codeWrong }}
+    >
+      <label class="field">
+        {people.code} <input class="input code" name="code" autocomplete="one-time-code" required />
+        <small>{t.codeHint}</small>
+      </label>
+    </AuthForm>
+  );
+}
