@@ -50,11 +50,11 @@ test('the console shows a zone admin accurate, readable labels', async () => {
   await using browser = await openConsoleBrowser(api.url, 'full');
   const page = await browser.open(`/settings/people#welcome=${await api.createLink('north-admin')}`);
   await page.waitForSelector('.tokens tbody tr');
-  assert.match(await textOf(page, '.tokens tbody tr'), /Do everything, same zones as north-admin/);
+  assert.match(await textOf(page, '.tokens tbody tr'), /Full access, same zones as north-admin/);
 
   const id = await raiseQuake(platform, { origin: PLACES.south, magnitude: 7 });
   await browser.go(page, `/alerts/${id}`);
-  await says(page, '1 device outside your zones triggered');
+  await says(page, '1 station outside your zones triggered');
   assert.doesNotMatch(await textOf(page, 'main'), /Outside your zones/);
   const isOverprinted = `[...document.querySelectorAll('.section text.name')].some(
     (name) => name.getBoundingClientRect().right > name.nextElementSibling.getBoundingClientRect().left)`;
