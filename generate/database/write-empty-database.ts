@@ -9,10 +9,10 @@ import { INITIALISED_MARKER_FILE, openWithPostgis } from '../../runtime/database
 import { runMain } from '../../runtime/process/failure.ts';
 
 const OUTPUT = 'runtime/database/empty-database.tar.br';
-/** As far back as it finds the same again: template databases are copies of each other. */
+/** A large Brotli window, because the template databases are copies of each other. */
 const WINDOW_BITS = 24;
 
-/** Answers the only segment of the write-ahead log that the database needs to open again. */
+/** Creates the database and returns the only WAL segment that it needs to reopen. */
 async function fillDatabase(dataDir: string): Promise<string> {
   // A recycled segment would keep its old content.
   const startParams = [...PGlite.defaultStartParams, '-c', 'wal_recycle=off'];

@@ -27,17 +27,17 @@ const documentSchema = z.looseObject({ paths: z.record(z.string(), z.record(z.st
 
 export type ApiDocument = z.output<typeof documentSchema>;
 
-/** Stands for stores that nobody asks: routes only keep what they are given until a request comes. */
-const unasked: unknown = new Proxy(() => undefined, {
-  get: (_target, name) => (typeof name === 'symbol' || name === 'then' ? undefined : unasked),
-  apply: () => unasked,
+/** Stub for all stores: routes do not use them until a request arrives. */
+const stub: unknown = new Proxy(() => undefined, {
+  get: (_target, name) => (typeof name === 'symbol' || name === 'then' ? undefined : stub),
+  apply: () => stub,
 });
 
-/** What the API serves at `/docs/json`, made without a store or a port. */
+/** Builds the OpenAPI document served at `/docs/json`, without any store or port. */
 export async function createApiDocument(): Promise<ApiDocument> {
   const server = await createServer(pino({ enabled: false }));
   await describeApi(server);
-  const stores = unasked as never;
+  const stores = stub as never;
   const operations = new Operations(server, stores);
   addSessionRoutes(operations, stores);
   addProfileRoutes(operations, stores, stores);

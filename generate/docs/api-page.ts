@@ -36,7 +36,7 @@ A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rig
   zones that it sees.
 `;
 
-/** What a caller wants to know beyond the words of the code. */
+/** Explanations for the error codes that are not self-explanatory. */
 const MEANINGS: Partial<Record<OperatorRefusalCode, string>> = {
   forbidden: 'your role or zones do not allow it',
   'not-found': 'it does not exist, or lies outside your zones',
@@ -82,7 +82,7 @@ function describeCodes(): readonly string[] {
   return ['## Error codes', '', '| code | status | meaning |', '| --- | --- | --- |', ...rows, ''];
 }
 
-/** docs/api.md as the routes and refusals say it. */
+/** Generates docs/api.md from the routes and error codes. */
 export async function createApiPage(): Promise<string> {
   const { paths } = await createApiDocument();
   const requests = Object.entries(paths).flatMap(([path, methods]) =>

@@ -4,33 +4,36 @@ import { allowUnknownFields } from '../../contracts/api/open-schema.ts';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-interface Described {
+interface MessageSummary {
   readonly type: string;
   readonly summary: string;
 }
 
-const FROM_CLIENT: readonly Described[] = [
-  { type: 'authenticate', summary: 'A token (JWT, ES256). Also later, to go on with a new one.' },
+const FROM_CLIENT: readonly MessageSummary[] = [
+  { type: 'authenticate', summary: 'Presents a token (JWT, ES256). Send it again to renew.' },
   {
     type: 'subscribe',
-    summary: 'What the client wants, in place of what it wanted before. With `resume`, what it missed comes first.',
+    summary: 'Sets the filters, replacing earlier ones. With `resume`, missed transitions are sent first.',
   },
-  { type: 'resume', summary: 'Where the client stood; with the filters that there are, or everything that is actual.' },
+  {
+    type: 'resume',
+    summary: 'Resumes from a cursor with the current filters, or with all Actual alerts if none are set.',
+  },
 ];
 
-const FROM_SERVER: readonly Described[] = [
-  { type: 'hello', summary: 'The first message: where the stream is, and what the server expects of a client.' },
-  { type: 'authenticated', summary: 'The token is good until then.' },
-  { type: 'subscribed', summary: 'The filters are set; alerts come from behind this cursor on.' },
-  { type: 'live', summary: 'Everything that was missed has been sent.' },
+const FROM_SERVER: readonly MessageSummary[] = [
+  { type: 'hello', summary: 'The first message: the current stream position and the requirements for clients.' },
+  { type: 'authenticated', summary: 'The token was accepted; includes its expiry time.' },
+  { type: 'subscribed', summary: 'The filters are set; alerts after this cursor follow.' },
+  { type: 'live', summary: 'All missed transitions have been sent.' },
   { type: 'alert', summary: 'One transition of an alert.' },
-  { type: 'gap', summary: 'Transitions may be missing: ask GET /v1/alerts/active.' },
-  { type: 'heartbeat', summary: 'The connection lives; `live` tells whether the server hears what is decided.' },
-  { type: 'reconnect', summary: 'The server is about to end the connection: come back after this time.' },
-  { type: 'error', summary: 'What was wrong. The connection may end after it.' },
+  { type: 'gap', summary: 'Transitions may be missing: resynchronise with GET /v1/alerts/active.' },
+  { type: 'heartbeat', summary: 'Keep-alive; `live` shows whether the server is connected to the alert stream.' },
+  { type: 'reconnect', summary: 'The server is about to close the connection; reconnect after the given delay.' },
+  { type: 'error', summary: 'Describes an error. The connection may close afterwards.' },
 ];
 
-/** AsyncAPI 3.0 of `/ws/alerts`, made from the schemas that the server and its tests use. */
+/** Generates the AsyncAPI 3.0 document for `/ws/alerts` from the message schemas. */
 export function createAsyncApi(): JsonSchema {
   const messages = [
     ...FROM_CLIENT.map((message) => [message, 'input', clientMessageSchema] as const),
@@ -46,19 +49,18 @@ export function createAsyncApi(): JsonSchema {
     [...clientMessageSchema.options, ...serverMessageSchema.options].map(({ shape }) => shape.type.value),
   );
   if (known.size !== messages.length) throw new Error('a message of the contract is not described');
-  const reference = ({ type }: Described): JsonSchema => ({ $ref: `#/channels/alerts/messages/${type}` });
+  const reference = ({ type }: MessageSummary): JsonSchema => ({ $ref: `#/channels/alerts/messages/${type}` });
   return {
     asyncapi: '3.0.0',
     info: {
       title: 'Telltale alerts',
       version: '1.0.0',
-      description:
-        'Alerts of Telltale over WebSocket: filtered, resumed, each once. docs/alerts.md tells how to use it.',
+      description: 'Telltale alerts over WebSocket, with filters, resumption and no duplicates. See docs/alerts.md.',
       license: { name: 'Apache-2.0' },
     },
     defaultContentType: 'application/json',
     servers: {
-      local: { host: '127.0.0.1:8081', protocol: 'ws', description: 'What npm start runs.' },
+      local: { host: '127.0.0.1:8081', protocol: 'ws', description: 'The local platform of npm start.' },
     },
     channels: {
       alerts: {
@@ -66,7 +68,7 @@ export function createAsyncApi(): JsonSchema {
         title: 'Alerts',
         description:
           `Subprotocol ${SUBPROTOCOL}. A token may come in the first message, or in the handshake as a subprotocol ` +
-          '"bearer.<token>" beside it; never in the address.',
+          '"bearer.<token>" next to it; never in the URL.',
         messages: Object.fromEntries(messages.map(([type]) => [type, { $ref: `#/components/messages/${type}` }])),
         bindings: { ws: { method: 'GET', bindingVersion: '0.1.0' } },
       },
@@ -75,13 +77,13 @@ export function createAsyncApi(): JsonSchema {
       tell: {
         action: 'receive',
         channel: { $ref: '#/channels/alerts' },
-        summary: 'What a client says.',
+        summary: 'Messages from the client.',
         messages: FROM_CLIENT.map(reference),
       },
       listen: {
         action: 'send',
         channel: { $ref: '#/channels/alerts' },
-        summary: 'What the server says.',
+        summary: 'Messages from the server.',
         messages: FROM_SERVER.map(reference),
       },
     },

@@ -3,27 +3,26 @@ import { createProgram } from '../../cli/program.ts';
 
 const HEAD = `# Commands
 
-\`telltale\` does everything that an operator does. Run it as \`npx --no-install telltale\` in a clone, and as \`node dist/cli/main.js\` where only the build
-is. \`telltale <command> --help\` shows the same as this page, which \`npm run docs:commands\` writes from the code.
+\`telltale\` does everything that an operator does. Run it as \`npx --no-install telltale\` in a clone, and as \`node dist/cli/main.js\` in a built installation. \`telltale <command> --help\` shows the same as this page, which \`npm run docs:commands\` writes from the code.
 
-- **Which platform?** The one that runs in this folder, or the one that \`DATABASE_URL\` and \`REDIS_URL\` name. In the second case \`send\` also
+- **Which platform?** The one running in this folder, or the one that \`DATABASE_URL\` and \`REDIS_URL\` name. In the second case \`send\` also
   needs \`TELLTALE_INGEST_URL\` or \`--url\`, and \`alerts tail\` needs \`TELLTALE_ALERTS_URL\` or \`--url\`.
 - **\`--json\`** works with every command and prints one JSON object (\`alerts tail\` and \`devices export\`: one a line).
-- **Exit codes**: 0 done, 1 refused or failed, 2 wrong command line.
+- **Exit codes**: 0 success, 1 rejected or failed, 2 usage error.
 - **Durations** are \`90s\`, \`30m\`, \`1h\` or \`7d\`.
 - **Files** may be UTF-8, or UTF-16 with a byte order mark as Windows writes them, gzipped or not.
-- A command that changes devices, keys, rules or zones returns once all services know the change, if it knows \`REDIS_URL\`.
-- \`npm run admin\`, \`dlq\`, \`token\`, \`backtest\` and \`migrate\` still work under the names that they had before \`telltale\`.
+- A command that changes devices, keys, rules or zones waits until all services have the change, provided it has \`REDIS_URL\`.
+- \`npm run admin\`, \`dlq\`, \`token\`, \`backtest\` and \`migrate\` are legacy entry points that predate \`telltale\`.
 `;
 
-/** What every command has. */
+/** Options that every command has. */
 const COMMON = new Set(['--json', '--help']);
 
 const cell = (text: string): string => text.replaceAll('|', String.raw`\|`);
 const sentence = (text: string): string =>
   `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`;
 
-/** From its help, where commander keeps them. */
+/** Extracts the examples from the help text, because Commander does not expose them. */
 function findExamples(command: Command): readonly string[] {
   let help = '';
   command.configureOutput({ writeOut: (text) => (help += text) }).outputHelp();
@@ -62,7 +61,7 @@ function describeCommand(command: Command, path: string): readonly string[] {
   ];
 }
 
-/** docs/commands.md as the command line says it. */
+/** Generates docs/commands.md from the command definitions. */
 export function createCommandsPage(): string {
   const sections = createProgram().commands.flatMap((command) => {
     const isGroup = command.commands.length > 0;

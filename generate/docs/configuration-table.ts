@@ -9,22 +9,22 @@ const TABLE_HEAD = ['| variable | part | default | meaning |', '| --- | --- | --
 const BEGIN = '<!-- Written by "npm run docs:configuration" from the schemas. -->';
 const END = '<!-- Until here. -->';
 
-export interface Setting {
+export interface SettingDescription {
   readonly name: string;
-  /** Of the services that know it; all of them is `all`. */
+  /** The services that read the setting, or `all`. */
   readonly part: string;
-  /** In words where it is not a constant. Undefined for none. */
+  /** The default, as a constant or a description; undefined if there is none. */
   readonly byDefault: { readonly text: string; readonly constant: boolean } | undefined;
   readonly meaning: string | undefined;
 }
 
-/** Every setting, in the order of the schemas: those that all services have, then service by service, the command line and `npm start`. */
-export function describeSettings(): readonly Setting[] {
+/** Lists all settings in schema order: common ones, then per service, the command line and `npm start`. */
+export function describeSettings(): readonly SettingDescription[] {
   const names = new Set(configurations.flatMap((each) => Object.keys(each.settings)));
   const settings = [...names].map((name) => {
-    const knowing = configurations.filter((each) => name in each.settings);
-    const part = knowing.length === configurations.length ? 'all' : knowing.map((each) => each.name).join(', ');
-    return describe(name, part, knowing[0]?.settings[name]);
+    const readers = configurations.filter((each) => name in each.settings);
+    const part = readers.length === configurations.length ? 'all' : readers.map((each) => each.name).join(', ');
+    return describe(name, part, readers[0]?.settings[name]);
   });
   const dev = Object.entries(stackSettings)
     .filter(([name]) => name.startsWith(DEV_PREFIX))
@@ -38,14 +38,14 @@ export function describeSettings(): readonly Setting[] {
   ];
 }
 
-function describe(name: string, part: string, schema: unknown): Setting {
+function describe(name: string, part: string, schema: unknown): SettingDescription {
   const type = schema as z.ZodType;
   const { description, defaultText } = type.meta() ?? {};
   const { success, data } = type.safeParse(undefined);
   return { name, part, byDefault: parseDefault(success ? defaultText : 'required', data), meaning: description };
 }
 
-function parseDefault(words: unknown, value: unknown): Setting['byDefault'] {
+function parseDefault(words: unknown, value: unknown): SettingDescription['byDefault'] {
   if (typeof words === 'string') return { text: words, constant: false };
   const isConstant = typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
   return isConstant ? { text: String(value), constant: true } : undefined;
@@ -59,7 +59,7 @@ function createTable(): string {
   return [...TABLE_HEAD, ...rows].join('\n');
 }
 
-/** The page with the table of settings as the schemas say it, and everything else as it is. */
+/** Replaces the generated settings table in the page. */
 export function withConfigurationTable(page: string): string {
   const begin = page.indexOf(BEGIN);
   const end = page.indexOf(END);

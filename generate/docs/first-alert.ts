@@ -7,7 +7,7 @@ import { readTerminals } from './readme-terminals.ts';
 import { stabilize } from './stable-text.ts';
 import { openTerminal } from './terminal.ts';
 
-/** The embedded database alone is compiled for ten seconds of a core that nobody else uses. */
+/** Generous, because the embedded database alone needs ten seconds of an idle core to start. */
 const READY_DEADLINE_MS = 180_000;
 const LISTENING_DEADLINE_MS = 60_000;
 const START = 'npm start -- --no-sim';
@@ -21,21 +21,20 @@ const DEFAULT_PORTS = {
 };
 
 /**
- * The page docs/first-alert.md: what the commands of the README print on a platform of its own, which is gone afterwards.
- *
- * @param settings of that platform, where it is not to be as it is for whoever follows the README
+ * Generates docs/first-alert.md by running the README's commands on a temporary platform.
+ * @param settings overrides for that platform's default settings
  */
 export async function writeFirstAlert(
   readme: string,
   settings: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   const [listen = [], act = []] = readTerminals(readme);
-  // In the project, where npx finds the program; out of the way of what its user has there.
+  // Inside the project so that npx finds the program, but in a folder that is separate from the user's files.
   await mkdir('.telltale', { recursive: true, mode: 0o700 });
   const folder = await mkdtemp(join(process.cwd(), '.telltale', 'transcript-'));
-  const desk = join(folder, 'desk');
-  await mkdir(desk);
-  await symlink(resolve('examples'), join(desk, 'examples'));
+  const workFolder = join(folder, 'desk');
+  await mkdir(workFolder);
+  await symlink(resolve('examples'), join(workFolder, 'examples'));
   await using guard = openProcessGuard();
   try {
     const { environment, ports } = await choosePorts(join(folder, 'platform'));
@@ -43,9 +42,9 @@ export async function writeFirstAlert(
       openTerminal({ name, commands, cwd, environment: { ...environment, ...more } }, guard);
     await using platform = await open('npm start', [START], process.cwd(), settings);
     await platform.until(/^Ctrl-C stops everything\.$/m, READY_DEADLINE_MS);
-    await using listener = await open('the second terminal', listen, desk);
+    await using listener = await open('the second terminal', listen, workFolder);
     await listener.until(/^listening to /m, LISTENING_DEADLINE_MS);
-    await using actor = await open('the third terminal', act, desk);
+    await using actor = await open('the third terminal', act, workFolder);
     await actor.ended();
     await listener.until(/ raised /, LISTENING_DEADLINE_MS);
     await listener.interrupt();

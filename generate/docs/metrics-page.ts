@@ -10,7 +10,7 @@ interface Section {
   readonly register: (registry: Registry) => unknown;
 }
 
-/** What `metrics.ts` of every service exports beside its own use. */
+/** The export that each service's `metrics.ts` provides for this generator. */
 interface MetricsModule {
   readonly registerUnread: (registry: Registry) => void;
 }
@@ -25,7 +25,7 @@ const SERVICE_SECTIONS: readonly Section[] = await Promise.all(
 
 const SECTIONS: readonly Section[] = [
   ...SERVICE_SECTIONS,
-  { title: 'Logins of the broker', register: (registry) => new LoginsMetrics(registry) },
+  { title: 'Broker logins', register: (registry) => new LoginsMetrics(registry) },
   { title: 'Every service', register: (registry) => new RedisMetrics(registry) },
   { title: 'Node.js', register: (registry) => collectDefaultMetrics({ register: registry }) },
 ];
@@ -34,8 +34,7 @@ const TABLE_HEAD = ['| metric | type | labels | meaning |', '| --- | --- | --- |
 
 const HEAD = `# Metrics
 
-Each service answers \`/metrics\` on its admin port in the text format of Prometheus. Every metric has the label \`service\`; what else it is
-told by stands here. Durations are in seconds, sizes in bytes; counters end in \`_total\` and begin anew with the process. No label
+Each service serves \`/metrics\` on its admin port in the Prometheus text format. Every metric has the label \`service\`; its other labels are listed here. Durations are in seconds, sizes in bytes; counters end in \`_total\` and reset when the process restarts. No label
 names a device, a person or an address.
 
 [deploy/prometheus](../deploy/prometheus) scrapes them and has rules for alerts, [deploy/grafana](../deploy/grafana) shows them, and
@@ -50,10 +49,10 @@ export interface MetricDescription {
   readonly help: string;
 }
 
-/** What prom-client keeps of a metric, more than its types tell. */
+/** Fields that prom-client has on a metric but omits from its types. */
 const metricSchema = z.object({ name: z.string(), help: z.string(), labelNames: z.array(z.string()) });
 
-/** By name. */
+/** Describes a section's metrics, sorted by name. */
 function describe({ register }: Section): readonly MetricDescription[] {
   const registry = new Registry();
   register(registry);
@@ -71,7 +70,7 @@ interface DescribedSection {
   readonly metrics: readonly MetricDescription[];
 }
 
-/** What several services measure is in the section of the first of them. */
+/** A metric shared by several services is listed under the first. */
 function describeSections(): readonly DescribedSection[] {
   const seen = new Set<string>();
   return SECTIONS.map((section) => {
@@ -81,19 +80,19 @@ function describeSections(): readonly DescribedSection[] {
   });
 }
 
-/** docs/metrics.md as the code says it. */
+/** Generates docs/metrics.md from the registered metrics. */
 export function createMetricsPage(): string {
   const sections = describeSections().map(({ title, metrics }) => {
     const rows = metrics.map(({ name, type, labels, help }) => {
-      const told = labels.map((label) => `\`${label}\``).join(', ');
-      return `| \`${name}\` | ${type} | ${told} | ${help} |`;
+      const labelList = labels.map((label) => `\`${label}\``).join(', ');
+      return `| \`${name}\` | ${type} | ${labelList} | ${help} |`;
     });
     return [`## ${title}`, '', ...TABLE_HEAD, ...rows, ''].join('\n');
   });
   return `${HEAD}\n${sections.join('\n')}`;
 }
 
-/** All there are. */
+/** Describes the metrics of all services. */
 export function describeMetrics(): readonly MetricDescription[] {
   return describeSections().flatMap(({ metrics }) => metrics);
 }

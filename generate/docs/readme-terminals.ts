@@ -3,7 +3,7 @@ import { CommandFailure } from '../../runtime/process/failure.ts';
 const SECTION = /^## Your own device\n(.*?)^## /ms;
 const BLOCK = /^```sh\n(.*?)^```$/gms;
 
-/** The commands of the README that lead to a first alert: one list for each terminal, one command a line. */
+/** Extracts the README's first-alert commands, one list per terminal. */
 export function readTerminals(readme: string): readonly (readonly string[])[] {
   const [, section = ''] = SECTION.exec(readme) ?? [];
   const terminals = [...section.matchAll(BLOCK)].map(([, block = '']) => block.trimEnd().split('\n'));

@@ -5,7 +5,7 @@ import { startProcess, type RunningProcess } from '../../runtime/process/running
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 
 const STOP_DEADLINE_MS = 20_000;
-/** Before what a command prints. */
+/** Separator printed before each command's output. */
 const BORDER = '\u001e';
 
 export interface TerminalOptions {
@@ -15,8 +15,8 @@ export interface TerminalOptions {
   readonly environment: NodeJS.ProcessEnv;
 }
 
-/** A shell in which somebody types commands one after the other, until one of them fails. */
-export class Terminal {
+/** A shell that runs commands in sequence, stopping at the first failure, and records a transcript. */
+export class ScriptedTerminal {
   readonly #commands: readonly string[];
   readonly #lines: readonly string[];
   readonly #running: RunningProcess;
@@ -31,26 +31,26 @@ export class Terminal {
     await waitUntilReady(this.#running, () => Promise.resolve(pattern.test(this.#lines.join('\n'))), deadlineMs);
   }
 
-  /** Until its last command has ended, which must be a success. */
+  /** Waits for the last command; throws if it fails. */
   async ended(): Promise<void> {
     const { code } = await this.#running.exited;
     if (code !== 0) throw this.#running.failure(`ended with ${code ?? 'a signal'}`);
   }
 
-  /** Ctrl-C: everything that runs in it is told. */
+  /** Simulates Ctrl-C by sending SIGINT to the process group. */
   async interrupt(): Promise<void> {
     if (this.#running.hasExited) throw new CommandFailure(`${this.#running.name} has ended by itself`);
     process.kill(-this.#running.pid, 'SIGINT');
-    const insist = setTimeout(() => process.kill(-this.#running.pid, 'SIGKILL'), STOP_DEADLINE_MS);
+    const killTimer = setTimeout(() => process.kill(-this.#running.pid, 'SIGKILL'), STOP_DEADLINE_MS);
     await this.#running.exited;
-    clearTimeout(insist);
+    clearTimeout(killTimer);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     if (!this.#running.hasExited) await this.interrupt();
   }
 
-  /** What one would see: each command behind a prompt, and what it has printed. */
+  /** Each command after a prompt, followed by its output. */
   get transcript(): string {
     const [, ...outputs] = `${this.#lines.join('\n')}\n`.split(`${BORDER}\n`);
     return this.#commands.map((command, index) => `$ ${command}\n${outputs[index] ?? ''}`).join('');
@@ -60,7 +60,7 @@ export class Terminal {
 export async function openTerminal(
   { name, commands, cwd, environment }: TerminalOptions,
   guard: ProcessGuard,
-): Promise<Terminal> {
+): Promise<ScriptedTerminal> {
   const lines: string[] = [];
   const script = ['set -e', 'exec 2>&1', ...commands.map((command) => `echo '${BORDER}'\n${command}`)].join('\n');
   const running = await startProcess(
@@ -74,5 +74,5 @@ export async function openTerminal(
     },
     guard,
   );
-  return new Terminal(commands, lines, running);
+  return new ScriptedTerminal(commands, lines, running);
 }

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { createApiPage } from './api-page.ts';
 
-/** Writes docs/api.md anew; a test fails while it is not what the routes say. */
+/** Regenerates docs/api.md; a test fails if it is out of date. */
 writeFileSync('docs/api.md', await createApiPage());

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { createCommandsPage } from './commands-page.ts';
 
-/** Writes docs/commands.md anew; a test fails while it is not what the command line says. */
+/** Regenerates docs/commands.md; a test fails if it is out of date. */
 writeFileSync('docs/commands.md', createCommandsPage());

@@ -3,5 +3,5 @@ import { withConfigurationTable } from './configuration-table.ts';
 
 const PAGE = 'docs/configuration.md';
 
-/** Writes the table of settings anew; a test fails while it is not what the schemas say. */
+/** Regenerates the settings table; a test fails if it is out of date. */
 writeFileSync(PAGE, withConfigurationTable(readFileSync(PAGE, 'utf8')));

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { createMetricsPage } from './metrics-page.ts';
 
-/** Writes docs/metrics.md anew; a test fails while it is not what the code says. */
+/** Regenerates docs/metrics.md; a test fails if it is out of date. */
 writeFileSync('docs/metrics.md', createMetricsPage());

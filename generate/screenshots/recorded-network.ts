@@ -12,7 +12,7 @@ import { Registry } from '../../tests/support/registry.ts';
 
 const RULES = 'deploy/rules/earthquake.json';
 
-/** Where OpenEEW has its devices, by the id that they have in a replay. */
+/** Town names of the OpenEEW stations, by replay device id. */
 const NAMES: Readonly<Record<string, string>> = {
   'openeew-000': 'Mexico City',
   'openeew-001': 'Puerto Ángel',
@@ -29,8 +29,8 @@ const NAMES: Readonly<Record<string, string>> = {
   'openeew-023': 'Zihuatanejo',
 };
 
-/** Devices that recorded nothing that day. */
-const SILENT = [
+/** Stations that recorded nothing that day and so appear offline. */
+const OFFLINE = [
   { id: 'openeew-004', name: 'Pinotepa Nacional', lat: 16.35, lon: -98.05 },
   { id: 'openeew-016', name: 'Río Grande', lat: 16.01, lon: -97.45 },
 ] as const;
@@ -64,7 +64,7 @@ function drawZones(): readonly ParsedZone[] {
   });
 }
 
-/** Registers what a replay needs as its owners would have: with names and zones, and for alerts that are meant. */
+/** Registers a replay's devices like a real installation: with names, zones and the Actual status. */
 export async function registerNetwork(
   { databaseUrl: url, redisUrl }: { readonly databaseUrl: string; readonly redisUrl: string },
   manifest: string,
@@ -76,12 +76,12 @@ export async function registerNetwork(
     for (const place of PLACES) valueOf(await addPlace({ database }, ADMIN, place));
     const recorded = parseManifest(manifest).map((device) => ({ ...device, status: 'Actual' as const }));
     const isRecorded = (id: string): boolean => recorded.some((device) => device.id === id);
-    const silent = SILENT.filter(({ id }) => !isRecorded(id));
+    const offline = OFFLINE.filter(({ id }) => !isRecorded(id));
     await registry.registerDevices([
       ...recorded,
-      ...silent.map(({ id, lat, lon }) => deviceRegistration(id, { position: { lat, lon } })),
+      ...offline.map(({ id, lat, lon }) => deviceRegistration(id, { position: { lat, lon } })),
     ]);
-    for (const { id, name } of silent) await registry.describeDevice(id, { name });
+    for (const { id, name } of offline) await registry.describeDevice(id, { name });
     for (const [id, name] of Object.entries(NAMES)) if (isRecorded(id)) await registry.describeDevice(id, { name });
     await untilProjected(redisUrl, await registry.applyRules(readRules(RULES)));
   } finally {

@@ -17,14 +17,13 @@ const STOP_DEADLINE_MS = 20_000;
 const CONSOLE = /^Console {2}(http\S+)$/;
 
 export interface ReplayedPlatform extends AsyncDisposable {
-  /** Signs in, once. */
+  /** One-time sign-in link. */
   readonly link: string;
 }
 
 /**
- * `npm start` on stores of its own, whose devices measure what was recorded.
- *
- * @param skipS how much of the recording is left out
+ * Runs `npm start` on private stores and replays a recording into it.
+ * @param skipS seconds to skip at the start of the recording
  */
 export async function replayOnPlatform(
   recording: string,
@@ -55,11 +54,11 @@ export async function replayOnPlatform(
         resources.defer('start', async () => {
           await running.stop(STOP_DEADLINE_MS);
         });
-        void running.exited.then(() => reject(running.failure('ended by itself')));
+        void running.exited.then(() => reject(running.failure('exited unexpectedly')));
       }, reject);
     });
     const run = await loadRunFile(folder);
-    if (run === undefined) throw new Error('the platform does not say where it is');
+    if (run === undefined) throw new Error('the platform wrote no run file');
     const [fleet, manifest] = [join(folder, 'fleet'), join(folder, 'manifest.json')];
     const simulator = { ...program, env: withoutTelltaleSettings(process.env), name: 'firmware-sim' };
     const main = compiledProgram('firmware-sim/main.js');

@@ -3,17 +3,20 @@ import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
 import { says, untilLoaded, wear, type ConsoleBrowser } from '../../tests/support/console-browser.ts';
 
-const LOOKS = [
+const VARIANTS = [
   { name: 'light', theme: 'light', width: 1440, height: 900 },
   { name: 'dark', theme: 'dark', width: 1440, height: 900 },
   { name: 'phone', theme: 'light', width: 390, height: 844 },
   { name: 'phone-dark', theme: 'dark', width: 390, height: 844 },
 ] as const;
-/** Of places, on the first page: the wave has passed some and is on its way to others. */
+/** Delay after which the overview shows the wave past some places and approaching others. */
 const WAVE_PASSES_MS = 20_000;
 
-/** Each page in each look, as `<page>-<look>.png`, while an earthquake is new. @param only besides the first; all by default */
-export async function takePictures(
+/**
+ * Captures each page in each theme and size as `<page>-<variant>.png` during a new earthquake.
+ * @param only pages to capture in addition to the overview; all by default
+ */
+export async function takeScreenshots(
   browser: ConsoleBrowser,
   page: Page,
   folder: string,
@@ -21,11 +24,11 @@ export async function takePictures(
 ): Promise<void> {
   await mkdir(folder, { recursive: true });
   await page.emulateTimezone('America/Mexico_City');
-  // Nobody looks until the wave has passed.
+  // Wait for the alert, then for the wave to spread.
   await wear(page, 'light');
   await says(page, 'Earthquake near');
   await new Promise((resolve) => setTimeout(resolve, WAVE_PASSES_MS));
-  await take(page, 'now', folder);
+  await capture(page, 'now', folder);
   const alert = String(await page.evaluate(`document.querySelector('.alarm h2 a').pathname`));
   const device = '/devices/openeew-006';
   for (const [name, path] of [
@@ -41,24 +44,24 @@ export async function takePictures(
   ] as const) {
     if (only?.includes(name) === false) continue;
     await browser.load(page, path);
-    // What was measured is kept a while after it.
+    // Waveform evidence is saved some time after the alert.
     if (name === 'alert') await page.waitForSelector('.votes li svg path.trace');
-    await take(page, name, folder);
+    await capture(page, name, folder);
   }
 }
 
-async function take(page: Page, name: string, folder: string): Promise<void> {
-  for (const { name: look, theme, width, height } of LOOKS) {
+async function capture(page: Page, name: string, folder: string): Promise<void> {
+  for (const { name: variant, theme, width, height } of VARIANTS) {
     await wear(page, theme);
     await page.setViewport({ width, height });
-    // A map fits its view when it loads, so each size needs a load of its own.
+    // Maps fit their view on load, so reload for each size.
     if (theme === 'light') await page.reload();
     await untilLoaded(page);
     // Not `fullPage`, which resizes the page while it is captured and leaves maps half drawn.
     const pageHeight = Number(await page.evaluate('document.documentElement.scrollHeight'));
     if (name !== 'now') await page.setViewport({ width, height: Math.max(height, pageHeight) });
-    // For the tiles of a map. A live page may never come to rest.
+    // Wait for map tiles. A live page may never be idle, so ignore the timeout.
     await page.waitForNetworkIdle({ idleTime: 300, concurrency: 1, timeout: 5000 }).catch(() => undefined);
-    await page.screenshot({ path: join(folder, `${name}-${look}.png`) });
+    await page.screenshot({ path: join(folder, `${name}-${variant}.png`) });
   }
 }

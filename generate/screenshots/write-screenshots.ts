@@ -6,14 +6,14 @@ import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { openConsoleBrowser } from '../../tests/support/console-browser.ts';
 import { replayOnPlatform } from './replayed-platform.ts';
-import { takePictures } from './take-pictures.ts';
+import { takeScreenshots } from './take-pictures.ts';
 
 const USAGE =
   'npm run docs:screenshots -- --replay <recording> [--skip <seconds>] [--out <folder>] [--readme <file>] [--pages <name,...>]';
 
 /**
- * Pictures of the console while devices measure an earthquake that was recorded. Before it they need 20 s to learn what is quiet: the rest
- * can be skipped.
+ * Takes console screenshots while replaying a recorded earthquake. Detectors need 20 s of quiet before it for their
+ * baselines; anything earlier can be skipped.
  */
 await runMain(async () => {
   const text = { type: 'string' } as const;
@@ -28,7 +28,7 @@ await runMain(async () => {
     const { origin } = new URL(platform.link);
     await using browser = await openConsoleBrowser(origin, 'full');
     const page = await browser.open(platform.link);
-    await takePictures(browser, page, out, values.pages?.split(','));
+    await takeScreenshots(browser, page, out, values.pages?.split(','));
     if (browser.faults.length > 0) throw new CommandFailure(browser.faults.join('\n'));
     await mkdir(join(readme, '..'), { recursive: true });
     await copyFile(join(out, 'now-light.png'), readme);

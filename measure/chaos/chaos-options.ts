@@ -3,11 +3,11 @@ import { z } from 'zod';
 import { FSYNC_POLICIES } from '../../runtime/servers/start-redis.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 import { FAULTS } from './faults/faults.ts';
-import { PEOPLE_FAULTS } from './people/people-faults.ts';
+import { NOTIFIER_FAULTS } from './notifier/notifier-faults.ts';
 
-const NAMES = [...FAULTS, ...PEOPLE_FAULTS].map(({ name }) => name);
+const NAMES = [...FAULTS, ...NOTIFIER_FAULTS].map(({ name }) => name);
 
-/** There is one for each master. */
+/** Each master has one replica. */
 const WAIT_REPLICAS = ['0', '1'] as const;
 
 const optionsSchema = z.object({
@@ -33,33 +33,34 @@ const optionsSchema = z.object({
 });
 export type ChaosOptions = z.infer<typeof optionsSchema>;
 
-/** @throws CommandFailure with all that is wrong */
+/** @throws CommandFailure listing all invalid options */
 export function parseChaosOptions(argv: readonly string[]): ChaosOptions {
   const command = new Command('npm run chaos --')
-    .description('Breaks a platform under load in every way that one machine can stage, and counts what was lost.')
-    .option('--only <fault>', `this fault alone, or two at once (a+b): ${NAMES.join(', ')}`)
-    .option('--seed <n>', 'of the random pairs, and of what is random in a fault (default: 1)')
-    .option('--quick', 'shorter faults, no pairs: 6 minutes at most in place of 25')
-    .option('--embedded', 'the database of npm start in place of PostgreSQL; kills alone')
-    .option('--cluster', 'a Redis Cluster of three masters and three replicas in place of one Redis')
+    .description('Injects faults into a platform under load and counts lost readings and alerts.')
+    .option('--only <fault>', `inject only this fault, or two at once (a+b): ${NAMES.join(', ')}`)
+    .option('--seed <n>', 'random seed for fault pairs and timing (default: 1)')
+    .option('--quick', 'shorter faults, no pairs: at most 6 minutes instead of 25')
+    .option('--embedded', 'use the embedded database instead of PostgreSQL; kill faults only')
+    .option('--cluster', 'use a Redis Cluster with three masters and three replicas')
     .addOption(
-      new Option('--power-cut <fsync>', 'no faults: what a power cut takes from a Redis that syncs so').choices(
-        FSYNC_POLICIES,
-      ),
+      new Option(
+        '--power-cut <fsync>',
+        'instead of faults, measure data loss in a power cut with this appendfsync policy',
+      ).choices(FSYNC_POLICIES),
     )
     .addOption(
       new Option(
         '--failover <replicas>',
-        'no faults: what the failover of a Redis Cluster takes when ingest waits for so many replicas',
+        'instead of faults, measure data loss in a cluster failover when ingest waits for this many replicas',
       ).choices(WAIT_REPLICAS),
     )
-    .addOption(new Option('--json', 'the last line of the output is the result as JSON'));
+    .addOption(new Option('--json', 'print the result as JSON on the last line'));
   command.parse(argv);
   const parsed = optionsSchema.safeParse(command.opts());
   if (!parsed.success) throw new CommandFailure(z.prettifyError(parsed.error));
   const { cluster, embedded, powerCut, failover } = parsed.data;
   if ([cluster, embedded, powerCut !== undefined, failover !== undefined].filter(Boolean).length > 1) {
-    throw new CommandFailure('--cluster, --embedded, --power-cut and --failover go one at a time');
+    throw new CommandFailure('--cluster, --embedded, --power-cut and --failover are mutually exclusive');
   }
   return parsed.data;
 }

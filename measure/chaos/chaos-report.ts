@@ -1,22 +1,25 @@
-/** What became of one fault, or of a pair: an entry of the last line of `npm run chaos -- --json`. Readings, but for alerts. */
+/**
+ * Result of one fault or pair in the `npm run chaos -- --json` output. Counts are readings, except in the `alerts`
+ * fields.
+ */
 export interface FaultReport {
   readonly fault: string;
   readonly acknowledged: number;
   readonly stored: number;
   readonly lost: number;
-  /** Counted twice in a rollup, or in none. */
+  /** Readings counted twice in a rollup, or not at all. */
   readonly duplicated: number;
   readonly altered: number;
-  /** The longest time in which no device, over HTTP or over MQTT, was acknowledged anything. */
+  /** Longest period without any acknowledgement over HTTP or over MQTT. */
   readonly unavailable_s: number;
-  /** From the end of the fault until everything measured was acknowledged and stored. */
+  /** Time from the end of the fault until all readings were acknowledged and stored. */
   readonly recovered_s: number;
   readonly alerts: number;
   readonly alerts_missed: number;
   readonly alerts_doubled: number;
-  /** From a probe's reading to the transition that it caused, the longest; it includes the time in which nobody took it. */
+  /** Longest time from a probe reading to its transition, including time during which ingest was unavailable. */
   readonly slowest_alert_s: number;
-  /** What else must not be. */
+  /** Other violated invariants. */
   readonly problems: readonly string[];
 }
 
@@ -28,9 +31,9 @@ export interface ChaosReport {
   readonly alerts_missed: number;
   readonly alerts_doubled: number;
   readonly seed: number;
-  /** What was found when everything was compared once more after the last fault. */
+  /** Problems found by the final audit after the last fault. */
   readonly problems: readonly string[];
-  /** Faults that cannot be staged on this machine, with the reason. */
+  /** Faults that cannot be injected on this machine, with the reason. */
   readonly skipped: Readonly<Record<string, string>>;
 }
 
@@ -46,7 +49,7 @@ export function reportChaos(
   return {
     faults,
     lost: sum('lost'),
-    // Each comparison is of the whole store: a defect is found by all that come after it.
+    // Maximum, not sum: each audit covers the entire database, so later audits repeat earlier errors.
     duplicated: Math.max(0, ...faults.map(({ duplicated }) => duplicated)),
     altered: sum('altered'),
     alerts_missed: sum('alerts_missed'),
@@ -57,8 +60,8 @@ export function reportChaos(
   };
 }
 
-/** A run without load proves nothing. */
-export function isProven(report: ChaosReport): boolean {
+/** A run passes only if it had load, lost nothing and reported no problems. */
+export function isChaosRunPassed(report: ChaosReport): boolean {
   return (
     report.faults.length > 0 &&
     report.problems.length === 0 &&
@@ -80,11 +83,11 @@ const COLUMNS = [
   'alerts_doubled',
 ] as const;
 
-export function formatHeader(): string {
+export function formatFaultTableHeader(): string {
   return `| fault | ${COLUMNS.join(' | ')} | slowest alert s | unavailable s | recovered s |\n|${' --- |'.repeat(COLUMNS.length + 4)}`;
 }
 
-export function formatFault(report: FaultReport): string {
+export function formatFaultRow(report: FaultReport): string {
   const counts = COLUMNS.map((column) => report[column]).join(' | ');
   const row = `| ${report.fault} | ${counts} | ${report.slowest_alert_s} | ${report.unavailable_s} | ${report.recovered_s} |`;
   return [row, ...report.problems.map((problem) => `  problem: ${problem}`)].join('\n');

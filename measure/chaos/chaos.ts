@@ -5,18 +5,24 @@ import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { uniformAt } from '../../firmware-sim/random.ts';
 import { parseChaosOptions } from './chaos-options.ts';
-import { formatFault, formatHeader, isProven, reportChaos, type FaultReport } from './chaos-report.ts';
+import {
+  formatFaultRow,
+  formatFaultTableHeader,
+  isChaosRunPassed,
+  reportChaos,
+  type FaultReport,
+} from './chaos-report.ts';
 import { formatFailover, isFailoverSafe, measureFailover } from './failover/measure-failover.ts';
 import { cutPower, formatPowerCut } from './power-cut/cut-power.ts';
 import type { Fault } from './faults/fault.ts';
-import { FAULTS, KILLS } from './faults/faults.ts';
-import { breakPeopleSide, PEOPLE_FAULTS } from './people/people-faults.ts';
-import { DURATIONS, Matrix, QUICK_DURATIONS } from './run-matrix.ts';
+import { FAULTS, KILL_FAULTS } from './faults/faults.ts';
+import { runNotifierFaults, NOTIFIER_FAULTS } from './notifier/notifier-faults.ts';
+import { FAULT_DURATIONS, ChaosRunner, QUICK_DURATIONS } from './run-matrix.ts';
 
 const PAIRS = 8;
 const INTERRUPTED = 130;
 
-/** Breaks a platform under load and counts what was lost. Only the result goes to standard output. */
+/** Injects faults into a platform under load and counts the losses. Only the result goes to stdout. */
 await runMain(async () => {
   const options = parseChaosOptions(process.argv);
   const settings = parseStackSettings(process.env);
@@ -25,7 +31,7 @@ await runMain(async () => {
   const random = () => uniformAt(options.seed, (drawn += 1));
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
-  const durations = options.quick ? QUICK_DURATIONS : DURATIONS;
+  const durations = options.quick ? QUICK_DURATIONS : FAULT_DURATIONS;
   const context = { guard, folder: folder.path, stop, say: console.error };
   if (options.powerCut !== undefined) {
     const cut = await cutPower({ fsync: options.powerCut, isQuick: options.quick }, random, context);
@@ -38,18 +44,20 @@ await runMain(async () => {
     return isFailoverSafe(failover) ? 0 : 1;
   }
   const cluster = options.cluster ? { waitReplicas: 1 } : undefined;
-  const people = options.embedded || options.cluster ? [] : PEOPLE_FAULTS.map(({ name }) => name);
-  const others = people.filter((name) => options.only?.includes(name) ?? true);
+  const notifierFaults = options.embedded || options.cluster ? [] : NOTIFIER_FAULTS.map(({ name }) => name);
+  const others = notifierFaults.filter((name) => options.only?.includes(name) ?? true);
   if (options.only !== undefined && others.length === options.only.length) {
-    const reports = await breakPeopleSide(others, durations, context);
+    const reports = await runNotifierFaults(others, durations, context);
     const report = reportChaos(reports, options.seed, {});
-    console.log(options.json ? JSON.stringify(report) : [formatHeader(), ...reports.map(formatFault)].join('\n'));
-    return isProven(report) ? 0 : 1;
+    console.log(
+      options.json ? JSON.stringify(report) : [formatFaultTableHeader(), ...reports.map(formatFaultRow)].join('\n'),
+    );
+    return isChaosRunPassed(report) ? 0 : 1;
   }
-  await using matrix = await Matrix.open({ durations, random, embedded: options.embedded, cluster }, context);
+  await using matrix = await ChaosRunner.open({ durations, random, embedded: options.embedded, cluster }, context);
 
   const skipped: Record<string, string> = {};
-  const wanted = (options.embedded ? KILLS : FAULTS).filter(({ name }) => options.only?.includes(name) ?? true);
+  const wanted = (options.embedded ? KILL_FAULTS : FAULTS).filter(({ name }) => options.only?.includes(name) ?? true);
   const possible = wanted.filter((fault) => {
     const reason = matrix.impossible(fault);
     if (reason !== undefined) skipped[fault.name] = reason;
@@ -58,31 +66,33 @@ await runMain(async () => {
   const alone = options.only === undefined ? possible.map((fault) => [fault]) : [possible];
   const pairs = options.quick || options.embedded || options.only !== undefined ? [] : choosePairs(possible, random);
   const reports: FaultReport[] = [];
-  console.error(formatHeader());
+  console.error(formatFaultTableHeader());
   for (const faults of [...alone, ...pairs]) {
     if (stop.aborted) return INTERRUPTED;
     const report = await matrix.run(faults);
     reports.push(report);
-    console.error(formatFault(report));
+    console.error(formatFaultRow(report));
   }
   const problems = await matrix.finish();
   for (const problem of problems) console.error(`Problem: ${problem}.`);
-  for (const report of await breakPeopleSide(others, durations, context)) {
+  for (const report of await runNotifierFaults(others, durations, context)) {
     reports.push(report);
-    console.error(formatFault(report));
+    console.error(formatFaultRow(report));
   }
   const report = reportChaos(reports, options.seed, skipped, problems);
   for (const [fault, reason] of Object.entries(skipped)) console.error(`not staged: ${fault}: ${reason}`);
-  console.log(options.json ? JSON.stringify(report) : [formatHeader(), ...reports.map(formatFault)].join('\n'));
-  return isProven(report) ? 0 : 1;
+  console.log(
+    options.json ? JSON.stringify(report) : [formatFaultTableHeader(), ...reports.map(formatFaultRow)].join('\n'),
+  );
+  return isChaosRunPassed(report) ? 0 : 1;
 });
 
-/** Pairs that have nothing in common, each another one. */
+/** Picks random, distinct pairs of faults that affect different components. */
 function choosePairs(faults: readonly Fault[], random: () => number): Fault[][] {
   const pairs = faults.flatMap((first, index) =>
     faults
       .slice(index + 1)
-      .filter((second) => !first.touches.some((member) => second.touches.includes(member)))
+      .filter((second) => !first.touches.some((component) => second.touches.includes(component)))
       .map((second) => [first, second]),
   );
   return pairs

@@ -8,17 +8,17 @@ import { openPostgres } from '../../platform/postgres/open-postgres.ts';
 import type { DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
 import { apiKeyRegistration, keyRegistration } from '../../tests/support/registrations.ts';
 import { Registry } from '../../tests/support/registry.ts';
-import { countDeadLetters, describeUnfinished } from './audit/backlog.ts';
-import { compareAlerts, compareStream, readCursor } from './audit/compare-alerts.ts';
+import { countDeadLetters, describePendingWork } from './audit/backlog.ts';
+import { compareAlerts, compareStream, readNewestAlertCursor } from './audit/compare-alerts.ts';
 import { compareReadings } from './audit/compare-readings.ts';
 import type { FaultReport } from './chaos-report.ts';
-import type { Durations, Fault, FaultContext } from './faults/fault.ts';
+import type { FaultDurations, Fault, FaultContext } from './faults/fault.ts';
 import { ChaosLoad } from './load/chaos-load.ts';
 import { HEAVY_RULES } from './load/heavy-rules.ts';
 import { PROBE_RULE } from './load/probe-rule.ts';
-import { ChaosStack, type StackOptions } from './stack/chaos-stack.ts';
+import { ChaosStack, type ChaosStackOptions } from './stack/chaos-stack.ts';
 
-export const DURATIONS: Durations = {
+export const FAULT_DURATIONS: FaultDurations = {
   deadMs: 3000,
   frozenMs: 10_000,
   postgresAwayMs: 60_000,
@@ -27,7 +27,7 @@ export const DURATIONS: Durations = {
   disturbedMs: 12_000,
 };
 
-export const QUICK_DURATIONS: Durations = {
+export const QUICK_DURATIONS: FaultDurations = {
   deadMs: 1000,
   frozenMs: 5000,
   postgresAwayMs: 12_000,
@@ -36,35 +36,35 @@ export const QUICK_DURATIONS: Durations = {
   disturbedMs: 5000,
 };
 
-/** The default of the services. */
+/** The services' default shard count. */
 const SHARD_COUNT = 16;
 const BEFORE_MS = 1500;
-/** Longer than every wait that the platform and its devices allow themselves. */
+/** Longer than any timeout or backoff in the platform and its devices. */
 const DRAIN_DEADLINE_MS = 60_000;
 const POLL_MS = 100;
-/** The second of two faults begins while the first one lasts. */
+/** Maximum delay of a pair's second fault, so that it overlaps the first. */
 const PAIR_SPREAD_MS = 3000;
 
-export interface MatrixOptions extends StackOptions {
-  readonly durations?: Durations;
-  /** Whether what was acknowledged is kept, to be compared with the database; it is unless told otherwise. */
+export interface ChaosRunnerOptions extends ChaosStackOptions {
+  readonly durations?: FaultDurations;
+  /** Whether to retain acknowledged readings for comparison with the database; default true. */
   readonly audited?: boolean;
   readonly random: () => number;
 }
 
-/** A platform under load, and one fault after the other. */
-export class Matrix implements AsyncDisposable {
+/** Runs a platform under load and injects one fault after another. */
+export class ChaosRunner implements AsyncDisposable {
   readonly stack: ChaosStack;
   readonly load: ChaosLoad;
   readonly #context: FaultContext;
 
-  private constructor(stack: ChaosStack, load: ChaosLoad, { durations = DURATIONS, random }: MatrixOptions) {
+  private constructor(stack: ChaosStack, load: ChaosLoad, { durations = FAULT_DURATIONS, random }: ChaosRunnerOptions) {
     this.stack = stack;
     this.load = load;
     this.#context = { stack, load, durations, random, shardCount: SHARD_COUNT };
   }
 
-  static async open(options: MatrixOptions, { folder, guard, say }: BenchContext): Promise<Matrix> {
+  static async open(options: ChaosRunnerOptions, { folder, guard, say }: BenchContext): Promise<ChaosRunner> {
     say(
       `starting a platform with two workers, ${options.embedded === true ? 'PGlite' : 'PostgreSQL'}, ${options.cluster === undefined ? 'Redis' : 'a Redis Cluster'} and Mosquitto of its own`,
     );
@@ -73,7 +73,7 @@ export class Matrix implements AsyncDisposable {
     try {
       await register(stack, load.fleet);
       await load.connect(stack.ingestUrl, stack.mqttUrl);
-      return new Matrix(stack, load, options);
+      return new ChaosRunner(stack, load, options);
     } catch (error) {
       load[Symbol.dispose]();
       await stack[Symbol.asyncDispose]();
@@ -81,17 +81,17 @@ export class Matrix implements AsyncDisposable {
     }
   }
 
-  /** Why the fault cannot be staged here. */
+  /** Returns why the fault cannot be injected on this machine, if so. */
   impossible(fault: Fault): string | undefined {
     return fault.impossible?.(this.#context);
   }
 
-  /** Several faults begin within a few seconds of each other. */
+  /** Injects the faults within a few seconds of each other, then audits the result. */
   async run(faults: readonly Fault[]): Promise<FaultReport> {
     const { stack, load } = this;
     const { random } = this.#context;
-    const lettersBefore = await stack.withRedis((redis) => countDeadLetters(redis, SHARD_COUNT));
-    const cursor = await stack.withRedis(readCursor);
+    const deadLettersBefore = await stack.withRedis((redis) => countDeadLetters(redis, SHARD_COUNT));
+    const cursor = await stack.withRedis(readNewestAlertCursor);
     load.start();
     await delay(BEFORE_MS);
     const outcomes = await Promise.all(
@@ -101,7 +101,7 @@ export class Matrix implements AsyncDisposable {
       }),
     );
     const overMs = performance.now();
-    const unavailableS = load.ledger.longestSilenceS;
+    const unavailableS = load.ledger.longestOutageS;
     await load.stop();
     const problems = [...(await this.drain())];
     const recoveredS = (performance.now() - overMs) / 1000;
@@ -111,9 +111,10 @@ export class Matrix implements AsyncDisposable {
       await compareReadings(stack.databaseUrl, readings),
       await compareAlerts(stack.databaseUrl, readings),
     ];
-    const letters = (await stack.withRedis((redis) => countDeadLetters(redis, SHARD_COUNT))) - lettersBefore;
-    const expectedLetters = outcomes.reduce((sum, outcome) => sum + (outcome?.deadLetters ?? 0), 0);
-    if (letters !== expectedLetters) problems.push(`${letters} dead letters, ${expectedLetters} expected`);
+    const deadLetters = (await stack.withRedis((redis) => countDeadLetters(redis, SHARD_COUNT))) - deadLettersBefore;
+    const expectedDeadLetters = outcomes.reduce((sum, outcome) => sum + (outcome?.deadLetters ?? 0), 0);
+    if (deadLetters !== expectedDeadLetters)
+      problems.push(`${deadLetters} dead letters, ${expectedDeadLetters} expected`);
     const stream = await stack.withRedis((redis) => compareStream(redis, cursor, readings));
     if (stream.unexplained > 0) problems.push(`${stream.unexplained} transitions for no reading that was acknowledged`);
     const withinS = Math.min(...outcomes.map((outcome) => outcome?.alertsWithinS ?? Infinity));
@@ -121,7 +122,7 @@ export class Matrix implements AsyncDisposable {
     if (afterS > withinS) problems.push(`an alert came ${round(afterS)} s after the acknowledgement of its cause`);
     const allowed = outcomes.flatMap((outcome) => outcome?.rejections ?? []);
     for (const [code, packs] of load.ledger.rejected) {
-      if (!allowed.includes(code)) problems.push(`${packs} packs were refused for good: ${code}`);
+      if (!allowed.includes(code)) problems.push(`${packs} packs were permanently rejected: ${code}`);
     }
     if (contradictions.length > 0) problems.push(`the load contradicted itself at ${contradictions[0]}`);
     return {
@@ -137,7 +138,7 @@ export class Matrix implements AsyncDisposable {
     };
   }
 
-  /** Everything that was acknowledged since the start, compared once more. Answers what is not there any more or not right. */
+  /** Audits everything acknowledged during the entire run; returns the problems found. */
   async finish(): Promise<readonly string[]> {
     const { stack, load } = this;
     const { lost, altered, duplicated } = await compareReadings(stack.databaseUrl, load.ledger.all);
@@ -151,7 +152,7 @@ export class Matrix implements AsyncDisposable {
     await this.stack[Symbol.asyncDispose]();
   }
 
-  /** Until everything measured is acknowledged and everything acknowledged is stored. Answers what did not come to an end. */
+  /** Waits until all readings are acknowledged and stored. Returns what is still pending at the deadline. */
   async drain(): Promise<readonly string[]> {
     const { load } = this;
     const deadlineMs = performance.now() + DRAIN_DEADLINE_MS;
@@ -160,7 +161,7 @@ export class Matrix implements AsyncDisposable {
     }
     return await this.stack.withRedis(async (redis) => {
       for (;;) {
-        const unfinished = await describeUnfinished(redis, SHARD_COUNT);
+        const unfinished = await describePendingWork(redis, SHARD_COUNT);
         if (unfinished === undefined) return [];
         if (performance.now() > deadlineMs) return [unfinished];
         await delay(POLL_MS);

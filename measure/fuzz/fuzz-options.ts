@@ -7,7 +7,7 @@ import { CommandFailure } from '../../runtime/process/failure.ts';
 const MAX_SEED = 2 ** 31 - 1;
 const DEFAULT_CASES = '100000';
 
-const wholeNumber = (low: number, high: number) => {
+const integer = (low: number, high: number) => {
   const rule = `must be a whole number from ${low} to ${high}`;
   return z
     .string()
@@ -17,27 +17,27 @@ const wholeNumber = (low: number, high: number) => {
 };
 
 export interface FuzzOptions {
-  /** Of each parser. */
+  /** Cases per parser. */
   readonly cases: number;
-  /** Undefined: a new one for each run. */
+  /** Random if undefined. */
   readonly seed?: number | undefined;
   readonly only?: string | undefined;
   readonly json: boolean;
 }
 
-/** @throws CommandFailure with all that is wrong */
+/** @throws CommandFailure listing all invalid options */
 export function parseFuzzOptions(argv: readonly string[], parsers: readonly string[]): FuzzOptions {
   const command = new Command('npm run fuzz --')
-    .description('Feeds every parser with garbage and with inputs that are nearly right.')
+    .description('Fuzzes every parser with random and nearly valid inputs.')
     .option('--cases <n>', `inputs for each parser (default: ${DEFAULT_CASES})`)
-    .option('--seed <n>', 'repeats a run (default: another one each time)')
+    .option('--seed <n>', 'random seed, to reproduce a run (default: random)')
     .option('--only <parser>', `one parser: ${parsers.join(', ')}`)
-    .addOption(new Option('--json', 'the last line of the output is the result as JSON'))
+    .addOption(new Option('--json', 'print the result as JSON on the last line'))
     .allowExcessArguments(false);
   command.parse(argv);
   const schema = z.object({
-    cases: wholeNumber(1, 100_000_000).prefault(DEFAULT_CASES),
-    seed: wholeNumber(0, MAX_SEED).optional(),
+    cases: integer(1, 100_000_000).prefault(DEFAULT_CASES),
+    seed: integer(0, MAX_SEED).optional(),
     only: z.enum(parsers, `must be one of ${parsers.join(', ')}`).optional(),
     json: z.boolean().default(false),
   });

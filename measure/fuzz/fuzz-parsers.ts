@@ -1,38 +1,38 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Finding, FuzzTarget } from './fuzz-target.ts';
+import type { FuzzFinding, FuzzTarget } from './fuzz-target.ts';
 
-/** So many inputs of one seed: few enough to hear a request to stop, and to come back to a finding within a second. */
-export const CASES_OF_A_SEED = 1000;
+/** Batch size: small enough to stay responsive to a stop signal and to reproduce a finding within a second. */
+export const CASES_PER_SEED = 1000;
 
 export interface FuzzRun {
-  /** Of each parser. */
+  /** Cases per parser. */
   readonly cases: number;
-  /** The first; each thousand cases takes the next one. */
+  /** Seed of the first batch; each later batch increments it. */
   readonly seed: number;
   readonly stop: AbortSignal;
-  /** Called when a parser is done. */
+  /** Called after each parser. */
   readonly onDone?: (name: string, cases: number, findings: number) => void;
 }
 
 export interface FuzzResult {
   /** Cases by parser. */
   readonly parsers: Readonly<Record<string, number>>;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly FuzzFinding[];
 }
 
-/** Feeds each parser until it is done or has failed. */
+/** Fuzzes each parser until it completes its cases or fails. */
 export async function fuzzParsers(targets: readonly FuzzTarget[], run: FuzzRun): Promise<FuzzResult> {
   const parsers: Record<string, number> = {};
-  const findings: Finding[] = [];
+  const findings: FuzzFinding[] = [];
   for (const target of targets) {
     const before = findings.length;
     let done = 0;
     while (done < run.cases && findings.length === before && !run.stop.aborted) {
-      const cases = Math.min(CASES_OF_A_SEED, run.cases - done);
-      const finding = target.fuzz((run.seed + done / CASES_OF_A_SEED) % 2 ** 31, cases);
+      const cases = Math.min(CASES_PER_SEED, run.cases - done);
+      const finding = target.fuzz((run.seed + done / CASES_PER_SEED) % 2 ** 31, cases);
       if (finding !== undefined) findings.push(finding);
       done += cases;
-      // What a parser left behind, such as a promise that is rejected, gets its turn.
+      // Yield, so that asynchronous failures such as unhandled rejections surface.
       await nextTurn();
     }
     parsers[target.name] = done;

@@ -1,10 +1,10 @@
-import { CASES_OF_A_SEED, type FuzzResult } from './fuzz-parsers.ts';
-import type { Finding } from './fuzz-target.ts';
+import { CASES_PER_SEED, type FuzzResult } from './fuzz-parsers.ts';
+import type { FuzzFinding } from './fuzz-target.ts';
 
-/** A million and a half inputs, some of them as large as a message may be, took 570 MB; a parser that keeps them takes more. */
+/** Memory leak threshold. A run of 1.5 million inputs, some of maximum message size, peaked at 570 MB. */
 export const MAX_RSS_MB = 1024;
 
-/** The JSON line. */
+/** Output of `npm run fuzz -- --json`. */
 export interface FuzzReport {
   readonly cases: number;
   /** Cases by parser. */
@@ -20,8 +20,8 @@ export function reportFuzz({ parsers, findings }: FuzzResult, seed: number, peak
   return { cases, parsers, failures: findings.length + tooLarge, seed, peak_rss_mb: peakRssMb };
 }
 
-export function formatFinding({ parser, seed, cases, counterexample, problem }: Finding): string {
-  const count = cases === CASES_OF_A_SEED ? '' : ` of ${cases} cases`;
+export function formatFinding({ parser, seed, cases, counterexample, problem }: FuzzFinding): string {
+  const count = cases === CASES_PER_SEED ? '' : ` of ${cases} cases`;
   return [
     `${parser} fails${count}:`,
     `  input   ${counterexample}`,

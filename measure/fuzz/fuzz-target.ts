@@ -1,27 +1,29 @@
 import fc from 'fast-check';
 import { describeInput } from './describe-input.ts';
 
-/** What a parser does that it must not do, with the smallest input that makes it do so. */
-export interface Finding {
+/** A parser failure, with its shrunk counterexample. */
+export interface FuzzFinding {
   readonly parser: string;
-  /** With `cases`, repeats it. */
+  /** `seed` and `cases` reproduce the finding. */
   readonly seed: number;
   readonly cases: number;
   readonly counterexample: string;
   readonly problem: string;
 }
 
-/** A parser, what it is fed, and what holds for every answer of it. */
+/** A parser with its input generator and invariants. */
 export interface FuzzTarget {
   readonly name: string;
-  fuzz(seed: number, cases: number): Finding | undefined;
+  fuzz(seed: number, cases: number): FuzzFinding | undefined;
 }
 
-/** Of one input, at most as large as a message may be. Time of the processor: others may keep us waiting. */
+/**
+ * Limit per input, up to maximum message size. CPU time rather than wall time, so that machine load does not matter.
+ */
 const MAX_CPU_US = 2_000_000;
 
-/** @param check throws when something does not hold; the parser itself may never throw */
-export function createTarget<T>(name: string, inputs: fc.Arbitrary<T>, check: (input: T) => void): FuzzTarget {
+/** @param check throws if an invariant is violated; the parser itself must never throw */
+export function createFuzzTarget<T>(name: string, inputs: fc.Arbitrary<T>, check: (input: T) => void): FuzzTarget {
   const property = fc.property(inputs, (input) => {
     const startedUs = cpuUs();
     check(input);
@@ -34,19 +36,19 @@ export function createTarget<T>(name: string, inputs: fc.Arbitrary<T>, check: (i
       const details = fc.check(property, { seed, numRuns: cases });
       if (!details.failed) return undefined;
       const { counterexample, errorInstance } = details;
-      const problem = withoutMachinery(errorInstance);
+      const problem = trimStack(errorInstance);
       return { parser: name, seed, cases, counterexample: describeInput(counterexample?.[0]), problem };
     },
   };
 }
 
-const MACHINERY = /^\s+at .*(?:node_modules\/fast-check|node:internal|tests\/fuzz\/fuzz)/;
+const HARNESS_FRAME = /^\s+at .*(?:node_modules\/fast-check|node:internal|tests\/fuzz\/fuzz)/;
 
-/** The stack without what calls the check and what compares. */
-function withoutMachinery(error: unknown): string {
+/** Removes fast-check, Node and harness frames from a stack trace. */
+function trimStack(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const lines = (error.stack ?? error.message).split('\n');
-  return lines.filter((line) => !MACHINERY.test(line)).join('\n');
+  return lines.filter((line) => !HARNESS_FRAME.test(line)).join('\n');
 }
 
 function cpuUs(): number {

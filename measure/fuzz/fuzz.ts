@@ -8,7 +8,7 @@ import { FUZZ_TARGETS } from './targets.ts';
 
 const INTERRUPTED = 130;
 
-/** Feeds every parser with what nobody should send. Only the result goes to standard output. */
+/** Fuzzes every parser. Only the result goes to stdout. */
 await runMain(async () => {
   const names = FUZZ_TARGETS.map(({ name }) => name);
   const { cases, seed = randomInt(2 ** 31), only, json } = parseFuzzOptions(process.argv, names);

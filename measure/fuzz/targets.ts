@@ -8,7 +8,7 @@ import { logEntries, registryRequests } from './targets/registry.ts';
 import { senmlBoth, senmlCbor, senmlJson } from './targets/senml.ts';
 import { structuredFields } from './targets/structured-fields.ts';
 
-/** Every parser that reads what a stranger wrote. */
+/** Every parser of untrusted input. */
 export const FUZZ_TARGETS: readonly FuzzTarget[] = [
   headers,
   mediaTypes,

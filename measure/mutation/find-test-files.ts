@@ -4,16 +4,16 @@ import { dirname, join, relative, resolve } from 'node:path';
 const UNIT_TESTS = join('tests', 'unit');
 const TESTED_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   [join('contracts', 'operations')]: [join(UNIT_TESTS, 'contracts', 'operations.test.ts')],
-  // What rules find is tested where the worker evaluates them.
+  // Rule kinds are tested through the worker that evaluates them.
   [join('core', 'detection')]: [join(UNIT_TESTS, 'services', 'worker', 'rule-kinds.test.ts')],
 };
 const IMPORT = /(?:from|import) '(\.[^']+)'/g;
 
 /**
- * Unit tests that import one of the sources, be it through others, and stand where one of them stands or below. Hundreds of
- * others import the smallest sources too: they take long, and say little of them.
+ * Finds the unit tests in or below the sources' folders that import one of them, directly or not. Hundreds of other
+ * tests import the smallest modules too, but they are slow and kill few of their mutants.
  */
-export function findTestFiles(sources: readonly string[]): readonly string[] {
+export function findCoveringTests(sources: readonly string[]): readonly string[] {
   const wanted = new Set(sources.map((path) => resolve(path)));
   const folders = [...new Set(sources.map((path) => relative(process.cwd(), dirname(path))))];
   const files = folders.flatMap((folder) => [
@@ -26,10 +26,9 @@ export function findTestFiles(sources: readonly string[]): readonly string[] {
 }
 
 /**
- * To load all that come by a change takes seconds, and most have nothing to do with it: the test of its source tries it, then those
- * of its folder, and all of them where its folder has none.
- *
- * @param source in the project, while tests run in a copy of it
+ * Narrows the tests for a mutant, because loading all that cover it takes seconds: the source's own test first, then
+ * those of its folder, or all of them if the folder has none.
+ * @param source path in the project; the tests run in a copy
  */
 export function ownTestFiles(source: string, files: readonly string[]): readonly string[] {
   const rankOf = (file: string): number => {
@@ -48,7 +47,7 @@ function filesBelow(folder: string): readonly string[] {
 
 function importsOf(file: string): readonly string[] {
   const found = new Set([file]);
-  // A set goes on to what is added while it is walked.
+  // Set iteration also visits entries added during the loop.
   for (const path of found) {
     for (const [, name = ''] of readFileSync(path, 'utf8').matchAll(IMPORT)) {
       if (name.endsWith('.ts')) found.add(resolve(dirname(path), name));

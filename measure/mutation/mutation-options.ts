@@ -3,34 +3,32 @@ import { z } from 'zod';
 import { parseOptions } from '../../firmware-sim/commands/option-values.ts';
 import { UsageError } from '../../firmware-sim/usage-error.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
-import type { Sample } from './sample.ts';
+import type { MutantSample } from './sample.ts';
 
-/** What of the changes has to be noticed: the rest is texts, and changes that change nothing. */
-const DEFAULT_LEAST = '85';
+/** Minimum mutation score. The remainder allows for message texts and equivalent mutants. */
+const DEFAULT_MIN_SCORE = '85';
 const PERCENT = 'must be a number from 0 to 100';
 
 export interface MutationOptions {
-  /** Parts of paths; none for all. */
+  /** Path substrings that select sources; empty selects all. */
   readonly words: readonly string[];
-  /** Per cent. */
+  /** Minimum mutation score, in per cent. */
   readonly least: number;
   readonly workers: number;
-  readonly sample: Sample;
+  readonly sample: MutantSample;
   readonly json: boolean;
 }
 
-/** @throws CommandFailure with all that is wrong */
+/** @throws CommandFailure listing all invalid options */
 export function parseMutationOptions(argv: readonly string[], cores: number): MutationOptions {
   const command = new Command('npm run mutation --')
-    .description(
-      'Makes small changes in core/ and contracts/, one at a time, and tells which of them no unit test notices.',
-    )
-    .argument('[words...]', 'only sources with one of them in their path')
-    .option('--least <n>', `exit code 1 when less is noticed, per cent (default: ${DEFAULT_LEAST})`)
-    .option('--workers <n>', 'processes beside each other (default: one a core)')
-    .option('--sample <n>', 'try only so many per cent of the changes, spread over all files')
-    .option('--seed <n>', 'which ones (default: 1)')
-    .addOption(new Option('--json', 'the last line of the output is the result as JSON'));
+    .description('Mutation-tests core/ and contracts/, and lists the mutants that no unit test kills.')
+    .argument('[words...]', 'mutate only sources whose path contains one of these')
+    .option('--least <n>', `minimum mutation score in per cent; exits with 1 below it (default: ${DEFAULT_MIN_SCORE})`)
+    .option('--workers <n>', 'concurrent processes (default: one per core)')
+    .option('--sample <n>', 'test only this percentage of mutants, spread over all files')
+    .option('--seed <n>', 'random seed for --sample (default: 1)')
+    .addOption(new Option('--json', 'print the result as JSON on the last line'));
   command.parse(argv);
   const percent = z
     .string()
@@ -39,7 +37,7 @@ export function parseMutationOptions(argv: readonly string[], cores: number): Mu
     .refine((value) => value <= 100, PERCENT);
   const workers = 'must be a whole number from 1 to 64';
   const schema = z.object({
-    least: percent.prefault(DEFAULT_LEAST),
+    least: percent.prefault(DEFAULT_MIN_SCORE),
     sample: percent.prefault('100'),
     seed: z
       .string()

@@ -2,52 +2,52 @@ import { readFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import type { MutantResult } from '@stryker-mutator/api/core';
 
-const LONGEST_TEXT = 60;
-/** Two words: what people read may be worded otherwise. */
+const MAX_TEXT_LENGTH = 60;
+/** Matches two consecutive words, which identifies a human-readable message. */
 const WORDING = /\p{L}[,.:;]? \p{L}/u;
 
-/** A change that no test notices. */
-export interface Unnoticed {
+/** A mutant that no test kills. */
+export interface SurvivingMutant {
   readonly file: string;
   readonly line: number;
   readonly column: number;
   readonly from: string;
   readonly to: string;
-  /** No test runs this code at all. */
+  /** True if no test covers this code. */
   readonly untested: boolean;
 }
 
 interface Score {
   readonly changes: number;
   readonly noticed: number;
-  /** Per cent, rounded down to a tenth. */
+  /** Mutation score in per cent, rounded down to a tenth. */
   readonly score: number;
 }
 
-/** The JSON line. */
+/** Output of `npm run mutation -- --json`. */
 export interface MutationReport extends Score {
-  /** By the first folder of their path. */
+  /** Scores by top-level folder. */
   readonly folders: Readonly<Record<string, Score>>;
-  /** Of those that are noticed, the tests did not end. A busy machine makes them more. */
+  /** Mutants killed by a timeout; there are more on a busy machine. */
   readonly endless: number;
-  readonly unnoticed: readonly Unnoticed[];
+  readonly unnoticed: readonly SurvivingMutant[];
 }
 
-/** A change that was tried. */
-interface Change extends Unnoticed {
+/** A tested mutant. */
+interface TestedMutant extends SurvivingMutant {
   readonly isNoticed: boolean;
 }
 
-/** @param results of the changes that were tried */
+/** @param results the tested mutants */
 export function reportMutation(results: readonly MutantResult[]): MutationReport {
-  const changes = results.map(describeChange).filter((change) => change !== undefined);
+  const changes = results.map(describeMutant).filter((change) => change !== undefined);
   const folders = [...new Set(changes.map(folderOf))].sort();
   return {
     ...scoreOf(changes),
     folders: Object.fromEntries(
       folders.map((folder) => [folder, scoreOf(changes.filter((change) => folderOf(change) === folder))]),
     ),
-    endless: results.filter((result) => result.status === 'Timeout' && describeChange(result) !== undefined).length,
+    endless: results.filter((result) => result.status === 'Timeout' && describeMutant(result) !== undefined).length,
     unnoticed: changes
       .filter(({ isNoticed }) => !isNoticed)
       .map(({ file, line, column, from, to, untested }) => ({ file, line, column, from, to, untested }))
@@ -55,8 +55,8 @@ export function reportMutation(results: readonly MutantResult[]): MutationReport
   };
 }
 
-/** Undefined for one of wording alone. */
-export function describeChange(result: Readonly<MutantResult>): Change | undefined {
+/** Returns undefined for a mutant that only changes a message's wording. */
+export function describeMutant(result: Readonly<MutantResult>): TestedMutant | undefined {
   const { fileName, location, replacement, status, mutatorName } = result;
   const { start, end } = location;
   const from = textBetween(readFileSync(fileName, 'utf8'), start, end);
@@ -68,20 +68,20 @@ export function describeChange(result: Readonly<MutantResult>): Change | undefin
   };
 }
 
-const folderOf = ({ file }: Pick<Unnoticed, 'file'>): string => file.split(sep)[0] ?? '';
+const folderOf = ({ file }: Pick<SurvivingMutant, 'file'>): string => file.split(sep)[0] ?? '';
 
-function scoreOf(changes: readonly Change[]): Score {
+function scoreOf(changes: readonly TestedMutant[]): Score {
   const noticed = changes.filter(({ isNoticed }) => isNoticed).length;
   const score = changes.length === 0 ? 100 : Math.floor((1000 * noticed) / changes.length) / 10;
   return { changes: changes.length, noticed, score };
 }
 
-interface Place {
+interface SourcePosition {
   readonly line: number;
   readonly column: number;
 }
 
-function textBetween(source: string, start: Place, end: Place): string {
+function textBetween(source: string, start: SourcePosition, end: SourcePosition): string {
   const lines = source.split('\n').slice(start.line - 1, end.line);
   const last = lines.length - 1;
   return lines
@@ -89,11 +89,11 @@ function textBetween(source: string, start: Place, end: Place): string {
     .join('\n');
 }
 
-export function formatUnnoticed({ file, line, column, from, to, untested }: Unnoticed): string {
+export function formatSurvivingMutant({ file, line, column, from, to, untested }: SurvivingMutant): string {
   return `${file}:${line}:${column}  ${onOneLine(from)}  ->  ${onOneLine(to)}${untested ? '  (no test runs this)' : ''}`;
 }
 
 function onOneLine(text: string): string {
   const line = text.replace(/\s+/g, ' ');
-  return line.length > LONGEST_TEXT ? `${line.slice(0, LONGEST_TEXT - 1)}…` : line;
+  return line.length > MAX_TEXT_LENGTH ? `${line.slice(0, MAX_TEXT_LENGTH - 1)}…` : line;
 }

@@ -8,24 +8,24 @@ import { parseMutationOptions } from './mutation-options.ts';
 import { reportMutation } from './mutation-report.ts';
 import { isInSample } from './sample.ts';
 
-const CHANGED = ['core', 'contracts'];
-/** All that a unit test of them imports or reads, and what those import. */
+const MUTATED = ['core', 'contracts'];
+/** Folders that the unit tests import or read, directly or not. */
 const COPIED = [
-  ...CHANGED,
+  ...MUTATED,
   ...['platform', 'control', 'services', 'cli', 'console', 'firmware-sim', 'generate', 'measure', 'scripts', 'tests'],
   'runtime',
   'deploy',
 ];
 const SCRATCH = join('.telltale', 'mutation');
-const beside = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+const siblingPath = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
 function findSources(words: readonly string[]): string[] {
-  return CHANGED.flatMap((folder) =>
+  return MUTATED.flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)),
   ).filter((path) => path.endsWith('.ts') && (words.length === 0 || words.some((word) => path.includes(word))));
 }
 
-/** In the project, because the copied sources find their packages from there. */
+/** Inside the project, so that the copied sources can resolve node_modules. */
 function createScratchFolder(): string {
   mkdirSync(SCRATCH, { recursive: true, mode: 0o700 });
   const folder = mkdtempSync(join(SCRATCH, 'run-'));
@@ -37,13 +37,13 @@ await runMain(async () => {
   const { words, least, workers, sample, json } = parseMutationOptions(process.argv, availableParallelism());
   const sources = findSources(words);
   if (sources.length === 0)
-    throw new CommandFailure(`No source in ${CHANGED.join('/ or ')}/ has ${words.join(' or ')} in its path.`);
+    throw new CommandFailure(`No source in ${MUTATED.join('/ or ')}/ has ${words.join(' or ')} in its path.`);
   const options = {
-    configFile: beside('stryker.json'),
+    configFile: siblingPath('stryker.json'),
     mutate: sources,
     ignorePatterns: ['*', ...COPIED.map((folder) => `!${folder}/**`), '!package.json', '!tsconfig.json'],
     tempDirName: createScratchFolder(),
-    plugins: [beside('test-runner.ts'), beside('progress.ts')],
+    plugins: [siblingPath('test-runner.ts'), siblingPath('progress.ts')],
     concurrency: workers,
     sample,
   };

@@ -1,32 +1,35 @@
-import { isInSample, type Sample } from './sample.ts';
+import { isInSample, type MutantSample } from './sample.ts';
 
-/** The first run counts which changes each test comes by; the others try one. */
-export type Purpose = 'counting' | 'trying';
+/** `counting` is the dry run, which records each test's mutant coverage; `trying` activates one mutant. */
+export type RunPurpose = 'counting' | 'trying';
 
-/** By which the changed code knows them. */
-export const PROBES = 'mutationProbes';
-const MOST_CHANGES = 65_536;
-const NOBODY = -1;
+/** Variable name through which instrumented code accesses the probes. */
+export const PROBES_VARIABLE = 'mutationProbes';
+const MAX_MUTANTS = 65_536;
+const NO_MUTANT = -1;
 
-/** How Stryker asks whether it is a change's turn, and counts that its place was reached. */
-const ASKED = /\b(stryMutAct_\w+)\("(\d+)"\)/g;
-const COUNTED = /\b(stryCov_\w+)\(("\d+"(?:,\s*"\d+")*)\)/g;
+/** Stryker's instrumentation calls: one checks whether a mutant is active, the other records coverage. */
+const ACTIVE_CHECK = /\b(stryMutAct_\w+)\("(\d+)"\)/g;
+const COVERAGE_CALL = /\b(stryCov_\w+)\(("\d+"(?:,\s*"\d+")*)\)/g;
 
-/** Plain numbers in place of Stryker's calls, several in each line, which make what computes much many times slower. */
-export class Probes {
-  /** Id of the change that is tried. */
-  turn = NOBODY;
-  /** By the id of a change. */
-  readonly hits = new Uint32Array(MOST_CHANGES);
+/**
+ * Replaces Stryker's instrumentation calls with plain number operations. With several calls per line, numeric code
+ * would run many times slower.
+ */
+export class MutationProbes {
+  /** Id of the active mutant. */
+  turn = NO_MUTANT;
+  /** Hit counts by mutant id. */
+  readonly hits = new Uint32Array(MAX_MUTANTS);
 
   activate(id: string | undefined): void {
-    this.turn = id === undefined ? NOBODY : Number(id);
+    this.turn = id === undefined ? NO_MUTANT : Number(id);
   }
 
-  /** Since the last call, by the ids of the changes whose places were reached. */
+  /** Returns and resets the non-zero hit counts, by mutant id. */
   takeHits(): Record<string, number> {
     const taken: Record<string, number> = {};
-    for (let id = 0; id < MOST_CHANGES; id += 1) {
+    for (let id = 0; id < MAX_MUTANTS; id += 1) {
       const hits = this.hits[id] ?? 0;
       if (hits > 0) taken[id] = hits;
     }
@@ -35,18 +38,18 @@ export class Probes {
   }
 }
 
-/** A source as Stryker has changed it, with nothing left but what this purpose needs for the changes of the sample. */
-export function withProbes(source: string, purpose: Purpose, sample: Sample): string {
-  const isNeeded = (id: string, by: Purpose): boolean => {
-    if (Number(id) >= MOST_CHANGES) throw new Error(`more than ${MOST_CHANGES} changes: name a part of the sources`);
+/** Strips Stryker-instrumented source down to the probes that this run needs for the sampled mutants. */
+export function withProbes(source: string, purpose: RunPurpose, sample: MutantSample): string {
+  const isNeeded = (id: string, by: RunPurpose): boolean => {
+    if (Number(id) >= MAX_MUTANTS) throw new Error(`more than ${MAX_MUTANTS} changes: name a part of the sources`);
     return purpose === by && isInSample(sample, { id });
   };
   return source
-    .replace(ASKED, (call, _, id: string) =>
-      isNeeded(id, 'trying') ? `(${PROBES}.turn === ${id} && ${call})` : 'false',
+    .replace(ACTIVE_CHECK, (call, _, id: string) =>
+      isNeeded(id, 'trying') ? `(${PROBES_VARIABLE}.turn === ${id} && ${call})` : 'false',
     )
-    .replace(COUNTED, (_, _count, ids: string) => {
+    .replace(COVERAGE_CALL, (_, _count, ids: string) => {
       const counted = (ids.match(/\d+/g) ?? []).filter((id) => isNeeded(id, 'counting'));
-      return counted.length === 0 ? '0' : `(${counted.map((id) => `${PROBES}.hits[${id}]++`).join()})`;
+      return counted.length === 0 ? '0' : `(${counted.map((id) => `${PROBES_VARIABLE}.hits[${id}]++`).join()})`;
     });
 }

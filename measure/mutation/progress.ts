@@ -1,37 +1,37 @@
 import type { MutantResult, StrykerOptions } from '@stryker-mutator/api/core';
 import { commonTokens, declareClassPlugin, PluginKind, tokens } from '@stryker-mutator/api/plugin';
 import type { MutationTestingPlanReadyEvent, Reporter } from '@stryker-mutator/api/report';
-import { describeChange, formatUnnoticed } from './mutation-report.ts';
-import { isInSample, sampleOf, type Sample } from './sample.ts';
+import { describeMutant, formatSurvivingMutant } from './mutation-report.ts';
+import { isInSample, sampleOf, type MutantSample } from './sample.ts';
 
-const EVERY_MS = 10_000;
+const INTERVAL_MS = 10_000;
 
-/** Tells people how far it is, and at once what no test notices: a run may take long. */
+/** Reports progress, and prints surviving mutants immediately because a run can be long. */
 class Progress implements Reporter {
   static readonly inject = tokens(commonTokens.options);
-  readonly #sample: Sample;
-  #changes = 0;
+  readonly #sample: MutantSample;
+  #total = 0;
   #tried = 0;
-  #toldMs = performance.now();
+  #reportedAtMs = performance.now();
 
   constructor(options: StrykerOptions) {
     this.#sample = sampleOf(options);
   }
 
   onMutationTestingPlanReady({ mutantPlans }: MutationTestingPlanReadyEvent): void {
-    this.#changes = mutantPlans.filter(({ mutant }) => isInSample(this.#sample, mutant)).length;
-    console.error(`Trying ${this.#changes} changes...`);
+    this.#total = mutantPlans.filter(({ mutant }) => isInSample(this.#sample, mutant)).length;
+    console.error(`Trying ${this.#total} changes...`);
   }
 
   onMutantTested(result: Readonly<MutantResult>): void {
     if (!isInSample(this.#sample, result)) return;
-    const change = describeChange(result);
-    if (change?.isNoticed === false) console.log(formatUnnoticed(change));
+    const change = describeMutant(result);
+    if (change?.isNoticed === false) console.log(formatSurvivingMutant(change));
     this.#tried += 1;
     const nowMs = performance.now();
-    if (nowMs - this.#toldMs < EVERY_MS) return;
-    this.#toldMs = nowMs;
-    console.error(`${this.#tried} of ${this.#changes}`);
+    if (nowMs - this.#reportedAtMs < INTERVAL_MS) return;
+    this.#reportedAtMs = nowMs;
+    console.error(`${this.#tried} of ${this.#total}`);
   }
 }
 

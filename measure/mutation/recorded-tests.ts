@@ -1,8 +1,8 @@
-/** Stands where a test file imports node:test: keeps the tests, to be run again for each change. */
+/** Replacement for node:test that records tests, so that they can be rerun for each mutant. */
 type Body = () => unknown;
 
 export interface RecordedTest {
-  /** Its file and its name. */
+  /** File path and test name. */
   readonly id: string;
   readonly name: string;
   readonly body: Body;
@@ -10,9 +10,9 @@ export interface RecordedTest {
 
 const SEPARATOR = '#';
 
-/** Tests that say again in another manner what another one says: they find little more, and take most of the time. */
+/** Marks variants of another test, which are skipped: they kill few extra mutants and take most of the time. */
 const REPEATED = ': also when ';
-/** What is loaded by a name that is only known then is not in the bundle. */
+/** Tests with dynamic imports are skipped, because those modules are not in the bundle. */
 const LOADS = /\bimport\(/;
 
 let recorded: Omit<RecordedTest, 'id'>[] = [];
@@ -30,7 +30,7 @@ export function describe(name: string, body: () => void): void {
   suites = outer;
 }
 
-/** Those that were recorded since the last call, which are of this file. */
+/** Returns and clears the tests recorded since the last call, attributing them to `file`. */
 export function takeRecordedTests(file: string): readonly RecordedTest[] {
   const taken = recorded.map((test) => ({ ...test, id: `${file}${SEPARATOR}${test.name}` }));
   recorded = [];

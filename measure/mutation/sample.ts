@@ -2,19 +2,19 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 
 const sampleSchema = z.object({
-  /** Of all changes. */
+  /** Percentage of all mutants. */
   percent: z.number(),
   seed: z.number(),
 });
-/** Some of the changes, spread over all files: the same ones for the same seed. */
-export type Sample = z.infer<typeof sampleSchema>;
+/** A deterministic subset of mutants, spread over all files. */
+export type MutantSample = z.infer<typeof sampleSchema>;
 
-/** @param options of a run, which all of its processes get */
-export function sampleOf(options: unknown): Sample {
+/** @param options Stryker's options, which every worker process receives */
+export function sampleOf(options: unknown): MutantSample {
   return z.object({ sample: sampleSchema }).parse(options).sample;
 }
 
-export function isInSample({ percent, seed }: Sample, { id }: { readonly id: string }): boolean {
+export function isInSample({ percent, seed }: MutantSample, { id }: { readonly id: string }): boolean {
   const number = createHash('sha256').update(`${seed} ${id}`).digest().readUInt32BE();
   return number < (percent / 100) * 2 ** 32;
 }

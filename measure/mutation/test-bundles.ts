@@ -6,12 +6,14 @@ import { compileFunction } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
 import fastCheck, { type IAsyncProperty, type IProperty, type Parameters } from 'fast-check';
 import * as recorder from './recorded-tests.ts';
-import type { Sample } from './sample.ts';
-import { PROBES, withProbes, type Probes, type Purpose } from './probes.ts';
+import type { MutantSample } from './sample.ts';
+import { PROBES_VARIABLE, withProbes, type MutationProbes, type RunPurpose } from './probes.ts';
 
-const pathOf = (purpose: Purpose): string => `bundled-tests-${purpose}.js`;
-/** Of the inputs of a property: what no test notices has to pass all of them, and the first ones find nearly everything. */
-const MOST_RUNS = 100;
+const pathOf = (purpose: RunPurpose): string => `bundled-tests-${purpose}.js`;
+/**
+ * Cap on inputs per property test: a surviving mutant must run them all, and the first few find nearly every failure.
+ */
+const MAX_RUNS = 100;
 
 const requirePackage = createRequire(import.meta.url);
 
@@ -19,21 +21,21 @@ function findPackage(name: string): unknown {
   try {
     return requirePackage(name);
   } catch {
-    // Some packages can only be imported by their names.
+    // Some packages only export an ESM entry point.
     return requirePackage(fileURLToPath(import.meta.resolve(name)));
   }
 }
 
-/** The same inputs for each change, and no smaller ones looked for: it is enough that a test fails. */
+/** fast-check with a fixed seed, fewer runs and no shrinking, because any failure kills the mutant. */
 const fewInputs = {
   ...fastCheck,
   assert<Inputs>(property: IProperty<Inputs> | IAsyncProperty<Inputs>, given: Parameters<Inputs> = {}): unknown {
-    const numRuns = Math.min(MOST_RUNS, Math.ceil((given.numRuns ?? 100) / 4));
+    const numRuns = Math.min(MAX_RUNS, Math.ceil((given.numRuns ?? 100) / 4));
     return fastCheck.assert(property, { ...given, numRuns, seed: 1, endOnFailure: true });
   },
 };
 
-/** By their names: those that are replaced, and those that were found. */
+/** Module cache by name, preloaded with the replacements. */
 const packages = new Map<string, unknown>([
   ['node:test', recorder],
   ['fast-check', fewInputs],
@@ -44,22 +46,22 @@ function loadPackage(name: string): unknown {
   return packages.get(name);
 }
 
-function adaptSources(purpose: Purpose, sample: Sample): Plugin {
+function adaptSources(purpose: RunPurpose, sample: MutantSample): Plugin {
   return {
     name: 'adapt-sources',
     setup(bundler) {
       bundler.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
         const source = await readFile(path, 'utf8');
-        // Files are found beside the source that reads them, not beside the bundle.
-        const place = JSON.stringify(pathToFileURL(path).href);
-        return { contents: withProbes(source.replaceAll('import.meta.url', place), purpose, sample), loader: 'ts' };
+        // Resolve files relative to the original source, not the bundle.
+        const url = JSON.stringify(pathToFileURL(path).href);
+        return { contents: withProbes(source.replaceAll('import.meta.url', url), purpose, sample), loader: 'ts' };
       });
     },
   };
 }
 
-/** Puts all test files together with all of the product that they import; each of them runs when it is asked for. */
-export async function bundleTests(files: readonly string[], purpose: Purpose, sample: Sample): Promise<void> {
+/** Bundles all test files with the product code they import. Each test file loads on demand. */
+export async function bundleTests(files: readonly string[], purpose: RunPurpose, sample: MutantSample): Promise<void> {
   const loaders = files.map((file) => `${JSON.stringify(file)}: () => require(${JSON.stringify(`./${file}`)})`);
   await build({
     stdin: { contents: `module.exports = {\n${loaders.join(',\n')}\n};`, resolveDir: process.cwd() },
@@ -77,18 +79,18 @@ export async function bundleTests(files: readonly string[], purpose: Purpose, sa
 
 type Loaders = Readonly<Record<string, () => unknown>>;
 
-/** Loads test files anew, and their sources with them: all of it is compiled once, and packages are loaded once. */
+/** Reloads test files and their sources cheaply: the bundle is compiled once, and packages are loaded once. */
 export class TestBundle {
   readonly #run: ReturnType<typeof compileFunction>;
-  readonly #probes: Probes;
+  readonly #probes: MutationProbes;
 
-  constructor(purpose: Purpose, probes: Probes) {
-    // Without the name of its file: Node would read and parse that to word each assertion that fails.
-    this.#run = compileFunction(readFileSync(pathOf(purpose), 'utf8'), ['require', 'module', PROBES]);
+  constructor(purpose: RunPurpose, probes: MutationProbes) {
+    // No filename, or Node would read and parse the bundle to build the message of each failed assertion.
+    this.#run = compileFunction(readFileSync(pathOf(purpose), 'utf8'), ['require', 'module', PROBES_VARIABLE]);
     this.#probes = probes;
   }
 
-  /** Nothing is loaded yet. The files that the answer loads share their sources. */
+  /** Returns a loader with a fresh module registry, shared by the files that it loads. */
   open(): (file: string) => readonly recorder.RecordedTest[] {
     const module: { exports: Loaders } = { exports: {} };
     Reflect.apply(this.#run, undefined, [loadPackage, module, this.#probes]);

@@ -16,19 +16,19 @@ import {
   type TestRunnerCapabilities,
 } from '@stryker-mutator/api/test-runner';
 import { z } from 'zod';
-import { findTestFiles, ownTestFiles } from './find-test-files.ts';
-import { Probes } from './probes.ts';
+import { findCoveringTests, ownTestFiles } from './find-test-files.ts';
+import { MutationProbes } from './probes.ts';
 import { fileOf, type RecordedTest } from './recorded-tests.ts';
-import { sampleOf, type Sample } from './sample.ts';
+import { sampleOf, type MutantSample } from './sample.ts';
 import { bundleTests, TestBundle } from './test-bundles.ts';
 
-/** What the run without a change finds out, for the processes that try the changes. */
-const NOTES = 'notes-of-the-first-run.json';
+/** Results of the dry run, shared with the processes that test mutants. */
+const DRY_RUN_FILE = 'notes-of-the-first-run.json';
 
 const notesSchema = z.object({
-  /** By the id of a change that one of them comes by while it loads: all test files that come by it. */
+  /** For each mutant that is reached at module load: all test files that reach it. */
   loadedBy: z.record(z.string(), z.array(z.string())),
-  /** By the id of the test. */
+  /** Test durations by test id. */
   durationsMs: z.record(z.string(), z.number()),
 });
 type Notes = z.infer<typeof notesSchema>;
@@ -38,16 +38,16 @@ declare global {
 }
 
 /**
- * Runs the tests again for each change in a process that has loaded them once, which takes a millisecond where a process of
- * its own takes a second. Only a change in what runs when a module loads needs its test files loaded again.
+ * Reruns already loaded tests for each mutant, which takes a millisecond instead of a second per process. Test files
+ * are reloaded only for mutants in module-level code.
  */
 class InProcessTestRunner implements TestRunner {
   static readonly inject = tokens(commonTokens.options);
-  readonly #sample: Sample;
-  /** The changed modules keep this very object. */
+  readonly #sample: MutantSample;
+  /** Instrumented modules hold a reference to this object, so it must not be replaced. */
   readonly #context: InstrumenterContext = (globalThis.__stryker__ ??= {});
   readonly #loaded = new Map<string, readonly RecordedTest[]>();
-  readonly #probes = new Probes();
+  readonly #probes = new MutationProbes();
   #bundle: TestBundle | undefined;
   #notes: Notes | undefined;
 
@@ -68,7 +68,7 @@ class InProcessTestRunner implements TestRunner {
     const whileLoading: Record<string, number> = {};
     const notes: Notes = { loadedBy: {}, durationsMs: {} };
     const results: TestResult[] = [];
-    const testFiles = findTestFiles(files);
+    const testFiles = findCoveringTests(files);
     await bundleTests(testFiles, 'counting', this.#sample);
     await bundleTests(testFiles, 'trying', this.#sample);
     const counting = new TestBundle('counting', this.#probes);
@@ -92,13 +92,13 @@ class InProcessTestRunner implements TestRunner {
         );
       }
     }
-    // As changes are tried, but without one: a test that fails so would seem to notice them all.
+    // Run the mutant bundle with no mutant active: a test that fails here would appear to kill every mutant.
     for (const test of testFiles.flatMap(this.#open())) {
       const failure = await findFailure(test);
       if (failure !== undefined) return { status: DryRunStatus.Error, errorMessage: `${test.id}: ${failure}` };
     }
     addFilesOfTests(notes.loadedBy, perTest);
-    writeFileSync(NOTES, JSON.stringify(notes));
+    writeFileSync(DRY_RUN_FILE, JSON.stringify(notes));
     return {
       status: DryRunStatus.Complete,
       tests: results,
@@ -115,7 +115,7 @@ class InProcessTestRunner implements TestRunner {
       if (result.status !== MutantRunStatus.Killed) return result;
       const control = await this.#findKiller(this.#loadTests(result.killedBy));
       if (control.status === MutantRunStatus.Survived) return result;
-      // It fails without the change too: this one or an earlier one has left something in a module.
+      // The test also fails without the mutant, so some mutant corrupted module state. Reload and retry.
       this.#loaded.clear();
       return await tryIt(this.#loadTests(testFilter)).finally(() => this.#loaded.clear());
     }
@@ -154,7 +154,7 @@ class InProcessTestRunner implements TestRunner {
     }
   }
 
-  /** The quick tests first: most changes are noticed by one of them. */
+  /** Runs the fastest tests first, because they kill most mutants. */
   async #findKiller(tests: readonly RecordedTest[]): Promise<MutantRunResult> {
     const { durationsMs } = (this.#notes ??= readNotes());
     const ordered = [...tests].sort((a, b) => (durationsMs[a.id] ?? 0) - (durationsMs[b.id] ?? 0));
@@ -184,7 +184,7 @@ class InProcessTestRunner implements TestRunner {
   }
 }
 
-/** What one file runs while it loads, another one may run in a test. */
+/** Code that one test file reaches at load time, another may reach within a test. */
 function addFilesOfTests(
   loadedBy: Record<string, string[]>,
   perTest: Readonly<Record<string, Readonly<Record<string, number>>>>,
@@ -199,7 +199,7 @@ function addFilesOfTests(
 }
 
 function readNotes(): Notes {
-  return notesSchema.parse(JSON.parse(readFileSync(NOTES, 'utf8')));
+  return notesSchema.parse(JSON.parse(readFileSync(DRY_RUN_FILE, 'utf8')));
 }
 
 function describe(error: unknown): string {

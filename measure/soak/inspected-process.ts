@@ -8,7 +8,7 @@ const replySchema = z.object({
   result: z.object({ result: z.object({ value: z.unknown() }).optional() }).optional(),
   error: z.object({ message: z.string() }).optional(),
 });
-const figuresSchema = z.object({ heapUsed: z.number(), resources: z.record(z.string(), z.int()) });
+const statisticsSchema = z.object({ heapUsed: z.number(), resources: z.record(z.string(), z.int()) });
 
 type Reply = z.infer<typeof replySchema>;
 
@@ -17,8 +17,8 @@ interface Settle {
   readonly reject: (error: Error) => void;
 }
 
-/** What is counted in a process of ours; evaluated there. */
-const FIGURES = `(() => {
+/** Expression evaluated in the inspected process to collect its statistics. */
+const STATISTICS_EXPRESSION = `(() => {
   const resources = {};
   for (const kind of process.getActiveResourcesInfo()) resources[kind] = (resources[kind] ?? 0) + 1;
   const listeners = (emitter) => emitter.eventNames().reduce((sum, name) => sum + emitter.listenerCount(name), 0);
@@ -26,17 +26,17 @@ const FIGURES = `(() => {
   return { heapUsed: process.memoryUsage().heapUsed, resources };
 })()`;
 
-export interface ProcessFigures {
-  /** Bytes, after a full collection. */
+export interface ProcessStatistics {
+  /** Heap in use after a full garbage collection, in bytes. */
   readonly heapUsed: number;
-  /** Timers, sockets and the like that keep the process alive, by kind, and listeners of the process. */
+  /** Counts of active resources (timers, sockets and so on) by kind, and of `process` listeners. */
   readonly resources: Readonly<Record<string, number>>;
 }
 
-/** A process that was started with --inspect, looked into from outside. */
+/** Inspector client for a process started with --inspect. */
 export class InspectedProcess implements Disposable {
   readonly #socket: WebSocket;
-  readonly #awaited = new Map<number, Settle>();
+  readonly #pending = new Map<number, Settle>();
   #last = 0;
 
   private constructor(socket: WebSocket) {
@@ -44,11 +44,11 @@ export class InspectedProcess implements Disposable {
     socket.on('message', (data: Buffer) => {
       const reply = replySchema.safeParse(JSON.parse(data.toString('utf8'))).data;
       if (reply === undefined) return;
-      this.#awaited.get(reply.id)?.resolve(reply);
-      this.#awaited.delete(reply.id);
+      this.#pending.get(reply.id)?.resolve(reply);
+      this.#pending.delete(reply.id);
     });
     socket.on('close', () => {
-      for (const { reject } of this.#awaited.values()) reject(new Error('the process has ended'));
+      for (const { reject } of this.#pending.values()) reject(new Error('the process has ended'));
     });
   }
 
@@ -61,10 +61,10 @@ export class InspectedProcess implements Disposable {
     return new InspectedProcess(socket);
   }
 
-  async measure(): Promise<ProcessFigures> {
+  async measure(): Promise<ProcessStatistics> {
     await this.#call('HeapProfiler.collectGarbage', {});
-    const { result } = await this.#call('Runtime.evaluate', { expression: FIGURES, returnByValue: true });
-    return figuresSchema.parse(result?.result?.value);
+    const { result } = await this.#call('Runtime.evaluate', { expression: STATISTICS_EXPRESSION, returnByValue: true });
+    return statisticsSchema.parse(result?.result?.value);
   }
 
   [Symbol.dispose](): void {
@@ -74,7 +74,7 @@ export class InspectedProcess implements Disposable {
   async #call(method: string, params: object): Promise<Reply> {
     this.#last += 1;
     const id = this.#last;
-    const replied = new Promise<Reply>((resolve, reject) => this.#awaited.set(id, { resolve, reject }));
+    const replied = new Promise<Reply>((resolve, reject) => this.#pending.set(id, { resolve, reject }));
     this.#socket.send(JSON.stringify({ id, method, params }));
     const reply = await replied;
     if (reply.error !== undefined) throw new Error(`${method}: ${reply.error.message}`);

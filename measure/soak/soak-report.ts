@@ -1,22 +1,22 @@
-import type { ProcessFigures } from './inspected-process.ts';
+import type { ProcessStatistics } from './inspected-process.ts';
 
-/** What one process had at each look, oldest first. */
-export type Series = readonly ProcessFigures[];
+/** One process's samples, oldest first. */
+export type ProcessSamples = readonly ProcessStatistics[];
 
 export interface ProcessReport {
-  /** Means over the second and the last quarter of the run, bytes after a forced collection. */
+  /** Mean heap bytes after a forced collection, over the second and the last quarter of the run. */
   readonly heap_second_quarter: number;
   readonly heap_last_quarter: number;
-  /** last / second */
+  /** Ratio of the last quarter's heap to the second quarter's. */
   readonly growth: number;
-  /** Kinds of resources of which the last quarter always had more than the second ever, with how many more. */
+  /** Resource kinds whose minimum in the last quarter exceeds their maximum in the second, with the difference. */
   readonly leaks: Readonly<Record<string, number>>;
 }
 
-/** The last line of `npm run soak -- --json`. */
+/** Output of `npm run soak -- --json`. */
 export interface SoakReport {
   readonly minutes: number;
-  /** Packs a second: what this machine did, and what it was given. */
+  /** Packs per second: the machine's measured capacity, and the load applied. */
   readonly machine_per_s: number;
   readonly packs_per_s: number;
   readonly acknowledged: number;
@@ -25,16 +25,16 @@ export interface SoakReport {
   readonly problems: readonly string[];
 }
 
-export const MOST_GROWTH = 1.05;
+export const MAX_HEAP_GROWTH = 1.05;
 
-export function reportProcess(series: Series): ProcessReport {
+export function reportProcess(series: ProcessSamples): ProcessReport {
   const [second, last] = [quarter(series, 1), quarter(series, 3)];
-  const heapOf = (looks: Series): number => Math.round(mean(looks.map(({ heapUsed }) => heapUsed)));
+  const heapOf = (samples: ProcessSamples): number => Math.round(mean(samples.map(({ heapUsed }) => heapUsed)));
   const [before, after] = [heapOf(second), heapOf(last)];
   const kinds = new Set(last.flatMap(({ resources }) => Object.keys(resources)));
   const leaks = [...kinds].flatMap((kind) => {
-    // More in every look than in any before: how many timers there are at a moment is chance.
-    const counts = (looks: Series): number[] => looks.map(({ resources }) => resources[kind] ?? 0);
+    // Compare the minimum with the earlier maximum, because counts such as active timers fluctuate.
+    const counts = (samples: ProcessSamples): number[] => samples.map(({ resources }) => resources[kind] ?? 0);
     const more = Math.min(...counts(last)) - Math.max(...counts(second));
     return more > 0 ? [[kind, more] as const] : [];
   });
@@ -46,15 +46,15 @@ export function reportProcess(series: Series): ProcessReport {
   };
 }
 
-/** What is wrong with it; empty when it is flat. */
-export function judgeProcess(name: string, { growth, leaks }: ProcessReport): string[] {
+/** Returns a process's leak findings; empty if its usage is flat. */
+export function findLeaks(name: string, { growth, leaks }: ProcessReport): string[] {
   return [
-    ...(growth > MOST_GROWTH ? [`the heap of ${name} has grown to ${growth} of what it was`] : []),
+    ...(growth > MAX_HEAP_GROWTH ? [`the heap of ${name} has grown to ${growth} of what it was`] : []),
     ...Object.entries(leaks).map(([kind, more]) => `${name} has ${more} more of ${kind}`),
   ];
 }
 
-function quarter(series: Series, index: number): Series {
+function quarter(series: ProcessSamples, index: number): ProcessSamples {
   return series.slice(Math.floor((series.length * index) / 4), Math.floor((series.length * (index + 1)) / 4));
 }
 

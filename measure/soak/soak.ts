@@ -7,34 +7,34 @@ import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { countBacklog } from '../chaos/audit/backlog.ts';
-import type { MemberName } from '../chaos/stack/chaos-stack.ts';
-import { Matrix } from '../chaos/run-matrix.ts';
-import { InspectedProcess, type ProcessFigures } from './inspected-process.ts';
-import { judgeProcess, reportProcess, type SoakReport } from './soak-report.ts';
+import type { ComponentName } from '../chaos/stack/chaos-stack.ts';
+import { ChaosRunner } from '../chaos/run-matrix.ts';
+import { InspectedProcess, type ProcessStatistics } from './inspected-process.ts';
+import { findLeaks, reportProcess, type SoakReport } from './soak-report.ts';
 
 const SHARD_COUNT = 16;
 const WARM_UP_MS = 15_000;
 const MEASURE_MS = 10_000;
-const LOOK_EVERY_MS = 10_000;
-/** So many seconds of the load may wait to be stored. */
-const MOST_BACKLOG_S = 5;
-const INSPECTED: readonly MemberName[] = [...DATA_PLANE, 'worker-2'];
-/** A few devices stand for many. */
+const SAMPLE_INTERVAL_MS = 10_000;
+/** Maximum storage backlog, in seconds of load. */
+const MAX_BACKLOG_S = 5;
+const INSPECTED: readonly ComponentName[] = [...DATA_PLANE, 'worker-2'];
+/** Raises the rate limits, because a few devices generate the load of many. */
 const WITHOUT_LIMITS = { TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '100000', TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '100000' };
 const INTERRUPTED = 130;
 
 function parseOptions(argv: readonly string[]): { readonly minutes: number; readonly json: boolean } {
   const command = new Command('npm run soak --')
-    .description('Half of what this machine can do, for long: does anything grow?')
+    .description('Runs the platform at half its capacity and checks for memory and resource leaks.')
     .option('--minutes <n>', 'how long (default: 10)', '10')
-    .addOption(new Option('--json', 'the last line of the output is the result as JSON'));
+    .addOption(new Option('--json', 'print the result as JSON on the last line'));
   command.parse(argv);
   const { minutes, json } = command.opts<{ minutes: string; json?: boolean }>();
   if (!/^[1-9][0-9]{0,3}$/.test(minutes)) throw new CommandFailure('--minutes must be a whole number from 1 to 9999');
   return { minutes: Number(minutes), json: json === true };
 }
 
-/** Loads a platform with half of what it can do and looks into its processes. Only the result goes to standard output. */
+/** Runs a platform at half its capacity and checks its processes for leaks. Only the result goes to stdout. */
 await runMain(async () => {
   const { minutes, json } = parseOptions(process.argv);
   const settings = parseStackSettings(process.env);
@@ -42,13 +42,13 @@ await runMain(async () => {
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   const context = { guard, folder: folder.path, stop, say: console.error };
-  await using matrix = await Matrix.open(
+  await using matrix = await ChaosRunner.open(
     { random: Math.random, inspect: true, audited: false, ingest: WITHOUT_LIMITS },
     context,
   );
   const { stack, load } = matrix;
 
-  console.error('measuring what this machine can do with all of it');
+  console.error('measuring the maximum throughput of this machine');
   load.startEager();
   await delay(WARM_UP_MS);
   const before = load.ledger.packs;
@@ -57,7 +57,7 @@ await runMain(async () => {
   await load.stop();
   await matrix.drain();
 
-  // Of each device: one that publishes waits longer for its receipt than one that posts for its reply.
+  // Rates are per device, because an MQTT receipt takes longer than an HTTP response.
   const halfRates = new Map(
     [...after].map(([device, packs]) => [device, ((packs - (before.get(device) ?? 0)) * 500) / MEASURE_MS]),
   );
@@ -66,13 +66,13 @@ await runMain(async () => {
   const inspected = new Map<string, InspectedProcess>();
   for (const name of INSPECTED) inspected.set(name, await InspectedProcess.connect(stack.inspectorPort(name)));
   using _inspectors = disposing([...inspected.values()]);
-  const series = new Map<string, ProcessFigures[]>(INSPECTED.map((name) => [name, []]));
+  const series = new Map<string, ProcessStatistics[]>(INSPECTED.map((name) => [name, []]));
   let highestBacklog = 0;
   load.startPaced(halfRates);
   const startedMs = performance.now();
   const packsBefore = sum(load.ledger.packs.values());
   while (performance.now() - startedMs < minutes * 60_000 && !stop.aborted) {
-    await delay(LOOK_EVERY_MS);
+    await delay(SAMPLE_INTERVAL_MS);
     for (const [name, process] of inspected) series.get(name)?.push(await process.measure());
     const backlog = await stack.withRedis((redis) => countBacklog(redis, SHARD_COUNT));
     highestBacklog = Math.max(highestBacklog, backlog);
@@ -83,7 +83,7 @@ await runMain(async () => {
   const unfinished = await matrix.drain();
   if (stop.aborted) return INTERRUPTED;
 
-  const processes = Object.fromEntries([...series].map(([name, looks]) => [name, reportProcess(looks)]));
+  const processes = Object.fromEntries([...series].map(([name, samples]) => [name, reportProcess(samples)]));
   const expected = Math.round(packsPerS * tookS);
   const report: SoakReport = {
     minutes,
@@ -93,9 +93,9 @@ await runMain(async () => {
     highest_backlog: highestBacklog,
     processes,
     problems: [
-      ...Object.entries(processes).flatMap(([name, process]) => judgeProcess(name, process)),
+      ...Object.entries(processes).flatMap(([name, process]) => findLeaks(name, process)),
       ...(acknowledged < 0.98 * expected ? [`${acknowledged} packs acknowledged of ${expected} that were due`] : []),
-      ...(highestBacklog > packsPerS * MOST_BACKLOG_S ? [`${highestBacklog} packs waited to be stored`] : []),
+      ...(highestBacklog > packsPerS * MAX_BACKLOG_S ? [`${highestBacklog} packs waited to be stored`] : []),
       ...unfinished,
       ...stack.takeProblems(),
     ],
@@ -109,7 +109,7 @@ function sum(values: Iterable<number>): number {
   return [...values].reduce((total, value) => total + value, 0);
 }
 
-/** A process that somebody inspects does not end. */
+/** Inspectors must be closed, because a process with one attached does not exit. */
 function disposing(all: readonly Disposable[]): Disposable {
   return { [Symbol.dispose]: () => all.forEach((each) => each[Symbol.dispose]()) };
 }

@@ -16,9 +16,9 @@ const ingestSchema = z.object({
     .regex(/^[1-9][0-9]{0,3}$/, 'must be a whole number from 1 to 9999')
     .transform(Number)
     .prefault('20'),
-  /** A running platform that knows the fleet; undefined: a private one. */
+  /** URL of a running platform with the fleet registered; a private platform is started if undefined. */
   url: url.optional(),
-  /** Folder of that fleet. */
+  /** Folder of the registered fleet, used with `url`. */
   fleet: fleetOptions.fleet,
   json: z.boolean().default(false),
 });
@@ -76,32 +76,32 @@ export type StressOptions =
   | ({ readonly part: 'reconnect' } & ReconnectStressOptions)
   | ({ readonly part: 'notify' } & NotifyStressOptions);
 
-const json = (): Option => new Option('--json', 'the last line of the output is the result as JSON');
+const json = (): Option => new Option('--json', 'print the result as JSON on the last line');
 
-/** @throws CommandFailure with all that is wrong */
+/** @throws CommandFailure listing all invalid options */
 export function parseStressOptions(argv: readonly string[]): StressOptions {
   let options: StressOptions | undefined;
   const command = new Command('npm run stress --').description(
-    'Puts a part of the platform under load and accounts for all of it.',
+    'Load-tests one part of the platform and verifies every outcome.',
   );
   command
     .command('ingest')
-    .description('honest and hostile senders; every answer is accounted for')
-    .option('--sensors <n>', 'virtual sensors, each at an address of its own (default: 200)')
+    .description('legitimate and hostile senders; every response is checked')
+    .option('--sensors <n>', 'virtual sensors, each with its own source address (default: 200)')
     .option('--seconds <s>', 'how long they send (default: 20)')
-    .option('--url <url>', 'an ingest that knows the fleet (default: a private platform)')
-    .option('--fleet <dir>', 'folder of the fleet that the ingest at --url knows (default: .telltale/fleets)')
+    .option('--url <url>', 'URL of an ingest service with the fleet registered (default: a private platform)')
+    .option('--fleet <dir>', 'folder of the fleet registered at --url (default: .telltale/fleets)')
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'ingest', ...parseOptions(ingestSchema, given) };
     });
   command
     .command('broadcast')
-    .description('mobile clients over two broadcasters; each has to get each alert exactly once')
-    .option('--clients <n>', 'clients at once (default: 100)')
+    .description('mobile clients over two broadcasters; each must receive every alert exactly once')
+    .option('--clients <n>', 'concurrent clients (default: 100)')
     .option('--alerts <n>', 'alerts, 20 a second (default: 50)')
-    .option('--url <url>', 'broadcasters that run, with commas between (default: two private ones)')
-    .option('--token <token>', 'that those ask for; see telltale token')
+    .option('--url <url>', 'comma-separated URLs of running broadcasters (default: two private ones)')
+    .option('--token <token>', 'token for the broadcasters at --url; see telltale token')
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'broadcast', ...parseOptions(broadcastSchema, given) };
@@ -117,20 +117,18 @@ export function parseStressOptions(argv: readonly string[]): StressOptions {
     });
   command
     .command('reconnect')
-    .description('clients that lose their connections at once, by a restart and by a kill; all have to be back in 30 s')
-    .option('--clients <n>', 'clients at once (default: 5000)')
+    .description('mass disconnects by a restart and by a kill; all clients must reconnect within 30 s')
+    .option('--clients <n>', 'concurrent clients (default: 5000)')
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'reconnect', ...parseOptions(reconnectSchema, given) };
     });
   command
     .command('notify')
-    .description(
-      'alerts in a storm to many routes; each message has to come once, and subscribers hear as fast as without',
-    )
+    .description('an alert storm through many routes; each notification must arrive once without slowing subscribers')
     .option('--alerts <n>', 'alerts (default: 1000)')
-    .option('--routes <n>', 'routes, each of which tells every alert (default: 50)')
-    .option('--seconds <s>', 'in which they are raised (default: 60)')
+    .option('--routes <n>', 'routes, each matching every alert (default: 50)')
+    .option('--seconds <s>', 'period over which the alerts are raised (default: 60)')
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'notify', ...parseOptions(notifySchema, given) };
@@ -138,7 +136,7 @@ export function parseStressOptions(argv: readonly string[]): StressOptions {
   command
     .command('worst-day')
     .description('an earthquake during a database outage, an alert storm, a mail backlog and a notifier crash')
-    .option('--queued <n>', 'subscriber emails that wait when it begins (default: 2000)')
+    .option('--queued <n>', 'subscriber emails queued when the earthquake begins (default: 2000)')
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'worst-day', ...parseOptions(worstDaySchema, given) };
@@ -147,7 +145,7 @@ export function parseStressOptions(argv: readonly string[]): StressOptions {
     .command('public-page')
     .description('viewers behind one address; all must see a new earthquake while PostgreSQL is up, hanging and down')
     .option('--viewers <n>', 'concurrent viewers (default: 1000)')
-    .option('--seconds <s>', 'over which they open the page, in each phase (default: 15)')
+    .option('--seconds <s>', 'ramp-up period for the viewers in each phase (default: 15)')
     .addOption(json())
     .action((given: unknown) => {
       options = { part: 'public-page', ...parseOptions(publicPageSchema, given) };

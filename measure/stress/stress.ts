@@ -4,13 +4,13 @@ import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import type { BenchContext } from '../bench/bench.ts';
-import { isProven as isBroadcastProven, stressBroadcast } from './broadcast/stress-broadcast.ts';
+import { isBroadcastPassed as isBroadcastProven, stressBroadcast } from './broadcast/stress-broadcast.ts';
 import { isBounded, stressDisk } from './disk/stress-disk.ts';
-import { isProven, reportStress } from './ingest/stress-report.ts';
+import { isIngestPassed, reportIngestStress } from './ingest/stress-report.ts';
 import { stressIngest } from './ingest/stress-ingest.ts';
-import { isProven as isNotifyProven, stressNotify } from './notify/stress-notify.ts';
+import { isNotifyPassed as isNotifyProven, stressNotify } from './notify/stress-notify.ts';
 import { stressPublicPage } from './public-page/stress-public-page.ts';
-import { isProven as isReconnectProven, stressReconnect } from './reconnect/stress-reconnect.ts';
+import { isReconnectPassed as isReconnectProven, stressReconnect } from './reconnect/stress-reconnect.ts';
 import {
   parseStressOptions,
   type BroadcastStressOptions,
@@ -26,7 +26,7 @@ import { isWorstDayPassed, stressWorstDay } from './worst-day/stress-worst-day.t
 
 const INTERRUPTED = 130;
 
-/** Puts a platform under honest and hostile load and accounts for every answer. Only the result goes to standard output. */
+/** Load-tests one part of the platform and verifies every outcome. Only the result goes to stdout. */
 await runMain(async () => {
   const options = parseStressOptions(process.argv);
   const settings = parseStackSettings(process.env);
@@ -35,9 +35,9 @@ await runMain(async () => {
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   try {
     const context = { guard, folder: folder.path, stop, say: console.error };
-    const holds = await runPart(options, context);
+    const passed = await runPart(options, context);
     if (stop.aborted) return INTERRUPTED;
-    return holds ? 0 : 1;
+    return passed ? 0 : 1;
   } catch (error) {
     if (stop.aborted) return INTERRUPTED;
     throw error;
@@ -75,9 +75,9 @@ async function runDisk({ minutes, cap, json }: DiskStressOptions, context: Bench
 async function runIngest(options: IngestStressOptions, context: BenchContext): Promise<boolean> {
   const outcome = await stressIngest(options, context);
   if (outcome.problem !== undefined) console.error(`Problem: ${outcome.problem}.`);
-  const report = reportStress(outcome.summary, outcome.statistics);
+  const report = reportIngestStress(outcome.summary, outcome.statistics);
   console.log(options.json ? JSON.stringify(report) : outcome.text);
-  return isProven(report);
+  return isIngestPassed(report);
 }
 
 async function runBroadcast(options: BroadcastStressOptions, context: BenchContext): Promise<boolean> {
@@ -104,7 +104,7 @@ async function runNotify({ json, ...options }: NotifyStressOptions, context: Ben
   const report = await stressNotify(options, context);
   const text =
     `${report.delivered} of ${report.expected} messages of ${report.alerts} alerts came by ${report.routes} routes, ${report.doubled} again; ` +
-    `p99 ${report.p99_s} s, longest ${report.longest_s} s; subscribers heard within ${report.ws_p99_ms_with} ms, ` +
+    `p99 ${report.p99_s} s, longest ${report.longest_s} s; subscribers received them within ${report.ws_p99_ms_with} ms, ` +
     `without routes ${report.ws_p99_ms_without} ms (p99)`;
   console.log(json ? JSON.stringify(report) : text);
   return isNotifyProven(report);

@@ -1,11 +1,16 @@
 import type { Dashboard } from '@grafana/schema';
-import { alerts } from './dashboards/alerts.ts';
-import { fleet } from './dashboards/fleet.ts';
-import { pipeline } from './dashboards/pipeline.ts';
-import { security } from './dashboards/security.ts';
+import { alertsDashboard } from './dashboards/alerts.ts';
+import { fleetDashboard } from './dashboards/fleet.ts';
+import { pipelineDashboard } from './dashboards/pipeline.ts';
+import { securityDashboard } from './dashboards/security.ts';
 
-/** By the name of their file in deploy/grafana/dashboards. */
-export const DASHBOARDS: Readonly<Record<string, Dashboard>> = { pipeline, fleet, security, alerts };
+/** Dashboards by file name in deploy/grafana/dashboards. */
+export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
+  pipeline: pipelineDashboard,
+  fleet: fleetDashboard,
+  security: securityDashboard,
+  alerts: alertsDashboard,
+};
 
 export function formatDashboard(dashboard: Dashboard): string {
   return `${JSON.stringify(dashboard, null, 2)}\n`;

@@ -7,8 +7,8 @@ const STAT_HEIGHT = 4;
 const MAP_HEIGHT = 14;
 const SCHEMA_VERSION = 41;
 
-/** Panels under a title; each inner list is a line of them. */
-export interface Row {
+/** A titled dashboard row; each inner list is one line of panels. */
+export interface DashboardRow {
   readonly title: string;
   readonly lines: readonly (readonly PanelOfLine[])[];
 }
@@ -21,12 +21,15 @@ export interface DashboardSource {
   readonly description: string;
   readonly variables?: readonly VariableModel[];
   readonly from: string;
-  /** How often a browser asks again: what is asked of the database costs what readings are stored with. */
+  /**
+   * Auto-refresh interval. Dashboards with SQL panels refresh slowly, because their queries compete with storing
+   * readings.
+   */
   readonly refresh: '10s' | '1m';
-  readonly rows: readonly Row[];
+  readonly rows: readonly DashboardRow[];
 }
 
-/** Places the panels one beside and below the other, and numbers them. */
+/** Lays the panels out on the grid and assigns their ids. */
 export function createDashboard({
   uid,
   title,
@@ -96,18 +99,18 @@ function heightOf({ type }: Panel): number {
   return type === 'geomap' ? MAP_HEIGHT : PANEL_HEIGHT;
 }
 
-/** Values of a label, several at once, all unless told. */
+/** Multi-value variable from a Prometheus label; defaults to All. */
 export function labelVariable(name: string, label: string, metric: string): VariableModel {
   const query = `label_values(${metric}, ${name})`;
-  return { ...severalOf(name, label), datasource: PROMETHEUS, query: { query, refId: 'A' } };
+  return { ...multiValueVariable(name, label), datasource: PROMETHEUS, query: { query, refId: 'A' } };
 }
 
-/** The first column of an answer of the database, several at once, all unless told. */
+/** Multi-value variable from the first column of an SQL query; defaults to All. */
 export function sqlVariable(name: string, label: string, sql: string): VariableModel {
-  return { ...severalOf(name, label), datasource: POSTGIS, query: sql };
+  return { ...multiValueVariable(name, label), datasource: POSTGIS, query: sql };
 }
 
-function severalOf(name: string, label: string): VariableModel {
+function multiValueVariable(name: string, label: string): VariableModel {
   return {
     type: 'query',
     name,

@@ -10,8 +10,10 @@ import {
 export const PROMETHEUS = { type: 'prometheus', uid: 'telltale-prometheus' } as const;
 export const POSTGIS = { type: 'grafana-postgresql-datasource', uid: 'telltale-postgis' } as const;
 
-/** Of Grafana, https://github.com/grafana/grafana/blob/main/packages/grafana-data/src/valueFormats/categories.ts */
-export type Unit =
+/**
+ * Grafana unit ids: https://github.com/grafana/grafana/blob/main/packages/grafana-data/src/valueFormats/categories.ts
+ */
+export type GrafanaUnit =
   | 'none'
   | 'short'
   | 's'
@@ -26,45 +28,45 @@ export type Unit =
 
 interface PanelText {
   readonly title: string;
-  /** What it means, and what is normal. */
+  /** Tooltip: what the panel shows and what is normal. */
   readonly description: string;
-  /** Of the 24 columns; all panels of a row share them alike when it is not given. */
+  /** Width out of 24 columns; by default, the panels in a line share it equally. */
   readonly width?: number;
 }
 
-/** One line, or one for each set of labels. */
-export interface Query {
+/** A PromQL query, which draws one series per label set. */
+export interface PromQuery {
   readonly expr: string;
-  /** With `{{label}}`s. */
+  /** Legend format, with `{{label}}` placeholders. */
   readonly legend: string;
 }
 
 interface MetricPanel extends PanelText {
-  readonly unit: Unit;
-  readonly queries: readonly Query[];
+  readonly unit: GrafanaUnit;
+  readonly queries: readonly PromQuery[];
 }
 
 interface SqlPanel extends PanelText {
-  /** With Grafana's macros, such as `$__timeFilter(column)`. */
+  /** SQL query, which may use Grafana macros such as `$__timeFilter(column)`. */
   readonly sql: string;
-  readonly unit?: Unit;
+  readonly unit?: GrafanaUnit;
 }
 
-/** A step at which the colour changes. */
-export type Steps = readonly (readonly [from: number | null, color: string])[];
+/** Threshold steps at which a stat panel changes colour. */
+export type ThresholdSteps = readonly (readonly [from: number | null, color: string])[];
 
-/** The median and the 99th percentile of a histogram, or other quantiles; one line for each value of the label. */
-export function quantiles(metric: string, by?: string, among: readonly number[] = [0.5, 0.99]): readonly Query[] {
+/** Quantile queries for a histogram (p50 and p99 by default), optionally split by a label. */
+export function quantiles(metric: string, by?: string, levels: readonly number[] = [0.5, 0.99]): readonly PromQuery[] {
   const labels = by === undefined ? 'le' : `le, ${by}`;
-  return among.map((quantile) => ({
+  return levels.map((quantile) => ({
     expr: `histogram_quantile(${quantile}, sum by (${labels}) (rate(${metric}_bucket[$__rate_interval])))`,
     legend: `p${quantile * 100}${by === undefined ? '' : ` {{${by}}}`}`,
   }));
 }
 
-const GOOD: Steps = [[null, 'green']];
+const GOOD: ThresholdSteps = [[null, 'green']];
 
-function promTargets(queries: readonly Query[], isInstant: boolean): NonNullable<Panel['targets']> {
+function promTargets(queries: readonly PromQuery[], isInstant: boolean): NonNullable<Panel['targets']> {
   return queries.map(({ expr, legend }, index) => ({
     datasource: PROMETHEUS,
     refId: String.fromCodePoint(65 + index),
@@ -80,7 +82,7 @@ function sqlTargets(sql: string, format: 'table' | 'time_series'): NonNullable<P
   return [{ datasource: POSTGIS, refId: 'A', rawSql: sql, rawQuery: true, editorMode: 'code', format }];
 }
 
-function byThreshold(unit: Unit, steps: Steps): FieldConfig {
+function byThreshold(unit: GrafanaUnit, steps: ThresholdSteps): FieldConfig {
   const thresholds: ThresholdsConfig = {
     mode: ThresholdsMode.Absolute,
     steps: steps.map(([value, color]) => ({ value, color })),
@@ -88,7 +90,7 @@ function byThreshold(unit: Unit, steps: Steps): FieldConfig {
   return { unit, thresholds, color: { mode: FieldColorModeId.Thresholds } };
 }
 
-/** Lines over time. */
+/** Time series panel from Prometheus. */
 export function timeSeries({
   unit,
   queries,
@@ -108,7 +110,7 @@ export function timeSeries({
   };
 }
 
-/** The same, from the database: the columns `time`, `metric` and `value`. */
+/** Time series panel from SQL with the columns `time`, `metric` and `value`. */
 export function sqlTimeSeries({ sql, unit = 'short', ...text }: SqlPanel): Panel {
   return {
     ...text,
@@ -133,8 +135,13 @@ function lineStyle(isStacked: boolean): Record<string, unknown> {
   };
 }
 
-/** One number, as it is now. */
-export function stat({ unit, queries, steps = GOOD, ...text }: MetricPanel & { readonly steps?: Steps }): Panel {
+/** Stat panel that shows a current value from Prometheus. */
+export function stat({
+  unit,
+  queries,
+  steps = GOOD,
+  ...text
+}: MetricPanel & { readonly steps?: ThresholdSteps }): Panel {
   return {
     ...text,
     type: 'stat',
@@ -145,7 +152,12 @@ export function stat({ unit, queries, steps = GOOD, ...text }: MetricPanel & { r
   };
 }
 
-export function sqlStat({ sql, unit = 'short', steps = GOOD, ...text }: SqlPanel & { readonly steps?: Steps }): Panel {
+export function sqlStat({
+  sql,
+  unit = 'short',
+  steps = GOOD,
+  ...text
+}: SqlPanel & { readonly steps?: ThresholdSteps }): Panel {
   return {
     ...text,
     type: 'stat',
@@ -178,7 +190,7 @@ export function table({ sql, ...text }: SqlPanel): Panel {
   };
 }
 
-/** Points on a map: the columns `lat` and `lon`, and `state`, by which they are coloured. */
+/** Geomap panel from SQL with the columns `lat`, `lon` and `state`, which selects the colour. */
 export function map({ sql, colors, ...text }: SqlPanel & { readonly colors: Readonly<Record<string, string>> }): Panel {
   const options = Object.fromEntries(Object.entries(colors).map(([state, color], index) => [state, { color, index }]));
   return {

@@ -33,17 +33,17 @@ ${absences}
           summary: '{{ $labels.job }} at {{ $labels.instance }} has restarted {{ $value }} times within 15 minutes'
           runbook: docs/runbooks.md#telltalerestarts`;
 
-/** Parts of files in deploy/prometheus that name every service. */
-const PARTS: Readonly<Record<string, string>> = {
+/** Generated sections in deploy/prometheus that list every service, by file path. */
+const SECTIONS: Readonly<Record<string, string>> = {
   'deploy/prometheus/prometheus.yml': scrapeJobs,
   'deploy/prometheus/rules/alerting.yml': runningRules,
 };
 
-export const PROMETHEUS_FILES = Object.keys(PARTS);
+export const PROMETHEUS_FILES = Object.keys(SECTIONS);
 
-/** The file with its part as the manifest of the services says it, and everything else as it is. */
-export function withServiceParts(path: string, text: string): string {
+/** Replaces the file's generated section with one built from the service manifest. */
+export function withServiceSection(path: string, text: string): string {
   const pattern = new RegExp(`( *${BEGIN}\n)[^]*?(\n *${END})`);
   if (!pattern.test(text)) throw new Error(`${path} has no place for its services`);
-  return text.replace(pattern, (_, begin: string, end: string) => `${begin}${PARTS[path] ?? ''}${end}`);
+  return text.replace(pattern, (_, begin: string, end: string) => `${begin}${SECTIONS[path] ?? ''}${end}`);
 }

@@ -3,15 +3,15 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import { readGroupBacklog } from '../../../platform/redis/group-backlog.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-/** Packs that are not stored yet. */
+/** Counts the packs that are not yet stored. */
 export async function countBacklog(redis: Redis, shardCount: number): Promise<number> {
   const shards = Array.from({ length: shardCount }, (_, shard) => redisKeys.readings(shard));
   const waiting = await Promise.all(shards.map((stream) => readGroupBacklog(redis, stream, consumerGroups.persist)));
   return waiting.reduce<number>((sum, each) => sum + (each ?? 0), 0);
 }
 
-/** What is not done yet with all that was acknowledged; undefined when nothing is left. */
-export async function describeUnfinished(redis: Redis, shardCount: number): Promise<string | undefined> {
+/** Describes the processing still pending for acknowledged packs; undefined once the pipeline has drained. */
+export async function describePendingWork(redis: Redis, shardCount: number): Promise<string | undefined> {
   const backlog = await countBacklog(redis, shardCount);
   if (backlog > 0) return `${backlog} packs are not stored`;
   for (let shard = 0; shard < shardCount; shard += 1) {
@@ -24,7 +24,7 @@ export async function describeUnfinished(redis: Redis, shardCount: number): Prom
 }
 
 export async function countDeadLetters(redis: Redis, shardCount: number): Promise<number> {
-  let letters = 0;
-  for (let shard = 0; shard < shardCount; shard += 1) letters += await redis.xlen(redisKeys.deadLetters(shard));
-  return letters;
+  let count = 0;
+  for (let shard = 0; shard < shardCount; shard += 1) count += await redis.xlen(redisKeys.deadLetters(shard));
+  return count;
 }

@@ -6,13 +6,13 @@ import type { LedgerReading } from '../load/phase-ledger.ts';
 import { PROBE_LIMIT, PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
 
 export interface AlertsVerdict {
-  /** Acknowledged readings of probes: each has to have changed an alert. */
+  /** Acknowledged probe readings, each of which must cause a transition. */
   readonly expected: number;
-  /** Without a transition, in the database or on the stream. */
+  /** Probe readings with no stored transition. */
   readonly missed: number;
-  /** The longest time from a reading to the decision about its alert; it includes what the device waited. */
+  /** Longest time from a reading to its alert decision, including time queued on the device. */
   readonly slowestS: number;
-  /** The same from the acknowledgement of the reading. */
+  /** Longest time from a reading's acknowledgement to its alert decision. */
   readonly slowestAfterAcknowledgementS: number;
 }
 
@@ -28,7 +28,7 @@ const COMPARE = `
        WHERE alerts.rule_id = $4 AND alerts.subject = e.device AND t.kind = e.kind
          AND t.at = timestamptz 'epoch' + e.time_us * interval '1 microsecond') AS found`;
 
-/** Asks the database whether each acknowledged reading of a probe has raised or cleared its alert. */
+/** Checks in the database that each acknowledged probe reading raised or cleared its alert. */
 export async function compareAlerts(databaseUrl: string, readings: readonly LedgerReading[]): Promise<AlertsVerdict> {
   const probes = readings.filter(({ metric }) => metric === PROBE_METRIC);
   const client = new pg.Client({ connectionString: databaseUrl, options: '-c TimeZone=UTC' });
@@ -49,16 +49,15 @@ export async function compareAlerts(databaseUrl: string, readings: readonly Ledg
 }
 
 export interface StreamVerdict {
-  /** Transitions for one reading beyond the first: subscribers got each of them. */
+  /** Duplicate transitions for the same reading, all of which reached subscribers. */
   readonly doubled: number;
-  /** Transitions for readings that nobody was acknowledged. */
+  /** Transitions for readings that were never acknowledged. */
   readonly unexplained: number;
 }
 
 /**
- * Compares the stream of transitions, which the database cannot stand for: what goes out twice has one identity, and is stored
- * once.
- *
+ * Checks the alert stream for duplicates. The database cannot reveal them, because duplicates share an id and are
+ * stored once.
  * @param after cursor of the last transition before these readings
  */
 export async function compareStream(
@@ -84,8 +83,8 @@ export async function compareStream(
   };
 }
 
-/** Of the newest transition. */
-export async function readCursor(redis: Redis): Promise<string> {
+/** Returns the cursor of the newest transition. */
+export async function readNewestAlertCursor(redis: Redis): Promise<string> {
   const [newest] = await redis.xrevrange(redisKeys.alerts, '+', '-', 'COUNT', 1);
   return newest?.[0] ?? '0-0';
 }

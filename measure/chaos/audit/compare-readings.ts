@@ -2,15 +2,15 @@ import pg from 'pg';
 import type { LedgerReading } from '../load/phase-ledger.ts';
 
 export interface ReadingsVerdict {
-  /** Acknowledged keys. */
+  /** Distinct acknowledged readings. */
   readonly acknowledged: number;
-  /** Of them in the store, whatever their value. */
+  /** Acknowledged readings found in the database, with any value. */
   readonly stored: number;
   readonly lost: number;
   readonly altered: number;
-  /** Unix microseconds. */
+  /** Timestamp of the oldest lost reading, in Unix microseconds. */
   readonly oldestLostUs: number | null;
-  /** Readings that the rollups count and the store does not have, and the other way round, in the whole store. */
+  /** Total mismatch between rollup counts and stored readings, over the entire database. */
   readonly duplicated: number;
 }
 
@@ -26,7 +26,7 @@ const COMPARE = `
                  FROM readings JOIN metrics USING (device_id, metric_id)) AS stored
       ON stored.device = acknowledged.device AND stored.metric = acknowledged.metric AND stored.time = acknowledged.time`;
 
-/** Both rollups, so that what is counted twice in each is found twice. */
+/** Checks both rollups, so an error that affects both counts twice. */
 const MISCOUNTED = ['minute', 'hour']
   .map(
     (unit) => `
@@ -39,7 +39,7 @@ const MISCOUNTED = ['minute', 'hour']
   )
   .join(' UNION ALL ');
 
-/** Asks the database whether it has what was acknowledged, with the values that were sent, and counts nothing twice. */
+/** Checks that the database holds every acknowledged reading unaltered and that the rollups match. */
 export async function compareReadings(
   databaseUrl: string,
   readings: readonly LedgerReading[],
@@ -47,7 +47,7 @@ export async function compareReadings(
   const client = new pg.Client({ connectionString: databaseUrl, options: '-c TimeZone=UTC' });
   await client.connect();
   try {
-    // Where all clients share one session, it may be there.
+    // On the embedded database all clients share a session, so the table may already exist.
     await client.query('DROP TABLE IF EXISTS pg_temp.acknowledged');
     await client.query(
       'CREATE TEMP TABLE acknowledged (device text, metric text, time timestamptz, value double precision)',

@@ -4,34 +4,36 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
 import { compareAlerts } from '../audit/compare-alerts.ts';
 import { compareReadings } from '../audit/compare-readings.ts';
-import { Matrix } from '../run-matrix.ts';
-import { ClusterMember } from '../stack/cluster-redis.ts';
+import { ChaosRunner } from '../run-matrix.ts';
+import { BreakableCluster } from '../stack/cluster-redis.ts';
 
-/** The last line of `npm run chaos -- --failover <replicas> --json`. Readings. */
+/** Output of `npm run chaos -- --failover <replicas> --json`. Counts are readings. */
 export interface FailoverReport {
-  /** That ingest waited for before it acknowledged. */
+  /** Replicas that ingest waited for before acknowledging. */
   readonly wait_replicas: number;
   readonly acknowledged: number;
   readonly stored: number;
-  /** A master was killed. */
+  /** Readings lost when a master was killed. */
   readonly lost: number;
-  /** A master was killed whose replica had heard nothing from it for `behind_s`. */
+  /** Readings lost when a master was killed while its replica lagged by `behind_s`. */
   readonly lost_behind: number;
   readonly behind_s: number;
-  /** Acknowledged readings without the transition that they had to cause, of both kinds together. */
+  /** Acknowledged readings that did not cause their transition, over both scenarios. */
   readonly alerts_missed: number;
-  /** What else must not be. */
+  /** Other violated invariants. */
   readonly problems: readonly string[];
 }
 
-/** Of each kind, so that every master has its turn. */
+/** Failovers per scenario, one for each master. */
 const ROUNDS = 3;
 const BEFORE_MS = 3000;
-/** Less than what the cluster takes for a failure. */
+/** Replication lag; shorter than the cluster's node timeout. */
 const BEHIND_MS = 1000;
 const AFTER_MS = 2000;
 
-/** Acknowledged readings that the failover of a master to its replica takes, without and with waiting for the replica. */
+/**
+ * Measures the acknowledged readings lost when a master fails over to its replica, with and without replication lag.
+ */
 export async function measureFailover(
   waitReplicas: number,
   random: () => number,
@@ -39,14 +41,14 @@ export async function measureFailover(
 ): Promise<FailoverReport> {
   let [acknowledged, stored, lost, lostBehind, alertsMissed] = [0, 0, 0, 0, 0];
   const problems: string[] = [];
-  // A platform each, because what one has lost is missing to the end.
+  // A fresh platform per scenario, because losses would carry over into the next audit.
   for (const behindMs of [0, BEHIND_MS]) {
     const folder = join(context.folder, `behind-${behindMs}`);
     await mkdir(folder);
-    await using matrix = await Matrix.open({ random, cluster: { waitReplicas } }, { ...context, folder });
+    await using matrix = await ChaosRunner.open({ random, cluster: { waitReplicas } }, { ...context, folder });
     const { stack, load } = matrix;
     const { member } = stack.redis;
-    if (!(member instanceof ClusterMember)) throw new Error('the Redis of this platform is no cluster');
+    if (!(member instanceof BreakableCluster)) throw new Error('the Redis of this platform is no cluster');
     load.start();
     for (let round = 0; round < ROUNDS; round += 1) {
       await delay(BEFORE_MS + random() * 1000);
@@ -60,7 +62,7 @@ export async function measureFailover(
     const verdict = await compareReadings(stack.databaseUrl, readings);
     const { missed } = await compareAlerts(stack.databaseUrl, readings);
     alertsMissed += missed;
-    for (const [code, packs] of rejected) problems.push(`${packs} packs were refused for good: ${code}`);
+    for (const [code, packs] of rejected) problems.push(`${packs} packs were permanently rejected: ${code}`);
     if (verdict.altered + verdict.duplicated > 0) {
       problems.push(`${verdict.altered} readings altered, ${verdict.duplicated} counted wrongly`);
     }
@@ -75,7 +77,7 @@ export async function measureFailover(
   };
 }
 
-/** What is lost although it was waited for must not be. */
+/** With `WAIT` enabled, a failover must lose nothing. */
 export function isFailoverSafe(report: FailoverReport): boolean {
   const { wait_replicas: replicas, acknowledged, lost, lost_behind: behind, alerts_missed: missed, problems } = report;
   return acknowledged > 0 && problems.length === 0 && (replicas === 0 || lost + behind + missed === 0);

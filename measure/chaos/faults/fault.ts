@@ -1,8 +1,8 @@
 import type { ChaosLoad } from '../load/chaos-load.ts';
-import type { ChaosStack, MemberName } from '../stack/chaos-stack.ts';
+import type { ChaosStack, ComponentName } from '../stack/chaos-stack.ts';
 
-/** How long what lasts is to last. */
-export interface Durations {
+/** Duration of each kind of fault. */
+export interface FaultDurations {
   readonly deadMs: number;
   readonly frozenMs: number;
   readonly postgresAwayMs: number;
@@ -14,30 +14,30 @@ export interface Durations {
 export interface FaultContext {
   readonly stack: ChaosStack;
   readonly load: ChaosLoad;
-  readonly durations: Durations;
+  readonly durations: FaultDurations;
   readonly shardCount: number;
-  /** From 0 to 1, the same for the same seed. */
+  /** Seeded random numbers in [0, 1). */
   readonly random: () => number;
 }
 
 export interface FaultOutcome {
-  /** Entries that had to become dead letters. */
+  /** Expected number of new dead letters. */
   readonly deadLetters?: number;
-  /** Codes by which packs may be refused for good. */
+  /** Error codes with which packs may be permanently rejected. */
   readonly rejections?: readonly string[];
-  /** How long after the acknowledgement of its cause an alert may come at most, in seconds. */
+  /** Maximum seconds from a pack's acknowledgement to the alert that it causes. */
   readonly alertsWithinS?: number;
-  /** Why it was not the fault that it should have been. */
+  /** Reasons why the fault did not have its intended effect. */
   readonly problems?: readonly string[];
 }
 
-/** Something that happens to a platform under load. */
+/** A failure injected into a platform under load. */
 export interface Fault {
   readonly name: string;
-  /** What it happens to: two faults of a pair have none in common. */
-  readonly touches: readonly (MemberName | 'devices')[];
-  /** Why it cannot be staged here; undefined when it can. */
+  /** Affected components. The two faults of a pair must not share any. */
+  readonly touches: readonly (ComponentName | 'devices')[];
+  /** Returns why the fault cannot be injected on this machine, or undefined if it can. */
   readonly impossible?: (context: FaultContext) => string | undefined;
-  /** Resolves when it is over and everything that it ended runs again. */
+  /** Resolves once the fault is over and all affected processes are running again. */
   readonly inject: (context: FaultContext) => Promise<FaultOutcome | undefined>;
 }

@@ -2,23 +2,23 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { DATA_PLANE } from '../../../contracts/services.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { MemberName } from '../stack/chaos-stack.ts';
-import { WAYS } from '../stack/chaos-stack.ts';
+import type { ComponentName } from '../stack/chaos-stack.ts';
+import { NETWORK_LINKS } from '../stack/chaos-stack.ts';
 import { readDetectionLags } from '../audit/detection-lags.ts';
 import { countBacklog } from '../audit/backlog.ts';
 import type { Fault } from './fault.ts';
 
-/** From when on ingest refuses who sends much. */
+/** Detection lag at which ingest starts shedding load from high-volume devices. */
 const BEHIND_MS = 500;
-/** Workers say how far behind they are once they have had their shards for ten seconds. */
+/** Workers first report their lag ten seconds after acquiring their shards. */
 const REPORTED_WITHIN_MS = 20_000;
 const FIRST_PACKS_PER_S = 10;
-const MORE = 1.3;
-const MOST_PACKS_PER_S = 400;
+const RAMP_FACTOR = 1.3;
+const MAX_PACKS_PER_S = 400;
 
-const KILLED: readonly MemberName[] = [...DATA_PLANE, 'redis', 'postgres', 'mosquitto'];
+const KILLED: readonly ComponentName[] = [...DATA_PLANE, 'redis', 'postgres', 'mosquitto'];
 
-/** SIGKILL: nothing is said or written any more; it stays away for a while. */
+/** SIGKILL, so that nothing is flushed; the process stays down for `deadMs`. */
 const kills: readonly Fault[] = KILLED.map((name) => ({
   name: `kill-${name}`,
   touches: [name],
@@ -30,7 +30,7 @@ const kills: readonly Fault[] = KILLED.map((name) => ({
   },
 }));
 
-/** SIGSTOP: its connections stay open, it does not answer, and afterwards it goes on where it was. */
+/** SIGSTOP: connections stay open but unresponsive until the process resumes. */
 const freezes: readonly Fault[] = KILLED.map((name) => ({
   name: `freeze-${name}`,
   touches: [name],
@@ -54,15 +54,15 @@ const killEveryWorker: Fault = {
   },
 };
 
-/** A worker that is started anew meanwhile has to detect all the same. */
-const postgresAway: Fault = {
+/** A worker that restarts during a database outage must still run detection. */
+const postgresDown: Fault = {
   name: 'postgres-away',
   touches: ['postgres', 'worker'],
   inject: async ({ stack, durations }) => {
     await stack.member('postgres').stop('SIGINT');
     await delay(durations.postgresAwayMs / 3);
     await stack.member('worker').kill9();
-    // It is not ready without its database, and works.
+    // Without its database the worker runs but is not ready, so do not wait for it yet.
     const started = stack.member('worker').start();
     await delay((durations.postgresAwayMs * 2) / 3);
     await stack.member('postgres').start();
@@ -71,7 +71,7 @@ const postgresAway: Fault = {
   },
 };
 
-const redisAway: Fault = {
+const redisDown: Fault = {
   name: 'redis-away',
   touches: ['redis'],
   inject: async ({ stack, durations }) => {
@@ -82,7 +82,7 @@ const redisAway: Fault = {
   },
 };
 
-/** Of PostgreSQL. What it does then, with a full disk under its log, is to give up and recover. */
+/** Fills PostgreSQL's disk. When it cannot write its WAL, it crashes and recovers. */
 const diskFull: Fault = {
   name: 'postgres-disk-full',
   touches: ['postgres'],
@@ -94,28 +94,28 @@ const diskFull: Fault = {
     const { disk } = stack.database;
     if (disk === undefined) throw new Error('the disk is shared with others');
     const untilMs = performance.now() + durations.diskFullMs;
-    let felt = false;
+    let wasFull = false;
     while (performance.now() < untilMs) {
       await disk.fill();
-      felt ||= await disk.isFelt();
+      wasFull ||= await disk.rejectsWrites();
       await delay(200);
     }
     await disk.free();
     await delay(1000);
-    if (!stack.member('postgres').runs) await stack.member('postgres').start();
-    return felt ? undefined : { problems: ['PostgreSQL took everything: its disk was not full'] };
+    if (!stack.member('postgres').isRunning) await stack.member('postgres').start();
+    return wasFull ? undefined : { problems: ['PostgreSQL accepted all writes: its disk was not full'] };
   },
 };
 
-/** Every connection between the parts and of the devices, again and again. */
+/** Repeatedly resets the connections between components and from devices. */
 const connectionResets: Fault = {
   name: 'connection-resets',
   touches: ['ingest', 'worker', 'worker-2', 'redis', 'postgres', 'mosquitto'],
   inject: async ({ stack, durations, random }) => {
     const untilMs = performance.now() + durations.disturbedMs;
     while (performance.now() < untilMs) {
-      const way = WAYS[Math.floor(random() * WAYS.length)] ?? 'redis';
-      stack.drop(way);
+      const link = NETWORK_LINKS[Math.floor(random() * NETWORK_LINKS.length)] ?? 'redis';
+      stack.drop(link);
       await delay(100 + random() * 400);
     }
     return undefined;
@@ -133,7 +133,7 @@ const impatientClients: Fault = {
   },
 };
 
-/** Both stand still in turns, for about as long as a lease lasts, so that shards go to and fro. */
+/** Freezes the two workers alternately for about one lease TTL, so that shards keep changing owner. */
 const rivalWorkers: Fault = {
   name: 'rival-workers',
   touches: ['worker', 'worker-2'],
@@ -158,12 +158,12 @@ const clockJump: Fault = {
       load.jumpClocks(6, ms);
       await delay(durations.disturbedMs / 4);
     }
-    // What a device measured by a clock that is far ahead lies in the future of the envelope that it signs again.
+    // Readings stamped by a fast clock are in the future once the envelope is re-signed with the corrected time.
     return { rejections: ['schema-invalid'] };
   },
 };
 
-/** Nobody stores, until devices are told to come back later. */
+/** Freezes all workers until ingest applies backpressure. */
 const backlogFull: Fault = {
   name: 'backlog-full',
   touches: ['ingest', 'worker', 'worker-2'],
@@ -184,7 +184,7 @@ const backlogFull: Fault = {
   },
 };
 
-/** What no worker can read, and what no database takes (NUL in a text), in the middle of what is good. */
+/** Entries that a worker cannot parse, and one that PostgreSQL rejects (NUL in text), to mix in with valid ones. */
 const POISON = [
   'not a pack',
   '{"device":"chaos-0"}',
@@ -202,7 +202,7 @@ const POISON = [
   }),
 ];
 
-/** Nothing can be written that makes Redis larger. What is in the log has to be stored and evaluated all the same. */
+/** Redis rejects writes that need more memory. Entries already in the streams must still be stored and evaluated. */
 const redisFull: Fault = {
   name: 'redis-full',
   touches: ['redis', 'worker', 'worker-2'],
@@ -214,7 +214,7 @@ const redisFull: Fault = {
   },
 };
 
-/** Large devices send twice as much as rules get done. */
+/** High-volume devices send twice the load that detection can process. */
 const twiceTheLoad: Fault = {
   name: 'twice-the-load',
   touches: ['ingest', 'worker', 'worker-2', 'devices'],
@@ -223,17 +223,17 @@ const twiceTheLoad: Fault = {
     const untilMs = performance.now() + REPORTED_WITHIN_MS;
     while ((await lags()).length < shardCount && performance.now() < untilMs) await delay(200);
     let packsPerS = FIRST_PACKS_PER_S;
-    for (; !(await lags()).some((ms) => ms > BEHIND_MS); packsPerS *= MORE) {
-      if (packsPerS > MOST_PACKS_PER_S) return { problems: ['detection keeps up with everything that is sent'] };
+    for (; !(await lags()).some((ms) => ms > BEHIND_MS); packsPerS *= RAMP_FACTOR) {
+      if (packsPerS > MAX_PACKS_PER_S) return { problems: ['detection keeps up with everything that is sent'] };
       await load.measureHeavily(packsPerS, 1000);
     }
     await load.measureHeavily(2 * packsPerS, durations.disturbedMs);
-    const [small, large] = [load.ledger.putOff('small'), load.ledger.putOff('large')];
+    const [small, large] = [load.ledger.deferredCount('small'), load.ledger.deferredCount('large')];
     return {
       alertsWithinS: 3,
       problems: [
-        ...(small === 0 ? [] : [`${small} packs of small devices were refused`]),
-        ...(large > 0 ? [] : ['nobody was refused: it was not too much']),
+        ...(small === 0 ? [] : [`${small} packs of small devices were rejected`]),
+        ...(large > 0 ? [] : ['no pack was rejected: the platform was not overloaded']),
       ],
     };
   },
@@ -253,14 +253,14 @@ const poisonEntry: Fault = {
   },
 };
 
-/** What the database of `npm start` has to survive too. */
-export const KILLS: readonly Fault[] = [...kills, killEveryWorker];
+/** The faults that also run against the embedded database. */
+export const KILL_FAULTS: readonly Fault[] = [...kills, killEveryWorker];
 
 export const FAULTS: readonly Fault[] = [
-  ...KILLS,
+  ...KILL_FAULTS,
   ...freezes,
-  postgresAway,
-  redisAway,
+  postgresDown,
+  redisDown,
   diskFull,
   connectionResets,
   impatientClients,

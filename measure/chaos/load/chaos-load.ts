@@ -13,18 +13,18 @@ import { HEAVY_METRIC } from './heavy-rules.ts';
 import { PROBE_LIMIT, PROBE_METRIC } from './probe-rule.ts';
 import { PhaseLedger } from './phase-ledger.ts';
 
-/** Half of them over MQTT. */
+/** Ordinary devices; half of them use MQTT. */
 const DEVICES = 24;
-/** Their readings raise and clear alerts; half of them over MQTT. */
+/** Probe devices, whose readings raise and clear alerts; half of them use MQTT. */
 const PROBES = 8;
-/** They are silent unless a fault needs them. */
+/** High-volume devices, idle unless a fault uses them. */
 const LARGE_DEVICES = 8;
 const LARGE_READINGS = 300;
 const PACKS_PER_S = 160;
 const PROBES_PER_S = 8;
 const SAMPLES = 2;
-/** A clock that was set by a server's answer is off by the way of the answer. */
-const RIGHT_WITHIN_US = 30e6;
+/** Tolerance for a correct clock: one set from a server response is off by the response's latency. */
+const CLOCK_TOLERANCE_US = 30e6;
 const PROBE_METRICS = [PROBE_METRIC];
 const HEAVY_METRICS = [HEAVY_METRIC];
 
@@ -35,10 +35,10 @@ interface LoadDevice {
   readonly transports: readonly Transport[];
 }
 
-/** Devices that measure for real, and give nothing up unless they are told to. */
+/** Simulated devices that load the platform and retry every pack until `abandon` is called. */
 export class ChaosLoad implements Disposable {
   readonly ledger: PhaseLedger;
-  /** To be registered. */
+  /** All devices, for the caller to register. */
   readonly fleet: readonly FleetDevice[];
   readonly #devices: LoadDevice[] = [];
   readonly #probes: LoadDevice[] = [];
@@ -49,13 +49,13 @@ export class ChaosLoad implements Disposable {
   #stopping = false;
   #impatient = false;
   #lastUs = 0;
-  #turn = 0;
+  #probeIndex = 0;
   #high = false;
 
-  /** @param audited whether the ledger keeps every reading, or counts packs alone */
+  /** @param audited whether the ledger retains every reading or only counts packs */
   constructor(audited: boolean) {
     this.ledger = new PhaseLedger(audited);
-    // Each device listens to it.
+    // Every device adds an abort listener.
     setMaxListeners(0, this.#abandon.signal);
     this.fleet = [
       ...Array.from({ length: DEVICES }, (_, index) => place(`chaos-${index}`, index)),
@@ -74,30 +74,33 @@ export class ChaosLoad implements Disposable {
       this.#clockOffsets.set(clock, offset);
       const nonces = new NonceCounter(Math.floor(Date.now() / 1000), -1, () => undefined);
       const signer = createSigner(transport === 'mqtt' ? 'jws' : 'http-signature', device);
-      // The second way is that of a client that does not wait for its reply.
+      // The second HTTP connection simulates a client that resends without waiting for a response.
       const transports =
         transport === 'mqtt' ? [open(device, 1, 'device')] : [open(device, 0, 'device'), open(device, 0, 'device')];
       const observer = this.ledger.observerFor(transport, isLarge ? 'large' : 'small');
       const outboxes = transports.map(
-        (way) =>
-          new Outbox({ signer, nonces, clock, transport: way, observer, random: Math.random }, this.#abandon.signal),
+        (connection) =>
+          new Outbox(
+            { signer, nonces, clock, transport: connection, observer, random: Math.random },
+            this.#abandon.signal,
+          ),
       );
       const group = isLarge ? this.#large : index < DEVICES ? this.#devices : this.#probes;
       group.push({ id: device.id, clock, outboxes, transports });
     }
   }
 
-  /** Devices begin to measure. */
+  /** Starts the default fixed-rate load. */
   start(): void {
     this.#begin(() => [this.#run()]);
   }
 
-  /** Each device measures again as soon as it was acknowledged what it measured before. */
+  /** Starts a closed-loop load: each device sends again as soon as its last pack is acknowledged. */
   startEager(): void {
     this.#begin(() => this.#devices.map((device) => this.#runEager(device)));
   }
 
-  /** @param rates packs a second of each device, by its id */
+  /** @param rates packs per second by device id */
   startPaced(rates: ReadonlyMap<string, number>): void {
     this.#begin(() => [
       ...this.#devices.map((device) =>
@@ -107,28 +110,28 @@ export class ChaosLoad implements Disposable {
     ]);
   }
 
-  /** Beside all others, what takes detection long: so many packs a second of all large devices together. */
+  /** Adds load that is expensive for detection; `packsPerS` is the total over all high-volume devices. */
   async measureHeavily(packsPerS: number, forMs: number): Promise<void> {
     const startedMs = performance.now();
     for (let packs = 0; performance.now() - startedMs < forMs; packs += 1) {
       const device = this.#large[packs % this.#large.length];
-      if (device !== undefined) this.#post(device, this.#measureMuch(device));
+      if (device !== undefined) this.#post(device, this.#measureLarge(device));
       await delay(Math.max(0, startedMs + ((packs + 1) * 1000) / packsPerS - performance.now()));
     }
   }
 
-  /** They measure nothing new. */
+  /** Stops generating packs; queued ones are still sent. */
   async stop(): Promise<void> {
     this.#stopping = true;
     await this.#running;
   }
 
-  /** What has no outcome yet will have none: nobody sends any more. */
+  /** Stops all sending; queued packs stay unacknowledged. */
   abandon(): void {
     this.#abandon.abort();
   }
 
-  /** Resolves when every reading has its outcome or is abandoned, or the time is over. */
+  /** Waits until every pack has an outcome or is abandoned. Returns false on timeout. */
   async drain(deadlineMs: number): Promise<boolean> {
     const idle = Promise.all(this.#all().flatMap(({ outboxes }) => outboxes.map((outbox) => outbox.idle()))).then(
       () => true,
@@ -146,12 +149,12 @@ export class ChaosLoad implements Disposable {
       .reduce((sum, outbox) => sum + outbox.unacknowledgedReadings, 0);
   }
 
-  /** From now on every pack over HTTP is sent a second time, with a nonce of its own, before the first has its reply. */
+  /** While set, every HTTP pack is sent a second time, with a new nonce, before the first gets its response. */
   set impatient(impatient: boolean) {
     this.#impatient = impatient;
   }
 
-  /** The clocks of so many devices jump, as after a wrong time server; 0 sets them right. */
+  /** Offsets the clocks of the first `devices` devices, as a bad time server would; 0 removes the offset. */
   jumpClocks(devices: number, ms: number): void {
     for (const { clock } of this.#devices.slice(0, devices)) {
       const offset = this.#clockOffsets.get(clock);
@@ -196,7 +199,7 @@ export class ChaosLoad implements Disposable {
     const startedMs = performance.now();
     for (let count = 1; !this.#stopping; count += 1) {
       act();
-      // A timer is late by a millisecond: several at once then.
+      // Timers have millisecond resolution, so catch up in batches when behind.
       const waitMs = startedMs + (count * 1000) / perS - performance.now();
       if (waitMs > 0 || count % 64 === 0) await delay(Math.max(0, waitMs));
     }
@@ -204,7 +207,7 @@ export class ChaosLoad implements Disposable {
 
   #post({ outboxes }: LoadDevice, pack: Pack): void {
     outboxes[0]?.post(pack);
-    // Not a probe's: what comes later on one way and is older than what came on the other changes nothing live.
+    // Probe packs are not duplicated: a reading that arrives out of order causes no transition.
     if (this.#impatient && pack.metrics !== PROBE_METRICS) outboxes[1]?.post(pack);
   }
 
@@ -220,27 +223,27 @@ export class ChaosLoad implements Disposable {
     };
   }
 
-  #measureMuch({ id, clock }: LoadDevice): Pack {
+  #measureLarge({ id, clock }: LoadDevice): Pack {
     const readings = Array.from({ length: LARGE_READINGS }, (_, index) => [0, this.#timeUs(clock), index] as const);
     return { deviceId: id, unit: ACCELERATION_UNIT, metrics: HEAVY_METRICS, readings };
   }
 
-  /** Each probe in turn goes above the limit of its rule, then each in turn goes back. */
+  /** All probes rise above the rule's threshold one by one, then all fall back. */
   #probe(): void {
-    if (this.#turn % this.#probes.length === 0) this.#high = !this.#high;
-    const probe = this.#probes[this.#turn % this.#probes.length];
-    this.#turn += 1;
+    if (this.#probeIndex % this.#probes.length === 0) this.#high = !this.#high;
+    const probe = this.#probes[this.#probeIndex % this.#probes.length];
+    this.#probeIndex += 1;
     if (probe === undefined) return;
     const value = this.#high ? PROBE_LIMIT + 1 : 0;
     const readings = [[0, this.#timeUs(probe.clock), value]] as const;
     this.#post(probe, { deviceId: probe.id, unit: ACCELERATION_UNIT, metrics: PROBE_METRICS, readings });
   }
 
-  /** No two readings of a device have one time: it is even by a clock that is right, and odd by one that is not. */
+  /** Unique timestamps per device: even with a correct clock, odd with a skewed one. */
   #timeUs(clock: DeviceClock): number {
     this.#lastUs = Math.max(this.#lastUs + 2, Date.now() * 1000);
     const offsetUs = Math.round(clock.nowMs() - Date.now()) * 1000;
-    return Math.abs(offsetUs) < RIGHT_WITHIN_US ? this.#lastUs : this.#lastUs + offsetUs + 1;
+    return Math.abs(offsetUs) < CLOCK_TOLERANCE_US ? this.#lastUs : this.#lastUs + offsetUs + 1;
   }
 }
 

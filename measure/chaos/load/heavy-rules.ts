@@ -3,7 +3,7 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 export const HEAVY_METRIC = 'heavy';
 const RULES = 120;
 
-/** So many for one metric that detection can be given more than it gets done, by a load that costs all others little. */
+/** Many rules on one metric, so that a load that is cheap for other components can overload detection. */
 export const HEAVY_RULES: readonly Rule[] = Array.from({ length: RULES }, (_, index) =>
   ruleSchema.parse({
     kind: 'threshold',
@@ -16,7 +16,7 @@ export const HEAVY_RULES: readonly Rule[] = Array.from({ length: RULES }, (_, in
     when: 'above',
     limit: 1e9 + index,
     clear_limit: 1e9,
-    // Each reading needs a state of its own then.
+    // A second level forces separate state for each reading.
     levels: [{ severity: 'Severe', limit: 2e9 + index, clear_limit: 2e9 }],
   }),
 );

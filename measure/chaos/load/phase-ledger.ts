@@ -4,30 +4,30 @@ import type { Pack } from '../../../firmware-sim/pack.ts';
 export const TRANSPORTS = ['http', 'mqtt'] as const;
 export type LedgerTransport = (typeof TRANSPORTS)[number];
 
-/** Large ones send so much that detection cannot keep up with them. */
+/** `large` devices send more than detection can process. */
 export type DeviceSize = 'small' | 'large';
 
-/** A reading that was acknowledged. */
+/** An acknowledged reading. */
 export interface LedgerReading {
   readonly device: string;
   readonly metric: string;
   /** Unix microseconds. */
   readonly timeUs: number;
   readonly value: number;
-  /** When the device heard that, Unix milliseconds. */
+  /** Time at which the device received the acknowledgement, in Unix milliseconds. */
   readonly acknowledgedMs?: number;
 }
 
-/** What devices were told since the last fault: every reading that was acknowledged, and when. */
+/** Records the acknowledgements and rejections that devices received, per fault and for the entire run. */
 export class PhaseLedger {
   readonly #audited: boolean;
   readonly #packs = new Map<string, number>();
-  /** Since the start. */
+  /** Acknowledged readings of the entire run. */
   readonly #all = new Map<string, LedgerReading>();
   #readings = new Map<string, LedgerReading>();
   #contradictions: string[] = [];
   readonly #rejected = new Map<string, number>();
-  readonly #putOff = new Map<DeviceSize, number>();
+  readonly #deferred = new Map<DeviceSize, number>();
   readonly #lastMs = new Map<LedgerTransport, number>();
   readonly #longestMs = new Map<LedgerTransport, number>();
 
@@ -35,7 +35,7 @@ export class PhaseLedger {
     this.#audited = audited;
   }
 
-  /** Of each device, acknowledged since the start. */
+  /** Packs acknowledged during the entire run, by device id. */
   get packs(): ReadonlyMap<string, number> {
     return new Map(this.#packs);
   }
@@ -44,14 +44,14 @@ export class PhaseLedger {
     this.#readings = new Map();
     this.#contradictions = [];
     this.#rejected.clear();
-    this.#putOff.clear();
+    this.#deferred.clear();
     for (const transport of TRANSPORTS) {
       this.#lastMs.set(transport, performance.now());
       this.#longestMs.set(transport, 0);
     }
   }
 
-  /** Of all phases. */
+  /** Acknowledged readings of all phases. */
   get all(): readonly LedgerReading[] {
     return [...this.#all.values()];
   }
@@ -60,23 +60,23 @@ export class PhaseLedger {
     return [...this.#readings.values()];
   }
 
-  /** Refused for good, by code: the platform owes nothing for them. */
+  /** Permanently rejected packs by error code; the platform need not store these. */
   get rejected(): ReadonlyMap<string, number> {
     return this.#rejected;
   }
 
-  /** Packs that devices of a size were told to send again later. */
-  putOff(size: DeviceSize): number {
-    return this.#putOff.get(size) ?? 0;
+  /** Number of retry-later responses to devices of this size. */
+  deferredCount(size: DeviceSize): number {
+    return this.#deferred.get(size) ?? 0;
   }
 
-  /** Two acknowledged readings of one key with different values: a defect of the load. */
+  /** Keys acknowledged twice with different values, which indicates a bug in the load generator. */
   get contradictions(): readonly string[] {
     return this.#contradictions;
   }
 
-  /** The longest time in which no device of a transport was acknowledged anything, the worse of the two. */
-  get longestSilenceS(): number {
+  /** Longest gap between acknowledgements on either transport. */
+  get longestOutageS(): number {
     for (const transport of TRANSPORTS) this.#noteGap(transport);
     return Math.max(...this.#longestMs.values()) / 1000;
   }
@@ -86,7 +86,7 @@ export class PhaseLedger {
     return {
       sending: ignore,
       attempted: ({ kind }) => {
-        if (kind === 'busy') this.#putOff.set(size, this.putOff(size) + 1);
+        if (kind === 'busy') this.#deferred.set(size, this.deferredCount(size) + 1);
       },
       retried: ignore,
       acknowledged: (pack, _nonce, as) => this.#acknowledged(transport, pack, as),

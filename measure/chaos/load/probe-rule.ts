@@ -3,7 +3,7 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 export const PROBE_METRIC = 'probe';
 export const PROBE_LIMIT = 10;
 
-/** Each reading of a probe changes its state, so that each has to cause one transition. */
+/** Every probe reading crosses this rule's threshold, so each must cause exactly one transition. */
 export const PROBE_RULE: Rule = ruleSchema.parse({
   kind: 'threshold',
   id: 'chaos-probe',

@@ -3,27 +3,27 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
 import { compareReadings } from '../audit/compare-readings.ts';
-import { Matrix } from '../run-matrix.ts';
+import { ChaosRunner } from '../run-matrix.ts';
 import type { FsyncPolicy } from '../../../runtime/servers/start-redis.ts';
 import { SyncedFiles } from './synced-files.ts';
 
-/** The last line of `npm run chaos -- --power-cut <fsync> --json`. Readings. */
+/** Output of `npm run chaos -- --power-cut <fsync> --json`. Counts are readings. */
 export interface PowerCutReport {
   readonly fsync: FsyncPolicy;
   readonly acknowledged: number;
   readonly stored: number;
   readonly lost: number;
-  /** From the oldest lost reading to the cut. */
+  /** Seconds from the oldest lost reading to the power cut. */
   readonly lost_s: number;
-  /** Of Redis' append-only file. */
+  /** Bytes of Redis's append-only file that were not synced. */
   readonly unsynced_bytes: number;
 }
 
-/** Devices send for so long before the cut. */
+/** Duration of load before the power cut. */
 const BEFORE_MS = 8000;
 const QUICK_BEFORE_MS = 2000;
 
-/** Acknowledged readings that a power cut takes from Redis while nothing is being stored: the most that can be lost. */
+/** Measures the acknowledged readings that Redis loses in a power cut. Workers are frozen, which is the worst case. */
 export async function cutPower(
   { fsync, isQuick }: { readonly fsync: FsyncPolicy; readonly isQuick: boolean },
   random: () => number,
@@ -31,7 +31,7 @@ export async function cutPower(
 ): Promise<PowerCutReport> {
   const files = new SyncedFiles(context.folder);
   const redis = { fsync, environment: files.environment };
-  await using matrix = await Matrix.open({ random, redis }, context);
+  await using matrix = await ChaosRunner.open({ random, redis }, context);
   const { stack, load } = matrix;
   for (const name of ['worker', 'worker-2'] as const) await stack.member(name).freeze();
   const path = await findAppendOnlyFile(context.folder);
@@ -40,7 +40,7 @@ export async function cutPower(
   await delay((isQuick ? QUICK_BEFORE_MS : BEFORE_MS) + random() * 1000);
   const cutUs = Date.now() * 1000;
   await stack.member('redis').kill9();
-  // What was not acknowledged by then is nobody's loss.
+  // Unacknowledged readings do not count as lost.
   load.abandon();
   await load.stop();
   const unsynced = await files.cut(path, before);

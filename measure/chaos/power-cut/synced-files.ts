@@ -6,27 +6,26 @@ import { fileURLToPath } from 'node:url';
 
 const SOURCE = 'measure/chaos/power-cut/note-syncs.c';
 
-/** A server whose files can be cut to what it has synced, as a power cut does at worst. */
+/** Simulates a worst-case power cut by truncating a server's files to their last synced size. */
 export class SyncedFiles {
   readonly #library: string;
   readonly #log: string;
 
-  /** @param folder for the library and its notes */
+  /** @param folder where to write the preload library and its sync log */
   constructor(folder: string) {
     this.#library = join(folder, 'note-syncs.so');
     this.#log = join(folder, 'synced');
     execFileSync('gcc', ['-shared', '-fPIC', '-O2', '-o', this.#library, findSource(), '-ldl']);
   }
 
-  /** For the server's environment. */
+  /** Environment variables that make the server log its syncs. */
   get environment(): Readonly<Record<string, string>> {
     return { LD_PRELOAD: this.#library, NOTE_SYNCS_IN: this.#log };
   }
 
   /**
-   * Of a server that was killed: takes from the file what was not synced. Answers how many bytes.
-   *
-   * @param writtenAnyway what the kernel has written by itself, as it does within half a minute
+   * Truncates a killed server's file to its last synced size and returns the bytes removed.
+   * @param writtenAnyway bytes that the kernel has flushed on its own, which it does within 30 s
    */
   async cut(path: string, writtenAnyway: number): Promise<number> {
     const { size: before } = await stat(path);
@@ -40,7 +39,7 @@ export class SyncedFiles {
   }
 }
 
-/** The compiled code lies one folder further down than the source. */
+/** Tries two roots, because compiled code is one folder deeper than the source. */
 function findSource(): string {
   const here = dirname(fileURLToPath(import.meta.url));
   for (const root of [join(here, '../../..'), join(here, '../../../..')]) {

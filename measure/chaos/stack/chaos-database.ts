@@ -1,19 +1,19 @@
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 
-/** The database of a platform that is broken on purpose: the same port and data at each start. */
+/** The database under test, which restarts with the same port and data. */
 export interface ChaosDatabase extends AsyncDisposable {
   readonly url: string;
   readonly start: () => Promise<RunningProcess>;
-  /** Of a server that runs for the first time. */
+  /** Creates the database after the server's first start. */
   createDatabase(): Promise<void>;
   readonly disk: ChaosDisk | undefined;
 }
 
-/** A disk that is the database's own, so that it can be filled. */
+/** A dedicated database disk that can be filled. */
 export interface ChaosDisk {
-  /** Until nothing more can be written. */
+  /** Fills the disk completely. */
   fill(): Promise<void>;
-  /** Whether the database has no room for a table of a few megabytes, or gives up over it. */
-  isFelt(): Promise<boolean>;
+  /** Whether creating a table of a few megabytes fails or crashes the database. */
+  rejectsWrites(): Promise<boolean>;
   free(): Promise<void>;
 }

@@ -1,23 +1,23 @@
 import type { CutOffServer } from '../../../tests/support/cut-off-server.ts';
 
-/** What can happen to a program of the platform. */
+/** A component that faults can kill, stop or freeze. */
 export interface Breakable {
-  readonly runs: boolean;
-  /** Ready when it returns. Does nothing when it runs. */
+  readonly isRunning: boolean;
+  /** Starts the component and waits until it is ready. Does nothing if it is running. */
   start(): Promise<void>;
   kill9(): Promise<void>;
   stop(signal?: NodeJS.Signals): Promise<void>;
-  /** Alive and silent. */
+  /** Suspends the component, leaving its connections open. */
   freeze(): Promise<void>;
   resume(): void;
 }
 
-/** The Redis of a platform that is broken on purpose: one server, or a cluster in which one master at a time is broken. */
+/** The Redis under test: a single server, or a cluster in which one master fails at a time. */
 export interface ChaosRedis extends AsyncDisposable {
-  /** Through the ways. */
+  /** URL through the fault-injection proxies. */
   readonly url: string;
   readonly ways: readonly CutOffServer[];
-  /** Of the servers themselves. */
+  /** Direct server URLs, bypassing the proxies. */
   readonly serverUrls: readonly string[];
   readonly member: Breakable;
 }

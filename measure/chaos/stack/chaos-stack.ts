@@ -16,57 +16,57 @@ import type { ChaosDatabase } from './chaos-database.ts';
 import type { Breakable, ChaosRedis } from './chaos-redis.ts';
 import { prepareClusterRedis } from './cluster-redis.ts';
 import { prepareEmbeddedServer } from './embedded-server.ts';
-import { Member } from './member.ts';
+import { BreakableProcess } from './breakable-process.ts';
 import { PostgresServer } from './postgres-server.ts';
 import { prepareSingleRedis } from './single-redis.ts';
 
-/** The member of the stack that runs each service, and a second worker. */
-const SERVICE_OF = new Map<MemberName, ServiceName>([
+/** Maps each service process to its service, including a second worker. */
+const SERVICE_OF = new Map<ComponentName, ServiceName>([
   ...[...DATA_PLANE].reverse().map((name) => [name, name] as const),
   ['worker-2', 'worker'],
 ]);
-export type MemberName = 'redis' | 'postgres' | 'mosquitto' | ServiceName | 'worker-2';
-export const MEMBERS: readonly MemberName[] = ['redis', 'postgres', 'mosquitto', ...SERVICE_OF.keys()];
+export type ComponentName = 'redis' | 'postgres' | 'mosquitto' | ServiceName | 'worker-2';
+export const CHAOS_COMPONENTS: readonly ComponentName[] = ['redis', 'postgres', 'mosquitto', ...SERVICE_OF.keys()];
 
-/** Ways between the parts that can be broken. */
-export const WAYS = ['redis', 'postgres', 'mosquitto', 'ingest'] as const;
-export type Way = (typeof WAYS)[number];
+/** Proxied network links whose connections can be reset. */
+export const NETWORK_LINKS = ['redis', 'postgres', 'mosquitto', 'ingest'] as const;
+export type NetworkLink = (typeof NETWORK_LINKS)[number];
 
 const WAITING_FOR_REPLICAS: readonly ServiceName[] = ['ingest', 'worker'];
-/** A worker is not ready before its database is, which may be away for a minute. */
+/** A worker is not ready without its database, which a fault may stop for a minute. */
 const READY_DEADLINE_MS = 120_000;
 const STOP_DEADLINE_MS = 10_000;
 const REDIS_DEADLINE_MS = 30_000;
 
-export interface StackOptions {
-  /** The database of `npm start` in place of PostgreSQL. */
+export interface ChaosStackOptions {
+  /** Uses the embedded database instead of PostgreSQL. */
   readonly embedded?: boolean;
-  /** Settings of ingest beside its own. */
+  /** Extra settings for ingest. */
   readonly ingest?: Settings;
-  /** Whether the services can be inspected. */
+  /** Starts the services with `--inspect`. */
   readonly inspect?: boolean;
   readonly redis?: Pick<RedisOptions, 'fsync' | 'environment'>;
-  /** Three masters and three replicas in place of one Redis. */
+  /** Uses a Redis Cluster with three masters and three replicas. */
   readonly cluster?: ClusterOptions | undefined;
 }
 
 export interface ClusterOptions {
-  /** That ingest and workers wait for. */
+  /** Replicas that ingest and the workers wait for. */
   readonly waitReplicas: number;
 }
 
-/** Settings that a fault may change. */
+/** Environment settings, which a fault may change. */
 type Settings = Readonly<Record<string, string>>;
 
-/** A whole platform, two workers among it, whose members can be killed and frozen and whose connections can be cut. */
+/** A complete platform with two workers, whose processes can be killed or frozen and whose connections can be reset. */
 export class ChaosStack implements AsyncDisposable {
-  readonly members: ReadonlyMap<MemberName, Breakable>;
-  readonly ways: ReadonlyMap<Way, readonly CutOffServer[]>;
+  readonly members: ReadonlyMap<ComponentName, Breakable>;
+  readonly ways: ReadonlyMap<NetworkLink, readonly CutOffServer[]>;
   readonly redis: ChaosRedis;
-  /** Not through the way. */
+  /** Direct URL, bypassing the proxy. */
   readonly databaseUrl: string;
   readonly database: ChaosDatabase;
-  /** As devices see them. */
+  /** Proxied URLs for devices. */
   readonly ingestUrl: URL;
   readonly mqttUrl: URL;
   readonly #ingestSettings: { current: Settings };
@@ -86,10 +86,13 @@ export class ChaosStack implements AsyncDisposable {
     this.#portOf = parts.portOf;
   }
 
-  static async open(folder: string, guard: ProcessGuard, options: StackOptions): Promise<ChaosStack> {
+  static async open(folder: string, guard: ProcessGuard, options: ChaosStackOptions): Promise<ChaosStack> {
     const ports = new Map<string, number>();
     const taking = ['mosquitto', ...DATA_PLANE.map((name) => `${name} public`)];
-    for (const name of [...taking, ...MEMBERS.flatMap((member) => [`${member} admin`, `${member} inspector`])]) {
+    for (const name of [
+      ...taking,
+      ...CHAOS_COMPONENTS.flatMap((member) => [`${member} admin`, `${member} inspector`]),
+    ]) {
       ports.set(name, await findFreePort());
     }
     const portOf = (name: string): number => ports.get(name) ?? 0;
@@ -126,7 +129,7 @@ export class ChaosStack implements AsyncDisposable {
         ...(service === 'ingest' && ingestSettings.current),
       };
     };
-    const startMember = async (name: MemberName, service: ServiceName): Promise<RunningProcess> => {
+    const startMember = async (name: ComponentName, service: ServiceName): Promise<RunningProcess> => {
       const { running, untilReady } = await startService(
         {
           ...{ service, name, adminPort: portOf(`${name} admin`) },
@@ -146,24 +149,24 @@ export class ChaosStack implements AsyncDisposable {
     };
     const startBroker = async (): Promise<RunningProcess> =>
       (await startMosquitto({ port: portOf('mosquitto'), folder: join(folder, 'mosquitto') }, guard)).process;
-    const servers: readonly (readonly [MemberName, Breakable])[] = [
+    const servers: readonly (readonly [ComponentName, Breakable])[] = [
       ['redis', redis.member],
-      ['postgres', new Member('postgres', database.start, onEnd)],
-      ['mosquitto', new Member('mosquitto', startBroker, onEnd)],
+      ['postgres', new BreakableProcess('postgres', database.start, onEnd)],
+      ['mosquitto', new BreakableProcess('mosquitto', startBroker, onEnd)],
     ];
     const services = [...SERVICE_OF].map(
-      ([name, service]) => [name, new Member(name, () => startMember(name, service), onEnd)] as const,
+      ([name, service]) => [name, new BreakableProcess(name, () => startMember(name, service), onEnd)] as const,
     );
-    const members = new Map<MemberName, Breakable>([...servers, ...services]);
+    const members = new Map<ComponentName, Breakable>([...servers, ...services]);
     const stack = new ChaosStack({
       members,
-      ways: new Map(WAYS.map((way) => [way, way === 'redis' ? redis.ways : [ways[way].server]])),
+      ways: new Map(NETWORK_LINKS.map((link) => [link, link === 'redis' ? redis.ways : [ways[link].server]])),
       ...{ redis, database, ingestSettings, problems, portOf },
       ingestUrl: ways.ingest.url,
       mqttUrl: ways.mosquitto.url,
     });
     try {
-      for (const name of MEMBERS) {
+      for (const name of CHAOS_COMPONENTS) {
         await stack.member(name).start();
         if (name !== 'postgres') continue;
         await database.createDatabase();
@@ -176,28 +179,28 @@ export class ChaosStack implements AsyncDisposable {
     }
   }
 
-  member(name: MemberName): Breakable {
+  member(name: ComponentName): Breakable {
     const member = this.members.get(name);
     if (member === undefined) throw new Error(`there is no ${name}`);
     return member;
   }
 
-  /** Of a service, when the services can be inspected. */
-  inspectorPort(name: MemberName): number {
+  /** A service's inspector port, if the stack was opened with `inspect`. */
+  inspectorPort(name: ComponentName): number {
     return this.#portOf(`${name} inspector`);
   }
 
-  /** Breaks the connections that are open now. */
-  drop(way: Way): void {
-    for (const server of this.ways.get(way) ?? []) server.drop();
+  /** Resets the link's open connections. */
+  drop(link: NetworkLink): void {
+    for (const server of this.ways.get(link) ?? []) server.drop();
   }
 
-  /** The next start of ingest has these settings beside its own. */
+  /** Sets extra settings for ingest's next start. */
   setIngest(settings: Settings): void {
     this.#ingestSettings.current = settings;
   }
 
-  /** What went wrong that no fault explains, since the last call. */
+  /** Returns and clears the list of unexpected process exits. */
   takeProblems(): string[] {
     return this.#problems.splice(0);
   }
@@ -213,7 +216,7 @@ export class ChaosStack implements AsyncDisposable {
     }
   }
 
-  /** A setting of every server. */
+  /** Runs CONFIG SET on every Redis server. */
   async configureRedis(name: string, value: string): Promise<void> {
     for (const url of this.redis.serverUrls) {
       const server = openRedis({ url, name: 'chaos', manner: 'patient' }, createLogger('chaos', 'silent'));
@@ -226,18 +229,18 @@ export class ChaosStack implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const name of [...MEMBERS].reverse()) {
+    for (const name of [...CHAOS_COMPONENTS].reverse()) {
       await this.member(name).stop(name === 'postgres' ? 'SIGINT' : 'SIGTERM');
     }
-    for (const way of WAYS) if (way !== 'redis') await this.ways.get(way)?.[0]?.[Symbol.asyncDispose]();
+    for (const link of NETWORK_LINKS) if (link !== 'redis') await this.ways.get(link)?.[0]?.[Symbol.asyncDispose]();
     await this.redis[Symbol.asyncDispose]();
     await this.database[Symbol.asyncDispose]();
   }
 }
 
 interface Parts {
-  readonly members: ReadonlyMap<MemberName, Breakable>;
-  readonly ways: ReadonlyMap<Way, readonly CutOffServer[]>;
+  readonly members: ReadonlyMap<ComponentName, Breakable>;
+  readonly ways: ReadonlyMap<NetworkLink, readonly CutOffServer[]>;
   readonly redis: ChaosRedis;
   readonly database: ChaosDatabase;
   readonly ingestUrl: string;

@@ -3,41 +3,41 @@ import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { prepareRedisCluster, type Master, type PreparedCluster } from '../../../tests/support/redis-cluster.ts';
 import type { Breakable, ChaosRedis } from './chaos-redis.ts';
-import { Member } from './member.ts';
+import { BreakableProcess } from './breakable-process.ts';
 
 const FAILOVER_DEADLINE_MS = 30_000;
 
-/** Not started. */
+/** Prepares a Redis Cluster without starting it. */
 export async function prepareClusterRedis(
   folder: string,
   guard: ProcessGuard,
   onEnd: (what: string) => void,
-): Promise<ChaosRedis & { readonly member: ClusterMember }> {
+): Promise<ChaosRedis & { readonly member: BreakableCluster }> {
   const cluster = await prepareRedisCluster(folder, guard);
-  const members = cluster.nodes.map(({ start }, number) => new Member(`redis-${number + 1}`, start, onEnd));
+  const members = cluster.nodes.map(({ start }, number) => new BreakableProcess(`redis-${number + 1}`, start, onEnd));
   return {
     url: cluster.url,
     ways: cluster.nodes.map(({ way }) => way),
     serverUrls: cluster.nodes.map(({ url }) => url),
-    member: new ClusterMember(cluster, members),
+    member: new BreakableCluster(cluster, members),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
 }
 
-/** All nodes of a cluster, of which one master at a time is killed or frozen, each in its turn. */
-export class ClusterMember implements Breakable {
+/** A Redis Cluster as one component; each kill or freeze hits the next master in rotation. */
+export class BreakableCluster implements Breakable {
   readonly #cluster: PreparedCluster;
-  readonly #members: readonly Member[];
+  readonly #members: readonly BreakableProcess[];
   #joined = false;
-  #turn = 0;
+  #masterIndex = 0;
 
-  constructor(cluster: PreparedCluster, members: readonly Member[]) {
+  constructor(cluster: PreparedCluster, members: readonly BreakableProcess[]) {
     this.#cluster = cluster;
     this.#members = members;
   }
 
-  get runs(): boolean {
-    return this.#members.every(({ runs }) => runs);
+  get isRunning(): boolean {
+    return this.#members.every(({ isRunning: runs }) => runs);
   }
 
   async start(): Promise<void> {
@@ -47,12 +47,12 @@ export class ClusterMember implements Breakable {
     await this.#cluster.settle();
   }
 
-  /** Resolves when its replica has taken over. */
+  /** Kills a master and waits until its replica takes over. */
   async kill9(): Promise<void> {
     await this.killBehind(0);
   }
 
-  /** As kill9, of a master from which its replica has heard nothing for so long: what it says last nobody else knows. */
+  /** Like `kill9`, but first cuts replication for `behindMs`, so that the master's last writes are not replicated. */
   async killBehind(behindMs: number): Promise<void> {
     const { node, replica } = await this.#nextMaster();
     if (replica === undefined) throw new Error('the master has no replica');
@@ -67,7 +67,7 @@ export class ClusterMember implements Breakable {
     await Promise.all(this.#members.map((member) => member.stop(signal)));
   }
 
-  /** Resolves when its replica has taken over. */
+  /** Freezes a master and waits until its replica takes over. */
   async freeze(): Promise<void> {
     const { node, replica } = await this.#nextMaster();
     await this.#memberOf(node).freeze();
@@ -88,13 +88,13 @@ export class ClusterMember implements Breakable {
   async #nextMaster(): Promise<Master> {
     await this.#cluster.settle();
     const masters = await this.#cluster.masters();
-    const master = masters[this.#turn % masters.length];
+    const master = masters[this.#masterIndex % masters.length];
     if (master === undefined) throw new Error('the cluster has no master');
-    this.#turn += 1;
+    this.#masterIndex += 1;
     return master;
   }
 
-  #memberOf(number: number): Member {
+  #memberOf(number: number): BreakableProcess {
     const member = this.#members[number];
     if (member === undefined) throw new Error(`there is no node ${number}`);
     return member;

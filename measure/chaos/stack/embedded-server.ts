@@ -5,7 +5,7 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import type { ChaosDatabase } from './chaos-database.ts';
 
-/** The database of `npm start`. */
+/** Prepares the embedded database without starting it. */
 export async function prepareEmbeddedServer(folder: string, guard: ProcessGuard): Promise<ChaosDatabase> {
   const port = await findFreePort();
   await mkdir(folder, { recursive: true });

@@ -15,12 +15,12 @@ import type { ChaosDatabase, ChaosDisk } from './chaos-database.ts';
 
 const READY_DEADLINE_MS = 30_000;
 const DATABASE = 'telltale';
-/** A disk that is small enough to be filled. */
+/** Small enough for the disk-full fault to fill. */
 const DISK_MB = 600;
 const FILLER = 'filler';
 const CHUNK = Buffer.alloc(1 << 20);
 
-/** A PostgreSQL whose commits are durable: only a server that loses none can be asked for all. */
+/** PostgreSQL with durable commits, which the no-loss audit depends on. */
 export class PostgresServer implements ChaosDatabase {
   readonly url: string;
   readonly #folder: string;
@@ -34,11 +34,11 @@ export class PostgresServer implements ChaosDatabase {
     this.start = start;
   }
 
-  /** Not started. On a small disk of its own where one can be mounted. */
+  /** Initialises the server without starting it, on a small tmpfs if one can be mounted. */
   static async prepare(guard: ProcessGuard): Promise<PostgresServer> {
     const { bin } = choosePostgres();
     const user = findUnprivilegedUser();
-    // Where the user that it runs as may go.
+    // Use the system temp folder, which the unprivileged user can access.
     const folder = await mkdtemp(join(tmpdir(), 'telltale-chaos-'));
     const mounted = mountDisk(folder);
     if (user !== undefined) await chown(folder, user.uid, user.gid);
@@ -93,7 +93,7 @@ export class PostgresServer implements ChaosDatabase {
 
   get disk(): ChaosDisk | undefined {
     if (!this.#mounted) return undefined;
-    return { fill: () => this.#fillDisk(), isFelt: () => this.#refusesToGrow(), free: () => this.#freeDisk() };
+    return { fill: () => this.#fillDisk(), rejectsWrites: () => this.#rejectsWrites(), free: () => this.#freeDisk() };
   }
 
   async #fillDisk(): Promise<void> {
@@ -105,7 +105,7 @@ export class PostgresServer implements ChaosDatabase {
     }
   }
 
-  async #refusesToGrow(): Promise<boolean> {
+  async #rejectsWrites(): Promise<boolean> {
     const client = new pg.Client({ connectionString: this.url });
     client.on('error', () => undefined);
     try {
@@ -133,7 +133,7 @@ async function clearFolder(folder: string, mounted: boolean): Promise<void> {
   await rm(folder, { recursive: true, force: true });
 }
 
-/** Answers whether it could: only root may, and not everywhere. */
+/** Returns whether mounting worked; it needs root and is not allowed in every container. */
 function mountDisk(folder: string): boolean {
   try {
     execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK_MB}m,mode=755`, 'tmpfs', folder], { stdio: 'ignore' });

@@ -4,9 +4,9 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import { standBefore } from '../../../tests/support/cut-off-server.ts';
 import type { ChaosRedis } from './chaos-redis.ts';
-import { Member } from './member.ts';
+import { BreakableProcess } from './breakable-process.ts';
 
-/** Not started. */
+/** Prepares a single Redis server without starting it. */
 export async function prepareSingleRedis(
   folder: string,
   guard: ProcessGuard,
@@ -18,7 +18,7 @@ export async function prepareSingleRedis(
   const { server: way, url } = await standBefore(serverUrl);
   return {
     ...{ url, ways: [way], serverUrls: [serverUrl] },
-    member: new Member('redis', async () => (await startRedis(own, guard)).process, onEnd),
+    member: new BreakableProcess('redis', async () => (await startRedis(own, guard)).process, onEnd),
     [Symbol.asyncDispose]: () => way[Symbol.asyncDispose](),
   };
 }

@@ -1,7 +1,9 @@
 import fc from 'fast-check';
 import { anyText } from './any-text.ts';
 
-/** The head of an item (RFC 8949 section 3): `width` 0 is the shortest, else so many bytes for the argument. */
+/**
+ * Encodes an item's head (RFC 8949 section 3). `width` is the argument's size in bytes; 0 selects the shortest form.
+ */
 export function cborHead(major: number, argument: number | bigint, width: 0 | 1 | 2 | 4 | 8 = 0): Buffer {
   const value = BigInt(argument);
   const bytes = width === 0 ? shortest(value) : width;
@@ -47,10 +49,13 @@ const texts = fc.oneof(
 );
 const strings = fc
   .tuple(fc.constantFrom(2, 3), texts, widths, fc.boolean())
-  .map(([major, content, width, lies]) =>
-    Buffer.concat([cborHead(major, content.length + (lies && content.length % 3 === 0 ? 1 : 0), width), content]),
+  .map(([major, content, width, hasWrongLength]) =>
+    Buffer.concat([
+      cborHead(major, content.length + (hasWrongLength && content.length % 3 === 0 ? 1 : 0), width),
+      content,
+    ]),
   );
-/** Simple values, floats of each width, a break, reserved heads, lengths that nobody has. */
+/** Simple values, floats of each width, a break, reserved heads and impossibly large lengths. */
 const simples = fc.constantFrom(
   ...'f4 f5 f6 f7 f818 f0 f90000 f93c00 f94000 f97e00 f97c00 fa40000000 fb4000000000000000 fb7ff0000000000000 fb8000000000000000 ff 1c 3d 5f 7f 7f6161ff 5b7fffffffffffffff 9b00000000ffffffff bbffffffffffffffff 9affffffff'
     .split(' ')
@@ -80,10 +85,10 @@ const { item } = fc.letrec<{ item: Buffer }>((tie) => {
   };
 });
 
-/** One item, mostly well-formed, of everything that CBOR has. */
+/** One mostly well-formed item of any CBOR type. */
 export const cborItems: fc.Arbitrary<Uint8Array> = item;
 
-/** One head again and again, to the size of the largest message; with an end, if it is one that ends. */
+/** One head repeated up to the maximum message size, optionally terminated. */
 export const deepCbor: fc.Arbitrary<Uint8Array> = fc
   .tuple(
     fc.constantFrom('81', '9f', 'a100', 'bf00', 'c4', 'd2', '8200', 'a181', '00'),

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { mutated } from './mutated.ts';
-import { rarely } from './rarely.ts';
+import { withRareCases } from './rarely.ts';
 import { envelopeVector, possessionVector } from '../../../tests/support/vectors.ts';
 import { anyText } from './any-text.ts';
 
 const LABELS = 'bver bn bt bu bv bs n u v vs vb vd s t ut x x_ __proto__ constructor \\u006e'.split(' ');
-/** As a text would have them that JSON.stringify could not write. */
+/** Raw literals, many of which JSON.stringify cannot produce. */
 const LITERALS = [
   ...[
     '1e400',
@@ -55,8 +55,8 @@ const literals = fc.oneof(
   fc.double().map((value) => JSON.stringify(value)),
   anyText({ maxLength: 8 }).map((text) => JSON.stringify(text)),
 );
-const members = fc.tuple(fc.constantFrom(...LABELS), literals).map(([label, literal]) => `"${label}":${literal}`);
-const records = fc.array(members, { maxLength: 5 }).map((list) => `{${list.join(',')}}`);
+const fields = fc.tuple(fc.constantFrom(...LABELS), literals).map(([label, literal]) => `"${label}":${literal}`);
+const records = fc.array(fields, { maxLength: 5 }).map((list) => `{${list.join(',')}}`);
 const good = fc
   .tuple(
     fc.constantFrom('pga', 'a', 'b.c'),
@@ -85,8 +85,8 @@ const deep = fc
     );
   });
 
-/** Bytes that are JSON, that are nearly JSON, and that are not. */
-export const jsonBytes: fc.Arbitrary<Uint8Array> = rarely<Uint8Array>(
+/** Valid, nearly valid and invalid JSON bytes. */
+export const jsonBytes: fc.Arbitrary<Uint8Array> = withRareCases<Uint8Array>(
   fc.oneof(
     { weight: 3, arbitrary: packs },
     { weight: 3, arbitrary: mutated(bytesOf(CORPUS), bytesOf(PIECES)) },
@@ -95,9 +95,9 @@ export const jsonBytes: fc.Arbitrary<Uint8Array> = rarely<Uint8Array>(
   deep,
 );
 
-/** Members of any kind under these names, some of them twice. */
+/** JSON objects with these field names and arbitrary values, including duplicate fields. */
 export function jsonObjects(names: readonly string[], values: readonly string[]): fc.Arbitrary<string> {
   const value = fc.oneof({ weight: 3, arbitrary: fc.constantFrom(...values) }, literals);
-  const member = fc.tuple(fc.constantFrom(...names), value).map(([name, text]) => `"${name}":${text}`);
-  return fc.array(member, { maxLength: names.length + 1 }).map((list) => `{${list.join(',')}}`);
+  const field = fc.tuple(fc.constantFrom(...names), value).map(([name, text]) => `"${name}":${text}`);
+  return fc.array(field, { maxLength: names.length + 1 }).map((list) => `{${list.join(',')}}`);
 }

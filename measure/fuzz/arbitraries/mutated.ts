@@ -9,7 +9,7 @@ const edits: fc.Arbitrary<Edit[]> = fc.array(
   { maxLength: 5 },
 );
 
-/** Valid inputs with a few places damaged; `pieces` are put in where they hurt. Without an edit it is the valid input. */
+/** Valid inputs with up to five random edits, which can insert `pieces`. */
 export function mutated(
   corpus: readonly Uint8Array[],
   pieces: readonly Uint8Array[] = corpus,
@@ -21,7 +21,7 @@ export function mutated(
   });
 }
 
-/** The same for text of which every character is one byte. */
+/** `mutated` for Latin-1 text. */
 export function mutatedText(corpus: readonly string[], pieces: readonly string[] = []): fc.Arbitrary<string> {
   const bytesOf = (texts: readonly string[]) => texts.map((text) => Buffer.from(text, 'latin1'));
   return mutated(bytesOf(corpus), bytesOf([...pieces, ...corpus])).map((bytes) =>
@@ -31,11 +31,11 @@ export function mutatedText(corpus: readonly string[], pieces: readonly string[]
 
 function apply(
   bytes: Buffer,
-  [kind, place, length, byte]: Edit,
+  [kind, position, length, byte]: Edit,
   corpus: readonly Uint8Array[],
   pieces: readonly Uint8Array[],
 ): Uint8Array {
-  const at = place % (bytes.length + 1);
+  const at = position % (bytes.length + 1);
   const before = bytes.subarray(0, at);
   const after = bytes.subarray(at);
   switch (kind) {

@@ -1,4 +1,4 @@
-/** What is accepted of CBOR; see `CborStrictness`. */
+/** The accepted subset of CBOR; see `CborStrictness`. */
 export interface ReferenceProfile {
   readonly floats: boolean;
   readonly loose: boolean;
@@ -10,21 +10,21 @@ export interface ReferenceTag {
   readonly value: unknown;
 }
 
-class Refusal extends Error {}
+class Rejection extends Error {}
 
 const BREAK = Symbol('break');
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * RFC 8949, read slowly and by nothing of the code that is tested. Undefined for what is refused: whatever two readers
- * could read differently, and every map key that is neither an integer nor text.
+ * Slow reference decoder for RFC 8949 that shares no code with the parser under test. Returns undefined for ambiguous
+ * input and for map keys other than integers and text.
  */
 export function readReferenceCbor(bytes: Uint8Array, profile: ReferenceProfile): { value: unknown } | undefined {
   const reader = new ReferenceReader(Buffer.from(bytes), profile);
   try {
     return { value: reader.readOnly() };
   } catch (error) {
-    if (error instanceof Refusal || error instanceof RangeError || error instanceof TypeError) return undefined;
+    if (error instanceof Rejection || error instanceof RangeError || error instanceof TypeError) return undefined;
     throw error;
   }
 }
@@ -46,10 +46,10 @@ class ReferenceReader {
   }
 
   #require(holds: boolean): void {
-    if (!holds) throw new Refusal();
+    if (!holds) throw new Rejection();
   }
 
-  /** An item that is there: no break. */
+  /** Reads an item that must not be a break code. */
   #value(): unknown {
     const value = this.#item();
     this.#require(value !== BREAK);

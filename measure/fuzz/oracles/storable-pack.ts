@@ -9,7 +9,7 @@ const DEVICE = 'urn:dev:mac:0024befffe804ff1';
 const deviceId = parseDeviceId(DEVICE);
 assert.ok(deviceId);
 
-/** Of the vectors, with the limits that ingest has when nobody sets others. */
+/** The test vectors' device and time, with ingest's default limits. */
 export const PACK_CONTEXT: PackContext = {
   deviceId,
   createdUs: 1_734_567_891e6,
@@ -24,8 +24,8 @@ const ORIGIN = {
   receivedUs: PACK_CONTEXT.createdUs,
 };
 
-/** Reads it as a pack: either a few errors that point into it, or readings that can be stored as they are. */
-export function assertReadable(json: unknown): void {
+/** Asserts that parsing as a pack yields either a few errors with valid JSON pointers, or storable readings. */
+export function assertPackParsesSafely(json: unknown): void {
   const parsed = parsePack(json, PACK_CONTEXT);
   if (!parsed.ok) {
     assert.ok(parsed.error.length > 0 && parsed.error.length <= 16, 'no error, or too many');
@@ -38,7 +38,7 @@ export function assertReadable(json: unknown): void {
   assert.ok(parsed.value.length > 0 && parsed.value.length <= MAX_RECORDS);
   for (const reading of parsed.value) assertStorable(reading);
   assertDistinct(parsed.value);
-  assertSurvivesTheLog(parsed.value);
+  assertRoundTrips(parsed.value);
 }
 
 function assertStorable({ metric, timeUs, unit, value, sum }: Reading): void {
@@ -63,8 +63,8 @@ function assertDistinct(readings: readonly Reading[]): void {
   assert.equal(units.size, new Set(readings.map(({ metric }) => metric)).size, 'one metric in two units');
 }
 
-/** What persist and detect read is what was admitted. */
-function assertSurvivesTheLog(readings: readonly Reading[]): void {
+/** Readings must survive a round trip through the Redis stream encoding. */
+function assertRoundTrips(readings: readonly Reading[]): void {
   const pack = parseAdmittedPack(encodeAdmittedPack(ORIGIN, readings));
   assert.ok(pack, 'an entry that cannot be read again');
   const read = pack.time_us.map((timeUs, index) => {

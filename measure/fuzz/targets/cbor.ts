@@ -5,14 +5,14 @@ import { parseCbor } from '../../../contracts/protocol/cbor.ts';
 import { coseVector } from '../../../tests/support/vectors.ts';
 import { cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
 import { mutated } from '../arbitraries/mutated.ts';
-import { rarely } from '../arbitraries/rarely.ts';
-import { createTarget } from '../fuzz-target.ts';
+import { withRareCases } from '../arbitraries/rarely.ts';
+import { createFuzzTarget } from '../fuzz-target.ts';
 import { readReferenceCbor } from '../oracles/reference-cbor.ts';
 
 const CORPUS = [coseVector.envelopeHex, coseVector.protectedHex, coseVector.contentHex, '9fbf00616e0201ffff'].map(
   (hex) => Buffer.from(hex, 'hex'),
 );
-const messages = rarely<Uint8Array>(
+const messages = withRareCases<Uint8Array>(
   fc.oneof(
     { weight: 3, arbitrary: cborItems },
     { weight: 2, arbitrary: mutated(CORPUS) },
@@ -20,15 +20,15 @@ const messages = rarely<Uint8Array>(
   ),
   deepCbor,
 );
-/** As envelopes and packs are read. */
+/** The strictness profiles used for envelopes and for packs. */
 const PROFILES = [
   { floats: false, loose: false },
   { floats: true, loose: true },
 ] as const;
-/** Deeper nesting ends at the stack, which is not the same for both. */
+/** Larger inputs can nest deeply enough to overflow the stack, at different depths in the two decoders. */
 const MAX_COMPARED_BYTES = 500;
 
-export const cbor = createTarget('cbor', messages, (bytes) => {
+export const cbor = createFuzzTarget('cbor', messages, (bytes) => {
   for (const profile of PROFILES) {
     const parsed = parseCbor(bytes, { ...profile, tags: Tagged.preserve(18) });
     if (bytes.length > MAX_COMPARED_BYTES) continue;

@@ -22,11 +22,11 @@ import { coseVector, envelopeVector } from '../../../tests/support/vectors.ts';
 import { cborHead, cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
 import { jsonObjects } from '../arbitraries/json-text.ts';
 import { mutated, mutatedText } from '../arbitraries/mutated.ts';
-import { rarely } from '../arbitraries/rarely.ts';
-import { createTarget } from '../fuzz-target.ts';
+import { withRareCases } from '../arbitraries/rarely.ts';
+import { createFuzzTarget } from '../fuzz-target.ts';
 import { readReferenceCbor } from '../oracles/reference-cbor.ts';
 
-function assertClosed(parsed: Result<EnvelopeClaim, EnvelopeRejection>): void {
+function assertValidResult(parsed: Result<EnvelopeClaim, EnvelopeRejection>): void {
   if (parsed.ok) {
     assert.equal(parsed.value.signature.length, SIGNATURE_BYTES);
     assert.ok(Number.isSafeInteger(parsed.value.createdS) && parsed.value.createdS >= 0);
@@ -91,7 +91,7 @@ const composedJws = fc
   .map((parts) =>
     Buffer.from(parts.map((part) => Buffer.from(part as string, 'latin1').toString('base64url')).join('.')),
   );
-const jwsMessages = rarely<Uint8Array>(
+const jwsMessages = withRareCases<Uint8Array>(
   fc.oneof(
     {
       weight: 2,
@@ -106,9 +106,9 @@ const jwsMessages = rarely<Uint8Array>(
   fc.integer({ min: 1, max: 262_144 }).map((length) => Buffer.from(`${'A'.repeat(length)}.AA.AA`)),
 );
 
-export const jws = createTarget('jws', jwsMessages, (message) => {
+export const jws = createFuzzTarget('jws', jwsMessages, (message) => {
   const parsed = parseJwsEnvelope(message);
-  assertClosed(parsed);
+  assertValidResult(parsed);
   if (!parsed.ok) return;
   const claim = parsed.value;
   const { keyId, createdS, nonce, mediaType } = headerOf(claim);
@@ -161,7 +161,7 @@ const composedCose = fc
     signatures.map(byteString),
   )
   .map((parts) => Buffer.concat(parts));
-const coseMessages = rarely<Uint8Array>(
+const coseMessages = withRareCases<Uint8Array>(
   fc.oneof(
     { weight: 2, arbitrary: mutated([bytesOf(coseVector.envelopeHex)], COSE_PIECES) },
     { weight: 3, arbitrary: composedCose },
@@ -170,9 +170,9 @@ const coseMessages = rarely<Uint8Array>(
   deepCbor,
 );
 
-export const cose = createTarget('cose', coseMessages, (message) => {
+export const cose = createFuzzTarget('cose', coseMessages, (message) => {
   const parsed = parseCoseEnvelope(message);
-  assertClosed(parsed);
+  assertValidResult(parsed);
   if (!parsed.ok) return;
   const claim = parsed.value;
   const read = readReferenceCbor(message, { floats: false, loose: false, tags: [18] });

@@ -5,7 +5,7 @@ import { envelopeFormOf } from '../../../services/ingest/http/read-envelope.ts';
 import { readHeaders } from '../../../services/ingest/http/read-headers.ts';
 import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
-import { createTarget } from '../fuzz-target.ts';
+import { createFuzzTarget } from '../fuzz-target.ts';
 
 const { contentType, contentDigest, signatureInput, signature } = envelopeVector.http;
 const ONCE_ONLY = {
@@ -45,8 +45,8 @@ function valuesOf(given: Fields, name: string): readonly string[] {
   return given.filter(([each]) => each === name).map(([, value]) => value);
 }
 
-/** The fields as uWebSockets hands them over: names in lower case, each as often as it came. */
-export const headers = createTarget('headers', fields, (given) => {
+/** Headers as uWebSockets.js passes them: lowercase names, with repeats preserved. */
+export const headers = createFuzzTarget('headers', fields, (given) => {
   const result = readHeaders({ forEach: (each) => given.forEach(([name, value]) => each(name, value)) });
   const repeated = [...Object.keys(ONCE_ONLY), 'content-length'].some((name) => valuesOf(given, name).length > 1);
   const bytes = given.reduce((sum, [name, value]) => sum + name.length + value.length + 4, 0);
@@ -73,7 +73,7 @@ const contentTypes = mutatedText(
   [';', ' ', '"', 'application/', '; charset=utf-8', ',', '\t'],
 );
 
-export const mediaTypes = createTarget('content-type', contentTypes, (text) => {
+export const mediaTypes = createFuzzTarget('content-type', contentTypes, (text) => {
   const form = envelopeFormOf(text);
   const expected = Object.keys(KINDS).find((kind) => KINDS[kind]?.test(text.toLowerCase()));
   assert.equal(form?.kind, expected);

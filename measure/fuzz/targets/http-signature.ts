@@ -9,14 +9,14 @@ import {
 } from '../../../contracts/protocol/http-signature.ts';
 import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
-import { createTarget } from '../fuzz-target.ts';
+import { createFuzzTarget } from '../fuzz-target.ts';
 import { DICTIONARY_PIECES } from './structured-fields.ts';
 
 const { http } = envelopeVector;
 const often = (text: string, damaged: fc.Arbitrary<string>) =>
   fc.oneof({ weight: 2, arbitrary: fc.constant(text) }, { weight: 1, arbitrary: damaged });
 const parameters = http.signatureInput.slice('sig1='.length).split(';');
-/** The parameters in any order, some of them left out, twice or of another kind. */
+/** Signature parameters in any order, some missing, duplicated or of the wrong type. */
 const shuffled = fc
   .tuple(
     fc.shuffledSubarray(parameters.slice(1), { minLength: 3 }),
@@ -43,9 +43,9 @@ const requests = fc.record({
   contentDigest: often(http.contentDigest, mutatedText([http.contentDigest], DICTIONARY_PIECES)),
 });
 
-export const httpSignature = createTarget('http-signature', requests, (fields) => {
+export const httpSignature = createFuzzTarget('http-signature', requests, (fields) => {
   const claim = parseSignatureClaim(fields);
-  assert.deepEqual(claim, parseGeneralClaim(fields), 'the short way reads it differently');
+  assert.deepEqual(claim, parseGeneralClaim(fields), 'the fast path parses it differently');
   const request = parseSignedRequest({ ...fields, contentType: http.contentType }, TELEMETRY_PATH);
   assert.equal(request.ok, claim.ok);
   if (!request.ok) assert.equal(request.error.code, 'signature-invalid');

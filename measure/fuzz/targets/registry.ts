@@ -7,7 +7,7 @@ import { parseRequestBody } from '../../../services/ingest/registry-requests/par
 import { possessionVector } from '../../../tests/support/vectors.ts';
 import { jsonBytes, jsonObjects } from '../arbitraries/json-text.ts';
 import { mutated, mutatedText } from '../arbitraries/mutated.ts';
-import { createTarget } from '../fuzz-target.ts';
+import { createFuzzTarget } from '../fuzz-target.ts';
 
 const { enrolment, key } = possessionVector;
 const PIECES = ['"', ',', '{', '}', 'null', '1e400', '\\u0000', '"key_id":"2",', '\u00ff'].map((text) =>
@@ -41,7 +41,7 @@ const bodies = fc.oneof(
   { weight: 1, arbitrary: jsonBytes },
 );
 
-export const registryRequests = createTarget('registry-requests', bodies, (content) => {
+export const registryRequests = createFuzzTarget('registry-requests', bodies, (content) => {
   for (const schema of [enrolmentRequestSchema, keyRequestSchema]) {
     const parsed = parseRequestBody<unknown>(content, schema);
     if (!parsed.ok) {
@@ -59,8 +59,8 @@ const ENTRIES = [
 ];
 const entries = mutatedText(ENTRIES, ['null', '[]', '{}', '-1', '1e400', '"', ',', '}', '"__proto__":', '1.5', '99']);
 
-/** What the services read from Redis, where an older or a newer one may have written it. */
-export const logEntries = createTarget('log-entries', entries, (json) => {
+/** Redis entries, which an older or newer release may have written. */
+export const logEntries = createFuzzTarget('log-entries', entries, (json) => {
   const pack = parseAdmittedPack(json);
   if (pack !== undefined) {
     assert.ok(pack.metric.every((index) => pack.metrics[index] !== undefined));

@@ -7,28 +7,28 @@ import { coseVector } from '../../../tests/support/vectors.ts';
 import { cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
 import { jsonBytes } from '../arbitraries/json-text.ts';
 import { mutated } from '../arbitraries/mutated.ts';
-import { rarely } from '../arbitraries/rarely.ts';
-import { createTarget } from '../fuzz-target.ts';
-import { losesMembers } from '../oracles/count-members.ts';
-import { assertReadable, PACK_CONTEXT } from '../oracles/storable-pack.ts';
+import { withRareCases } from '../arbitraries/rarely.ts';
+import { createFuzzTarget } from '../fuzz-target.ts';
+import { hasDuplicateFields } from '../oracles/duplicate-fields.ts';
+import { assertPackParsesSafely, PACK_CONTEXT } from '../oracles/storable-pack.ts';
 
-/** Comparing what is nested deeper ends at the stack. */
+/** Larger inputs can nest deeply enough to overflow the stack during comparison. */
 const MAX_COMPARED_BYTES = 500;
 
-export const senmlJson = createTarget('senml-json', jsonBytes, (content) => {
+export const senmlJson = createFuzzTarget('senml-json', jsonBytes, (content) => {
   const parsed = parseJson(content);
   const expected = parseIndependently(content);
   assert.equal(parsed !== undefined, expected !== undefined, 'JSON of which one reader knows and another does not');
   if (parsed === undefined) return;
   if (content.length <= MAX_COMPARED_BYTES) assert.deepEqual(parsed.json, expected?.json);
-  assertReadable(parsed.json);
+  assertPackParsesSafely(parsed.json);
 });
 
 function parseIndependently(content: Uint8Array): { json: unknown } | undefined {
   try {
     const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(content);
     const json: unknown = JSON.parse(text);
-    return losesMembers(text, json) ? undefined : { json };
+    return hasDuplicateFields(text, json) ? undefined : { json };
   } catch {
     return undefined;
   }
@@ -63,7 +63,7 @@ const PIECES = [
   '9f',
 ];
 const fromHex = (texts: readonly string[]) => texts.map((hex) => Buffer.from(hex, 'hex'));
-const packBytes = rarely<Uint8Array>(
+const packBytes = withRareCases<Uint8Array>(
   fc.oneof(
     { weight: 3, arbitrary: mutated(fromHex(PACKS), fromHex(PIECES)) },
     { weight: 2, arbitrary: cborItems.map((item) => Buffer.concat([Buffer.of(0x81), item])) },
@@ -72,11 +72,11 @@ const packBytes = rarely<Uint8Array>(
   deepCbor,
 );
 
-export const senmlCbor = createTarget('senml-cbor', packBytes, (content) => {
+export const senmlCbor = createFuzzTarget('senml-cbor', packBytes, (content) => {
   const parsed = parseSenmlCbor(content);
   if (parsed === undefined) return;
   const { json } = parsed;
-  assertReadable(json);
+  assertPackParsesSafely(json);
   if (content.length > MAX_COMPARED_BYTES || !Array.isArray(json) || !json.every(isRecord)) return;
   assert.deepEqual(plain(parseSenmlCbor(encodeSenmlCbor(json))?.json), plain(json), 'not the same when written again');
 });
@@ -137,7 +137,7 @@ const odd = fc.dictionary(
 );
 const records = fc.array(fc.oneof({ weight: 3, arbitrary: good }, { weight: 1, arbitrary: odd }), { maxLength: 4 });
 
-export const senmlBoth = createTarget('senml-both', records, (pack) => {
+export const senmlBoth = createFuzzTarget('senml-both', records, (pack) => {
   const json = parseJson(Buffer.from(JSON.stringify(pack)));
   const cbor = parseSenmlCbor(encodeSenmlCbor(pack));
   assert.ok(json && cbor);

@@ -4,8 +4,8 @@ import { parseDictionary } from '../../../contracts/protocol/structured-fields.t
 import { oracleAnswer, plainOurs } from '../../../tests/support/dictionary-oracle.ts';
 import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
-import { rarely } from '../arbitraries/rarely.ts';
-import { createTarget } from '../fuzz-target.ts';
+import { withRareCases } from '../arbitraries/rarely.ts';
+import { createFuzzTarget } from '../fuzz-target.ts';
 import { anyText } from '../arbitraries/any-text.ts';
 
 const { signatureInput, signature, contentDigest } = envelopeVector.http;
@@ -74,7 +74,7 @@ const texts = fc.oneof(
   },
   anyText({ maxLength: 30 }),
 );
-/** No line of a request is longer. */
+/** Long inputs, up to the maximum header length. */
 const long = fc
   .tuple(
     fc.constantFrom('a, ', 'a=(', '(1 ', '"\\\\', 'a=:AAAA', ';x', 'a="', '1', ' ', '\t'),
@@ -90,7 +90,7 @@ function hasLooseBase64(text: string): boolean {
   return [...text.matchAll(/:(?=([A-Za-z0-9+/=]*):)/g)].some(([, base64 = '']) => !BASE64.test(base64));
 }
 
-export const structuredFields = createTarget('structured-fields', rarely(texts, long), (text) => {
+export const structuredFields = createFuzzTarget('structured-fields', withRareCases(texts, long), (text) => {
   const members = parseDictionary(text);
   const theirs = oracleAnswer(text);
   if (members === undefined) {
@@ -103,7 +103,7 @@ export const structuredFields = createTarget('structured-fields', rarely(texts, 
   assert.deepEqual(parseDictionary(again), members, 'the text of the members is not what was read');
 });
 
-/** A member that is only a key has parameters or nothing. */
+/** A dictionary member without a value has no `=`, only optional parameters. */
 function separatorOf(text: string): string {
   return text === '' || text.startsWith(';') ? '' : '=';
 }

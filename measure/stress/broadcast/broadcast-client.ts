@@ -5,12 +5,12 @@ import { SOURCE_FILTERS } from '../../bench/fan-out/alert-source.ts';
 
 const LIVE_WITHIN_MS = 20_000;
 
-/** A phone, as the server sees it: what comes twice is not hidden by a client that knows better. */
+/** A raw WebSocket subscriber. Unlike the client library, it does not hide duplicates. */
 export class BroadcastClient implements Disposable {
-  /** By the subject of the alert, when it was raised here, Unix milliseconds, each time. */
+  /** Receive times of each `raised` transition (Unix milliseconds), by alert subject. */
   readonly raised = new Map<string, number[]>();
   readonly #socket: WebSocket;
-  readonly #told = new Set<string>();
+  readonly #receivedTypes = new Set<string>();
   readonly #events = new EventEmitter();
   #isLive = false;
   #problem = '';
@@ -25,28 +25,28 @@ export class BroadcastClient implements Disposable {
   async untilLive(isWithToken: boolean): Promise<void> {
     const deadline = AbortSignal.timeout(LIVE_WITHIN_MS);
     await once(this.#socket, 'open', { signal: deadline });
-    // The reply to a token comes before that to what is said after it.
+    // Wait until the token is accepted before subscribing.
     if (isWithToken) await this.#until('authenticated', deadline);
     this.#socket.send(JSON.stringify({ type: 'subscribe', filters: SOURCE_FILTERS }));
     await this.#until('live', deadline);
     this.#isLive = true;
   }
 
-  /** What has gone wrong, in words; empty for nothing. */
+  /** Description of the connection's failure; empty if it is live. */
   get problem(): string {
     return this.#isLive && this.#problem === '' ? '' : this.#problem || 'not live';
   }
 
-  /** A message of this type has come, perhaps with others at once. */
+  /** Waits for a message of this type, unless one has already arrived. */
   async #until(type: 'authenticated' | 'live', signal: AbortSignal): Promise<void> {
-    if (!this.#told.has(type)) await once(this.#events, type, { signal });
+    if (!this.#receivedTypes.has(type)) await once(this.#events, type, { signal });
   }
 
   #receive(text: string): void {
     const nowMs = performance.timeOrigin + performance.now();
     if (!text.startsWith('{"type":"alert"')) {
       const { type } = serverMessageSchema.parse(JSON.parse(text));
-      this.#told.add(type);
+      this.#receivedTypes.add(type);
       this.#events.emit(type);
       return;
     }

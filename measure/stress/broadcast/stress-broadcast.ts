@@ -15,30 +15,30 @@ import { BroadcastClient } from './broadcast-client.ts';
 export interface BroadcastOptions {
   readonly clients: number;
   readonly alerts: number;
-  /** Of broadcasters that run, `ws://…/ws/alerts`; none for two private ones. */
+  /** URLs of running broadcasters (`ws://…/ws/alerts`); if empty, two private ones are started. */
   readonly urls: readonly string[];
   readonly token: string | undefined;
 }
 
-/** The last line of `npm run stress -- broadcast --json`. */
+/** Output of `npm run stress -- broadcast --json`. */
 export interface BroadcastReport {
   readonly clients: number;
   readonly broadcasters: number;
-  /** Alerts that have to come, over all clients. */
+  /** Expected deliveries across all clients. */
   readonly expected: number;
-  /** Of these, those that came. */
+  /** Expected deliveries that arrived. */
   readonly delivered: number;
-  /** Alerts that came again. */
+  /** Duplicate deliveries. */
   readonly doubled: number;
-  /** From the request for an alert to a client that has it, 99th percentile. */
+  /** 99th percentile of the time from raising an alert to its delivery. */
   readonly p99_ms: number;
   readonly longest_ms: number;
 }
 
-const EVERY_MS = 50;
+const INTERVAL_MS = 50;
 const DELIVERED_WITHIN_MS = 15_000;
 const LATE_MS = 500;
-const CONNECT_TOGETHER = 50;
+const CONNECT_BATCH = 50;
 const RULE = 'stress-broadcast';
 
 export async function stressBroadcast(options: BroadcastOptions, context: BenchContext): Promise<BroadcastReport> {
@@ -47,7 +47,7 @@ export async function stressBroadcast(options: BroadcastOptions, context: BenchC
   return await withRedis(redisUrl, (redis) => broadcast(options.urls, redis, options, context));
 }
 
-export function isProven({ expected, delivered, doubled }: BroadcastReport): boolean {
+export function isBroadcastPassed({ expected, delivered, doubled }: BroadcastReport): boolean {
   return expected > 0 && delivered === expected && doubled === 0;
 }
 
@@ -85,8 +85,8 @@ async function broadcast(
   const clients: BroadcastClient[] = [];
   try {
     say(`${count} clients over ${urls.length} broadcasters`);
-    for (let first = 0; first < count; first += CONNECT_TOGETHER) {
-      const some = Array.from({ length: Math.min(CONNECT_TOGETHER, count - first) }, (_, index) => {
+    for (let first = 0; first < count; first += CONNECT_BATCH) {
+      const some = Array.from({ length: Math.min(CONNECT_BATCH, count - first) }, (_, index) => {
         return new BroadcastClient(urls[(first + index) % urls.length] ?? '', token);
       });
       clients.push(...some);
@@ -96,18 +96,18 @@ async function broadcast(
       });
     }
     say(`${alerts} alerts`);
-    const asked = new Map<string, number>();
+    const raisedAt = new Map<string, number>();
     for (let alert = 0; alert < alerts && !stop.aborted; alert += 1) {
       const { subject, askedAtMs } = await source.raise();
-      asked.set(subject, askedAtMs);
-      await delay(EVERY_MS);
+      raisedAt.set(subject, askedAtMs);
+      await delay(INTERVAL_MS);
     }
-    const expected = asked.size * clients.length;
+    const expected = raisedAt.size * clients.length;
     const deadline = performance.now() + DELIVERED_WITHIN_MS;
-    while (countDelivered(clients, asked) < expected && performance.now() < deadline) await delay(EVERY_MS);
-    // One that comes again would come now.
+    while (countDelivered(clients, raisedAt) < expected && performance.now() < deadline) await delay(INTERVAL_MS);
+    // Allow time for duplicates to arrive.
     await delay(LATE_MS);
-    const report = reportOf(clients, asked, urls.length);
+    const report = reportOf(clients, raisedAt, urls.length);
     await source.clearAll();
     return report;
   } finally {
@@ -115,22 +115,22 @@ async function broadcast(
   }
 }
 
-function countDelivered(clients: readonly BroadcastClient[], asked: ReadonlyMap<string, number>): number {
+function countDelivered(clients: readonly BroadcastClient[], raisedAt: ReadonlyMap<string, number>): number {
   return clients.reduce(
-    (sum, { raised }) => sum + [...asked.keys()].filter((subject) => raised.has(subject)).length,
+    (sum, { raised }) => sum + [...raisedAt.keys()].filter((subject) => raised.has(subject)).length,
     0,
   );
 }
 
 function reportOf(
   clients: readonly BroadcastClient[],
-  asked: ReadonlyMap<string, number>,
+  raisedAt: ReadonlyMap<string, number>,
   broadcasters: number,
 ): BroadcastReport {
   const latencies: number[] = [];
   let doubled = 0;
   for (const { raised } of clients) {
-    for (const [subject, askedAtMs] of asked) {
+    for (const [subject, askedAtMs] of raisedAt) {
       const [first, ...again] = raised.get(subject) ?? [];
       if (first !== undefined) latencies.push(first - askedAtMs);
       doubled += again.length;
@@ -141,7 +141,7 @@ function reportOf(
   return {
     clients: clients.length,
     broadcasters,
-    expected: clients.length * asked.size,
+    expected: clients.length * raisedAt.size,
     delivered: latencies.length,
     doubled,
     p99_ms: Number(p99.toFixed(1)),

@@ -90,7 +90,7 @@ async function start(
 
 async function megabytesIn(folder: string): Promise<number> {
   const names = await readdir(folder, { recursive: true });
-  // Files come and go while the platform runs.
+  // Files can be deleted during the scan.
   const files = await Promise.all(names.map((name) => stat(join(folder, name)).catch(() => ({ size: 0 }))));
   return Math.round(files.reduce((sum, { size }) => sum + size, 0) / 1e6);
 }

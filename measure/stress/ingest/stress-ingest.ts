@@ -10,52 +10,52 @@ import { createCalmScenario } from '../../../firmware-sim/scenarios/calm.ts';
 import { ScenarioSource } from '../../../firmware-sim/scenarios/scenario-source.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import type { IngestStressOptions } from '../stress-options.ts';
-import { withTarget } from './with-target.ts';
+import { withIngestTarget } from './with-target.ts';
 
 export interface StressOutcome {
   readonly summary: RunSummary;
-  /** The summary for a person. */
+  /** Human-readable summary. */
   readonly text: string;
   readonly problem: string | undefined;
-  /** Packs that the platform's own statistics have in the end; undefined when nobody could ask. */
+  /** Final pack count in the platform's statistics; undefined if no API was available. */
   readonly statistics?: number;
 }
 
-/** Packs a second of each sensor: far below its limit, so that every refusal of an honest one is a defect. */
+/** Packs per second per sensor. Far below the rate limit, so any rejection of a legitimate pack is a bug. */
 const RATE = 2;
 const SAMPLES_PER_PACK = 5;
 const SEED = 1;
 const DRAIN_S = 30;
 const COUNTED_WITHIN_MS = 60_000;
-const ASK_EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
-/** Honest sensors and a mix of attackers, against a platform of its own or the one at the given address. */
+/** Runs legitimate sensors and a mix of attackers against a private platform or the given URL. */
 export async function stressIngest(options: IngestStressOptions, context: BenchContext): Promise<StressOutcome> {
   const folder = options.url === undefined ? context.folder : options.fleet;
-  const enlisted = prepareScenarioFleet({
+  const prepared = prepareScenarioFleet({
     folder,
     deviceCount: options.sensors,
     seed: SEED,
     scenario: 'calm',
     attack: 'mix',
   });
-  using _fleet = enlisted.fleet;
-  const devices = [...enlisted.devices, ...enlisted.reserved];
-  return await withTarget(options.url, devices, context, async ({ url, countPacks }) => {
-    const outcome = await sendTo(url, enlisted, options.seconds, context);
+  using _fleet = prepared.fleet;
+  const devices = [...prepared.devices, ...prepared.reserved];
+  return await withIngestTarget(options.url, devices, context, async ({ url, countPacks }) => {
+    const outcome = await sendTo(url, prepared, options.seconds, context);
     if (countPacks === undefined) return outcome;
-    context.say('asking the statistics until all of it is in them');
+    context.say('waiting for the statistics to include all accepted packs');
     return { ...outcome, statistics: await untilCounted(countPacks, outcome.summary.honest_accepted, context.stop) };
   });
 }
 
-/** The last count: that of all that was accepted, or what there is when time is over. */
+/** Polls until the statistics include all accepted packs or the deadline passes; returns the last count. */
 async function untilCounted(countPacks: () => Promise<number>, accepted: number, stop: AbortSignal): Promise<number> {
   const deadlineMs = performance.now() + COUNTED_WITHIN_MS;
   for (;;) {
     const packs = await countPacks();
     if (packs >= accepted || performance.now() > deadlineMs) return packs;
-    await delay(ASK_EVERY_MS, undefined, { signal: stop });
+    await delay(POLL_INTERVAL_MS, undefined, { signal: stop });
   }
 }
 
@@ -67,7 +67,7 @@ async function sendTo(
 ): Promise<StressOutcome> {
   say(`${devices.length} sensors and ${attackers.length} attackers send for ${seconds} s to ${url.origin}`);
   const abandon = new AbortController();
-  // Each waiting device listens to it.
+  // Every waiting device adds an abort listener.
   setMaxListeners(0, abandon.signal, stop);
   const [tally, attackTally] = [new DeliveryTally(undefined), new AttackTally()];
   const source = new ScenarioSource({

@@ -1,7 +1,10 @@
 import type { RunSummary } from '../../../firmware-sim/report/summary.ts';
 
-/** The last line of `npm run stress -- ingest --json`. Everything counts requests, but `by_code` readings of honest packs. */
-export interface StressReport {
+/**
+ * Output of `npm run stress -- ingest --json`. Counts are requests, except that `by_code` counts readings for
+ * legitimate packs.
+ */
+export interface IngestStressReport {
   readonly sensors: number;
   readonly honest_sent: number;
   readonly honest_accepted: number;
@@ -9,11 +12,11 @@ export interface StressReport {
   readonly attacks_accepted: number;
   readonly unexpected: number;
   readonly by_code: Readonly<Record<string, number>>;
-  /** Packs in the platform's own statistics: as many as were accepted. Left out for a platform whose API nobody has named. */
+  /** Packs in the platform's statistics, which must equal those accepted. Omitted for an external platform. */
   readonly statistics?: number;
 }
 
-export function reportStress(summary: RunSummary, statistics?: number): StressReport {
+export function reportIngestStress(summary: RunSummary, statistics?: number): IngestStressReport {
   const { devices, honest_sent, honest_accepted, attacks_sent, attacks_accepted, unexpected, by_code } = summary;
   return {
     ...{ sensors: devices, honest_sent, honest_accepted, attacks_sent, attacks_accepted, unexpected, by_code },
@@ -21,8 +24,8 @@ export function reportStress(summary: RunSummary, statistics?: number): StressRe
   };
 }
 
-/** A run without load or without attacks proves nothing. */
-export function isProven(report: StressReport): boolean {
+/** A run passes only if it had both load and attacks, and every response was as expected. */
+export function isIngestPassed(report: IngestStressReport): boolean {
   const { honest_sent, honest_accepted, attacks_sent, attacks_accepted, unexpected, statistics } = report;
   const wasTried = honest_sent > 0 && attacks_sent > 0;
   const isCounted = statistics === undefined || statistics === honest_accepted;

@@ -14,20 +14,20 @@ import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 
-export interface Target {
+export interface IngestTarget {
   readonly url: URL;
-  /** Packs that have come by its statistics; undefined for a platform whose API nobody has named. */
+  /** Reads the pack count from the platform's statistics; undefined for an external platform. */
   readonly countPacks: (() => Promise<number>) | undefined;
 }
 
 const statisticsSchema = z.object({ totals: z.object({ packs: z.number() }) });
 
-/** Uses the ingest at this address, or a private platform that knows these devices, with a Redis that syncs as in production. */
-export async function withTarget<T>(
+/** Runs `use` against the given ingest URL, or against a private platform with these devices and a durable Redis. */
+export async function withIngestTarget<T>(
   url: URL | undefined,
   devices: readonly FleetDevice[],
   { guard, folder, stop }: BenchContext,
-  use: (target: Target) => Promise<T>,
+  use: (target: IngestTarget) => Promise<T>,
 ): Promise<T> {
   if (url !== undefined) return await use({ url, countPacks: undefined });
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);

@@ -5,8 +5,8 @@ import { z } from 'zod';
 
 const postSchema = z.object({ data: z.object({ alert: z.object({ began_at: z.string() }) }) });
 
-/** A receiver that counts messages by their ids, and remembers when each came. */
-export class HookCounter implements AsyncDisposable {
+/** A webhook receiver that counts notifications by id and records their arrival times. */
+export class WebhookCounter implements AsyncDisposable {
   readonly #times = new Map<string, { readonly text: string; readonly atMs: number }>();
   #doubled = 0;
   #port = 0;
@@ -37,7 +37,7 @@ export class HookCounter implements AsyncDisposable {
     return this.#doubled;
   }
 
-  /** From when each alert was asked for to its message, milliseconds, the shortest first. */
+  /** Milliseconds from each alert's start to its notification, sorted ascending. */
   latencies(): readonly number[] {
     const latencies = [...this.#times.values()].map(
       ({ text, atMs }) => atMs - Date.parse(postSchema.parse(JSON.parse(text)).data.alert.began_at),

@@ -19,49 +19,49 @@ import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 import { BroadcastClient } from '../broadcast/broadcast-client.ts';
-import { HookCounter } from './hook-counter.ts';
+import { WebhookCounter } from './hook-counter.ts';
 
 export interface NotifyOptions {
   readonly alerts: number;
   readonly routes: number;
-  /** In which the alerts are raised. */
+  /** Period over which the alerts are raised. */
   readonly seconds: number;
 }
 
-/** The last line of `npm run stress -- notify --json`. */
+/** Output of `npm run stress -- notify --json`. */
 export interface NotifyReport {
   readonly alerts: number;
   readonly routes: number;
-  /** Messages that have to come: one of each alert by each route. */
+  /** Expected notifications: one per alert and route. */
   readonly expected: number;
   readonly delivered: number;
-  /** Messages that came again. */
+  /** Duplicate notifications. */
   readonly doubled: number;
-  /** From the request for an alert to its message, 99th percentile. */
+  /** 99th percentile of the time from raising an alert to its notification. */
   readonly p99_s: number;
   readonly longest_s: number;
-  /** To a subscriber of `/ws/alerts`, 99th percentile: before any route was there, and with all of them. */
+  /** 99th percentile of delivery time to a `/ws/alerts` subscriber, without routes and with all of them. */
   readonly ws_p99_ms_without: number;
   readonly ws_p99_ms_with: number;
 }
 
 const RULE = 'stress-notify';
 const DELIVERED_WITHIN_MS = 120_000;
-const LOOK_EVERY_MS = 200;
-/** One that comes again would come now. */
+const POLL_INTERVAL_MS = 200;
+/** Time allowed for duplicates to arrive. */
 const LATE_MS = 2000;
-const ALERTS_WITHOUT = 200;
-const EVERY_MS_WITHOUT = 25;
+const BASELINE_ALERTS = 200;
+const BASELINE_INTERVAL_MS = 25;
 
-export const isProven = ({ expected, delivered, doubled }: NotifyReport): boolean =>
+export const isNotifyPassed = ({ expected, delivered, doubled }: NotifyReport): boolean =>
   expected > 0 && delivered === expected && doubled === 0;
 
-/** Alerts in a storm to many routes, and whether subscribers hear of them as soon as without. */
+/** Sends an alert storm through many routes, and measures whether it slows WebSocket delivery. */
 export async function stressNotify(options: NotifyOptions, context: BenchContext): Promise<NotifyReport> {
   const { folder, guard, say } = context;
   await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  await using counter = await new HookCounter().start();
+  await using counter = await new WebhookCounter().start();
   const databaseUrl = await createBenchDatabase(cluster, 'notify');
   const keyRing = KeyRing.createKey('stress');
   const people = { keyRing, tokensFolder: folder, hasOwnDatabase: true };
@@ -83,34 +83,34 @@ export async function stressNotify(options: NotifyOptions, context: BenchContext
   using subscriber = new BroadcastClient(`ws://127.0.0.1:${port}/ws/alerts`, undefined);
   try {
     await subscriber.untilLive(false);
-    say(`${ALERTS_WITHOUT} alerts without routes`);
+    say(`${BASELINE_ALERTS} alerts without routes`);
     const without = await raise(
       client,
-      { count: ALERTS_WITHOUT, everyMs: EVERY_MS_WITHOUT, rule: 'stress-alone' },
+      { count: BASELINE_ALERTS, everyMs: BASELINE_INTERVAL_MS, rule: 'stress-alone' },
       context,
     );
     await delay(LATE_MS);
     await addRoutes(database, KeyRing.parse(keyRing), counter.url, options.routes);
     say(`${options.alerts} alerts in ${options.seconds} s to ${options.routes} routes`);
     const everyMs = (options.seconds * 1000) / options.alerts;
-    const asked = await raise(client, { count: options.alerts, everyMs, rule: RULE }, context);
-    const expected = asked.size * options.routes;
+    const raisedAt = await raise(client, { count: options.alerts, everyMs, rule: RULE }, context);
+    const expected = raisedAt.size * options.routes;
     const deadline = performance.now() + DELIVERED_WITHIN_MS;
     while (counter.messages < expected && performance.now() < deadline && !context.stop.aborted)
-      await delay(LOOK_EVERY_MS);
+      await delay(POLL_INTERVAL_MS);
     await delay(LATE_MS);
     const latencies = counter.latencies();
     return {
       ...{
-        alerts: asked.size,
+        alerts: raisedAt.size,
         routes: options.routes,
         expected,
         delivered: counter.messages,
         doubled: counter.doubled,
       },
       ...{ p99_s: round(percentile(latencies, 0.99) / 1000), longest_s: round((latencies.at(-1) ?? 0) / 1000) },
-      ws_p99_ms_without: round(percentile(heardBy(subscriber, without), 0.99)),
-      ws_p99_ms_with: round(percentile(heardBy(subscriber, asked), 0.99)),
+      ws_p99_ms_without: round(percentile(latenciesAt(subscriber, without), 0.99)),
+      ws_p99_ms_with: round(percentile(latenciesAt(subscriber, raisedAt), 0.99)),
     };
   } finally {
     client.disconnect();
@@ -122,8 +122,8 @@ const round = (value: number): number => Number(value.toFixed(2));
 const percentile = (sorted: readonly number[], share: number): number =>
   sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? 0;
 
-function heardBy({ raised }: BroadcastClient, asked: ReadonlyMap<string, number>): readonly number[] {
-  const latencies = [...asked].flatMap(([subject, askedAtMs]) =>
+function latenciesAt({ raised }: BroadcastClient, raisedAt: ReadonlyMap<string, number>): readonly number[] {
+  const latencies = [...raisedAt].flatMap(([subject, askedAtMs]) =>
     (raised.get(subject) ?? []).map((at) => at - askedAtMs),
   );
   return latencies.sort((a, b) => a - b);
@@ -135,22 +135,22 @@ interface Storm {
   readonly rule: string;
 }
 
-/** When each was asked for, by its subject, Unix milliseconds. */
+/** Raises the alerts; returns their raise times (Unix milliseconds) by subject. */
 async function raise(
   redis: Redis,
   { count, everyMs, rule }: Storm,
   { stop }: BenchContext,
 ): Promise<ReadonlyMap<string, number>> {
   const source = new AlertSource(redis, rule);
-  const asked = new Map<string, number>();
+  const raisedAt = new Map<string, number>();
   const startedMs = performance.now();
   for (let alert = 0; alert < count && !stop.aborted; alert += 1) {
     const waitMs = startedMs + alert * everyMs - performance.now();
     if (waitMs > 0) await delay(waitMs);
     const { subject, askedAtMs } = await source.raise();
-    asked.set(subject, askedAtMs);
+    raisedAt.set(subject, askedAtMs);
   }
-  return asked;
+  return raisedAt;
 }
 
 async function addRoutes(database: Pool, keyRing: KeyRing, url: string, count: number): Promise<void> {
@@ -163,6 +163,6 @@ async function addRoutes(database: Pool, keyRing: KeyRing, url: string, count: n
     const routed = added.ok ? await addRoute({ database }, actor, route) : added;
     if (!routed.ok) throw new Error(routed.error.detail);
   }
-  // Until the notifier has projected them.
+  // Wait for the notifier to project the routes.
   await delay(1500);
 }

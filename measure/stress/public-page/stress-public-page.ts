@@ -8,15 +8,15 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
-import { Member } from '../../chaos/stack/member.ts';
+import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
 import { raiseEarthquake } from './earthquake-source.ts';
 import { listPageFiles } from './page-files.ts';
-import { Viewer, type Tally } from './viewer.ts';
+import { Viewer, type ViewerTally } from './viewer.ts';
 
 interface PublicPageOptions {
   readonly viewers: number;
-  /** Over which the viewers of each phase arrive. */
+  /** Ramp-up period for the viewers in each phase. */
   readonly seconds: number;
 }
 
@@ -27,11 +27,11 @@ interface PhaseReport {
   readonly poll_p99_ms: number;
   /** Viewers who did not see this phase's earthquake. */
   readonly missed: number;
-  /** From the alert until the last viewer had it. */
+  /** Time from raising the alert until the last viewer saw it. */
   readonly shown_within_ms: number;
 }
 
-/** The last line of `npm run stress -- public-page --json`. */
+/** Output of `npm run stress -- public-page --json`. */
 interface PublicPageReport {
   readonly viewers: number;
   readonly phases: readonly PhaseReport[];
@@ -47,7 +47,7 @@ export async function stressPublicPage(options: PublicPageOptions, context: Benc
   const { folder, guard, say } = context;
   await using database = await PostgresServer.prepare(guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  const postgres = new Member('postgres', database.start, say);
+  const postgres = new BreakableProcess('postgres', database.start, say);
   const client = openRedis({ url: redis.url, name: 'stress', manner: 'patient' }, createLogger('stress', 'silent'));
   try {
     await postgres.start();
@@ -88,7 +88,7 @@ async function runPhase(
   options: PublicPageOptions,
   signal: AbortSignal,
 ): Promise<Omit<PhaseReport, 'postgres'>> {
-  const tally: Tally = { requests: 0, failed: 0, pollMs: [] };
+  const tally: ViewerTally = { requests: 0, failed: 0, pollMs: [] };
   const [page, embed] = [listPageFiles('public'), listPageFiles('embed')];
   const viewers = Array.from({ length: options.viewers }, () => new Viewer(origin, tally));
   const end = new AbortController();

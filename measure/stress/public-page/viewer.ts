@@ -8,7 +8,7 @@ const TIMEOUT_MS = 10_000;
 /** One address for all viewers, as named by a trusted proxy: loopback is exempt from limits. */
 const HEADERS = { 'x-forwarded-for': '203.0.113.7', 'accept-encoding': 'gzip' };
 
-export interface Tally {
+export interface ViewerTally {
   requests: number;
   failed: number;
   readonly pollMs: number[];
@@ -19,10 +19,10 @@ export class Viewer {
   /** Monotonic time at which each earthquake was first shown as active. */
   readonly sawAtMs = new Map<string, number>();
   readonly #client: Client;
-  readonly #tally: Tally;
+  readonly #tally: ViewerTally;
   #etag = '';
 
-  constructor(origin: string, tally: Tally) {
+  constructor(origin: string, tally: ViewerTally) {
     this.#client = new Client(origin, { headersTimeout: TIMEOUT_MS, bodyTimeout: TIMEOUT_MS });
     this.#tally = tally;
   }

@@ -3,22 +3,22 @@ import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
 
 export interface StormResult {
-  /** Clients that were live again within the time. */
+  /** Clients that reconnected before the deadline. */
   readonly back: number;
-  /** From the loss of the connections to the last client that was live again, seconds. */
+  /** Seconds from the disconnect until the last client was live again. */
   readonly lastBackS: number;
-  /** Gaps that clients were told of. */
+  /** Number of `gap` events that clients received. */
   readonly gaps: number;
 }
 
 const POLL_MS = 50;
 
-/** Very many clients that lose their connections at once. */
+/** A large number of clients that are all disconnected at once. */
 export class ReconnectStorm implements Disposable {
   readonly #clients: AlertClient[] = [];
   #gaps = 0;
 
-  /** Returns when all are live; they come as fast as they are let in. */
+  /** Connects the clients as fast as the server admits them, and waits until all are live. */
   async connect(url: string, clients: number, deadlineMs: number): Promise<void> {
     for (let index = 0; index < clients; index += 1) {
       const client = new AlertClient({ url, WebSocket });
@@ -30,7 +30,7 @@ export class ReconnectStorm implements Disposable {
     if (back < clients) throw new Error(`${back} of ${clients} clients could connect`);
   }
 
-  /** @param lose what ends all connections and makes others possible again */
+  /** @param lose drops all connections and makes the server available again */
   async run(lose: () => Promise<void>, deadlineMs: number): Promise<StormResult> {
     const lost = lose();
     while (this.#live() === this.#clients.length) await delay(POLL_MS);

@@ -5,10 +5,12 @@ import { startPrivateService, type PrivateService } from '../../bench/private-se
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { ReconnectStorm } from './reconnect-storm.ts';
 
-/** The last line of `npm run stress -- reconnect --json`. */
+/** Output of `npm run stress -- reconnect --json`. */
 export interface ReconnectReport {
   readonly clients: number;
-  /** After a stop that told the clients when to come back, and after a kill -9 that told them nothing. */
+  /**
+   * Clients that reconnected after a graceful restart, which sends a retry delay, and after kill -9, which does not.
+   */
   readonly back_after_restart: number;
   readonly restart_s: number;
   readonly back_after_kill: number;
@@ -18,9 +20,9 @@ export interface ReconnectReport {
 
 const CONNECT_WITHIN_MS = 120_000;
 const BACK_WITHIN_MS = 60_000;
-const BAR_S = 30;
+const TARGET_S = 30;
 
-export function isProven({
+export function isReconnectPassed({
   clients,
   back_after_restart,
   restart_s,
@@ -29,7 +31,7 @@ export function isProven({
   gaps,
 }: ReconnectReport): boolean {
   const areAllBack = back_after_restart === clients && back_after_kill === clients;
-  return areAllBack && restart_s <= BAR_S && kill_s <= BAR_S && gaps === 0;
+  return areAllBack && restart_s <= TARGET_S && kill_s <= TARGET_S && gaps === 0;
 }
 
 export async function stressReconnect(clients: number, { folder, guard, say }: BenchContext): Promise<ReconnectReport> {

@@ -7,28 +7,28 @@ import { z } from 'zod';
 const MAIL_MS = 100;
 const postSchema = z.object({ data: z.object({ alert: z.object({ id: z.string(), version: z.int() }) }) });
 
-export interface Post {
+export interface ReceivedWebhook {
   readonly id: string;
   readonly path: string;
   readonly alert: string;
   readonly version: number;
-  /** By `performance.now()`. */
+  /** Arrival time on the `performance.now()` clock. */
   readonly atMs: number;
 }
 
-export interface Mail {
+export interface ReceivedEmail {
   readonly id: string;
   readonly to: string;
-  /** The first alert that it links to; subscriber emails link to none. */
+  /** Id of the first alert that the email links to; subscriber emails link to none. */
   readonly alert: string | undefined;
-  /** When the server had accepted it. */
+  /** Time at which the SMTP server accepted the email. */
   readonly atMs: number;
 }
 
 /** A siren at `/siren`, a webhook that never replies at `/hanging`, and a mail server that takes 100 ms for each email. */
 export class Receivers implements AsyncDisposable {
-  readonly posts: Post[] = [];
-  readonly mails: Mail[] = [];
+  readonly posts: ReceivedWebhook[] = [];
+  readonly mails: ReceivedEmail[] = [];
   readonly #web = createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));

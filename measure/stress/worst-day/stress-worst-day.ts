@@ -15,17 +15,17 @@ import { shakingOfMagnitude } from '../../../tests/support/shaking.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
-import { Member } from '../../chaos/stack/member.ts';
+import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
 import { Receivers } from './receivers.ts';
 import { addSubscribers, addTown, STAFF } from './town.ts';
 
-/** The last line of `npm run stress -- worst-day --json`. Times count from the request to append the alert. */
+/** Output of `npm run stress -- worst-day --json`. Times are measured from the call that appends the alert. */
 export interface WorstDayReport {
-  /** Median of five earthquakes before anything is broken. */
+  /** Median siren latency over five earthquakes on the healthy platform. */
   readonly siren_idle_ms: number;
   readonly siren_ms: number;
-  /** Until the mail server has accepted it. */
+  /** Time until the SMTP server accepted the staff email. */
   readonly staff_email_ms: number;
   /** Emails about an earlier earthquake that were still waiting. */
   readonly subscriber_emails_queued: number;
@@ -42,9 +42,9 @@ const MINOR_ALERTS = 200;
 const STORM_MS = 20_000;
 const FIRST_EARTHQUAKE_BEFORE_MS = 12_000;
 const KILL_BEFORE_MS = 10_000;
-/** More subscribers than should be queued, for those who are served before the measured earthquake. */
+/** Extra subscribers, to allow for the emails delivered before the measured earthquake. */
 const SERVED_MEANWHILE = 400;
-/** The run gives up when nothing arrives for this long. Longer than a storm's summary waits. */
+/** The run fails if nothing arrives for this long. Exceeds the delay of a storm summary. */
 const STALLED_MS = 70_000;
 
 export const isWorstDayPassed = (report: WorstDayReport, queued: number): boolean =>
@@ -59,7 +59,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
   await using server = await PostgresServer.prepare(guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   await using receivers = await new Receivers().start();
-  const postgres = new Member('postgres', server.start, say);
+  const postgres = new BreakableProcess('postgres', server.start, say);
   const database = openPostgres(
     { url: server.url, name: 'stress', maxConnections: 1 },
     createLogger('stress', 'silent'),
@@ -84,7 +84,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
       return service;
     };
     await using _worker = await start('worker', 'worker');
-    // The first one to start coordinates, so it is the worse one to lose.
+    // The first notifier becomes the coordinator, so killing it is the worst case.
     const doomed = await start('notifier', 'first');
     await using _survivor = await start('notifier', 'second');
     const alerts = new Alerts(new AlertLog(redis.client), receivers, signal);
@@ -186,7 +186,9 @@ class Alerts {
     return transition.alert_id;
   }
 
-  /** The next estimate of an earthquake. It stays within one intensity class, so each subscriber is owed one email. */
+  /**
+   * The next estimate of an earthquake. It stays within one intensity class, so each subscriber should get one email.
+   */
   estimate(subject: string): Partial<TransitionRequest['transition']> {
     const { evidence, ...before } = this.#earthquakes.get(subject) ?? quorumOf('earthquake', subject);
     const magnitude = evidence?.shaking?.magnitude === 6.8 ? 6.9 : 6.8;
@@ -229,7 +231,7 @@ class Alerts {
   }
 }
 
-/** A summary does not list every alert, so the staff's are counted by the recorded messages that did arrive. */
+/** A summary does not list every alert, so staff coverage is derived from the recorded deliveries that arrived. */
 async function checkHistory(database: Pool, { posts, mails }: Receivers, alerts: ReadonlyMap<string, number>) {
   const { rows } = await database.query<{ id: string; alert: string; route: string | null }>(
     `SELECT coalesce(told_as, id) AS id, alert_id AS alert, route_id AS route FROM deliveries WHERE state = 'delivered'`,
@@ -243,7 +245,7 @@ async function checkHistory(database: Pool, { posts, mails }: Receivers, alerts:
   };
 }
 
-/** Returns when it holds, or when `progress` has stood still for too long. */
+/** Waits until `holds` is true, or until `progress` has not changed for too long. */
 async function until(
   holds: () => boolean | Promise<boolean>,
   signal: AbortSignal,

@@ -10,7 +10,7 @@ import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { startRedis } from '../../support/redis.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
-import { compareAlerts, compareStream, readCursor } from '../../../measure/chaos/audit/compare-alerts.ts';
+import { compareAlerts, compareStream, readNewestAlertCursor } from '../../../measure/chaos/audit/compare-alerts.ts';
 import { compareReadings } from '../../../measure/chaos/audit/compare-readings.ts';
 import type { LedgerReading } from '../../../measure/chaos/load/phase-ledger.ts';
 import { PROBE_LIMIT, PROBE_METRIC, PROBE_RULE } from '../../../measure/chaos/load/probe-rule.ts';
@@ -108,7 +108,7 @@ test('a transition that went out twice is found on the stream, and one that no r
       JSON.stringify(createTransition(kind, { rule: PROBE_RULE.id, alert: 1, version: 1, atUs })),
     );
   await add('raised', START_US - 9);
-  const cursor = await readCursor(redis);
+  const cursor = await readNewestAlertCursor(redis);
   const probes = [PROBE_LIMIT + 1, 0].map((value, index) => ({
     ...{ device: 'dev-1', metric: PROBE_METRIC },
     ...{ timeUs: START_US + index, value },

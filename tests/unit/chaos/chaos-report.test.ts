@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isProven, reportChaos, type FaultReport } from '../../../measure/chaos/chaos-report.ts';
+import { isChaosRunPassed, reportChaos, type FaultReport } from '../../../measure/chaos/chaos-report.ts';
 
 const SOUND: FaultReport = {
   fault: 'kill-redis',
@@ -12,7 +12,7 @@ const SOUND: FaultReport = {
   recovered_s: 2,
   problems: [],
 };
-const proven = (...faults: readonly FaultReport[]) => isProven(reportChaos(faults, 1, {}));
+const proven = (...faults: readonly FaultReport[]) => isChaosRunPassed(reportChaos(faults, 1, {}));
 
 test('a run holds when nothing is lost, doubled, altered or missed under any fault', () => {
   assert.ok(proven(SOUND, SOUND));
@@ -23,7 +23,7 @@ test('a run holds when nothing is lost, doubled, altered or missed under any fau
 
 test('a run without faults, without load, without alerts or with something unexplained proves nothing', () => {
   assert.ok(!proven());
-  assert.ok(!isProven(reportChaos([SOUND], 1, {}, ['1 lost in the end'])));
+  assert.ok(!isChaosRunPassed(reportChaos([SOUND], 1, {}, ['1 lost in the end'])));
   assert.ok(!proven(SOUND, { ...SOUND, acknowledged: 0 }));
   assert.ok(!proven(SOUND, { ...SOUND, alerts: 0 }));
   assert.ok(!proven(SOUND, { ...SOUND, problems: ['worker ended by itself'] }));

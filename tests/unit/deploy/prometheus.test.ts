@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { SERVICE_NAMES } from '../../../contracts/services.ts';
 import { describeMetrics } from '../../../generate/docs/metrics-page.ts';
-import { PROMETHEUS_FILES, withServiceParts } from '../../../generate/monitoring/prometheus/service-parts.ts';
+import { PROMETHEUS_FILES, withServiceSection } from '../../../generate/monitoring/prometheus/service-parts.ts';
 import { ALERT_CASES, type AlertCase } from './alert-cases.ts';
 
 const FOLDER = resolve('deploy/prometheus');
@@ -70,7 +70,7 @@ function testsOf({ alert, at, fires, labels = {}, summary, silent }: AlertCase):
 test('jobs and rules name every service; "npm run dashboards" writes them', () => {
   for (const path of PROMETHEUS_FILES) {
     const text = readFileSync(path, 'utf8');
-    assert.equal(text, withServiceParts(path, text));
+    assert.equal(text, withServiceSection(path, text));
     for (const name of SERVICE_NAMES) assert.match(text, new RegExp(`\\b${name}\\b`));
   }
 });

@@ -6,7 +6,7 @@ import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { parseFuzzOptions } from '../../../measure/fuzz/fuzz-options.ts';
 import { fuzzParsers } from '../../../measure/fuzz/fuzz-parsers.ts';
 import { formatFinding, MAX_RSS_MB, reportFuzz } from '../../../measure/fuzz/fuzz-report.ts';
-import { createTarget } from '../../../measure/fuzz/fuzz-target.ts';
+import { createFuzzTarget } from '../../../measure/fuzz/fuzz-target.ts';
 import { FUZZ_TARGETS } from '../../../measure/fuzz/targets.ts';
 
 const NAMES = ['cbor', 'jws'];
@@ -32,7 +32,7 @@ for (const [args, message] of [
   });
 }
 
-const brittle = createTarget('brittle', fc.uint8Array({ maxLength: 50 }), (bytes) => {
+const brittle = createFuzzTarget('brittle', fc.uint8Array({ maxLength: 50 }), (bytes) => {
   if (bytes.includes(0xff)) throw new Error('it has 0xff');
 });
 
@@ -48,7 +48,7 @@ test('a parser that fails is found, with its smallest input and the seed that re
 });
 
 test('one parser that fails does not keep the others from their cases', async () => {
-  const sound = createTarget('sound', fc.nat(), () => undefined);
+  const sound = createFuzzTarget('sound', fc.nat(), () => undefined);
   const { parsers, findings } = await fuzzParsers([brittle, sound], { cases: 2500, seed: 1, stop });
   assert.equal(parsers.sound, 2500);
   assert.deepEqual(
@@ -60,7 +60,7 @@ test('one parser that fails does not keep the others from their cases', async ()
 test('a parser that takes seconds of a processor for one input fails', (t) => {
   let usedUs = 0;
   t.mock.method(process, 'cpuUsage', () => ({ user: usedUs, system: 0 }));
-  const target = (eachUs: number) => createTarget('slow', fc.constant('x'), () => void (usedUs += eachUs));
+  const target = (eachUs: number) => createFuzzTarget('slow', fc.constant('x'), () => void (usedUs += eachUs));
   assert.match(target(2_100_000).fuzz(1, 1)?.problem ?? '', /takes 2100 ms/);
   assert.equal(target(1_900_000).fuzz(1, 3), undefined);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import { isProven, type StressReport } from '../../../measure/stress/ingest/stress-report.ts';
+import { isIngestPassed, type IngestStressReport } from '../../../measure/stress/ingest/stress-report.ts';
 import { parseStressOptions, type IngestStressOptions } from '../../../measure/stress/stress-options.ts';
 
 function parse(...args: readonly string[]): IngestStressOptions {
@@ -9,7 +9,7 @@ function parse(...args: readonly string[]): IngestStressOptions {
   assert.ok(options.part === 'ingest');
   return options;
 }
-const proven: StressReport = {
+const proven: IngestStressReport = {
   ...{ sensors: 2, honest_sent: 10, honest_accepted: 10, attacks_sent: 5, attacks_accepted: 0, unexpected: 0 },
   by_code: { 'replay-detected': 5 },
 };
@@ -27,17 +27,17 @@ test('a number that makes no sense is refused with the name of its option', () =
 });
 
 test('a run proves something only when everybody honest and no attacker was accepted', () => {
-  assert.equal(isProven(proven), true);
-  assert.equal(isProven({ ...proven, honest_accepted: 9 }), false);
-  assert.equal(isProven({ ...proven, attacks_accepted: 1 }), false);
-  assert.equal(isProven({ ...proven, unexpected: 1 }), false);
-  assert.equal(isProven({ ...proven, statistics: 10 }), true);
-  assert.equal(isProven({ ...proven, statistics: 9 }), false);
+  assert.equal(isIngestPassed(proven), true);
+  assert.equal(isIngestPassed({ ...proven, honest_accepted: 9 }), false);
+  assert.equal(isIngestPassed({ ...proven, attacks_accepted: 1 }), false);
+  assert.equal(isIngestPassed({ ...proven, unexpected: 1 }), false);
+  assert.equal(isIngestPassed({ ...proven, statistics: 10 }), true);
+  assert.equal(isIngestPassed({ ...proven, statistics: 9 }), false);
 });
 
 test('a run without attacks, or without honest packs, proves nothing', () => {
-  assert.equal(isProven({ ...proven, attacks_sent: 0 }), false);
-  assert.equal(isProven({ ...proven, honest_sent: 0, honest_accepted: 0 }), false);
+  assert.equal(isIngestPassed({ ...proven, attacks_sent: 0 }), false);
+  assert.equal(isIngestPassed({ ...proven, honest_sent: 0, honest_accepted: 0 }), false);
 });
 
 test('the broadcast stress has 100 clients and 50 alerts unless told, and takes broadcasters that run', () => {

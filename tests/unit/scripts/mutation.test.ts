@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findTestFiles, ownTestFiles } from '../../../measure/mutation/find-test-files.ts';
+import { findCoveringTests, ownTestFiles } from '../../../measure/mutation/find-test-files.ts';
 
 test('a change in what a module loads is tried by its own tests, wherever the project lies', () => {
   const [far, near, own] = ['core/geo/units', 'core/text/other', 'core/text/units'].map(
@@ -11,5 +11,5 @@ test('a change in what a module loads is tried by its own tests, wherever the pr
 });
 
 test('tests are found that do not stand where their sources do', () => {
-  assert.ok(findTestFiles(['contracts/operations/account.ts']).includes('tests/unit/contracts/operations.test.ts'));
+  assert.ok(findCoveringTests(['contracts/operations/account.ts']).includes('tests/unit/contracts/operations.test.ts'));
 });

@@ -3,8 +3,7 @@ import { map, quantiles, sqlStat, sqlTimeSeries, stat, table, timeSeries } from 
 
 const SEVERITIES = { Extreme: 'dark-red', Severe: 'red', Moderate: 'orange', Minor: 'yellow', Unknown: 'gray' };
 
-/** What was decided, how fast, and who was told. */
-export const alerts = createDashboard({
+export const alertsDashboard = createDashboard({
   uid: 'telltale-alerts',
   title: 'Telltale: alerts',
   description: 'Active alerts, how fast they were raised, and who was told.',

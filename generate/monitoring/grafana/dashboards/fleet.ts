@@ -2,10 +2,10 @@ import { createDashboard, sqlVariable } from '../dashboard.ts';
 import { map, quantiles, sqlStat, sqlTimeSeries, table, timeSeries } from '../panels.ts';
 
 /**
- * Devices of which a zone was chosen; those without a zone are in `none`. What stands in a zone is found by the index of the places, once
- * for each zone: the other way round the corners of a zone are prepared anew for each device.
+ * Devices in the selected zones; `none` selects those outside all zones. The join is driven from zones through the
+ * position index, because the reverse order would prepare each zone's polygon again for every device.
  */
-const CHOSEN = `(
+const SELECTED_DEVICES = `(
   SELECT devices.* FROM devices
     LEFT JOIN (
       SELECT inside.id, bool_or(z.id IN ($zone)) AS is_chosen
@@ -15,12 +15,11 @@ const CHOSEN = `(
     ) AS placed ON placed.id = devices.id
    WHERE coalesce(placed.is_chosen, 'none' IN ($zone))) AS d`;
 
-/** When a device was last heard, as the worker notes it with its clock every ten seconds: one row of each device. */
-const NEWEST =
+/** Last-seen time from `device_clocks`, which has one row per device and is updated by the worker every ten seconds. */
+const LAST_SEEN =
   'LEFT JOIN LATERAL (SELECT updated_at AS at FROM device_clocks c WHERE c.device_id = d.id) AS newest ON true';
 
-/** Who the devices are, where they are and whether they are heard. */
-export const fleet = createDashboard({
+export const fleetDashboard = createDashboard({
   uid: 'telltale-fleet',
   title: 'Telltale: fleet',
   description: 'The devices, where they are, and whether they are heard.',
@@ -35,17 +34,17 @@ export const fleet = createDashboard({
           sqlStat({
             title: 'Devices',
             description: 'Registered.',
-            sql: `SELECT count(*) AS devices FROM ${CHOSEN}`,
+            sql: `SELECT count(*) AS devices FROM ${SELECTED_DEVICES}`,
           }),
           sqlStat({
             title: 'Heard',
             description: 'Within five minutes.',
-            sql: `SELECT count(*) AS heard FROM ${CHOSEN} ${NEWEST} WHERE newest.at > now() - interval '5 minutes'`,
+            sql: `SELECT count(*) AS heard FROM ${SELECTED_DEVICES} ${LAST_SEEN} WHERE newest.at > now() - interval '5 minutes'`,
           }),
           sqlStat({
             title: 'Silent',
             description: 'Heard before, but not within five minutes.',
-            sql: `SELECT count(*) AS silent FROM ${CHOSEN} ${NEWEST} WHERE newest.at <= now() - interval '5 minutes'`,
+            sql: `SELECT count(*) AS silent FROM ${SELECTED_DEVICES} ${LAST_SEEN} WHERE newest.at <= now() - interval '5 minutes'`,
             steps: [
               [null, 'green'],
               [1, 'orange'],
@@ -54,7 +53,7 @@ export const fleet = createDashboard({
           sqlStat({
             title: 'Disabled',
             description: 'By an operator: everything they send is refused.',
-            sql: `SELECT count(*) AS disabled FROM ${CHOSEN} WHERE disabled`,
+            sql: `SELECT count(*) AS disabled FROM ${SELECTED_DEVICES} WHERE disabled`,
           }),
         ],
         [
@@ -70,9 +69,9 @@ export const fleet = createDashboard({
             WHEN newest.at IS NOT NULL THEN 'silent'
             ELSE 'never heard' END AS state,
        d.class, d.site, d.status, newest.at AS heard_at
-  FROM ${CHOSEN}
+  FROM ${SELECTED_DEVICES}
   LEFT JOIN newest_positions p ON p.device_id = d.id
-  ${NEWEST}
+  ${LAST_SEEN}
  WHERE coalesce(p.position, d.position) IS NOT NULL
  LIMIT 20000`,
           }),
@@ -87,7 +86,7 @@ export const fleet = createDashboard({
             title: 'Readings a minute, by metric',
             description: 'As they are stored, by the clock of the devices.',
             sql: `SELECT m.time AS time, metrics.name AS metric, sum(m.readings) AS value
-  FROM readings_minute m JOIN metrics USING (device_id, metric_id) JOIN ${CHOSEN} ON d.id = m.device_id
+  FROM readings_minute m JOIN metrics USING (device_id, metric_id) JOIN ${SELECTED_DEVICES} ON d.id = m.device_id
  WHERE $__timeFilter(m.time)
  GROUP BY 1, 2 ORDER BY 1`,
           }),
@@ -115,14 +114,14 @@ export const fleet = createDashboard({
             title: 'Clocks furthest off',
             description: 'Milliseconds behind the platform, smoothed.',
             sql: `SELECT c.device_id AS device, c.offset_ms, c.lowest_ms, c.highest_ms, c.envelopes, c.updated_at
-  FROM device_clocks c JOIN ${CHOSEN} ON d.id = c.device_id
+  FROM device_clocks c JOIN ${SELECTED_DEVICES} ON d.id = c.device_id
  ORDER BY abs(c.offset_ms) DESC LIMIT 50`,
           }),
           table({
             title: 'Heard last',
             description: 'Devices that have been silent longest come first.',
             sql: `SELECT d.id AS device, d.site, d.owner, d.class, newest.at AS heard_at
-  FROM ${CHOSEN} ${NEWEST}
+  FROM ${SELECTED_DEVICES} ${LAST_SEEN}
  ORDER BY newest.at NULLS FIRST LIMIT 50`,
           }),
         ],

@@ -1,8 +1,7 @@
 import { createDashboard, labelVariable } from '../dashboard.ts';
 import { quantiles, stat, timeSeries } from '../panels.ts';
 
-/** From the devices to the database. */
-export const pipeline = createDashboard({
+export const pipelineDashboard = createDashboard({
   uid: 'telltale-pipeline',
   title: 'Telltale: pipeline',
   description: 'What comes in, how long it takes, and what waits.',

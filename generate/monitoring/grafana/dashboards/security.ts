@@ -1,8 +1,7 @@
 import { createDashboard, labelVariable } from '../dashboard.ts';
 import { sqlTimeSeries, stat, table, timeSeries } from '../panels.ts';
 
-/** Who is refused, and why. */
-export const security = createDashboard({
+export const securityDashboard = createDashboard({
   uid: 'telltale-security',
   title: 'Telltale: security',
   description: 'Refused messages, blocks and security events.',

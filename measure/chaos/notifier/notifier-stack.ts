@@ -22,32 +22,32 @@ import type { BenchContext } from '../../bench/bench.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis, type PrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
-import { Member } from '../stack/member.ts';
+import { BreakableProcess } from '../stack/breakable-process.ts';
 
-export const RULE = 'chaos-people';
+export const NOTIFIER_RULE_ID = 'chaos-people';
 const READY_DEADLINE_MS = 60_000;
 
-/** What tells people, with a mail server: each part of it can be broken. */
-export interface PeopleStack extends AsyncDisposable {
+/** The notification path, including an SMTP server, with each component breakable. */
+export interface NotifierStack extends AsyncDisposable {
   readonly redis: PrivateRedis;
   readonly database: Pool;
-  readonly notifier: Member;
-  /** That of the jobs alone. */
-  readonly jobsRedis: Member;
-  readonly mail: MailHouse;
-  /** What went wrong that no fault explains. */
+  readonly notifier: BreakableProcess;
+  /** Dedicated Redis for the job queues. */
+  readonly jobsRedis: BreakableProcess;
+  readonly mail: RestartableMailServer;
+  /** Unexpected process exits. */
   readonly problems: readonly string[];
 }
 
-/** A mail server that goes away and comes back at the same port; what it has taken stays. */
-export class MailHouse implements AsyncDisposable {
+/** An SMTP server that can stop and restart on the same port, retaining the emails it received. */
+export class RestartableMailServer implements AsyncDisposable {
   readonly #servers: MailServer[] = [];
 
   get port(): number {
     return this.#servers[0]?.port ?? 0;
   }
 
-  /** Of all that was taken. */
+  /** Message-IDs of all received emails. */
   get ids(): readonly string[] {
     return this.#servers.flatMap(({ ids }) => ids);
   }
@@ -65,7 +65,7 @@ export class MailHouse implements AsyncDisposable {
   }
 }
 
-export async function openPeopleStack(context: BenchContext): Promise<PeopleStack> {
+export async function openNotifierStack(context: BenchContext): Promise<NotifierStack> {
   const resources = new ResourceStack(createLogger('chaos', 'silent'));
   try {
     return { ...(await start(context, resources)), [Symbol.asyncDispose]: async () => await resources.close() };
@@ -78,7 +78,7 @@ export async function openPeopleStack(context: BenchContext): Promise<PeopleStac
 async function start(
   { folder, guard }: BenchContext,
   resources: ResourceStack,
-): Promise<Omit<PeopleStack, typeof Symbol.asyncDispose>> {
+): Promise<Omit<NotifierStack, typeof Symbol.asyncDispose>> {
   const use = <T extends AsyncDisposable>(name: string, resource: T): T => {
     resources.defer(name, async () => await resource[Symbol.asyncDispose]());
     return resource;
@@ -94,10 +94,10 @@ async function start(
 
   const password = randomBytes(18).toString('base64url');
   const jobs = { port: await findFreePort(), password, folder: join(folder, 'jobs-redis') };
-  const jobsRedis = new Member('jobs-redis', async () => (await startRedis(jobs, guard)).process, onEnd);
+  const jobsRedis = new BreakableProcess('jobs-redis', async () => (await startRedis(jobs, guard)).process, onEnd);
   resources.defer('Redis of jobs', async () => await jobsRedis.stop());
   await jobsRedis.start();
-  const mail = use('mail server', new MailHouse());
+  const mail = use('mail server', new RestartableMailServer());
   await mail.open();
   const worker = use('worker', await startPrivateService({ name: 'worker', stores, folder, guard }));
   await worker.untilReady();
@@ -106,7 +106,7 @@ async function start(
     createLogger('chaos', 'silent'),
   );
   resources.defer('connection', async () => await endPostgres(database));
-  await addPeople(database, KeyRing.parse(keyRing), mail.port);
+  await addEmailRoute(database, KeyRing.parse(keyRing), mail.port);
 
   const adminPort = await findFreePort();
   const env = {
@@ -119,19 +119,25 @@ async function start(
     await untilReady(READY_DEADLINE_MS);
     return running;
   };
-  const notifier = new Member('notifier', startNotifier, onEnd);
+  const notifier = new BreakableProcess('notifier', startNotifier, onEnd);
   resources.defer('notifier', async () => await notifier.stop());
   await notifier.start();
   return { redis, database, notifier, jobsRedis, mail, problems };
 }
 
-async function addPeople(database: Pool, keyRing: KeyRing, port: number): Promise<void> {
+async function addEmailRoute(database: Pool, keyRing: KeyRing, port: number): Promise<void> {
   const actor = createLocalOperator('chaos', 'chaos');
   const server = { host: '127.0.0.1', port, security: 'none', from: 'alerts@example.org', to: ['people@example.org'] };
   const channel = newChannelSchema.parse({ kind: 'email', id: 'mail', name: 'Mail', ...server });
   const added = await addChannel({ database, keyRing }, actor, channel);
   const storm = { after: 1000, within_s: 1 };
-  const route = newRouteSchema.parse({ id: 'all', status: ['Exercise'], rules: [RULE], channels: ['mail'], storm });
+  const route = newRouteSchema.parse({
+    id: 'all',
+    status: ['Exercise'],
+    rules: [NOTIFIER_RULE_ID],
+    channels: ['mail'],
+    storm,
+  });
   const routed = added.ok ? await addRoute({ database }, actor, route) : added;
   if (!routed.ok) throw new Error(routed.error.detail);
 }

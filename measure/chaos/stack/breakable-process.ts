@@ -6,31 +6,31 @@ import { findDescendants } from '../../process-tree.ts';
 import type { Breakable } from './chaos-redis.ts';
 
 const STOP_DEADLINE_MS = 10_000;
-/** A server that was killed may leave children or files that the next one has to wait for. */
+/** Retries are needed because a killed server can leave child processes or lock files behind for a while. */
 const START_ATTEMPTS = 10;
 const BETWEEN_ATTEMPTS_MS = 500;
 
-/** A program of the platform that faults happen to: the same place, ports and data at each start. */
-export class Member implements Breakable {
+/** A process that faults act on; it restarts with the same folder, ports and data. */
+export class BreakableProcess implements Breakable {
   readonly name: string;
   readonly #start: () => Promise<RunningProcess>;
   readonly #onEnd: (what: string) => void;
   #running: RunningProcess | undefined;
 
-  /** @param onEnd told when the program ends though nobody ended it */
+  /** @param onEnd called when the process exits unexpectedly */
   constructor(name: string, start: () => Promise<RunningProcess>, onEnd: (what: string) => void) {
     this.name = name;
     this.#start = start;
     this.#onEnd = onEnd;
   }
 
-  get runs(): boolean {
+  get isRunning(): boolean {
     return this.#running !== undefined && !this.#running.hasExited;
   }
 
-  /** Ready when it returns. Does nothing when it runs. */
+  /** Starts the process and waits until it is ready. Does nothing if it is running. */
   async start(): Promise<void> {
-    if (this.runs) return;
+    if (this.isRunning) return;
     for (let attempt = 1; ; attempt += 1) {
       try {
         const running = await this.#start();
@@ -55,7 +55,7 @@ export class Member implements Breakable {
     await this.#running?.stop(STOP_DEADLINE_MS, signal);
   }
 
-  /** Alive and silent: it and all its children stand still. */
+  /** Sends SIGSTOP to the process and all its descendants. */
   freeze(): Promise<void> {
     this.#require();
     this.#signalAll('SIGSTOP');
@@ -66,14 +66,14 @@ export class Member implements Breakable {
     this.#signalAll('SIGCONT');
   }
 
-  /** A fault cannot happen to what is not there. */
+  /** Throws if the process is not running. */
   #require(): RunningProcess {
     if (this.#running === undefined || this.#running.hasExited) throw new Error(`${this.name} does not run`);
     return this.#running;
   }
 
   #ended(running: RunningProcess, status: ExitStatus): void {
-    if (!running.isStopping) this.#onEnd(`${this.name} ended by itself (${describeExit(status)})`);
+    if (!running.isStopping) this.#onEnd(`${this.name} exited unexpectedly (${describeExit(status)})`);
   }
 
   #signalAll(signal: NodeJS.Signals): void {
@@ -82,7 +82,7 @@ export class Member implements Breakable {
       try {
         process.kill(pid, signal);
       } catch {
-        // A child that has ended meanwhile.
+        // The child has already exited.
       }
     }
   }

@@ -2,16 +2,16 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
 import { AlertSource } from '../../bench/fan-out/alert-source.ts';
 import type { FaultReport } from '../chaos-report.ts';
-import type { Durations } from '../faults/fault.ts';
-import { openPeopleStack, RULE, type PeopleStack } from './people-stack.ts';
+import type { FaultDurations } from '../faults/fault.ts';
+import { openNotifierStack, NOTIFIER_RULE_ID, type NotifierStack } from './notifier-stack.ts';
 
-interface PeopleFault {
+interface NotifierFault {
   readonly name: string;
-  readonly inject: (stack: PeopleStack, durations: Durations) => Promise<void>;
+  readonly inject: (stack: NotifierStack, durations: FaultDurations) => Promise<void>;
 }
 
-/** What can happen to what tells people. */
-export const PEOPLE_FAULTS: readonly PeopleFault[] = [
+/** Faults in the notification path. */
+export const NOTIFIER_FAULTS: readonly NotifierFault[] = [
   {
     name: 'kill-notifier',
     inject: async ({ notifier }, { deadMs }) => {
@@ -38,34 +38,36 @@ export const PEOPLE_FAULTS: readonly PeopleFault[] = [
   },
 ];
 
-const ALERT_EVERY_MS = 100;
+const ALERT_INTERVAL_MS = 100;
 const BEFORE_MS = 1500;
-/** What a notifier had taken when it was killed is found within ten seconds. */
-const TOLD_WITHIN_MS = 60_000;
-const LOOK_EVERY_MS = 200;
+/** Generous deadline: jobs held by a killed notifier are recovered within ten seconds. */
+const DELIVERY_DEADLINE_MS = 60_000;
+const POLL_INTERVAL_MS = 200;
 
-/** Alerts come while parts break that tell people. Each message has to arrive; what comes twice has the same id. */
-export async function breakPeopleSide(
+/**
+ * Raises alerts while notification components fail. Every notification must arrive, and duplicates must share an id.
+ */
+export async function runNotifierFaults(
   names: readonly string[],
-  durations: Durations,
+  durations: FaultDurations,
   context: BenchContext,
 ): Promise<readonly FaultReport[]> {
-  const faults = PEOPLE_FAULTS.filter(({ name }) => names.includes(name));
+  const faults = NOTIFIER_FAULTS.filter(({ name }) => names.includes(name));
   if (faults.length === 0) return [];
   context.say('starting a notifier with a mail server and a Redis of its own');
-  await using stack = await openPeopleStack(context);
-  const source = new AlertSource(stack.redis.client, RULE);
+  await using stack = await openNotifierStack(context);
+  const source = new AlertSource(stack.redis.client, NOTIFIER_RULE_ID);
   const reports: FaultReport[] = [];
   for (const { name, inject } of faults) {
     if (context.stop.aborted) break;
-    const before = await countTold(stack);
+    const before = await countDelivered(stack);
     const raisingEnds = new AbortController();
     let raised = 0;
     const raising = (async () => {
       while (!raisingEnds.signal.aborted) {
         await source.raise();
         raised += 1;
-        await delay(ALERT_EVERY_MS);
+        await delay(ALERT_INTERVAL_MS);
       }
     })();
     await delay(BEFORE_MS);
@@ -73,9 +75,9 @@ export async function breakPeopleSide(
     const overMs = performance.now();
     raisingEnds.abort();
     await raising;
-    const deadlineMs = overMs + TOLD_WITHIN_MS;
-    while ((await countTold(stack)).delivered < before.delivered + raised && performance.now() < deadlineMs) {
-      await delay(LOOK_EVERY_MS);
+    const deadlineMs = overMs + DELIVERY_DEADLINE_MS;
+    while ((await countDelivered(stack)).delivered < before.delivered + raised && performance.now() < deadlineMs) {
+      await delay(POLL_INTERVAL_MS);
     }
     const recoveredS = Math.round((performance.now() - overMs) / 100) / 10;
     reports.push(await report(name, { stack, raised, before, recoveredS }));
@@ -83,40 +85,40 @@ export async function breakPeopleSide(
   return reports;
 }
 
-interface Told {
-  /** Messages that are written down as delivered. */
+interface Delivered {
+  /** Notifications recorded as delivered. */
   readonly delivered: number;
-  /** Their ids, as mails have them. */
+  /** Delivery ids, which also appear in each email's Message-ID. */
   readonly ids: ReadonlySet<string>;
 }
 
-async function countTold({ database }: PeopleStack): Promise<Told> {
+async function countDelivered({ database }: NotifierStack): Promise<Delivered> {
   const { rows } = await database.query<{ id: string }>(`SELECT id FROM deliveries WHERE state = 'delivered'`);
   return { delivered: rows.length, ids: new Set(rows.map(({ id }) => id)) };
 }
 
 interface Outcome {
-  readonly stack: PeopleStack;
+  readonly stack: NotifierStack;
   readonly raised: number;
-  readonly before: Told;
+  readonly before: Delivered;
   readonly recoveredS: number;
 }
 
-/** In the words of the other faults: what was acknowledged is an alert, what was stored is its message. */
+/** Maps onto the common fault report: `acknowledged` counts alerts, and `stored` counts delivered notifications. */
 async function report(fault: string, { stack, raised, before, recoveredS }: Outcome): Promise<FaultReport> {
-  const { delivered, ids } = await countTold(stack);
+  const { delivered, ids } = await countDelivered(stack);
   const mailed = new Set(stack.mail.ids.map((id) => id.slice(1, id.indexOf('@'))));
-  const told = delivered - before.delivered;
+  const notified = delivered - before.delivered;
   const missing = [...ids].filter((id) => !mailed.has(id)).length;
-  // A mail that nobody knows of is the message of an alert under another id.
-  const strangers = [...mailed].filter((id) => !ids.has(id)).length;
+  // An email with an unknown id is a duplicate notification that receivers could not deduplicate.
+  const unknownIds = [...mailed].filter((id) => !ids.has(id)).length;
   return {
     fault,
     ...{
       acknowledged: raised,
-      stored: told,
-      lost: Math.max(0, raised - told) + missing,
-      duplicated: strangers,
+      stored: notified,
+      lost: Math.max(0, raised - notified) + missing,
+      duplicated: unknownIds,
       altered: 0,
     },
     ...{ unavailable_s: 0, recovered_s: recoveredS, alerts: raised, alerts_missed: 0, alerts_doubled: 0 },
