@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { judgeRun, type RunSummary } from '../runtime/audit/run-summary.ts';
+import { findRunProblems, type RunSummary } from '../runtime/audit/run-summary.ts';
 import { withLanDefaults } from '../runtime/settings/lan-access.ts';
 import { assertDataNotMoved } from '../runtime/settings/moved-marker.ts';
 import { PlatformRun, type StartedRun } from '../runtime/platform-run.ts';
@@ -32,7 +32,7 @@ async function countRun(
   const isPlanned = options.exitAfter !== undefined && run.fleet?.isRunning === true;
   const expectsAlert = isPlanned && run.alerts !== undefined && ranMs >= ALERT_EXPECTED_AFTER_MS;
   const summary = await platform.finish(run);
-  const problems = judgeRun(summary, { readings: isPlanned, alerts: expectsAlert });
+  const problems = findRunProblems(summary, { readings: isPlanned, alerts: expectsAlert });
   for (const problem of problems) console.error(`Problem: ${problem}.`);
   return { summary, exitCode: problems.length === 0 ? 0 : 1 };
 }

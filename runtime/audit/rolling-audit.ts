@@ -2,7 +2,7 @@ import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { collectAcknowledged, parseLedgerLine } from './ledger.ts';
 import type { RunCounts } from './run-summary.ts';
-import { countStored } from './stored-readings.ts';
+import { countStoredReadings } from './stored-readings.ts';
 
 /** Together well below the smallest demo cap, so that readings are checked before they expire. */
 const AUDIT_INTERVAL_MS = 20_000;
@@ -42,7 +42,7 @@ export class RollingAudit implements AsyncDisposable {
   async #check(): Promise<void> {
     const lineCount = this.#unchecked.length;
     const acknowledged = await collectAcknowledged(this.#unchecked.flatMap(parseLedgerLine));
-    const stored = await countStored(this.#databaseUrl, acknowledged, STORED_DEADLINE_MS);
+    const stored = await countStoredReadings(this.#databaseUrl, acknowledged, STORED_DEADLINE_MS);
     this.#unchecked.splice(0, lineCount);
     this.#counts.accepted += acknowledged.count;
     this.#counts.stored += stored;

@@ -1,8 +1,8 @@
-/** Readings of a run, as its simulated fleet saw them. */
+/** Reading and alert counts of a simulated run. */
 export interface RunCounts {
   /** Acknowledged readings. */
   readonly accepted: number;
-  /** Distinct acknowledged (device, metric, time) in the database. */
+  /** Distinct acknowledged (device, metric, time) keys found in the database. */
   readonly stored: number;
   /** Acknowledged readings whose key had been acknowledged before. */
   readonly duplicates: number;
@@ -17,21 +17,21 @@ export interface RunCounts {
 
 /** The last line of `npm start -- --json`. */
 export interface RunSummary extends RunCounts {
-  /** The link that signs in to the console, once. */
+  /** Single-use sign-in link for the console. */
   readonly console: string;
-  /** From the start of the command until the console answered. */
+  /** Seconds from the start of the command until the console responded. */
   readonly console_ready_s: number;
 }
 
-export interface Expectations {
-  /** The run was long enough to have to accept readings. */
+export interface RunExpectations {
+  /** Whether the run lasted long enough that readings must have been accepted. */
   readonly readings: boolean;
-  /** The run was long enough for its quake to have raised an alert. */
+  /** Whether the run lasted long enough that its simulated earthquake must have raised an alert. */
   readonly alerts: boolean;
 }
 
-/** What is wrong with the run; empty when nothing is. */
-export function judgeRun(summary: RunCounts, expected: Expectations): readonly string[] {
+/** Checks a run's counts and returns the problems found. */
+export function findRunProblems(summary: RunCounts, expected: RunExpectations): readonly string[] {
   const problems: string[] = [];
   if (summary.lost > 0) problems.push(`${summary.lost} acknowledged readings are not in the database`);
   if (summary.stored + summary.duplicates !== summary.accepted) {

@@ -28,7 +28,7 @@ function* batchesOf(acknowledged: AcknowledgedKeys): Generator<Batch> {
   if (batch.timesUs.length > 0) yield batch;
 }
 
-/** LATERAL makes it one index look-up a key; a plain join is planned badly while the tables have no statistics. */
+/** LATERAL forces one index lookup per key; a plain join is planned badly until the tables have statistics. */
 const COUNT_FOUND = `
   SELECT count(stored.hit)::int AS found
     FROM unnest($1::text[], $2::text[], $3::bigint[]) AS key (device_id, metric, time_us)
@@ -42,8 +42,8 @@ const COUNT_FOUND = `
        LIMIT 1
     ) AS stored`;
 
-/** How many of the acknowledged keys are in the database; polls until all are, or until the deadline. */
-export async function countStored(
+/** Counts the acknowledged readings that are in the database, polling until all are found or the deadline passes. */
+export async function countStoredReadings(
   databaseUrl: string,
   acknowledged: AcknowledgedKeys,
   deadlineMs: number,

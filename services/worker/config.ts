@@ -20,29 +20,29 @@ export const workerSettings = {
   TELLTALE_WORKER_ADMIN_PORT: portSetting.default(SERVICES.worker.adminPort).describe('port for metrics and health'),
   TELLTALE_WORKER_LEASE_MS: integerSetting(500, 60_000)
     .default(3000)
-    .describe('how long a dead worker keeps its shards'),
+    .describe('lease duration: how long until the shards of a failed worker are taken over'),
   TELLTALE_WORKER_ALERTS_KEEP_S: integerSetting(3600, 31_622_400)
     .default(86_400)
     .describe(
-      'how long stored alerts stay in Redis for subscribers that come back; at least `TELLTALE_BROADCASTER_WINDOW_S`',
+      'how long stored alerts stay in Redis for subscribers that reconnect; at least `TELLTALE_BROADCASTER_WINDOW_S`',
     ),
   TELLTALE_WORKER_WAIT_REPLICAS: integerSetting(0, 5)
     .default(0)
-    .describe('replicas of Redis that must have an alert before the worker forgets its cause'),
-  TELLTALE_WORKER_WAIT_MS: integerSetting(1, 1500).default(500).describe('how long they may take'),
+    .describe('Redis replicas that must confirm an alert before the worker checkpoints past its cause'),
+  TELLTALE_WORKER_WAIT_MS: integerSetting(1, 1500).default(500).describe('timeout for that confirmation'),
   TELLTALE_WORKER_PERSIST_LANES: integerSetting(1, 16)
     .default(4)
-    .describe('batches stored at the same time; each uses a database connection, beside three others'),
+    .describe('batches stored concurrently; each uses one database connection'),
   TELLTALE_WORKER_READ_COUNT: integerSetting(1, 10_000)
     .default(1000)
-    .describe('most messages read from a shard at once; fewer if they are large'),
+    .describe('maximum messages read from a shard at once; fewer if they are large'),
   ...retentionSettings,
   TELLTALE_WORKER_KEEP_DEMO_MINUTES: integerSetting(2, 525_600)
     .default(30)
     .describe("minutes to keep the readings and alerts of the [demo](demo.md)'s simulated devices"),
   TELLTALE_WORKER_BATCH_READINGS: integerSetting(1, 100_000)
     .default(40_000)
-    .describe('most readings stored in one statement; long texts count as several'),
+    .describe('maximum readings stored in one statement; long strings count as several'),
   TELLTALE_WORKER_BATCH_MS: integerSetting(0, 2000)
     .default(200)
     .describe('how long a small batch waits for more readings; alerts do not wait'),

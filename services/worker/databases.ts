@@ -4,15 +4,15 @@ import type { Logger } from '../../platform/log/logger.ts';
 import type { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 
-/** Pools of one database. Whoever waits for a connection waits for others of the same kind alone. */
+/** Separate connection pools to the same database, so that one workload cannot starve another. */
 export interface WorkerDatabases {
-  /** Everything that is written but readings, which have a pool of their own: nothing that is slow may keep them from being stored. */
+  /** For all writes except readings, which have a dedicated pool in the storage thread. */
   readonly write: Pool;
-  /** What is read for its own sake, such as the registry, which may be large. */
+  /** For potentially large reads, such as loading the registry. */
   readonly read: Pool;
 }
 
-interface DatabaseCollaborators {
+interface DatabaseDependencies {
   readonly log: Logger;
   readonly resources: ResourceStack;
   readonly metrics: PoolMetrics;
@@ -21,7 +21,7 @@ interface DatabaseCollaborators {
 export const WRITE_CONNECTIONS = 3;
 export const READ_CONNECTIONS = 2;
 
-export function openWorkerDatabases(url: string, { log, resources, metrics }: DatabaseCollaborators): WorkerDatabases {
+export function openWorkerDatabases(url: string, { log, resources, metrics }: DatabaseDependencies): WorkerDatabases {
   const open = (kind: string, maxConnections: number): Pool => {
     const pool = openPostgres({ url, name: `telltale-worker-${kind}`, maxConnections }, log);
     metrics.watch(kind, pool);

@@ -12,22 +12,22 @@ import { LagReports } from './detect/lag-reports.ts';
 import { RuleTimes } from './detect/rule-times.ts';
 import type { RegistryView } from './detect/registry-view.ts';
 
-const REPORT_EVERY_MS = 100;
+const LAG_REPORT_INTERVAL_MS = 100;
 
 export interface Detection {
   readonly loops: readonly WorkerLoop[];
-  /** Once the loops have ended: what they know, for whoever goes on with their shards. */
+  /** Saves detection state for the shards' next owner. Call after the loops have stopped. */
   readonly checkpoint: () => Promise<void>;
   readonly lagSeconds: () => Samples<'shard'>;
-  /** Age of the oldest entry that rules have not seen, of all shards. */
-  readonly longestLagMs: () => number;
-  /** Empty for a worker that does not lead. */
+  /** Age of the oldest unevaluated log entry across this worker's shards. */
+  readonly maxLagMs: () => number;
+  /** Empty unless this worker holds the lease on the trigger stream. */
   readonly associateLagSeconds: () => Samples<never>;
 }
 
 /**
- * Evaluates the rules over all shards together or, where they lie on different nodes, over each by itself, and what devices
- * agree on.
+ * Creates the loops that evaluate device rules and quorums: one detection loop for all shards, or one per shard on
+ * Redis Cluster.
  */
 export function createDetection(context: WorkerContext, registry: RegistryView): Detection {
   const { config, log, metrics, redis, openRedis, leases, shards } = context;
@@ -36,9 +36,9 @@ export function createDetection(context: WorkerContext, registry: RegistryView):
   const alerts = new AlertLog(redis, wait && { redis: openRedis('worker-confirm'), wait });
   const triggers = new TriggerLog(redis);
   const times = new RuleTimes();
-  // A node that does not answer must not keep the shards of others from being evaluated.
-  const apart = redis instanceof Cluster;
-  const parts = (apart ? shards.map((shard) => [shard]) : [shards]).map((among) => ({
+  // On a cluster, an unresponsive node must not stall the shards on other nodes.
+  const isCluster = redis instanceof Cluster;
+  const parts = (isCluster ? shards.map((shard) => [shard]) : [shards]).map((among) => ({
     among,
     loop: new DetectLoop(connections, shards.length, { registry, alerts, triggers, times, metrics, log }),
   }));
@@ -55,16 +55,16 @@ export function createDetection(context: WorkerContext, registry: RegistryView):
   return {
     loops: [
       ...parts.map(({ among, loop }) => ({
-        name: apart ? `detect ${among.join()}` : 'detect',
-        pass: passOverShards(leases, among, (mine, stop) => loop.pass(mine, stop)),
+        name: isCluster ? `detect ${among.join()}` : 'detect',
+        pass: passOverShards(leases, among, (owned, stop) => loop.pass(owned, stop)),
       })),
-      { name: 'report lag', pauseMs: REPORT_EVERY_MS, pass: () => reports.send() },
+      { name: 'report lag', pauseMs: LAG_REPORT_INTERVAL_MS, pass: () => reports.send() },
       { name: 'associate', pass: passUnderLease(leases, 'triggers', (token, stop) => associate.pass(token, stop)) },
     ],
     checkpoint: async () => {
       await Promise.all([...parts.map(({ loop }) => loop.checkpoint()), associate.checkpoint()]);
     },
-    longestLagMs: () => reports.longestMs,
+    maxLagMs: () => reports.longestMs,
     lagSeconds: () => parts.flatMap(({ loop }) => [...loop.lagSeconds]),
     associateLagSeconds: () => (associate.lagSeconds === undefined ? [] : [[{}, associate.lagSeconds]]),
   };

@@ -13,7 +13,7 @@ import { openRedis, openSubscriber, waitForRedis, type Redis } from '../../platf
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { RegistryWatch } from '../../platform/redis/registry-watch.ts';
 import { AlertStore } from './alerts/alert-store.ts';
-import { PruneAlerts } from './alerts/prune-alerts.ts';
+import { AlertPruner } from './alerts/alert-pruner.ts';
 import { StoreAlertsLoop } from './alerts/store-alerts-loop.ts';
 import { storePastAlerts } from './alerts/store-past-alerts.ts';
 import { createAuditLoops } from './audit/audit-loops.ts';
@@ -22,12 +22,12 @@ import type { WorkerConfig } from './config.ts';
 import { openWorkerDatabases } from './databases.ts';
 import { createDetection } from './detection.ts';
 import { RegistryView } from './detect/registry-view.ts';
-import { FiguresLoop } from './figures/figures-loop.ts';
-import { FiguresStore } from './figures/figures-store.ts';
-import { KeepEvidenceLoop } from './evidence/keep-evidence-loop.ts';
+import { StatisticsLoop } from './statistics/statistics-loop.ts';
+import { StatisticsStore } from './statistics/statistics-store.ts';
+import { EvidenceLoop } from './evidence/evidence-loop.ts';
 import { passUnderLease } from './lease/leased-pass.ts';
 import { Leases } from './lease/leases.ts';
-import { Backlogs } from './log/backlogs.ts';
+import { BacklogMonitor } from './log/backlog-monitor.ts';
 import { startLogLoops } from './log/log-loops.ts';
 import { createWorkerMetrics, registerWorkerReadings } from './metrics.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
@@ -73,18 +73,18 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const storing = new Storing({ metrics, connections, pools, fail });
   resources.defer('storing', () => storing.close());
   const projector = new Projector(redis, context.databases.read, shards.length, context);
-  const backlogs = new Backlogs(redis, leases, shards);
+  const backlogs = new BacklogMonitor(redis, leases, shards);
   const clocks = new ClocksWatch(context.databases.read);
   const loopMetrics = new LoopMetrics(registry);
   const loops = [
     ...(await startLogLoops(context)),
     ...createRegistryLoops(context, projector),
     ...createAuditLoops(context),
-    { name: 'measure backlogs', pauseMs: MEASURE_EVERY_MS, pass: () => backlogs.look() },
+    { name: 'measure backlogs', pauseMs: MEASURE_EVERY_MS, pass: () => backlogs.refresh() },
     { name: 'watch clocks', pauseMs: WATCH_CLOCKS_EVERY_MS, pass: () => clocks.look() },
-    { name: 'leases', pauseMs: leases.checkEveryMs, pass: () => leases.check() },
+    { name: 'leases', pauseMs: leases.checkIntervalMs, pass: () => leases.check() },
     ...createPersistLoops(context, storing, {
-      detectLagMs: detection.longestLagMs,
+      detectLagMs: detection.maxLagMs,
       storeLagS: () => backlogs.storeLagS,
     }),
     ...createRetentionLoops(context),
@@ -207,9 +207,9 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
     new SecurityEventStore(write),
     context,
   );
-  const prune = new PruneAlerts(redis);
-  const figures = new FiguresLoop(redis, context.shards, new FiguresStore(write), new PartitionCreator(write));
-  const evidence = new KeepEvidenceLoop({ redis, ...databases }, context.shards);
+  const prune = new AlertPruner(redis);
+  const figures = new StatisticsLoop(redis, context.shards, new StatisticsStore(write), new PartitionCreator(write));
+  const evidence = new EvidenceLoop({ redis, ...databases }, context.shards);
   return [
     {
       name: 'prune alerts',

@@ -4,7 +4,7 @@ import { shardOf } from '../../contracts/redis/shard.ts';
 import { bumpTrustVersion } from '../../platform/postgres/registry-version.ts';
 import { Registry } from './registry.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';
-import { LogKeeper } from '../../services/worker/log/log-keeper.ts';
+import { LogInitialiser } from '../../services/worker/log/log-initialiser.ts';
 import { Projector } from '../../services/worker/project/projector.ts';
 import { projectNow } from './projecting.ts';
 import type { SignedDevice } from './signed-device.ts';
@@ -25,7 +25,7 @@ export class IngestRegistry {
 
   async beginLogs(): Promise<void> {
     const { redis, database, log } = this.#stores;
-    await new LogKeeper(redis, database, SHARD_COUNT, log).check();
+    await new LogInitialiser(redis, database, SHARD_COUNT, log).check();
   }
 
   async register(...devices: readonly Pick<SignedDevice, 'registration'>[]): Promise<void> {

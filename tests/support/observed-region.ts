@@ -1,7 +1,7 @@
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import { Registry } from './registry.ts';
-import { FiguresLoop } from '../../services/worker/figures/figures-loop.ts';
-import { FiguresStore } from '../../services/worker/figures/figures-store.ts';
+import { StatisticsLoop } from '../../services/worker/statistics/statistics-loop.ts';
+import { StatisticsStore } from '../../services/worker/statistics/statistics-store.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { appendPack, type DevicePack } from './admitted-packs.ts';
 import { createDetecting, type Detecting } from './detecting.ts';
@@ -26,7 +26,7 @@ export class ObservedRegion {
   readonly #stores: WorkerStores;
   readonly #detecting: Detecting;
   readonly #persisting: Persisting;
-  readonly #figures: FiguresLoop;
+  readonly #figures: StatisticsLoop;
 
   private constructor(stores: WorkerStores) {
     this.#stores = stores;
@@ -34,7 +34,7 @@ export class ObservedRegion {
     this.#persisting = createPersisting(stores);
     const shards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
     const { database, redis } = stores;
-    this.#figures = new FiguresLoop(redis, shards, new FiguresStore(database), new PartitionCreator(database));
+    this.#figures = new StatisticsLoop(redis, shards, new StatisticsStore(database), new PartitionCreator(database));
   }
 
   static async open(stores: WorkerStores, rules: readonly Rule[] = []): Promise<ObservedRegion> {

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { DetectionLags } from '../../../services/ingest/overload/detection-lags.ts';
-import { Backlogs } from '../../../services/worker/log/backlogs.ts';
+import { BacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
 
 export interface Lag {
   readonly atMs: number;
@@ -17,14 +17,14 @@ const INTERVAL_MS = 250;
 /** Samples detection and storage lag, taking the worst shard. */
 export class LagMonitor {
   readonly #detection: DetectionLags;
-  readonly #backlogs: Backlogs;
+  readonly #backlogs: BacklogMonitor;
   readonly #lags: Lag[] = [];
 
   constructor(redis: Redis) {
     const shards = Array.from({ length: DEFAULT_SHARD_COUNT }, (_, shard) => shard);
     this.#detection = new DetectionLags(redis, DEFAULT_SHARD_COUNT);
     // Pretend to hold every shard's lease.
-    this.#backlogs = new Backlogs(redis, { tokenOf: () => 1 }, shards);
+    this.#backlogs = new BacklogMonitor(redis, { tokenOf: () => 1 }, shards);
   }
 
   /** @param sinceMs time on the `performance.now()` clock */
@@ -34,7 +34,7 @@ export class LagMonitor {
 
   async run(stop: AbortSignal): Promise<void> {
     while (!stop.aborted) {
-      const [detection] = await Promise.all([this.#detection.read(), this.#backlogs.look()]);
+      const [detection] = await Promise.all([this.#detection.read(), this.#backlogs.refresh()]);
       this.#lags.push({
         atMs: performance.now(),
         detectS: Math.max(0, ...[...detection.values()].map(({ ms }) => ms)) / 1000,

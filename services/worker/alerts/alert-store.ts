@@ -6,7 +6,7 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 export interface StoredTransition {
   readonly cursor: string;
   readonly transition: Transition;
-  /** Of an operator: by which way. */
+  /** For an operator's action, how it was requested (for the audit log). */
   readonly asked?: TransitionAuditContext;
   readonly isPast?: boolean;
 }
@@ -14,8 +14,8 @@ export interface StoredTransition {
 const STATE_OF_KIND = { raised: 'active', updated: 'active', cleared: 'cleared', cancelled: 'cancelled' } as const;
 
 /**
- * Keeps alerts and their transitions in the database, a batch in a few statements. Storing one again changes nothing. Rows are
- * in the order of the alerts' ids: two that store beside each other wait for each other and do not deadlock.
+ * Stores batches of alert transitions and the alerts they belong to. Idempotent. Rows are written in alert id order, so
+ * that concurrent workers cannot deadlock.
  */
 export class AlertStore {
   readonly #database: Pool;
@@ -26,9 +26,9 @@ export class AlertStore {
 
   async store(transitions: readonly StoredTransition[]): Promise<void> {
     if (transitions.length === 0) return;
-    const lives = livesOf(transitions);
-    const alerts = JSON.stringify(lives.map(alertRow));
-    const rows = JSON.stringify(lives.flat().map(transitionRow));
+    const histories = groupByAlert(transitions);
+    const alerts = JSON.stringify(histories.map(alertRow));
+    const rows = JSON.stringify(histories.flat().map(transitionRow));
     await inTransaction(this.#database, async (client) => {
       await client.query(
         `INSERT INTO alerts (id, rule_id, subject, version, state, severity, status, headline, position, raised_at,
@@ -56,7 +56,7 @@ export class AlertStore {
          WHERE alerts.version < excluded.version`,
         [alerts],
       );
-      // While two workers store, a later transition of the alert can be there first.
+      // With two workers storing at once, a later transition may have created the alert row first.
       await client.query(
         `UPDATE alerts SET raised_at = timestamptz 'epoch' + r.at_us * interval '1 microsecond'
          FROM json_to_recordset($1) AS r (alert_id uuid, kind text, at_us bigint)
@@ -89,24 +89,25 @@ export class AlertStore {
   }
 }
 
-/** The transitions of one alert, in their order; never empty. */
-type Life = readonly [StoredTransition, ...StoredTransition[]];
+/** The transitions of one alert in version order; never empty. */
+type AlertHistory = readonly [StoredTransition, ...StoredTransition[]];
 
-function livesOf(transitions: readonly StoredTransition[]): readonly Life[] {
-  const lives = new Map<string, [StoredTransition, ...StoredTransition[]]>();
+function groupByAlert(transitions: readonly StoredTransition[]): readonly AlertHistory[] {
+  const histories = new Map<string, [StoredTransition, ...StoredTransition[]]>();
   for (const stored of transitions) {
-    const life = lives.get(stored.transition.alert_id);
-    if (life === undefined) lives.set(stored.transition.alert_id, [stored]);
-    else life.push(stored);
+    const history = histories.get(stored.transition.alert_id);
+    if (history === undefined) histories.set(stored.transition.alert_id, [stored]);
+    else history.push(stored);
   }
-  for (const life of lives.values()) life.sort((one, other) => one.transition.version - other.transition.version);
-  return [...lives.values()];
+  for (const history of histories.values())
+    history.sort((one, other) => one.transition.version - other.transition.version);
+  return [...histories.values()];
 }
 
-/** As the last one of them left it. */
-function alertRow(life: Life): Record<string, unknown> {
-  const [{ transition: first, isPast = false }] = life;
-  const last = life.at(-1)?.transition ?? first;
+/** Builds the `alerts` row that reflects the newest transition. */
+function alertRow(history: AlertHistory): Record<string, unknown> {
+  const [{ transition: first, isPast = false }] = history;
+  const last = history.at(-1)?.transition ?? first;
   const state = STATE_OF_KIND[last.kind];
   // The event time of a quorum is its origin time in every version, including the last.
   const endedUs = last.rule_kind === 'quorum' ? last.decided_us : last.at_us;
@@ -115,19 +116,19 @@ function alertRow(life: Life): Record<string, unknown> {
     ...{ severity: last.severity, status: last.status, headline: first.headline },
     ...{ lon: first.position?.lon, lat: first.position?.lat },
     ...{ raised_us: first.at_us, ended_us: state === 'active' ? null : endedUs, updated_us: last.decided_us },
-    zones: [...new Set(life.flatMap(({ transition }) => transition.zones))].sort(),
-    ...{ acknowledged_by: last.acknowledged_by, acknowledged_us: acknowledgedUs(life, last.acknowledged_by) },
+    zones: [...new Set(history.flatMap(({ transition }) => transition.zones))].sort(),
+    ...{ acknowledged_by: last.acknowledged_by, acknowledged_us: acknowledgedUs(history, last.acknowledged_by) },
     ...{ acknowledged_until_us: last.acknowledged_until_us, rule_kind: last.rule_kind },
     rule_version: first.evidence.rule_version,
     past: isPast,
   };
 }
 
-/** Since when it is acknowledged by whom it is now. */
-function acknowledgedUs(life: Life, by: string | undefined): number | undefined {
+/** Returns when the current acknowledgement by `by` began. */
+function acknowledgedUs(history: AlertHistory, by: string | undefined): number | undefined {
   if (by === undefined) return undefined;
-  const other = life.findLastIndex(({ transition }) => transition.acknowledged_by !== by);
-  return life[other + 1]?.transition.decided_us;
+  const other = history.findLastIndex(({ transition }) => transition.acknowledged_by !== by);
+  return history[other + 1]?.transition.decided_us;
 }
 
 function transitionRow({ cursor, transition }: StoredTransition): Record<string, unknown> {

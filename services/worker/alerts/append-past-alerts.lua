@@ -1,9 +1,9 @@
 #!lua flags=allow-oom
--- Appends past alerts, each only once: a replay after a crash, or a repeated upload, finds the same ids.
--- Also while Redis is full: what is not evaluated is not deleted from the log.
+-- Appends past alerts, deduplicated by id: a replay after a crash or a repeated upload yields the same ids. Runs even
+-- when Redis is out of memory, because the log is trimmed only after evaluation.
 --
--- KEYS[1] stream of past alerts, KEYS[2] sorted set of their ids by Unix milliseconds
--- ARGV[1] field of an entry, ARGV[2] milliseconds for which an id is remembered, then id and entry in turn
+-- KEYS[1] past alert stream, KEYS[2] sorted set of their ids, scored by Unix milliseconds
+-- ARGV[1] entry field name, ARGV[2] deduplication window in milliseconds, then pairs of id and entry
 
 local now = tonumber(redis.call('TIME')[1]) * 1000
 redis.call('ZREMRANGEBYSCORE', KEYS[2], '-inf', now - tonumber(ARGV[2]))

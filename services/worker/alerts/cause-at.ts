@@ -2,7 +2,10 @@ import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
 
 const ENTRY_ID = /^(\d+)(?:-(\d+))?$/;
 
-/** @param entryId of a stream; `0` stands before its first entry */
+/**
+ * Builds the `Cause` that points at one reading of a stream entry.
+ * @param entryId a stream entry id; `0` precedes the first entry
+ */
 export function causeAt(entryId: string, index: number): TransitionCause {
   const match = ENTRY_ID.exec(entryId);
   if (match === null) throw new Error(`${entryId} is not the id of a stream entry`);

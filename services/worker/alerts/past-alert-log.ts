@@ -3,12 +3,12 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 
-/** Longer than readings may be old on arrival. */
-const REMEMBER_MS = 8 * 86_400_000;
-/** A larger call would hold up live alerts in Redis. */
-const APPEND_AT_ONCE = 200;
+/** Longer than the maximum age of a reading on arrival. */
+const DEDUPLICATION_WINDOW_MS = 8 * 86_400_000;
+/** Larger batches would block Redis and delay live alerts. */
+const BATCH_SIZE = 200;
 
-/** Appending is idempotent, so it needs no fencing token. */
+/** Appends to the stream of past alerts. Appending is idempotent, so it needs no fencing token. */
 export class PastAlertLog {
   readonly #append: Script;
 
@@ -18,11 +18,11 @@ export class PastAlertLog {
 
   async append(alerts: readonly PastAlertEntry[]): Promise<void> {
     const keys = [redisKeys.pastAlerts, redisKeys.pastAlertIds];
-    for (let start = 0; start < alerts.length; start += APPEND_AT_ONCE) {
+    for (let start = 0; start < alerts.length; start += BATCH_SIZE) {
       const entries = alerts
-        .slice(start, start + APPEND_AT_ONCE)
+        .slice(start, start + BATCH_SIZE)
         .flatMap((alert) => [alert[0].alert_id, JSON.stringify(alert)]);
-      await this.#append(keys, [PAST_ALERT_FIELD, REMEMBER_MS, entries]);
+      await this.#append(keys, [PAST_ALERT_FIELD, DEDUPLICATION_WINDOW_MS, entries]);
     }
   }
 }

@@ -1,10 +1,10 @@
 #!lua flags=allow-oom
--- Deletes fields of a hash whose values are still what the caller has read.
+-- Compare-and-delete: removes the hash fields that still have the given values.
 --
 -- KEYS[1] the hash
 -- ARGV    field, value, field, value ...
 --
--- Returns how many were deleted.
+-- Returns the number of deleted fields.
 
 local deleted = 0
 for i = 1, #ARGV, 2 do

@@ -10,7 +10,7 @@ import type { WorkerObservers } from '../observers.ts';
 import { StoreStreamLoop, type StreamConnections } from '../store-stream-loop.ts';
 import type { AlertStore, StoredTransition } from './alert-store.ts';
 
-/** Brings the transitions from their stream to the database, behind the alert and never before it. */
+/** Copies transitions from the alert stream to the database. Alert delivery never waits for this loop. */
 export class StoreAlertsLoop extends StoreStreamLoop<StoredTransition> {
   constructor(connections: StreamConnections, store: AlertStore, { metrics, log }: WorkerObservers) {
     super(connections, {
@@ -20,7 +20,7 @@ export class StoreAlertsLoop extends StoreStreamLoop<StoredTransition> {
       parse: ({ id, value, fields }) => {
         const transition = parseTransition(value ?? '');
         if (transition === undefined) {
-          log.error({ entry: id }, 'a transition cannot be read; it is not stored');
+          log.error({ entry: id }, 'skipping an alert transition that cannot be parsed');
           return undefined;
         }
         const asked = streamFieldValue(fields, AUDIT_CONTEXT_FIELD);

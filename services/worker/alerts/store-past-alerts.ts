@@ -17,7 +17,7 @@ export async function storePastAlerts(redis: Redis, store: AlertStore, log: Logg
   await store.store(
     entries.flatMap(([id, fields]) => {
       const transitions = parsePastAlert(fields) ?? [];
-      if (transitions.length === 0) log.error({ entry: id }, 'a past alert cannot be read; it is not stored');
+      if (transitions.length === 0) log.error({ entry: id }, 'skipping a past alert that cannot be parsed');
       return transitions.map((transition) => ({
         cursor: `past:${id}:${transition.version}`,
         transition,

@@ -3,28 +3,28 @@ import { keepNewestHash } from '../../../control/security/audit/newest-hash.ts';
 import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 
-/** What is cut off the end of the audit within this time is not noticed. */
-const KEEP_HASH_EVERY_MS = 2000;
-const RETAIN_EVERY_MS = 3_600_000;
+/** Truncation of audit entries newer than this interval cannot be detected. */
+const SAVE_HASH_INTERVAL_MS = 2000;
+const RETENTION_INTERVAL_MS = 3_600_000;
 const DAY_MS = 86_400_000;
 
-/** What looks after the audit: its newest hash is kept in Redis too, and months that are older than what is kept go. */
+/** Creates the loops that copy the audit log's newest hash to Redis and drop audit partitions past their retention. */
 export function createAuditLoops({ config, databases, redis, log }: WorkerContext): readonly WorkerLoop[] {
-  const keepDays = config.TELLTALE_WORKER_KEEP_AUDIT_DAYS;
+  const retentionDays = config.TELLTALE_WORKER_KEEP_AUDIT_DAYS;
   const stores = { database: databases.write };
-  const dropAged = async (): Promise<void> => {
-    if (keepDays === 0) return;
-    for (const partition of await listOldPartitions(stores, ['audit_entries'], Date.now() - keepDays * DAY_MS)) {
+  const dropExpired = async (): Promise<void> => {
+    if (retentionDays === 0) return;
+    for (const partition of await listOldPartitions(stores, ['audit_entries'], Date.now() - retentionDays * DAY_MS)) {
       await dropPartition(stores, PLATFORM, partition);
-      log.info({ partition: partition.name }, 'a month of the audit is older than what is kept and was dropped');
+      log.info({ partition: partition.name }, 'dropped an audit partition past its retention');
     }
   };
   return [
     {
       name: 'newest hash',
-      pauseMs: KEEP_HASH_EVERY_MS,
+      pauseMs: SAVE_HASH_INTERVAL_MS,
       pass: () => keepNewestHash({ database: databases.read, redis }),
     },
-    { name: 'audit retention', pauseMs: RETAIN_EVERY_MS, pass: dropAged },
+    { name: 'audit retention', pauseMs: RETENTION_INTERVAL_MS, pass: dropExpired },
   ];
 }

@@ -10,7 +10,7 @@ const END_WAS_SENT = `
   a.updated_at < $1::timestamptz - interval '3 seconds' AND (a.updated_at < $1::timestamptz - interval '1 minute' OR NOT EXISTS (
     SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting' AND d.kind IN ('cleared', 'cancelled')))`;
 
-/** Deletes simulated alerts raised after `from` and ended before `to`, unless somebody has annotated them. */
+/** Deletes simulated alerts raised after `from` and ended before `to`, unless a user has annotated them. */
 export async function trimDemoAlerts(stores: Stores, from: Date, to: Date, signal: AbortSignal): Promise<void> {
   const isExpired = `a.raised_at >= $1 AND a.updated_at < $2 AND a.cause IS NULL
     AND NOT EXISTS (SELECT FROM alert_comments c WHERE c.alert_id = a.id)
@@ -51,7 +51,7 @@ async function deleteSimulated(
   while (!signal.aborted) {
     const { rows } = await database.query<{ id: string }>(statement, values);
     if (rows.length === 0) return;
-    // The feed lists ended alerts from their records.
+    // Also delete the Redis records, from which the feed lists ended alerts.
     for (const [field, { transition }] of await loadAlertRecords(redis, { zones: null })) {
       if (rows.some(({ id }) => id === transition.alert_id)) await redis.hdel(redisKeys.alertRecords, field);
     }

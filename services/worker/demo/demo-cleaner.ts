@@ -10,7 +10,7 @@ import {
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
-import { StoredUpTo } from '../evidence/stored-up-to.ts';
+import { StorageWatermark } from '../persist/storage-watermark.ts';
 import { deleteDemoAlerts, trimDemoAlerts } from './demo-alerts.ts';
 import { deleteDemoSeries, trimDemoSeries } from './demo-series.ts';
 
@@ -34,14 +34,14 @@ const DEVICE_TABLES = [
 export class DemoCleaner {
   readonly #stores: Stores;
   readonly #shards: readonly number[];
-  readonly #storedUpTo: StoredUpTo;
+  readonly #storedUpTo: StorageWatermark;
   readonly #capMs: number;
   #trimmedToMs = 0;
 
   constructor(stores: Stores, shards: readonly number[], capMinutes: number) {
     this.#stores = stores;
     this.#shards = shards;
-    this.#storedUpTo = new StoredUpTo(stores.redis, shards);
+    this.#storedUpTo = new StorageWatermark(stores.redis, shards);
     this.#capMs = capMinutes * 60_000;
   }
 
@@ -66,7 +66,7 @@ export class DemoCleaner {
   ): Promise<void> {
     const { database, redis } = this.#stores;
     for (const { rule, version, kept } of await listDemoRules(database)) {
-      // Refused if the rule has just been edited; the next pass looks at it again.
+      // The deletion is rejected if the rule has just been edited; the next pass retries.
       if (kept === null && !(await deleteRule(this.#stores, PLATFORM, rule, version)).ok) return;
     }
     if (!(await deleteDemoAlerts(this.#stores, new Date(nowMs), signal))) return;

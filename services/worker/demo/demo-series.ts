@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import { listPartitions, PARTITION_PERIODS, type Partition } from '../../../platform/postgres/partitioned-tables.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
-/** Time series by device. A row expires when the whole span that it covers has. */
+/** The per-device time series tables. A row expires once the whole time span it covers has expired. */
 const SERIES = [
   { table: 'readings', spanMs: 0, byMetric: true },
   { table: 'readings_minute', spanMs: 60_000, byMetric: true },

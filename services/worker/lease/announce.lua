@@ -1,10 +1,10 @@
 #!lua flags=allow-oom
--- Says that a worker is there, and answers how many are.
--- Also while Redis is full, as lease.lua.
+-- Records a worker's heartbeat and returns the number of live workers. Like lease.lua, runs even when Redis is out of
+-- memory.
 --
--- KEYS[1]  sorted set of workers by when they were last heard of, Unix milliseconds by the clock of this server
--- ARGV[1]  worker
--- ARGV[2]  milliseconds for which a worker counts; 0 for one that leaves
+-- KEYS[1]  sorted set of workers, scored by last heartbeat (Unix milliseconds, Redis clock)
+-- ARGV[1]  worker id
+-- ARGV[2]  heartbeat TTL in milliseconds; 0 deregisters the worker
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)

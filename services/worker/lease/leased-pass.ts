@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LeaseTag } from '../../../contracts/redis/redis-keys.ts';
-import type { Held } from './leases.ts';
+import type { HeldLeases } from './leases.ts';
 
-/** How soon a worker that has nothing to do looks whether it has. */
-const WITHOUT_LEASE_MS = 100;
+/** How often a loop without a lease checks whether it has acquired one. */
+const IDLE_POLL_MS = 100;
 
-/** Those of the shards that this worker has, to their fencing tokens. */
-export function heldShards(held: Held, shards: readonly number[]): ReadonlyMap<number, number> {
+/** Returns the fencing token of each of the given shards that this worker holds. */
+export function heldShards(held: HeldLeases, shards: readonly number[]): ReadonlyMap<number, number> {
   const tokens = new Map<number, number>();
   for (const shard of shards) {
     const token = held.tokenOf(shard);
@@ -15,26 +15,26 @@ export function heldShards(held: Held, shards: readonly number[]): ReadonlyMap<n
   return tokens;
 }
 
-/** A pass over those of the shards that this worker has. */
+/** Wraps a loop pass so that it runs only on the shards this worker holds. */
 export function passOverShards(
-  held: Held,
-  among: readonly number[],
+  held: HeldLeases,
+  candidates: readonly number[],
   pass: (shards: ReadonlyMap<number, number>, stop: AbortSignal) => Promise<void>,
 ): (stop: AbortSignal) => Promise<void> {
   return async (stop) => {
-    const shards = heldShards(held, among);
-    await (shards.size > 0 ? pass(shards, stop) : delay(WITHOUT_LEASE_MS));
+    const shards = heldShards(held, candidates);
+    await (shards.size > 0 ? pass(shards, stop) : delay(IDLE_POLL_MS));
   };
 }
 
-/** A pass while this worker has the lease. */
+/** Wraps a loop pass so that it runs only while this worker holds the lease. */
 export function passUnderLease(
-  held: Held,
+  held: HeldLeases,
   tag: LeaseTag,
   pass: (token: number, stop: AbortSignal) => Promise<void>,
 ): (stop: AbortSignal) => Promise<void> {
   return async (stop) => {
     const token = held.tokenOf(tag);
-    await (token !== undefined ? pass(token, stop) : delay(WITHOUT_LEASE_MS));
+    await (token !== undefined ? pass(token, stop) : delay(IDLE_POLL_MS));
   };
 }

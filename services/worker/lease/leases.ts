@@ -8,14 +8,14 @@ import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
 
-/** What a worker may work on. */
-export interface Held {
-  /** The fencing token by which this worker may work on what lies under the tag; undefined when it may not. */
+/** Read-only view of the leases that a worker holds. */
+export interface HeldLeases {
+  /** Returns the fencing token for the tag, or undefined if this worker does not hold its lease. */
   tokenOf(tag: LeaseTag): number | undefined;
 }
 
 export interface LeasesOptions {
-  /** Different for each process. */
+  /** Unique id of this worker process. */
   readonly worker: string;
   readonly tags: readonly LeaseTag[];
   readonly lastsMs: number;
@@ -23,36 +23,38 @@ export interface LeasesOptions {
 
 interface Lease {
   readonly token: number;
-  /** By our monotonic clock. */
+  /** Expiry on the local monotonic clock. */
   readonly untilMs: number;
 }
 
-/** Checks in the time that a lease lasts: two may fail. */
+/** Renewals per lease duration, so that two may fail without losing the lease. */
 const CHECKS_PER_LEASE = 3;
-/** The server counts whole milliseconds by a clock that may run a little faster than ours. */
+/** Safety margins: the Redis clock has millisecond resolution and may run slightly faster than the local one. */
 const CLOCK_RESOLUTION_MS = 2;
 const CLOCK_DRIFT = 0.01;
-/** Of the time between two checks, for each of the steps of a check: all of them take less than one more. */
-const PATIENT_PARTS = 5;
+/**
+ * Each step of a check may wait for this fraction (1/n) of the check interval, so that all steps fit into one interval.
+ */
+const STEP_TIMEOUT_DIVISOR = 5;
 
 /**
- * The leases of this worker: each shard, and each stream that is not a shard's, is worked on by one worker at a time. A
- * worker that stood still finds its leases run out by the clock that did not, and what it says nevertheless carries a token
- * that is refused. Workers share the leases evenly.
+ * Acquires and renews this worker's leases, sharing them evenly between workers. Each shard and each global stream has
+ * one owner at a time. A worker that was frozen sees its leases expire on the monotonic clock, and its stale writes are
+ * rejected by their fencing token.
  */
-export class Leases implements Held {
+export class Leases implements HeldLeases {
   readonly #options: LeasesOptions;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
   readonly #lease: Script;
   readonly #announce: Script;
   readonly #leases = new Map<LeaseTag, Lease>();
-  /** What a node of a cluster has not answered yet: it is not asked again, and nobody waits long for it. */
-  readonly #asking = new Map<LeaseTag, Promise<void>>();
-  readonly #patienceMs: number;
+  /** In-flight lease requests. A request to a slow cluster node is neither repeated nor awaited for long. */
+  readonly #inFlight = new Map<LeaseTag, Promise<void>>();
+  readonly #stepTimeoutMs: number;
   #workers = 1;
-  /** No more worked on, and given back at the next check: what is under way has until then. With their tokens. */
-  #leaving: ReadonlyMap<LeaseTag, number> = new Map();
+  /** Leases being drained, with their tokens: no new work starts, and they are released at the next check. */
+  #draining: ReadonlyMap<LeaseTag, number> = new Map();
 
   constructor(redis: Redis, options: LeasesOptions, observers: WorkerObservers) {
     this.#options = options;
@@ -60,12 +62,12 @@ export class Leases implements Held {
     this.#log = observers.log;
     this.#lease = defineScript(redis, 'ttLease', 'lease.lua', import.meta.url);
     this.#announce = defineScript(redis, 'ttAnnounce', 'announce.lua', import.meta.url);
-    // One server answers everything or nothing. One node of a cluster must not cost the leases on the others.
-    this.#patienceMs = redis instanceof Cluster ? this.checkEveryMs / PATIENT_PARTS : Infinity;
+    // A single server is either up or down. On a cluster, one slow node must not cost the leases on the others.
+    this.#stepTimeoutMs = redis instanceof Cluster ? this.checkIntervalMs / STEP_TIMEOUT_DIVISOR : Infinity;
   }
 
-  /** How often `check` has to run. */
-  get checkEveryMs(): number {
+  /** The interval at which `check` must be called. */
+  get checkIntervalMs(): number {
     return this.#options.lastsMs / CHECKS_PER_LEASE;
   }
 
@@ -74,7 +76,7 @@ export class Leases implements Held {
     return lease !== undefined && performance.now() < lease.untilMs ? lease.token : undefined;
   }
 
-  /** How many of each kind this worker may work on: `shard`, or the name of what is not a shard's. */
+  /** Metric samples: the number of held leases by kind (`shard`, or the name of a global stream). */
   get held(): Samples<'lease'> {
     const counts = new Map<string, number>([['shard', 0]]);
     for (const tag of this.#options.tags) {
@@ -85,27 +87,30 @@ export class Leases implements Held {
     return [...counts].map(([lease, count]) => [{ lease }, count]);
   }
 
-  /** Renews what this worker has, gives back what is more than its share, and takes what is free. Rejects when nobody answers. */
+  /**
+   * Renews held leases, releases those above this worker's share, and acquires free ones. Rejects if Redis is
+   * unreachable.
+   */
   async check(): Promise<void> {
     const { tags } = this.#options;
-    const failures = [...(await this.#renew()), ...(await this.#count())];
-    if (failures.length > 0 && this.#patienceMs === Infinity) throw failures[0];
+    const failures = [...(await this.#renew()), ...(await this.#heartbeat())];
+    if (failures.length > 0 && this.#stepTimeoutMs === Infinity) throw failures[0];
     const share = Math.ceil(tags.length / Math.max(1, this.#workers));
-    const surplus = [...this.#leases.keys()].filter((tag) => !this.#asking.has(tag)).slice(share);
-    failures.push(...(await this.#leave(surplus)), ...(await this.#take(share)));
+    const surplus = [...this.#leases.keys()].filter((tag) => !this.#inFlight.has(tag)).slice(share);
+    failures.push(...(await this.#drain(surplus)), ...(await this.#acquire(share)));
     if (failures.length === 0) return;
     if (tags.every((tag) => this.tokenOf(tag) === undefined)) throw failures[0];
-    this.#log.debug({ err: failures[0], failures: failures.length }, 'some leases could not be asked for');
+    this.#log.debug({ err: failures[0], failures: failures.length }, 'some lease requests failed');
   }
 
-  /** Gives back all of them, so that nobody has to wait until they run out. */
+  /** Releases all leases, so that other workers need not wait for them to expire. */
   async release(): Promise<void> {
     await this.#announce([redisKeys.workers], [this.#options.worker, 0]);
-    const failures = [...(await this.#leave([...this.#leases.keys()])), ...(await this.#leave([]))];
+    const failures = [...(await this.#drain([...this.#leases.keys()])), ...(await this.#drain([]))];
     if (failures.length > 0) throw failures[0];
   }
 
-  async #count(): Promise<readonly unknown[]> {
+  async #heartbeat(): Promise<readonly unknown[]> {
     const { worker, lastsMs } = this.#options;
     const counting = this.#announce([redisKeys.workers], [worker, lastsMs]).then((count) => {
       this.#workers = Number(count);
@@ -114,76 +119,76 @@ export class Leases implements Held {
   }
 
   async #renew(): Promise<readonly unknown[]> {
-    return await this.#waitFor([...this.#leases.keys()].map((tag) => this.#ask(tag, '')));
+    return await this.#waitFor([...this.#leases.keys()].map((tag) => this.#request(tag, '')));
   }
 
-  async #take(share: number): Promise<readonly unknown[]> {
+  async #acquire(share: number): Promise<readonly unknown[]> {
     const free = this.#options.tags.filter(
-      (tag) => !this.#leases.has(tag) && !this.#leaving.has(tag) && !this.#asking.has(tag),
+      (tag) => !this.#leases.has(tag) && !this.#draining.has(tag) && !this.#inFlight.has(tag),
     );
-    // Beyond its share a worker takes only what those whose share it is leave alone.
-    const left = 2 * this.checkEveryMs;
+    // A worker exceeds its share only for leases that have stayed free for this long.
+    const abandonedAfterMs = 2 * this.checkIntervalMs;
     const before = this.#leases.size;
-    const untilMs = performance.now() + this.#patienceMs;
+    const untilMs = performance.now() + this.#stepTimeoutMs;
     const failures: unknown[] = [];
     for (const tag of shuffled(free)) {
-      if (performance.now() >= untilMs || (failures.length > 0 && this.#patienceMs === Infinity)) break;
-      failures.push(...(await this.#waitFor([this.#ask(tag, this.#leases.size < share ? 0 : left)])));
+      if (performance.now() >= untilMs || (failures.length > 0 && this.#stepTimeoutMs === Infinity)) break;
+      failures.push(...(await this.#waitFor([this.#request(tag, this.#leases.size < share ? 0 : abandonedAfterMs)])));
     }
     const taken = this.#leases.size - before;
-    if (taken > 0) this.#log.info({ taken, held: this.#leases.size }, 'leases are taken');
+    if (taken > 0) this.#log.info({ taken, held: this.#leases.size }, 'acquired leases');
     return failures;
   }
 
-  async #leave(tags: readonly LeaseTag[]): Promise<readonly unknown[]> {
-    const before = this.#leaving;
-    const leaving = new Map<LeaseTag, number>();
+  async #drain(tags: readonly LeaseTag[]): Promise<readonly unknown[]> {
+    const before = this.#draining;
+    const draining = new Map<LeaseTag, number>();
     for (const tag of tags) {
       const lease = this.#leases.get(tag);
-      if (lease !== undefined) leaving.set(tag, lease.token);
+      if (lease !== undefined) draining.set(tag, lease.token);
       this.#leases.delete(tag);
     }
-    this.#leaving = leaving;
+    this.#draining = draining;
     const failures = await this.#waitFor(
       [...before].map(async ([tag, token]) => {
         await this.#lease([redisKeys.lease(tag)], [this.#options.worker, 0, token]);
       }),
     );
-    if (before.size > 0) this.#log.info({ given: before.size, held: this.#leases.size }, 'leases are given back');
+    if (before.size > 0) this.#log.info({ given: before.size, held: this.#leases.size }, 'released leases');
     return failures;
   }
 
-  /** What failed, among what came to an end in time. */
-  async #waitFor(answers: readonly Promise<void>[]): Promise<readonly unknown[]> {
+  /** Waits for the requests up to the step timeout, and returns the errors of those that failed in time. */
+  async #waitFor(requests: readonly Promise<void>[]): Promise<readonly unknown[]> {
     const failures: unknown[] = [];
-    const settled = Promise.all(answers.map((answer) => answer.catch((error: unknown) => failures.push(error))));
-    await (this.#patienceMs === Infinity ? settled : Promise.race([settled, delay(this.#patienceMs)]));
+    const settled = Promise.all(requests.map((request) => request.catch((error: unknown) => failures.push(error))));
+    await (this.#stepTimeoutMs === Infinity ? settled : Promise.race([settled, delay(this.#stepTimeoutMs)]));
     return failures;
   }
 
-  /** Does nothing while an answer is due. */
-  #ask(tag: LeaseTag, freeForMs: number | ''): Promise<void> {
-    const underWay = this.#asking.get(tag);
-    if (underWay !== undefined) return underWay;
-    const asking = this.#askAnew(tag, freeForMs).finally(() => this.#asking.delete(tag));
-    this.#asking.set(tag, asking);
-    return asking;
+  /** Requests a lease, or joins the request already in flight for the tag. */
+  #request(tag: LeaseTag, freeForMs: number | ''): Promise<void> {
+    const pending = this.#inFlight.get(tag);
+    if (pending !== undefined) return pending;
+    const request = this.#send(tag, freeForMs).finally(() => this.#inFlight.delete(tag));
+    this.#inFlight.set(tag, request);
+    return request;
   }
 
-  async #askAnew(tag: LeaseTag, freeForMs: number | ''): Promise<void> {
+  async #send(tag: LeaseTag, freeForMs: number | ''): Promise<void> {
     const { worker, lastsMs } = this.#options;
-    // From when it was asked for, which was before it began on the server, and less what clocks may differ by.
+    // Measured from before the request, minus the clock margins, so that the lease expires locally first.
     const untilMs = performance.now() + lastsMs * (1 - CLOCK_DRIFT) - CLOCK_RESOLUTION_MS;
     const token = Number(await this.#lease([redisKeys.lease(tag)], [worker, lastsMs, freeForMs]));
     if (token > 0) this.#leases.set(tag, { token, untilMs });
     else if (this.#leases.delete(tag)) {
       this.#metrics.leasesLost.inc();
-      this.#log.warn({ lease: tag }, 'a lease ran out before it was renewed');
+      this.#log.warn({ lease: tag }, 'a lease expired before it was renewed');
     }
   }
 }
 
-/** In another order each time, so that workers that start together do not run after each other. */
+/** Random order keeps workers that start together from competing for the same leases. */
 function shuffled<T>(items: readonly T[]): T[] {
   return items
     .map((item) => ({ item, at: Math.random() }))

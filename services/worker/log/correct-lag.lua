@@ -1,12 +1,12 @@
 #!lua flags=allow-oom
--- Corrects how many entries Redis believes a group to have read. After a restart of Redis 7.0 it can believe in too few for
--- good; the lag, by which ingest bounds what may wait to be stored, is too large by as many.
+-- Repairs a consumer group's entries-read counter. After a restart, Redis 7.0 can leave it permanently too low, which
+-- inflates the lag that ingest uses for backpressure.
 --
 -- KEYS[1]  stream
--- ARGV[1]  group
--- ARGV[2]  entries that are counted at most: where more are unread, the lag is not corrected now
+-- ARGV[1]  consumer group
+-- ARGV[2]  maximum number of entries to count; with more unread entries the repair is skipped
 --
--- Returns by how much the lag was wrong.
+-- Returns the size of the correction.
 
 local function parse(flat)
   local info = {}
@@ -33,7 +33,7 @@ local stream = parse(redis.call('XINFO', 'STREAM', KEYS[1]))
 local unread = 0
 if group['last-delivered-id'] ~= stream['last-generated-id'] then
   local most = tonumber(ARGV[2])
-  -- A small one may be wrong by little; counting it at every look would cost more than it is worth.
+  -- A small lag can only be slightly wrong, which is not worth counting entries for.
   if group['lag'] and group['lag'] < most then
     return 0
   end

@@ -1,12 +1,12 @@
 import type { Pool } from 'pg';
 
-/** A log of a shard, by the time of its creation. */
+/** Identifies one epoch of a shard's log by its creation time. */
 export interface RecordedEpoch {
   readonly shard: number;
   readonly createdMs: string;
 }
 
-/** Which logs this installation has had, in the database: what a loss of Redis cannot take along. */
+/** Records log epochs in PostgreSQL, so that a loss of Redis data can be told apart from a first start. */
 export class EpochRecords {
   readonly #database: Pool;
 
@@ -14,7 +14,7 @@ export class EpochRecords {
     this.#database = database;
   }
 
-  /** Adds these logs; answers the shards that have had none before. */
+  /** Records the epochs and returns the shards that had none before. */
   async add(epochs: readonly RecordedEpoch[]): Promise<ReadonlySet<number>> {
     const { rows } = await this.#database.query<{ shard: number }>(
       `WITH wanted AS (SELECT shard, epoch FROM unnest($1::smallint[], $2::text[]) AS w (shard, epoch)),

@@ -1,17 +1,17 @@
 import { Cluster } from 'ioredis';
 import { heldShards } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
-import { LogKeeper } from './log-keeper.ts';
+import { LogInitialiser } from './log-initialiser.ts';
 import { LogTrimmer } from './log-trimmer.ts';
 import { LossWatch } from './loss-watch.ts';
 
-const KEEP_EVERY_MS = 1000;
-const TRIM_EVERY_MS = 1000;
-const TRIM_ALERTS_EVERY_MS = 10_000;
-/** What devices were acknowledged since the last look is not in the number of what was lost. */
-const WATCH_EVERY_MS = 250;
+const INIT_INTERVAL_MS = 1000;
+const TRIM_INTERVAL_MS = 1000;
+const TRIM_ALERTS_INTERVAL_MS = 10_000;
+/** Messages accepted since the last check are missing from the reported loss count. */
+const LOSS_CHECK_INTERVAL_MS = 250;
 
-/** What looks after the logs: that they are there, do not grow without end, and are not lost unnoticed. */
+/** Initialises the logs, and creates the loops that recreate them, trim them and detect their loss. */
 export async function startLogLoops({
   redis,
   databases,
@@ -21,23 +21,23 @@ export async function startLogLoops({
   shards,
   config,
 }: WorkerContext): Promise<readonly WorkerLoop[]> {
-  const keeper = new LogKeeper(redis, databases.write, shards.length, log);
+  const initialiser = new LogInitialiser(redis, databases.write, shards.length, log);
   const trimmer = new LogTrimmer(redis, { metrics, log });
   const losses = new LossWatch(redis, { metrics, log });
-  // A node of a cluster that is away keeps nothing else from starting: the loop goes on with it.
-  await keeper.check().catch((error: unknown) => {
+  // An unreachable cluster node must not prevent startup; the loop retries.
+  await initialiser.check().catch((error: unknown) => {
     if (!(redis instanceof Cluster)) throw error;
-    log.warn({ err: error }, 'not every log could be looked at');
+    log.warn({ err: error }, 'some logs could not be initialised');
   });
   return [
-    { name: 'log', pauseMs: KEEP_EVERY_MS, pass: () => keeper.check() },
-    { name: 'trim log', pauseMs: TRIM_EVERY_MS, pass: () => trimmer.trim(heldShards(leases, shards).keys()) },
+    { name: 'log', pauseMs: INIT_INTERVAL_MS, pass: () => initialiser.check() },
+    { name: 'trim log', pauseMs: TRIM_INTERVAL_MS, pass: () => trimmer.trim(heldShards(leases, shards).keys()) },
     {
       name: 'trim alerts',
-      pauseMs: TRIM_ALERTS_EVERY_MS,
+      pauseMs: TRIM_ALERTS_INTERVAL_MS,
       pass: () => trimmer.trimAlerts(config.TELLTALE_WORKER_ALERTS_KEEP_S * 1000),
     },
-    { name: 'watch logs', pauseMs: WATCH_EVERY_MS, pass: () => losses.look(heldShards(leases, shards).keys()) },
-    { name: 'correct lags', pauseMs: TRIM_EVERY_MS, pass: () => trimmer.correctOthers() },
+    { name: 'watch logs', pauseMs: LOSS_CHECK_INTERVAL_MS, pass: () => losses.look(heldShards(leases, shards).keys()) },
+    { name: 'correct lags', pauseMs: TRIM_INTERVAL_MS, pass: () => trimmer.correctGlobalLags() },
   ];
 }

@@ -8,14 +8,14 @@ import { openBacklogReader, type BacklogReader } from '../../../platform/redis/s
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
 
-/** Longer than a worker takes to take over from another one. */
-const KEEP_MS = 30_000;
-/** Unread entries that are counted to find out whether the lag is right: far below what ingest lets wait. */
-const MOST_COUNTED = 200;
+/** Minimum age of a trimmed entry; longer than a worker failover. */
+const MIN_ENTRY_AGE_MS = 30_000;
+/** Maximum number of unread entries counted to verify a group's lag; far below ingest's backlog limit. */
+const MAX_COUNTED_ENTRIES = 200;
 
 /**
- * Deletes from the logs what is stored and evaluated, and keeps the count of what waits right. Never by length: what is not
- * stored stays, however much there is.
+ * Trims log entries that have been both stored and evaluated, and repairs consumer group lag. Never trims by length, so
+ * unstored entries are never lost.
  */
 export class LogTrimmer {
   readonly #trim: Script;
@@ -33,42 +33,46 @@ export class LogTrimmer {
     this.#metrics = metrics;
   }
 
-  /** One shard after the other: a long trim holds Redis up, and nobody waits for it. */
+  /** Trims shards sequentially, since a long trim blocks Redis and nothing waits for the result. */
   async trim(shards: Iterable<number>): Promise<void> {
     for (const shard of shards) {
       await this.#correct(redisKeys.readings(shard), consumerGroups.persist);
       const deleted = await this.#trim(
         [redisKeys.readings(shard), redisKeys.detect(shard)],
-        [consumerGroups.persist, POSITION_FIELD, KEEP_MS],
+        [consumerGroups.persist, POSITION_FIELD, MIN_ENTRY_AGE_MS],
       );
       this.#metrics.logTrimmed.inc(Number(deleted));
     }
   }
 
-  /** The alerts that are stored, once those who listen can have been told of them. They wait a day for a notifier that is away. */
-  async trimAlerts(keepMs: number): Promise<void> {
-    const untold = await this.#readBacklog(redisKeys.alerts, consumerGroups.notify);
-    const untoldMs = untold === undefined || untold.entries === 0 ? 0 : untold.ageS * 1000 + KEEP_MS;
-    const isLosing = untoldMs > Math.max(keepMs, MAX_NOTIFICATION_AGE_MS);
+  /**
+   * Trims stored alert transitions older than `retentionMs`. Transitions that the notifier has not processed are
+   * retained for up to a day.
+   */
+  async trimAlerts(retentionMs: number): Promise<void> {
+    const unnotified = await this.#readBacklog(redisKeys.alerts, consumerGroups.notify);
+    const unnotifiedMs =
+      unnotified === undefined || unnotified.entries === 0 ? 0 : unnotified.ageS * 1000 + MIN_ENTRY_AGE_MS;
+    const isLosing = unnotifiedMs > Math.max(retentionMs, MAX_NOTIFICATION_AGE_MS);
     if (isLosing && !this.#isLosing) {
       this.#log.error(
-        { entries: untold?.entries },
-        'no notifier has run for a day: alerts go of which people were never told',
+        { entries: unnotified?.entries },
+        'no notifier has run for a day: trimming alerts for which no notification was sent',
       );
     }
     this.#isLosing = isLosing;
-    const neededMs = Math.max(keepMs, Math.min(untoldMs, MAX_NOTIFICATION_AGE_MS));
+    const neededMs = Math.max(retentionMs, Math.min(unnotifiedMs, MAX_NOTIFICATION_AGE_MS));
     await this.#trim([redisKeys.alerts], [consumerGroups.storeAlerts, '', Math.ceil(neededMs)]);
   }
 
-  /** What lies beside the shards' logs is read by groups too. */
-  async correctOthers(): Promise<void> {
+  /** Repairs the lag of the consumer groups on the global (unsharded) streams. */
+  async correctGlobalLags(): Promise<void> {
     await this.#correct(redisKeys.alerts, consumerGroups.storeAlerts);
     await this.#correct(redisKeys.requests, consumerGroups.executeRequests);
     await this.#correct(redisKeys.securityEvents, consumerGroups.storeSecurityEvents);
   }
 
   async #correct(stream: string, group: string): Promise<void> {
-    await this.#correctLag([stream], [group, MOST_COUNTED]);
+    await this.#correctLag([stream], [group, MAX_COUNTED_ENTRIES]);
   }
 }

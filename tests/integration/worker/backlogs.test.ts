@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { Backlogs } from '../../../services/worker/log/backlogs.ts';
+import { BacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 
 let server: TestRedis;
@@ -36,8 +36,8 @@ test('what waits is counted and has an age, read or not, until it is acknowledge
   for (const shard of [0, 1]) {
     await redis.xgroup('CREATE', redisKeys.readings(shard), consumerGroups.persist, '0', 'MKSTREAM');
   }
-  const backlogs = new Backlogs(redis, holding(0, 'alerts'), [0, 1]);
-  await backlogs.look();
+  const backlogs = new BacklogMonitor(redis, holding(0, 'alerts'), [0, 1]);
+  await backlogs.refresh();
   assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 0 });
   assert.deepEqual(samplesOf(backlogs.lagSeconds), { 'readings/0': 0 });
 
@@ -47,19 +47,19 @@ test('what waits is counted and has an age, read or not, until it is acknowledge
   await redis.xadd(stream, old, 'pack', '1');
   for (let count = 0; count < 4; count += 1) await redis.xadd(stream, '*', 'pack', '2');
   await redis.xadd(redisKeys.readings(1), '*', 'pack', '3');
-  await backlogs.look();
+  await backlogs.refresh();
   assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 5 });
   const unread = samplesOf(backlogs.lagSeconds)['readings/0'] ?? 0;
   assert.ok(unread >= 60 && unread <= 60 + elapsedS(), `${unread} s`);
 
   await redis.xreadgroup('GROUP', consumerGroups.persist, 'shard', 'COUNT', 2, 'STREAMS', stream, '>');
-  await backlogs.look();
+  await backlogs.refresh();
   assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 5 });
   assert.ok((samplesOf(backlogs.lagSeconds)['readings/0'] ?? 0) >= 60);
 
   await redis.xack(stream, consumerGroups.persist, old);
   await delay(20);
-  await backlogs.look();
+  await backlogs.refresh();
   assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 4 });
   const rest = samplesOf(backlogs.lagSeconds)['readings/0'] ?? 0;
   assert.ok(rest > 0 && rest <= elapsedS(), `${rest} s`);
@@ -70,8 +70,8 @@ test('the other streams and the dead letters are counted by whoever has them', a
   await redis.xadd(redisKeys.requests, '*', 'request', '1');
   await redis.xadd(redisKeys.deadLetters(1), '*', 'reason', 'unreadable');
   await redis.xadd(redisKeys.deadLetters(1), '*', 'reason', 'unreadable');
-  const backlogs = new Backlogs(redis, holding(1, 'registry'), [0, 1]);
-  await backlogs.look();
+  const backlogs = new BacklogMonitor(redis, holding(1, 'registry'), [0, 1]);
+  await backlogs.refresh();
   assert.equal(samplesOf(backlogs.pendingEntries)['requests/'], 1);
   assert.deepEqual(samplesOf(backlogs.deadLetters), { '/1': 2 });
 });

@@ -7,7 +7,7 @@ import { untilAlertsStored } from '../../../control/alerting/alerts/until-stored
 import { loadWaveforms } from '../../../control/alerting/alerts/witnesses.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
-import { KeepEvidenceLoop } from '../../../services/worker/evidence/keep-evidence-loop.ts';
+import { EvidenceLoop } from '../../../services/worker/evidence/evidence-loop.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { Retention } from '../../../services/worker/retention/retention.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
@@ -113,8 +113,8 @@ async function shake(): Promise<Shaken> {
   return { stores, id: raised.alert_id, log, quake: quake(beganMs), [Symbol.asyncDispose]: dispose };
 }
 
-const createLoop = ({ redis, database }: WorkerStores): KeepEvidenceLoop =>
-  new KeepEvidenceLoop({ redis, read: database, write: database }, [...Array(SHARD_COUNT).keys()]);
+const createLoop = ({ redis, database }: WorkerStores): EvidenceLoop =>
+  new EvidenceLoop({ redis, read: database, write: database }, [...Array(SHARD_COUNT).keys()]);
 
 const detailsOf = async (stores: WorkerStores, id: string, actor: Actor = ADMIN): Promise<AlertDetails> =>
   valueOf(await findAlert(stores, actor, id));
@@ -235,7 +235,7 @@ test('a worker that dies while it copies leaves the rest to the next one, and wh
   const holder = await stores.database.connect();
   await holder.query('BEGIN');
   await holder.query(`INSERT INTO alert_witnesses (alert_id, device_id) VALUES ($1, 'vote-2')`, [id]);
-  const dead = assert.rejects(createLoop(stores).pass(), /evidence of an alert was not kept/);
+  const dead = assert.rejects(createLoop(stores).pass(), /failed to save the evidence of an alert/);
   await eventually(async () => {
     const { rowCount } = await stores.database.query(
       `SELECT pg_terminate_backend(pid) FROM pg_stat_activity

@@ -186,7 +186,7 @@ test('however workers stand still, start and stop, no two have one lease, and it
       if (fate < 0.05) await leases.release();
       else if (fate < 0.15) await delay(lastsMs * 1.5);
       else await leases.check();
-      await delay(Math.random() * leases.checkEveryMs);
+      await delay(Math.random() * leases.checkIntervalMs);
     }
   };
   const watch = async (): Promise<void> => {
@@ -198,7 +198,7 @@ test('however workers stand still, start and stop, no two have one lease, and it
   await Promise.all([...workers.map(live), watch().finally(() => done.abort())]);
 });
 
-test('leases are taken, kept and taken over while Redis is full', async () => {
+test('acquired leases, kept and taken over while Redis is full', async () => {
   const [a, b] = [worker('a').leases, worker('b').leases];
   await redis.config('SET', 'maxmemory', '1');
   try {

@@ -173,7 +173,7 @@ test('the lag of the stored alerts is corrected as well', async () => {
   await redis.xreadgroup('GROUP', group, 'worker', 'STREAMS', redisKeys.alerts, '>');
   await redis.call('XGROUP', 'SETID', redisKeys.alerts, group, '9-0', 'ENTRIESREAD', 2);
   assert.equal(await readLag(redisKeys.alerts), 7);
-  await trimmer.correctOthers();
+  await trimmer.correctGlobalLags();
   assert.equal(await readLag(redisKeys.alerts), 0);
 });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { LogKeeper } from '../../../services/worker/log/log-keeper.ts';
+import { LogInitialiser } from '../../../services/worker/log/log-initialiser.ts';
 import { LossWatch } from '../../../services/worker/log/loss-watch.ts';
 import { createWorkerMetrics } from '../../../services/worker/metrics.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
@@ -36,8 +36,8 @@ async function append(stores: WorkerStores, packs: number): Promise<void> {
 }
 
 /** A watch that has seen four packs in the logs. */
-async function watchFourPacks(stores: WorkerStores): Promise<Watching & { readonly keeper: LogKeeper }> {
-  const keeper = new LogKeeper(stores.redis, stores.database, SHARD_COUNT, stores.log);
+async function watchFourPacks(stores: WorkerStores): Promise<Watching & { readonly keeper: LogInitialiser }> {
+  const keeper = new LogInitialiser(stores.redis, stores.database, SHARD_COUNT, stores.log);
   await keeper.check();
   const watching = createWatch(stores);
   await append(stores, 4);
@@ -47,7 +47,7 @@ async function watchFourPacks(stores: WorkerStores): Promise<Watching & { readon
 
 test('of logs that are flushed the worker that had them says how many acknowledged packs were not stored', async () => {
   await using stores = await openWorkerStores();
-  const keeper = new LogKeeper(stores.redis, stores.database, SHARD_COUNT, stores.log);
+  const keeper = new LogInitialiser(stores.redis, stores.database, SHARD_COUNT, stores.log);
   await keeper.check();
   const [mine, others] = [createWatch(stores), createWatch(stores)];
   await append(stores, 7);

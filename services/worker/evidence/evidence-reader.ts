@@ -2,45 +2,45 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { MetricStep, WaveformSample } from '../../../core/alerts/waveform.ts';
 
-/** Unix milliseconds. */
-export interface Span {
+/** A time range in Unix milliseconds; `toMs` is exclusive. */
+export interface TimeSpanMs {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-export interface Presence {
+export interface ArrivalCounts {
   readonly readings: number;
-  /** Of them, those that came while they counted. */
+  /** Number of readings that arrived in time to cause a trigger. */
   readonly timely: number;
 }
 
-/** Each statement reads so much at most: some thousand readings of a device that sends 100 a second. */
+/** Time span read per statement: a few thousand readings at 100 Hz. */
 const SPAN_MS = 15_000;
-const MOST_STATEMENTS = 20;
+const MAX_STATEMENTS = 20;
 
 const NAMED = `readings r JOIN metrics m ON m.device_id = r.device_id AND m.metric_id = r.metric_id
   WHERE r.device_id = $1 AND m.name = ANY($2)`;
 const WITHIN = `r.time >= to_timestamp($3::float8 / 1000) AND r.time < to_timestamp($4::float8 / 1000)`;
 
 /**
- * What devices have measured, read in small statements with as long a rest after each: the embedded database has one session, and
- * storing readings comes first.
+ * Reads a device's stored readings for evidence. Uses small statements, each followed by an equally long pause, because
+ * the embedded database has one session and storing readings has priority.
  */
-export class Measured {
+export class EvidenceReader {
   readonly #database: Pool;
 
   constructor(database: Pool) {
     this.#database = database;
   }
 
-  /** @param stepMs counted from the beginning of the span */
+  /** Aggregates readings into steps of `stepMs`, counted from the start of the span. */
   async readSteps(
     device: string,
     metrics: readonly string[],
-    { fromMs, toMs }: Span,
+    { fromMs, toMs }: TimeSpanMs,
     stepMs: number,
   ): Promise<readonly MetricStep[]> {
-    const spanMs = Math.ceil(Math.max(SPAN_MS, (toMs - fromMs) / MOST_STATEMENTS) / stepMs) * stepMs;
+    const spanMs = Math.ceil(Math.max(SPAN_MS, (toMs - fromMs) / MAX_STATEMENTS) / stepMs) * stepMs;
     const steps: MetricStep[] = [];
     for (let partMs = fromMs; partMs < toMs; partMs += spanMs) {
       steps.push(
@@ -55,7 +55,7 @@ export class Measured {
     return steps;
   }
 
-  async readSamples(device: string, metric: string, { fromMs, toMs }: Span): Promise<readonly WaveformSample[]> {
+  async readSamples(device: string, metric: string, { fromMs, toMs }: TimeSpanMs): Promise<readonly WaveformSample[]> {
     return await this.#read<WaveformSample>(
       `SELECT m.name AS metric, extract(epoch FROM r.time)::float8 * 1000 AS ms, r.value
        FROM ${NAMED} AND ${WITHIN} AND r.value IS NOT NULL ORDER BY r.time LIMIT 10000`,
@@ -63,23 +63,26 @@ export class Measured {
     );
   }
 
-  /** @param countsForS readings that are older when they come do not count */
+  /**
+   * Counts a device's readings in the span.
+   * @param maxAgeS readings older than this on arrival are not timely
+   */
   async readPresence(
     device: string,
     metrics: readonly string[],
-    { fromMs, toMs }: Span,
-    countsForS: number,
-  ): Promise<Presence> {
-    const [presence] = await this.#read<Presence>(
+    { fromMs, toMs }: TimeSpanMs,
+    maxAgeS: number,
+  ): Promise<ArrivalCounts> {
+    const [presence] = await this.#read<ArrivalCounts>(
       `SELECT count(*)::integer AS readings,
          (count(*) FILTER (WHERE NOT r.late AND NOT r.held AND r.received_at - r.time < $5 * interval '1 second'))::integer AS timely
        FROM ${NAMED} AND ${WITHIN}`,
-      [device, metrics, fromMs, toMs, countsForS],
+      [device, metrics, fromMs, toMs, maxAgeS],
     );
     return presence ?? { readings: 0, timely: 0 };
   }
 
-  /** The newest reading before a time, Unix milliseconds; undefined when none is kept. */
+  /** Returns the time of the newest reading before `beforeMs` (Unix milliseconds), or undefined if there is none. */
   async readLastMs(device: string, metrics: readonly string[], beforeMs: number): Promise<number | undefined> {
     const [last] = await this.#read<{ readonly ms: number }>(
       `SELECT extract(epoch FROM newest.time)::float8 * 1000 AS ms
@@ -92,7 +95,10 @@ export class Measured {
     return last?.ms;
   }
 
-  /** From one reading to the next before a time, milliseconds; undefined when there are not two. */
+  /**
+   * Returns the mean interval in milliseconds between the readings just before `beforeMs`, or undefined if there are
+   * fewer than two.
+   */
   async readPeriodMs(device: string, metric: string, beforeMs: number): Promise<number | undefined> {
     const [period] = await this.#read<{ readonly ms: number | null }>(
       `SELECT extract(epoch FROM max(newest.time) - min(newest.time))::float8 * 1000 / nullif(count(*) - 1, 0) AS ms

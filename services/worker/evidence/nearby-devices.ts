@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import type { Position } from '../../../core/geo/position.ts';
 
-/** A device as the registry knows it. Times are Unix milliseconds. */
-export interface DeviceAround {
+/** A device near an event, with its registry and clock data. Times are Unix milliseconds. */
+export interface NearbyDevice {
   readonly device: string;
   readonly site: string | null;
   readonly owner: string | null;
@@ -14,17 +14,17 @@ export interface DeviceAround {
   readonly heard_ms: number | null;
 }
 
-/** More say nothing that these do not. */
-const MOST_AROUND = 150;
+/** More distant devices would add little to the evidence. */
+const MAX_NEARBY_DEVICES = 150;
 
-/** Devices around a place and those that are named, the nearest first. */
-export async function loadDevicesAround(
+/** Loads the devices within a radius of a position, plus the `named` ones, nearest first. */
+export async function loadNearbyDevices(
   database: Pool,
   { lat, lon }: Position,
   radiusM: number,
   named: readonly string[],
-): Promise<readonly DeviceAround[]> {
-  const { rows } = await database.query<DeviceAround>(
+): Promise<readonly NearbyDevice[]> {
+  const { rows } = await database.query<NearbyDevice>(
     `WITH place AS (SELECT ST_SetSRID(ST_MakePoint($2, $1), 4326)::geography AS point)
      SELECT d.id AS device, d.site, d.owner, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
        ST_Distance(d.position, place.point) AS distance_m, d.disabled, c.offset_ms AS behind_ms,
@@ -34,7 +34,7 @@ export async function loadDevicesAround(
        SELECT unnest($4::text[]) UNION
        (SELECT near.id FROM devices near CROSS JOIN place
         WHERE near.retired_at IS NULL AND ST_DWithin(near.position, place.point, $3)
-        ORDER BY ST_Distance(near.position, place.point) LIMIT ${MOST_AROUND}))
+        ORDER BY ST_Distance(near.position, place.point) LIMIT ${MAX_NEARBY_DEVICES}))
      ORDER BY distance_m, d.id`,
     [lat, lon, radiusM, named],
   );

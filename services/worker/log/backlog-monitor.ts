@@ -2,7 +2,7 @@ import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/red
 import type { Samples } from '../../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader, type BacklogReader, type StreamBacklog } from '../../../platform/redis/stream-backlog.ts';
-import type { Held } from '../lease/leases.ts';
+import type { HeldLeases } from '../lease/leases.ts';
 
 interface WatchedStream {
   readonly lease: LeaseTag;
@@ -11,17 +11,17 @@ interface WatchedStream {
   readonly group: string;
 }
 
-/** What waits in the streams that this worker has, as it was at the last look. */
-export class Backlogs {
+/** Periodically measures the backlog of the streams that this worker holds, for metrics and throttling. */
+export class BacklogMonitor {
   readonly #redis: Redis;
-  readonly #held: Held;
+  readonly #held: HeldLeases;
   readonly #readBacklog: BacklogReader;
   readonly #streams: readonly WatchedStream[];
   readonly #shards: readonly number[];
   #backlogs: readonly (readonly [WatchedStream['labels'], StreamBacklog])[] = [];
   #deadLetters: readonly (readonly [{ readonly shard: string }, number])[] = [];
 
-  constructor(redis: Redis, held: Held, shards: readonly number[]) {
+  constructor(redis: Redis, held: HeldLeases, shards: readonly number[]) {
     this.#redis = redis;
     this.#held = held;
     this.#readBacklog = openBacklogReader(redis);
@@ -43,7 +43,7 @@ export class Backlogs {
     return this.#backlogs.map(([labels, { ageS }]) => [labels, ageS]);
   }
 
-  /** Of the oldest reading that is not stored. */
+  /** Age in seconds of the oldest reading that has not been stored yet. */
   get storeLagS(): number {
     return Math.max(0, ...this.#backlogs.map(([{ stream }, { ageS }]) => (stream === 'readings' ? ageS : 0)));
   }
@@ -52,10 +52,10 @@ export class Backlogs {
     return this.#deadLetters;
   }
 
-  async look(): Promise<void> {
-    const mine = this.#streams.filter(({ lease }) => this.#held.tokenOf(lease) !== undefined);
+  async refresh(): Promise<void> {
+    const owned = this.#streams.filter(({ lease }) => this.#held.tokenOf(lease) !== undefined);
     const backlogs = await Promise.all(
-      mine.map(async ({ labels, key, group }) => {
+      owned.map(async ({ labels, key, group }) => {
         const backlog = await this.#readBacklog(key, group);
         return backlog === undefined ? [] : [[labels, backlog] as const];
       }),

@@ -1,19 +1,19 @@
 import type { Pool } from 'pg';
 import { QUARTER_HOUR_S, type IngestCounts, type RejectionCount } from '../../../contracts/redis/ingest-counts.ts';
 
-/** A device, and what was known of it when somebody looked. */
+/** A device's state at the time of an uptime sample. */
 export interface SampledDevice {
   readonly device: string;
-  readonly isHeard: boolean;
-  /** All that have come of it. */
+  readonly isOnline: boolean;
+  /** Total number of messages received from the device. */
   readonly packs: number;
 }
 
 const HOUR_S = 3600;
 const time = (seconds: string): string => `to_timestamp(${seconds}::float8)`;
 
-/** Keeps figures for statistics. Counts are totals, and the larger one is true: writing one again changes nothing. */
-export class FiguresStore {
+/** Stores fleet statistics. Counters are running totals and the larger value wins, so rewriting them is idempotent. */
+export class StatisticsStore {
   readonly #database: Pool;
 
   constructor(database: Pool) {
@@ -37,23 +37,26 @@ export class FiguresStore {
     );
   }
 
-  async storeRefusals(refusals: readonly RejectionCount[]): Promise<void> {
-    if (refusals.length === 0) return;
+  async storeRejections(rejections: readonly RejectionCount[]): Promise<void> {
+    if (rejections.length === 0) return;
     await this.#database.query(
       `INSERT INTO refused_quarters AS q (time, code, device_id, refused)
        SELECT ${time('from_s')}, code, device, refused
        FROM unnest($1::float8[], $2::text[], $3::text[], $4::bigint[]) AS r (from_s, code, device, refused)
        ON CONFLICT (time, code, device_id) DO UPDATE SET refused = greatest(q.refused, excluded.refused)`,
       [
-        refusals.map(({ fromS }) => fromS),
-        refusals.map(({ code }) => code),
-        refusals.map(({ device }) => device),
-        refusals.map(({ count }) => count),
+        rejections.map(({ fromS }) => fromS),
+        rejections.map(({ code }) => code),
+        rejections.map(({ device }) => device),
+        rejections.map(({ count }) => count),
       ],
     );
   }
 
-  /** Adds one look at all devices that are in service; those that are not named were never heard. */
+  /**
+   * Records one uptime sample for every enabled device. Devices missing from `sampled` have never been seen and count
+   * as offline.
+   */
   async storeSample(sampled: readonly SampledDevice[], nowMs: number): Promise<void> {
     const nowS = nowMs / 1000;
     await this.#database.query(
@@ -73,7 +76,7 @@ export class FiguresStore {
          SET samples = q.samples + 1, devices = q.devices + excluded.devices, heard = q.heard + excluded.heard`,
       [
         sampled.map(({ device }) => device),
-        sampled.map(({ isHeard }) => isHeard),
+        sampled.map(({ isOnline }) => isOnline),
         sampled.map(({ packs }) => packs),
         Math.floor(nowS / HOUR_S) * HOUR_S,
         Math.floor(nowS / QUARTER_HOUR_S) * QUARTER_HOUR_S,

@@ -2,8 +2,8 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 
-/** Tells up to when every reading that has come is stored, whichever worker stores it. */
-export class StoredUpTo {
+/** Computes the time up to which all accepted readings have been stored, across all workers. */
+export class StorageWatermark {
   readonly #redis: Redis;
   readonly #shards: readonly number[];
   readonly #readBacklog: BacklogReader;
@@ -14,7 +14,7 @@ export class StoredUpTo {
     this.#readBacklog = openBacklogReader(redis);
   }
 
-  /** Unix milliseconds by the clock of Redis, which dates what comes. */
+  /** Returns the watermark in Unix milliseconds on the Redis clock, which timestamps log entries. */
   async readMs(): Promise<number> {
     const [seconds, microseconds] = await this.#redis.time();
     const nowMs = Number(seconds) * 1000 + Number(microseconds) / 1000;

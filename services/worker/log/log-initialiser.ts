@@ -6,13 +6,16 @@ import { getOfShards } from '../../../platform/redis/asked-together.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { EpochRecords } from './epoch-records.ts';
 
-/** Sees to it that every shard's log has begun and has its consumer groups. Ingest admits nothing into a log that has not begun. */
-export class LogKeeper {
+/**
+ * Ensures that every shard's log has an epoch and its consumer groups. Ingest accepts nothing for a shard without an
+ * epoch.
+ */
+export class LogInitialiser {
   readonly #redis: Redis;
   readonly #records: EpochRecords;
   readonly #shards: readonly number[];
   readonly #log: Logger;
-  /** The epochs that the database is known to have, as they are in Redis, by shard. */
+  /** The epochs known to be recorded in the database, by shard, in their Redis format. */
   readonly #recorded = new Map<number, string>();
 
   constructor(redis: Redis, database: Pool, shardCount: number, log: Logger) {
@@ -25,44 +28,47 @@ export class LogKeeper {
   async check(): Promise<void> {
     const epochs = await getOfShards(this.#redis, this.#shards.map(redisKeys.epoch));
     const missing = this.#shards.filter((shard) => epochs[shard] === null);
-    if (missing.length > 0) await this.#begin(missing);
-    else await this.#recordOthers(epochs);
+    if (missing.length > 0) await this.#startEpochs(missing);
+    else await this.#recordExistingEpochs(epochs);
     await this.#createGroup(redisKeys.alerts, consumerGroups.storeAlerts);
     await this.#createGroup(redisKeys.requests, consumerGroups.executeRequests);
     await this.#createGroup(redisKeys.securityEvents, consumerGroups.storeSecurityEvents);
   }
 
   /**
-   * A shard that the database does not know has never had a log. The record comes before the log, so that a crash in
-   * between makes the next start careful, not careless; without a database it is careful too. All shards ask at once: a
-   * database that does not answer costs one timeout.
+   * Starts a new epoch for each shard. Unless the database shows that this is the shard's first log, older envelopes
+   * are rejected as possible replays. The epoch is recorded first, so that a crash or a database outage errs on the
+   * safe side. One query covers all shards, so an outage costs one timeout.
    */
-  async #begin(shards: readonly number[]): Promise<void> {
+  async #startEpochs(shards: readonly number[]): Promise<void> {
     for (const shard of shards) await this.#createGroup(redisKeys.readings(shard), consumerGroups.persist);
     const createdMs = Date.now();
-    const first = await this.#recordBeginning(shards, createdMs);
+    const first = await this.#recordNewEpochs(shards, createdMs);
     for (const shard of shards) {
       const refuseAtOrBeforeMs = first.has(shard) ? 0 : createdMs + MAX_CLOCK_AHEAD_MS;
       await this.#redis.setnx(
         redisKeys.epoch(shard),
         formatShardEpoch({ createdMs, rejectAtOrBeforeMs: refuseAtOrBeforeMs }),
       );
-      if (first.has(shard)) this.#log.debug({ shard }, 'the log of a shard has begun');
-      else this.#log.warn({ shard }, 'the log of a shard was lost; a new one has begun and refuses older envelopes');
+      if (first.has(shard)) this.#log.debug({ shard }, 'initialised the log of a shard');
+      else this.#log.warn({ shard }, 'the log of a shard was lost; the new log rejects older envelopes');
     }
   }
 
-  async #recordBeginning(shards: readonly number[], createdMs: number): Promise<ReadonlySet<number>> {
+  async #recordNewEpochs(shards: readonly number[], createdMs: number): Promise<ReadonlySet<number>> {
     try {
       return await this.#records.add(shards.map((shard) => ({ shard, createdMs: String(createdMs) })));
     } catch (error) {
-      this.#log.warn({ err: error }, 'the database does not answer; logs begin as if others had been lost');
+      this.#log.warn({ err: error }, 'the database is unreachable; initialising logs as if earlier ones had been lost');
       return new Set();
     }
   }
 
-  /** Logs that began while the database was away, or before it was this one: unrecorded, their loss would look like a first start. */
-  async #recordOthers(epochs: readonly (string | null)[]): Promise<void> {
+  /**
+   * Records epochs that began while the database was down or was a different one. Otherwise their loss would look like
+   * a first start.
+   */
+  async #recordExistingEpochs(epochs: readonly (string | null)[]): Promise<void> {
     const unrecorded = [...epochs.entries()].flatMap(([shard, epoch]) =>
       epoch === null || this.#recorded.get(shard) === epoch ? [] : [{ shard, epoch }],
     );
@@ -70,7 +76,7 @@ export class LogKeeper {
     try {
       await this.#records.add(unrecorded.map(({ shard, epoch }) => ({ shard, createdMs: createdOf(epoch) })));
     } catch (error) {
-      this.#log.debug({ err: error }, 'the database does not answer; the logs are recorded later');
+      this.#log.debug({ err: error }, 'the database is unreachable; log epochs will be recorded later');
       return;
     }
     for (const { shard, epoch } of unrecorded) this.#recorded.set(shard, epoch);

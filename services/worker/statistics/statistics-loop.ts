@@ -10,23 +10,25 @@ import { connectionStatusOf } from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readExpectations } from '../../../platform/redis/read-expectations.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-import type { FiguresStore, SampledDevice } from './figures-store.ts';
+import type { StatisticsStore, SampledDevice } from './statistics-store.ts';
 
-const SAMPLE_EVERY_MS = 60_000;
-/** Nothing is counted for a quarter that is older: see detect/shard-intake.ts. */
-const FORGET_AFTER_S = 8 * 3600;
+const SAMPLE_INTERVAL_MS = 60_000;
+/** Counters of a 15-minute bucket no longer change after this time, and are deleted from Redis. */
+const BUCKET_CLOSED_AFTER_S = 8 * 3600;
 
-/** Brings what was counted in Redis to the database, and looks each minute how many devices are heard. */
-export class FiguresLoop {
+/**
+ * Copies message and rejection counters from Redis to the database, and samples once a minute which devices are online.
+ */
+export class StatisticsLoop {
   readonly #redis: Redis;
   readonly #shards: readonly number[];
-  readonly #store: FiguresStore;
+  readonly #store: StatisticsStore;
   readonly #partitions: PartitionCreator;
-  /** What this worker has brought there, by field. */
+  /** The counters last written by this worker, by hash field, to skip unchanged ones. */
   #stored: ReadonlyMap<string, string> = new Map();
   #sampleDueMs = 0;
 
-  constructor(redis: Redis, shards: readonly number[], store: FiguresStore, partitions: PartitionCreator) {
+  constructor(redis: Redis, shards: readonly number[], store: StatisticsStore, partitions: PartitionCreator) {
     this.#redis = redis;
     this.#shards = shards;
     this.#store = store;
@@ -39,16 +41,18 @@ export class FiguresLoop {
     const counts = parseRejectionCounts(await this.#redis.hgetall(redisKeys.rejectionCounts));
     const isNew = ([field, each]: readonly [string, object]) => this.#stored.get(field) !== JSON.stringify(each);
     await this.#store.storeIntake([...intake].filter(isNew).map(([, each]) => each));
-    await this.#store.storeRefusals([...counts].filter(isNew).map(([, each]) => each));
+    await this.#store.storeRejections([...counts].filter(isNew).map(([, each]) => each));
     this.#stored = new Map([...intake, ...counts].map(([field, each]) => [field, JSON.stringify(each)]));
     const closed = [...counts].flatMap(([field, { fromS }]) => (isClosed(fromS, nowMs) ? [field] : []));
     if (closed.length > 0) await this.#redis.hdel(redisKeys.rejectionCounts, ...closed);
     if (nowMs < this.#sampleDueMs) return;
     await this.#sample(nowMs);
-    this.#sampleDueMs = nowMs + SAMPLE_EVERY_MS;
+    this.#sampleDueMs = nowMs + SAMPLE_INTERVAL_MS;
   }
 
-  /** The sums over all shards: a shard that cannot be read leaves all as it is. */
+  /**
+   * Sums the message counters of all shards. Rejects if any shard is unreadable, so that no partial total is stored.
+   */
   async #readIntake(nowMs: number): Promise<ReadonlyMap<string, IngestCounts>> {
     const sums = new Map<string, IngestCounts>();
     await Promise.all(
@@ -72,7 +76,7 @@ export class FiguresLoop {
       [...parseContacts(hash)].map(([device, contact]): SampledDevice => {
         return {
           device,
-          isHeard: connectionStatusOf(contact, nowMs * 1000, expected(device)) !== 'silent',
+          isOnline: connectionStatusOf(contact, nowMs * 1000, expected(device)) !== 'silent',
           packs: contact.packs,
         };
       }),
@@ -82,7 +86,7 @@ export class FiguresLoop {
   }
 }
 
-const isClosed = (fromS: number, nowMs: number): boolean => fromS < nowMs / 1000 - FORGET_AFTER_S;
+const isClosed = (fromS: number, nowMs: number): boolean => fromS < nowMs / 1000 - BUCKET_CLOSED_AFTER_S;
 
 function add(sums: Map<string, IngestCounts>, intake: IngestCounts): void {
   const field = ingestCountsField(intake.fromS, intake.zones);

@@ -2,25 +2,28 @@ import type { Pool } from 'pg';
 import type { Witness } from '../../../contracts/api/alerts.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { CostOfSilence } from '../../../core/detection/quorum/cost-of-silence.ts';
-import type { KeptWaveform } from './draw-waveform.ts';
+import type { StoredWaveform } from './build-waveform.ts';
 
-export interface KeptWitness {
+export interface StationEvidenceRow {
   readonly device: string;
   readonly position: Position | null;
   readonly distanceM: number | null;
   readonly noVote: Witness['no_vote'];
-  readonly waveform: KeptWaveform | undefined;
+  readonly waveform: StoredWaveform | undefined;
 }
 
-/** Keeps witnesses one by one, so that no statement is long. Until all are there the alert says so, and writing one again changes nothing. */
-export class WitnessStore {
+/**
+ * Stores an alert's evidence one station at a time, to keep statements short. Idempotent; `alerts.evidence` records
+ * whether the set is complete.
+ */
+export class StationEvidenceStore {
   readonly #database: Pool;
 
   constructor(database: Pool) {
     this.#database = database;
   }
 
-  async keep(alertId: string, { device, position, distanceM, noVote, waveform }: KeptWitness): Promise<void> {
+  async save(alertId: string, { device, position, distanceM, noVote, waveform }: StationEvidenceRow): Promise<void> {
     await this.#database.query(
       `INSERT INTO alert_witnesses (alert_id, device_id, position, distance_m, no_vote, waveform)
        VALUES ($1, $2, ST_SetSRID(ST_MakePoint($3, $4), 4326)::geography, $5, $6, $7)
@@ -33,13 +36,16 @@ export class WitnessStore {
     );
   }
 
-  /** What is kept so far can be read; more comes. */
-  async begin(alertId: string): Promise<void> {
+  /** Marks the alert's evidence as preliminary. */
+  async markPreliminary(alertId: string): Promise<void> {
     await this.#database.query(`UPDATE alerts SET evidence = 'begun' WHERE id = $1 AND evidence = 'due'`, [alertId]);
   }
 
-  /** @param devices all that were kept: of an earlier look there may be others */
-  async complete(alertId: string, devices: readonly string[], delay: CostOfSilence | undefined): Promise<void> {
+  /**
+   * Marks the alert's evidence as complete.
+   * @param devices the final set of stations; any others from the preliminary copy are deleted
+   */
+  async markComplete(alertId: string, devices: readonly string[], delay: CostOfSilence | undefined): Promise<void> {
     await this.#database.query('DELETE FROM alert_witnesses WHERE alert_id = $1 AND NOT device_id = ANY($2)', [
       alertId,
       devices,

@@ -4,14 +4,17 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 
-/** Those who collect alerts see how one ended for so long. */
-const RECORD_AFTER_END_MS = 3_600_000;
-/** No log is evaluated again that is older: what it raised needs no state to be told apart. */
-const STATE_AFTER_END_MS = 86_400_000;
+/** How long an ended alert stays visible to clients that poll the feed. */
+const ENDED_RECORD_TTL_MS = 3_600_000;
+/** Log entries older than this are never evaluated again, so their alerts need no deduplication state. */
+const ENDED_STATE_TTL_MS = 86_400_000;
 const SCAN_COUNT = 500;
 
-/** Forgets alerts that ended long ago: each quorum has a subject of its own, so that they would only grow in number. */
-export class PruneAlerts {
+/**
+ * Deletes the Redis state of alerts that ended long ago. Each quorum alert has its own subject, so the hashes would
+ * otherwise grow without bound.
+ */
+export class AlertPruner {
   readonly #redis: Redis;
   readonly #prune: Script;
 
@@ -21,22 +24,22 @@ export class PruneAlerts {
   }
 
   async pass(nowMs = Date.now()): Promise<void> {
-    await this.#forget(redisKeys.alertRecords, (json) => {
+    await this.#deleteWhere(redisKeys.alertRecords, (json) => {
       const record = parseAlertRecord(json);
       return (
         record !== undefined &&
         hasAlertEnded(record) &&
-        record.transition.decided_us < (nowMs - RECORD_AFTER_END_MS) * 1000
+        record.transition.decided_us < (nowMs - ENDED_RECORD_TTL_MS) * 1000
       );
     });
-    await this.#forget(redisKeys.alertState, (json) => {
+    await this.#deleteWhere(redisKeys.alertState, (json) => {
       const { active, cancelled, cause } = parseAlertState(json);
-      // What an operator took back may go on: nobody else knows that it is not to be raised again.
-      return !active && cancelled !== true && cause.entryMs < nowMs - STATE_AFTER_END_MS;
+      // Keep cancelled alerts: the condition may still hold, and only this state prevents raising it again.
+      return !active && cancelled !== true && cause.entryMs < nowMs - ENDED_STATE_TTL_MS;
     });
   }
 
-  async #forget(key: string, isOld: (json: string) => boolean): Promise<void> {
+  async #deleteWhere(key: string, isOld: (json: string) => boolean): Promise<void> {
     let cursor = '0';
     do {
       const [next, flat] = await this.#redis.hscan(key, cursor, 'COUNT', SCAN_COUNT);

@@ -1,0 +1,66 @@
+import type { Waveform } from '../../../contracts/api/alerts.ts';
+import { computeEnvelope, computeTraces, computeBaselines } from '../../../core/alerts/waveform.ts';
+import type { EvidenceReader, TimeSpanMs } from './evidence-reader.ts';
+
+/** The metrics of one device that share a unit and are plotted together. */
+export interface PlottedMetrics {
+  readonly device: string;
+  readonly metrics: readonly string[];
+  readonly unit: string | null;
+}
+
+export type StoredWaveform = Omit<Waveform, 'device'>;
+
+const MIN_STEP_MS = 250;
+const MAX_STEPS = 400;
+const BEFORE_TRIGGER_MS = 3000;
+const AFTER_TRIGGER_MS = 9000;
+
+/**
+ * Builds a device's evidence waveform: a min/max envelope of the span and, for a triggered station, the traces around
+ * its trigger.
+ * @param eventMs samples before this time define the baseline
+ * @param triggerMs trigger time, if the station triggered
+ */
+export async function buildWaveform(
+  reader: EvidenceReader,
+  { device, metrics, unit }: PlottedMetrics,
+  {
+    span,
+    eventMs,
+    triggerMs,
+  }: { readonly span: TimeSpanMs; readonly eventMs: number; readonly triggerMs?: number | undefined },
+): Promise<StoredWaveform | undefined> {
+  const stepMs = Math.max(MIN_STEP_MS, Math.ceil((span.toMs - span.fromMs) / MAX_STEPS));
+  const steps = await reader.readSteps(device, metrics, span, stepMs);
+  const levels = computeBaselines(steps, Math.floor((eventMs - span.fromMs) / stepMs));
+  const length = Math.ceil((span.toMs - span.fromMs) / stepMs);
+  const whole = computeEnvelope(steps, levels, { length, stepMs });
+  if (whole === undefined) return undefined;
+  const near = triggerMs === undefined ? undefined : await readAroundTrigger(reader, { device, metrics }, triggerMs);
+  const traces = near && computeTraces(near, levels);
+  const toIso = (ms: number): string => new Date(ms).toISOString();
+  return {
+    unit,
+    whole: { from: toIso(span.fromMs), step_ms: whole.stepMs, min: [...whole.min], max: [...whole.max] },
+    near:
+      traces === undefined
+        ? null
+        : {
+            from: toIso(traces.fromMs),
+            step_ms: traces.stepMs,
+            traces: traces.traces.map(({ metric, values }) => ({ metric, values: [...values] })),
+          },
+  };
+}
+
+async function readAroundTrigger(
+  reader: EvidenceReader,
+  { device, metrics }: Omit<PlottedMetrics, 'unit'>,
+  triggerMs: number,
+) {
+  const span = { fromMs: triggerMs - BEFORE_TRIGGER_MS, toMs: triggerMs + AFTER_TRIGGER_MS };
+  const samples = [];
+  for (const metric of metrics) samples.push(...(await reader.readSamples(device, metric, span)));
+  return samples;
+}
