@@ -1,10 +1,10 @@
-/** The one rule between the folders: core <- contracts <- platform <- control <- services, cli. */
+/** Layering: core <- contracts <- platform <- control <- services, cli. */
 module.exports = {
   forbidden: [
     { name: 'no-circular', severity: 'error', from: {}, to: { circular: true } },
     {
       name: 'no-folders-of-a-service-in-circles',
-      comment: 'What two folders both need lies above them.',
+      comment: 'Move code that two folders share into their parent.',
       severity: 'error',
       scope: 'folder',
       from: { path: '^services/[^/]+/[^/]+' },
@@ -32,7 +32,7 @@ module.exports = {
     },
     {
       name: 'control-sees-platform',
-      comment: 'What operators do. It opens nothing and prints nothing: whoever calls it has the stores and the words.',
+      comment: 'Operator actions. Callers supply the store connections and format the output.',
       severity: 'error',
       from: { path: '^control/' },
       to: { path: '^(services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|tests)/' },
@@ -57,7 +57,7 @@ module.exports = {
     },
     {
       name: 'cli-sees-settings-of-services-alone',
-      comment: 'A program like a service. It judges settings as the services do, by their own schemas.',
+      comment: 'The CLI may import only the configuration schemas of services, to validate settings as they do.',
       severity: 'error',
       from: { path: '^cli/' },
       to: {
@@ -67,7 +67,7 @@ module.exports = {
     },
     {
       name: 'runtime-does-not-import-tooling',
-      comment: 'The embedded runtime ships in the package. Of the scripts it uses only the layout of the build.',
+      comment: 'The embedded runtime ships in the package. From scripts it may import only the build layout.',
       severity: 'error',
       from: { path: '^runtime/' },
       to: { path: '^(console|generate|measure|scripts|tests)/', pathNot: '^scripts/bootstrap/sources\\.' },

@@ -1,13 +1,13 @@
-# Telltale as it runs in production, on one machine. docs/install.md, "Docker Compose", says how.
+# Single-machine production deployment. See docs/install.md, "Docker Compose".
 #
 #   docker compose up -d --build                      the platform
-#   docker compose --profile demo up -d --build       with a simulated fleet and an earthquake a minute
+#   docker compose --profile demo up -d --build       with a simulated fleet and an earthquake every three minutes
 #
 # Ports are published on 127.0.0.1, for a TLS-terminating proxy on this machine: without TLS, API keys can be intercepted.
-# Variables belong in the file .env beside this one, so that every command finds the same; .env.example has them.
+# Put variables in the .env file in this folder, so that every command uses the same values; .env.example lists them.
 name: telltale
 
-# Who may use more than one processor has no limit: Docker refuses one that the machine has not.
+# Services that can use several cores have no CPU limit: Docker rejects a limit above the machine's core count.
 
 x-hardened: &hardened
   cap_drop: [ALL]
@@ -23,7 +23,7 @@ x-telltale: &telltale
   # Only init builds the image: parallel builds of one tag race.
   pull_policy: never
 
-# Who may subscribe to alerts. Shared with admin, so that "telltale doctor" can check it.
+# Access control for alert subscribers. Shared with admin, so that "telltale doctor" can check it.
 x-alert-access: &alert-access
   TELLTALE_BROADCASTER_PUBLIC: ${ALERTS_PUBLIC:-false}
   TELLTALE_BROADCASTER_JWKS_PATH: ${ALERTS_JWKS_PATH-/secrets/tokens/jwks.json}
@@ -45,12 +45,12 @@ x-redis: &redis
   depends_on:
     init: { condition: service_completed_successfully }
   healthcheck:
-    # It says in the container's health log whether Redis still loads its file, and how long that may take, or does not answer.
+    # The health log shows whether Redis is unreachable or still loading its data, with an estimate of the time left.
     test: ['CMD', 'sh', '/redis-health.sh']
     interval: 5s
     timeout: 3s
     retries: 10
-    # A large append-only file takes minutes to load; who waits for this goes on as soon as it is loaded.
+    # A large append-only file takes minutes to load. Dependent services start as soon as it has loaded.
     start_period: 30m
 
 x-redis-node: &redis-node
@@ -63,8 +63,8 @@ x-redis-node: &redis-node
     - redis-cluster:/data:nocopy
 
 services:
-  # Makes the secrets that are missing, each for the user who reads it. The only one that is root, without a network, and with
-  # no more rights than to give files away.
+  # Creates missing secrets, each owned by the user that reads it. This is the only root container; it has no network and only the
+  # capabilities needed to change file ownership.
   init:
     <<: *hardened
     image: *image
@@ -78,7 +78,7 @@ services:
       - dist/scripts/init.js
       - --secrets=/secrets
       - --logins=/logins
-      # It refuses what would leave the Redis that has the data.
+      # init rejects a change of mode that would abandon the Redis that holds the data.
       - --redis-mode=${REDIS_MODE:-redis}
       - --profiles=${COMPOSE_PROFILES:-}
       - --own
@@ -124,7 +124,7 @@ services:
     depends_on:
       init: { condition: service_completed_successfully }
     healthcheck:
-      # Over TCP: while a new database is being prepared it answers on its socket alone.
+      # Check over TCP: during initialisation, PostgreSQL listens only on its Unix socket.
       test: ['CMD', 'pg_isready', '-h', '127.0.0.1', '-U', 'postgres', '-d', 'telltale']
       interval: 5s
       timeout: 3s
@@ -148,7 +148,7 @@ services:
     user: '1883:1883'
     command: ['sh', '/run-mosquitto.sh', '/mosquitto/config/mosquitto.conf']
     restart: unless-stopped
-    # 1885 is for ingest alone.
+    # Port 1885 is reserved for ingest and is not published.
     ports: ['${PUBLISH_ADDRESS:-127.0.0.1}:1883:1883']
     volumes:
       - ./deploy/docker/run-mosquitto.sh:/run-mosquitto.sh:ro
@@ -169,8 +169,8 @@ services:
       retries: 5
       start_period: 10s
 
-  # Writes Mosquitto's logins from the registry, as its user. Mosquitto's container looks for changes itself: who shared its process
-  # namespace to tell it would end with it, and Docker gives up on a container that joins one that is not there yet.
+  # Writes Mosquitto's password and ACL files from the registry, as Mosquitto's user. The Mosquitto container watches them itself:
+  # a container that joined its PID namespace to signal it would die with it, and Docker does not retry joining a stopped one.
   broker-logins:
     <<: *service
     user: '1883:1883'
@@ -201,7 +201,7 @@ services:
       retries: 3
       start_period: 20s
 
-  # Brings the database up to this version, and exits.
+  # Migrates the database, then exits.
   migrate:
     <<: *telltale
     user: '10002:10002'
@@ -250,9 +250,9 @@ services:
       TELLTALE_LOG_LEVEL: ${LOG_LEVEL:-info}
       TELLTALE_INGEST_HOST: 0.0.0.0
       TELLTALE_INGEST_ADMIN_HOST: 0.0.0.0
-      # Of the machine's cores a container sees all, whatever its limit is.
+      # Set explicitly, because a container sees all of the host's cores regardless of its CPU limit.
       TELLTALE_INGEST_VERIFY_THREADS: '1'
-      # Of 16 shards, in packs of 30 readings: 800 MB of the 1200 that deploy/docker/redis.conf allows. More needs more there.
+      # With 16 shards and 30 readings per message, this uses 800 of the 1200 MB in deploy/docker/redis.conf. Raise both together.
       TELLTALE_INGEST_MAX_BACKLOG: '32768'
       TELLTALE_INGEST_TRUSTED_PROXIES: ${TRUSTED_PROXIES:-}
       TELLTALE_INGEST_MQTT_GROUP_FILE: /secrets/ingest/mqtt-group
@@ -302,7 +302,7 @@ services:
       retries: 3
       start_period: 20s
 
-  # For people: the API and the console. Readings and alerts do without it.
+  # The REST API and the console. Ingest and alerting do not depend on it.
   api:
     <<: *service
     user: '10005:10005'
@@ -336,7 +336,7 @@ services:
       retries: 3
       start_period: 20s
 
-  # For people: what takes long, such as what a rule would have told in a month.
+  # Runs long jobs, such as backtests and imports.
   jobs:
     <<: *service
     user: '10007:10007'
@@ -362,7 +362,7 @@ services:
       retries: 3
       start_period: 20s
 
-  # Tells people: the only one that goes to mail servers and to what others have named.
+  # Sends notifications to mail servers and user-configured endpoints, so it has its own outbound network.
   notifier:
     <<: *service
     user: '10006:10006'
@@ -425,7 +425,7 @@ services:
     image: grafana/grafana:12.1.0
     user: '472:0'
     restart: unless-stopped
-    # For people on this machine, or behind a proxy of theirs.
+    # Loopback only; use a reverse proxy for remote access.
     ports: ['127.0.0.1:3000:3000']
     environment:
       GF_SECURITY_ADMIN_PASSWORD__FILE: /secrets/grafana/admin-password
@@ -435,7 +435,7 @@ services:
       GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: 'false'
       GF_ANALYTICS_FEEDBACK_LINKS_ENABLED: 'false'
       GF_NEWS_NEWS_FEED_ENABLED: 'false'
-      # Nothing is fetched at the start: the data sources that are used come with the image.
+      # No downloads at startup: the required data sources are included in the image.
       GF_PLUGINS_PREINSTALL_DISABLED: 'true'
       GF_PLUGINS_PUBLIC_KEY_RETRIEVAL_DISABLED: 'true'
     volumes:
@@ -457,7 +457,7 @@ services:
       retries: 3
       start_period: 60s
 
-  # What operators type: docker compose run --rm admin node dist/cli/main.js devices clocks
+  # The operator CLI, for example: docker compose run --rm admin node dist/cli/main.js devices clocks
   admin:
     <<: *telltale
     profiles: [tools]
@@ -481,7 +481,7 @@ services:
     depends_on:
       migrate: { condition: service_completed_successfully }
 
-  # The simulated fleet is registered, with rules that its earthquakes fulfil, and ends.
+  # Registers the simulated fleet and the demo rules, then exits.
   demo-register:
     <<: *telltale
     profiles: [demo]
@@ -524,11 +524,11 @@ services:
       demo-register: { condition: service_completed_successfully }
       ingest: { condition: service_healthy }
     healthcheck:
-      # The fleet ends by itself when it cannot go on.
+      # A minimal check is enough: the simulator exits on fatal errors.
       test: ['CMD', 'test', '-s', '/fleet/manifest.json']
       interval: 60s
 
-  # Three masters and a replica of each, with COMPOSE_PROFILES=cluster and REDIS_MODE=redis-cluster for the services.
+  # Redis Cluster of three masters and three replicas. Enable with COMPOSE_PROFILES=cluster and REDIS_MODE=redis-cluster.
   redis-1:
     <<: *redis-node
     command: ['redis-server', '/etc/redis/redis.conf', '--dir', '/data/1', '--cluster-enabled', 'yes']
@@ -596,16 +596,16 @@ services:
       redis-6: { condition: service_healthy }
 
 networks:
-  # Of what has a published port.
+  # Services with a published port.
   edge:
-  # Of what goes out to others and is reached by nobody.
+  # Outbound traffic only; no published ports.
   outward:
-  # Nothing outside is reached from the others, or reaches them. Nodes of the cluster have addresses that they keep.
+  # The remaining networks have no external access. Redis Cluster nodes have fixed addresses.
   backend:
     internal: true
     ipam:
       config: [{ subnet: 172.31.240.0/24, ip_range: 172.31.240.128/25 }]
-  # Who faces the public does not reach the database.
+  # Separate, so that ingest, the broadcaster and the broker cannot reach the database.
   database:
     internal: true
 

@@ -7,13 +7,13 @@ FROM node:24-trixie-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 RUN --mount=type=cache,target=/root/.npm npm ci --ignore-scripts
-# What .dockerignore lets through.
+# .dockerignore selects the files.
 COPY . .
 RUN npm run build
 RUN node scripts/image/build-tree.mjs /app
 
 FROM node:24-trixie-slim
-# Package managers have nothing to do in a container whose files nobody may change.
+# Remove the package managers: the container's file system is read-only.
 RUN apt-get update \
   && apt-get install -y --no-install-recommends tini \
   && rm -rf /var/lib/apt/lists/* /usr/local/lib/node_modules /opt/yarn-* \
@@ -21,6 +21,6 @@ RUN apt-get update \
 COPY --from=build /app /app
 WORKDIR /app
 ENV NODE_ENV=production
-# A number, so that an orchestrator can see that it is not root. docker-compose.yml gives each service one of its own.
+# A numeric uid, so that an orchestrator can verify that it is not root. docker-compose.yml sets one per service.
 USER 10000:10000
 ENTRYPOINT ["/usr/bin/tini", "--"]

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes a Redis Cluster, one replica for each master, of the servers that it is given (host:port each); leaves one that is there.
+# Forms a Redis Cluster with one replica per master from the given host:port arguments. Leaves an existing cluster alone.
 set -eu
 REDISCLI_AUTH="$(cat "${SECRETS:-/secrets/redis}/password")"
 export REDISCLI_AUTH

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs once, in a new database. Telltale owns it without being a superuser; dashboards may read what migrations let them.
+# Runs once, on a new database. Telltale owns it but is not a superuser; dashboards can read only what migrations grant.
 set -eu
 export SECRETS="${SECRETS:-/secrets/postgres}"
 psql -v ON_ERROR_STOP=1 --no-psqlrc --quiet --username "$POSTGRES_USER" --dbname "$POSTGRES_DB" <<'SQL'
@@ -8,7 +8,7 @@ psql -v ON_ERROR_STOP=1 --no-psqlrc --quiet --username "$POSTGRES_USER" --dbname
 CREATE EXTENSION IF NOT EXISTS postgis;
 CREATE ROLE telltale LOGIN PASSWORD :'owner_password';
 CREATE ROLE telltale_reader LOGIN PASSWORD :'reader_password';
--- A dashboard that asks for too much ends, and not the storing of what comes.
+-- Cancel expensive dashboard queries, so that they cannot stall storage.
 ALTER ROLE telltale_reader SET statement_timeout = '15s';
 ALTER ROLE telltale_reader SET idle_in_transaction_session_timeout = '30s';
 ALTER DATABASE :"DBNAME" OWNER TO telltale;

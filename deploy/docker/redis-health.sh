@@ -1,5 +1,5 @@
 #!/bin/sh
-# Succeeds when Redis can be used. Else it says whether Redis still loads its file, and for how long, or what is wrong.
+# Succeeds if Redis is ready. Otherwise prints its loading progress or the error.
 set -eu
 REDISCLI_AUTH="$(cat "${SECRETS:-/secrets/redis}/password")"
 export REDISCLI_AUTH

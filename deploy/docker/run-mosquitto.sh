@@ -1,13 +1,13 @@
 #!/bin/sh
-# Runs Mosquitto, and has it read its logins again when they have changed. Nobody else signals it: a container that shared its
-# processes to do so would end with it, and Docker would not always start it again.
+# Runs Mosquitto and sends it SIGHUP when its login files change. This happens here because a container that shared its PID
+# namespace would die with it, and Docker would not always restart that container.
 set -eu
 config="$1"
 logins="${LOGINS:-/mosquitto/logins}"
 
 content() { cksum "$logins/passwords" "$logins/acl" 2>/dev/null || true; }
 
-# Before it catches SIGHUP, Mosquitto would end by it.
+# SIGHUP would kill Mosquitto until it has installed its handler.
 catches_hangup() { grep -q '^SigCgt:.*[13579bdf]$' "/proc/$broker/status" 2>/dev/null; }
 
 read_content="$(content)"

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes the secrets of an overlay that are missing, and the patch by which the mesh knows the keys of tokens. From the root of the
-# repository, after "npm run build": deploy/kubernetes/make-secrets.sh small
+# Creates an overlay's missing secrets, and the patch that gives the mesh the token keys. Run from the repository root after "npm
+# run build": deploy/kubernetes/make-secrets.sh small
 set -eu
 cd "$(dirname "$0")/overlays/$1"
 root=../../../..

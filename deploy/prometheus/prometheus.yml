@@ -1,5 +1,5 @@
-# Scrapes every process of the platform by the names that docker-compose.yml gives them. A name with several addresses, as of a
-# scaled service, is several targets.
+# Scrapes every process by its service name in docker-compose.yml. A scaled service resolves to several addresses, each of which
+# becomes a target.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -8,7 +8,7 @@ rule_files:
   - rules/recording.yml
   - rules/alerting.yml
 
-# Where alerts go: an Alertmanager of yours.
+# Uncomment to send alerts to your Alertmanager.
 # alerting:
 #   alertmanagers:
 #     - static_configs: [{ targets: ['alertmanager:9093'] }]
@@ -28,7 +28,7 @@ scrape_configs:
   - job_name: notifier
     dns_sd_configs: [{ names: [notifier], type: A, port: 9106, refresh_interval: 15s }]
   # Until here.
-  # One alone, and always a target, so that one that is gone is seen. Take it out where there is no MQTT, or where a timer writes the logins.
+  # A static target, so that a missing instance is noticed. Remove it if you do not use MQTT or write the logins on a timer.
   - job_name: broker-logins
     static_configs: [{ targets: ['broker-logins:9104'] }]
   - job_name: prometheus

@@ -1,7 +1,7 @@
--- Beside the tables in each test database: how it was when it was new, and how it becomes so again for the next test.
+-- Installed in each test database: records its initial state and restores it for the next test.
 CREATE SCHEMA tests;
 
--- Differs when somebody has altered the schema or what is said of it. Partitions, which come and go, are gone when it is asked.
+-- Schema fingerprint, which changes if a test alters the schema or its metadata. Partitions are dropped before it is computed.
 CREATE FUNCTION tests.describe_schema() RETURNS text LANGUAGE sql STABLE AS $$
   SELECT concat_ws(' ',
     (SELECT md5(string_agg(concat_ws(' ', relname, relkind, relnatts, relchecks, reloptions), ',' ORDER BY relname))
@@ -13,7 +13,7 @@ CREATE FUNCTION tests.describe_schema() RETURNS text LANGUAGE sql STABLE AS $$
     (SELECT count(*) FROM pg_db_role_setting JOIN pg_database AS d ON d.oid = setdatabase WHERE datname = current_database()))
 $$;
 
--- Answers whether nobody can tell it from a new one.
+-- Returns whether the database is now indistinguishable from a new one.
 CREATE FUNCTION tests.empty() RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
   one regclass;

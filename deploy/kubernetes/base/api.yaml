@@ -1,4 +1,4 @@
-# The console and the REST API, for people. Readings and alerts do without it.
+# The console and the REST API. Ingest and alerting do not depend on it.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: api, labels: { app: api } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: api }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: api

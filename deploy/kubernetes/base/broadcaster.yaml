@@ -1,4 +1,4 @@
-# Tells subscribers of alerts.
+# Streams alerts to subscribers.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: broadcaster, labels: { app: broadcaster } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: broadcaster }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: broadcaster

@@ -1,4 +1,4 @@
-# Takes what devices send. Stateless: any number may run.
+# Receives device telemetry. Stateless, so it scales to any number of replicas.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: ingest, labels: { app: ingest } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: ingest }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: ingest

@@ -1,4 +1,4 @@
-# What takes people long, such as imports and back-tests.
+# Runs long jobs, such as imports and backtests.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: jobs, labels: { app: jobs } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: jobs }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: jobs

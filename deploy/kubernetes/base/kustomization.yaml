@@ -1,4 +1,4 @@
-# What every installation has. Take an overlay: kubectl apply -k deploy/kubernetes/overlays/small
+# Base manifests. Apply an overlay instead: kubectl apply -k deploy/kubernetes/overlays/small
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: telltale

@@ -1,4 +1,4 @@
-# Istio: everybody proves who it is by a certificate that the mesh renews, and may ask what the same arrows allow.
+# Istio: mutual TLS with mesh-issued certificates, and authorisation for the same connections as the network policies.
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata: { name: default }
@@ -10,8 +10,8 @@ kind: AuthorizationPolicy
 metadata: { name: default-deny }
 spec: {}
 ---
-# Tokens of subscribers, which "telltale token --issuer telltale" and the API sign. The API looks at its own tokens itself: those of
-# programs are no JWTs. An overlay has the public keys.
+# Validates subscriber tokens, signed by "telltale token --issuer telltale" or the API. The API validates its own tokens, because
+# API tokens are not JWTs. Each overlay supplies the public keys.
 apiVersion: security.istio.io/v1
 kind: RequestAuthentication
 metadata: { name: broadcaster }

@@ -8,7 +8,7 @@ spec:
     - port: http-admin
       path: /metrics
       scheme: https
-      # Of the mesh, which gives them to Prometheus as files: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
+      # Mesh certificates, mounted into Prometheus: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
       tlsConfig:
         caFile: /etc/prom-certs/root-cert.pem
         certFile: /etc/prom-certs/cert-chain.pem
@@ -24,7 +24,7 @@ spec:
     - port: http-admin
       path: /metrics
       scheme: https
-      # Of the mesh, which gives them to Prometheus as files: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
+      # Mesh certificates, mounted into Prometheus: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
       tlsConfig:
         caFile: /etc/prom-certs/root-cert.pem
         certFile: /etc/prom-certs/cert-chain.pem
@@ -40,7 +40,7 @@ spec:
     - port: http-admin
       path: /metrics
       scheme: https
-      # Of the mesh, which gives them to Prometheus as files: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
+      # Mesh certificates, mounted into Prometheus: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
       tlsConfig:
         caFile: /etc/prom-certs/root-cert.pem
         certFile: /etc/prom-certs/cert-chain.pem
@@ -60,7 +60,7 @@ spec:
         - { targetLabel: service, replacement: broker-logins }
       path: /metrics
       scheme: https
-      # Of the mesh, which gives them to Prometheus as files: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
+      # Mesh certificates, mounted into Prometheus: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
       tlsConfig:
         caFile: /etc/prom-certs/root-cert.pem
         certFile: /etc/prom-certs/cert-chain.pem
@@ -76,7 +76,7 @@ spec:
     - port: http-admin
       path: /metrics
       scheme: https
-      # Of the mesh, which gives them to Prometheus as files: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
+      # Mesh certificates, mounted into Prometheus: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
       tlsConfig:
         caFile: /etc/prom-certs/root-cert.pem
         certFile: /etc/prom-certs/cert-chain.pem
@@ -92,7 +92,7 @@ spec:
     - port: http-admin
       path: /metrics
       scheme: https
-      # Of the mesh, which gives them to Prometheus as files: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
+      # Mesh certificates, mounted into Prometheus: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
       tlsConfig:
         caFile: /etc/prom-certs/root-cert.pem
         certFile: /etc/prom-certs/cert-chain.pem
@@ -108,7 +108,7 @@ spec:
     - port: http-admin
       path: /metrics
       scheme: https
-      # Of the mesh, which gives them to Prometheus as files: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
+      # Mesh certificates, mounted into Prometheus: https://istio.io/latest/docs/ops/integrations/prometheus/#tls-settings
       tlsConfig:
         caFile: /etc/prom-certs/root-cert.pem
         certFile: /etc/prom-certs/cert-chain.pem

@@ -1,4 +1,4 @@
-# For devices that speak MQTT.
+# MQTT broker for devices.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: mosquitto, labels: { app: mosquitto } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: mosquitto }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: mosquitto
@@ -28,7 +28,7 @@ spec:
         fsGroup: 1883
         seccompProfile: { type: RuntimeDefault }
       initContainers:
-        # The broker starts with nobody, and reads its logins again once they are written.
+        # The broker starts with no logins and reloads them once they are written.
         - name: no-logins
           image: eclipse-mosquitto:2.0.22
           command: [sh, -c, 'umask 077 && touch /logins/passwords /logins/acl']
@@ -62,7 +62,7 @@ spec:
             - { name: data, mountPath: /mosquitto/data }
             - { name: logins, mountPath: /mosquitto/logins, readOnly: true }
             - { name: config, mountPath: /config, readOnly: true }
-        # Writes who may log in, from the registry.
+        # Writes the broker's logins from the registry.
         - name: broker-logins
           image: telltale:0.1.0
           args:

@@ -1,5 +1,5 @@
-# Nobody reaches anybody but by the arrows of docs/architecture.md, "Who connects to whom"; a test compares the two.
-# The outside comes by the gateway of the mesh in the namespace istio-ingress, Prometheus from the namespace monitoring.
+# Default deny: only the connections in docs/architecture.md, "Who connects to whom", are allowed; a test compares the two.
+# External traffic enters through the gateway in the istio-ingress namespace, Prometheus from the monitoring namespace.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: default-deny }
@@ -16,7 +16,7 @@ spec:
   egress:
     - to: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } } }]
       ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
-    # Certificates and rules of the mesh.
+    # Istio's control plane, for certificates and configuration.
     - to: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: istio-system } } }]
       ports: [{ port: 15012, protocol: TCP }]
 ---
@@ -137,7 +137,7 @@ spec:
     - to:
         - ipBlock:
             cidr: 0.0.0.0/0
-            # Receivers in networks of yours have to be named here, and in TELLTALE_NOTIFIER_ALLOWED_NETWORKS.
+            # Receivers on private networks must be listed here and in TELLTALE_NOTIFIER_ALLOWED_NETWORKS.
             except: [10.0.0.0/8, 100.64.0.0/10, 127.0.0.0/8, 169.254.0.0/16, 172.16.0.0/12, 192.168.0.0/16]
       ports:
         [

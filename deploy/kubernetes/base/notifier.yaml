@@ -1,4 +1,4 @@
-# Tells people. With the API the only one that goes outside.
+# Sends notifications. Only this service and the API make outbound connections.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: notifier, labels: { app: notifier } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: notifier }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: notifier

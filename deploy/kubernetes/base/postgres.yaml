@@ -1,4 +1,4 @@
-# PostGIS. Take a server of yours in its place by the URLs in the secrets.
+# PostGIS. To use your own server instead, change the URLs in the secrets.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: postgres, labels: { app: postgres } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: postgres }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: postgres

@@ -1,4 +1,4 @@
-# The log, the projection and Pub/Sub. What is acknowledged is on its disk.
+# Holds the readings streams and the registry projection, and carries Pub/Sub. Acknowledged data is on its disk.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: redis, labels: { app: redis } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: redis }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: redis

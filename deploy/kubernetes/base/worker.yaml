@@ -1,4 +1,4 @@
-# Stores, detects and keeps the log in order.
+# Stores readings, evaluates rules and trims the streams.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: worker, labels: { app: worker } }
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: { app: worker }
       annotations:
-        # Nobody is reached before the proxy of the mesh runs.
+        # The pod has no network access until the Istio sidecar is running.
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
     spec:
       serviceAccountName: worker
@@ -57,8 +57,8 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: secrets, mountPath: /secrets, readOnly: true }
-        # Runs beside the worker, which must raise alerts even if the database is down. The pod is not ready until the
-        # migrations have succeeded, so a failing one stops the rollout. Pods take turns through an advisory lock.
+        # Runs as a sidecar, because the worker must raise alerts even if the database is down. The pod is not ready until the
+        # migrations have succeeded, so a failure stops the rollout. An advisory lock serialises the pods.
         - name: migrate
           image: telltale:0.1.0
           args:

@@ -1,6 +1,6 @@
 /*
- * Preloaded into a server: after each sync of a file it notes how much of the file the disk has by then. When the server is
- * killed and its file cut to that length, what is left is what a power cut at that moment would have left at the least.
+ * LD_PRELOAD library that logs a file's size after each fsync. Killing the server and truncating the file to that size
+ * simulates the worst case of a power cut.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>

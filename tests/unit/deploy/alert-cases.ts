@@ -41,7 +41,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { ...allUp, 'up{job="ingest",instance="ingest:1"}': '1 0x30' },
     labels: { job: 'ingest', instance: 'ingest:1' },
-    summary: 'ingest at ingest:1 does not answer',
+    summary: 'ingest at ingest:1  is down',
     silent: [{ ...allUp, 'up{job="ingest",instance="ingest:1"}': '1x16 0 0 0 1x20' }, allUp],
   },
   {
@@ -50,7 +50,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '10m',
     fires: { ...allUp, 'up{job="broadcaster",instance="broadcaster:1"}': '1x10 stale' },
     labels: { job: 'broadcaster' },
-    summary: 'broadcaster at no address does not answer',
+    summary: 'broadcaster at no address  is down',
     silent: [],
   },
   {
@@ -58,7 +58,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '10m',
     fires: { ...allUp, 'up{job="worker",instance="worker:2"}': '1x20 stale' },
     labels: { job: 'worker', instance: 'one that was there' },
-    summary: 'worker at one that was there does not answer',
+    summary: 'worker at one that was there  is down',
     silent: [{ ...allUp, 'up{job="worker",instance="worker:2"}': '1x38 stale' }],
   },
   {
@@ -74,7 +74,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '3m',
     fires: { 'loop_up{loop="detect",instance="w"}': '0x30', 'loop_up{loop="retention",instance="w"}': '0x30' },
     labels: { loop: 'detect', instance: 'w' },
-    summary: 'the loop "detect" of the worker at w fails: it raises no alerts',
+    summary: 'the loop "detect" of the worker at w is failing: no alerts are raised',
     silent: [{ 'loop_up{loop="detect",instance="w"}': '1x11 0 1x30' }],
   },
   {
@@ -82,7 +82,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '3m',
     fires: { [redis]: '1 0x30' },
     labels: { service: 'ingest', instance: 'i', connection: 'ingest' },
-    summary: 'ingest at i has no Redis (connection ingest)',
+    summary: 'ingest at i cannot reach Redis (connection ingest)',
     silent: [{ [redis]: '1x11 0 1x30' }],
   },
   {
@@ -90,7 +90,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { 'loop_up{loop="retention",instance="w"}': '0x30' },
     labels: { loop: 'retention', instance: 'w' },
-    summary: 'the loop "retention" of the worker at w fails',
+    summary: 'the loop "retention" of the worker at w is failing',
     silent: [{ 'loop_up{loop="retention",instance="w"}': '1x15 0 0 0 0 0 1x30' }],
   },
   {
@@ -98,7 +98,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { [pending]: '20000x30' },
     labels: { stream: 'readings', shard: '3' },
-    summary: '20000 entries of readings/3 wait to be stored',
+    summary: '20000 entries of readings/3 are waiting to be stored',
     silent: [{ [pending]: '16384x30' }, { [pending]: '0x17 20000 20000 20000 0x30' }],
   },
   {
@@ -106,7 +106,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '2m',
     fires: { 'ingest_full_shards{instance="i"}': '2x30' },
     labels: { instance: 'i' },
-    summary: '2 shards are full: devices are told to come back later',
+    summary: '2 shards are full: ingest is shedding load',
     silent: [{ 'ingest_full_shards{instance="i"}': '0x7 1 0x30' }],
   },
   {
@@ -121,7 +121,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     alert: 'TelltaleDetectionLag',
     at: '3m',
     fires: { 'detect_lag_seconds{shard="1"}': '8x30', associate_lag_seconds: '0x30' },
-    summary: 'rules are 8s behind the log: alerts are late',
+    summary: 'rules are 8s behind ingest: alerts are delayed',
     silent: [
       { 'detect_lag_seconds{shard="1"}': '4x30', associate_lag_seconds: '2x30' },
       { 'detect_lag_seconds{shard="1"}': '0x11 9 0x30' },
@@ -131,7 +131,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     alert: 'TelltaleRejections',
     at: '20m',
     fires: { [requests('accepted')]: '0+60x100', [requests('schema-invalid')]: '0+60x100' },
-    summary: '50% of all messages are refused',
+    summary: '50% of messages are rejected',
     silent: [
       { [requests('accepted')]: '0+600x100', [requests('schema-invalid')]: '0+60x100' },
       { [requests('schema-invalid')]: '0+1x100' },
@@ -143,7 +143,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '20m',
     fires: { [requests('signature-invalid')]: '0+30x100' },
     labels: { code: 'signature-invalid' },
-    summary: '2 messages a second are refused as signature-invalid',
+    summary: '2 messages per second are rejected as signature-invalid',
     silent: [{ [requests('signature-invalid')]: '0+10x100', [requests('quota-exceeded')]: '0+900x100' }],
   },
   {
@@ -151,14 +151,14 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '10m',
     fires: { 'ingest_reduced_capacity_total{cause="log-unwritable"}': '0+15x100' },
     labels: { cause: 'log-unwritable' },
-    summary: 'devices are told to come back later: log-unwritable',
+    summary: 'ingest is shedding load: log-unwritable',
     silent: [{ 'ingest_reduced_capacity_total{cause="log-unwritable"}': '0x30 2x100' }],
   },
   {
     alert: 'TelltaleDeadLetters',
     at: '10m',
     fires: { 'dlq_waiting_entries{shard="0"}': '2x50', 'dlq_waiting_entries{shard="1"}': '1x50' },
-    summary: '3 entries cannot be stored and wait for a decision',
+    summary: '3 dead letters must be replayed or discarded',
     silent: [{ 'dlq_waiting_entries{shard="0"}': '0x50' }, { 'dlq_waiting_entries{shard="0"}': '0x25 1x10 0x20' }],
   },
   {
@@ -166,7 +166,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '70m',
     fires: { 'zone_packs_total{zone="harbour"}': '0+10x80 800x250', 'zone_packs_total{zone="coast"}': '0+10x300' },
     labels: { zone: 'harbour' },
-    summary: 'the zone harbour is silent',
+    summary: 'the zone harbour sends no data',
     silent: [
       { 'zone_packs_total{zone="harbour"}': '0+1x300' },
       // Heard every quarter of an hour.
@@ -182,7 +182,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     alert: 'TelltaleClocksRefused',
     at: '25m',
     fires: { [requests('accepted')]: '0+95x120', [requests('timestamp-skew')]: '0+5x120' },
-    summary: '5% of all messages are refused because of a wrong clock',
+    summary: '5% of messages are rejected for clock skew',
     silent: [{ [requests('accepted')]: '0+995x120', [requests('timestamp-skew')]: '0+5x120' }],
   },
   {
@@ -192,7 +192,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
       ...histogram('clock_skew_seconds', ['3', '0x100'], ['10', '0+100x100'], ['+Inf', '0+100x100']),
       clock_skew_seconds_count: '0+100x100',
     },
-    summary: 'half of all messages are 6.5 s behind this server: its own clock is probably wrong',
+    summary: 'the median message is 6.5 s behind this server: the server clock is probably wrong',
     // A third of them is wrong, the server is not.
     silent: [histogram('clock_skew_seconds', ['0', '0x100'], ['0.3', '0+66x100'], ['+Inf', '0+100x100'])],
   },
@@ -201,7 +201,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '35m',
     // Each worker tells the same.
     fires: { 'device_clocks_off{instance="a"}': '3x200', 'device_clocks_off{instance="b"}': '3x200' },
-    summary: 'devices with clocks that are more than 10 s off: 3',
+    summary: 'devices with clock skew above 10 s: 3',
     silent: [{ device_clocks_off: '0x200' }, { device_clocks_off: '1x40 0x160' }],
   },
   {
@@ -209,28 +209,28 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { ...allHeld, [held('triggers', 'a')]: '0x40' },
     labels: { lease: 'triggers' },
-    summary: 'no worker takes care of triggers',
+    summary: 'no worker holds the lease for triggers',
     silent: [allHeld],
   },
   {
     alert: 'TelltaleNoLeader',
     at: '5m',
     fires: { ...allHeld, [held('shard', 'b')]: '7x40' },
-    summary: 'no worker takes care of some of the shards',
+    summary: 'no worker holds the lease for some of the shards',
     silent: [{ ...allHeld, [held('shard', 'b')]: '8x19 7 8x40' }],
   },
   {
     alert: 'TelltaleNoLeader',
     at: '5m',
     fires: { 'up{job="worker",instance="w"}': '0x40' },
-    summary: 'no worker takes care of some of the shards',
+    summary: 'no worker holds the lease for some of the shards',
     silent: [],
   },
   {
     alert: 'TelltaleProjectionStale',
     at: '5m',
     fires: { 'projection_stale_seconds{instance="a"}': '40x40', 'projection_stale_seconds{instance="b"}': '50x40' },
-    summary: 'changes of devices and rules from 40s ago are not in force yet',
+    summary: 'device and rule changes from 40s ago are not active yet',
     silent: [{ 'projection_stale_seconds{instance="a"}': '900x40', 'projection_stale_seconds{instance="b"}': '0x40' }],
   },
   {
@@ -238,7 +238,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '2m',
     fires: { 'alert_stream_up{instance="b"}': '1 0x40' },
     labels: { instance: 'b' },
-    summary: 'the broadcaster at b cannot hear new alerts',
+    summary: 'the broadcaster at b is disconnected from the alert stream',
     silent: [{ 'alert_stream_up{instance="b"}': '1x7 0 1x40' }],
   },
   {
@@ -261,7 +261,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     alert: 'TelltaleSlowSubscribers',
     at: '20m',
     fires: { ws_slow_consumer_closed_total: '0+30x100' },
-    summary: '2 subscribers a second are disconnected because they read too slowly',
+    summary: '2 slow subscribers per second are disconnected',
     silent: [{ ws_slow_consumer_closed_total: '0+5x100' }],
   },
   {
@@ -271,7 +271,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
       ...histogram('alert_decision_seconds', ['1', '0x100'], ['2', '0+10x100'], ['+Inf', '0+10x100']),
       alert_decision_seconds_count: '0+10x100',
     },
-    summary: 'alerts take 1.99s',
+    summary: 'alert latency is 1.99s',
     silent: [
       histogram('alert_decision_seconds', ['0.1', '0+10x100'], ['+Inf', '0+10x100']),
       histogram('alert_delivery_seconds', ['0.1', '0+10x100'], ['+Inf', '0+10x100']),
@@ -287,7 +287,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { 'notify_stream_lag_seconds{instance="n"}': '45x40' },
     labels: { instance: 'n' },
-    summary: 'the notifier at n is 45s behind: people hear of no alerts',
+    summary: 'the notifier at n is 45s behind: notifications are not being sent',
     silent: [{ 'notify_stream_lag_seconds{instance="n"}': '45x16 0 45x1 0x20' }],
   },
   {
@@ -303,7 +303,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { 'notify_channel_failing{instance="n",channel="mail"}': '1x40' },
     labels: { channel: 'mail' },
-    summary: 'the channel mail delivers nothing',
+    summary: 'the channel mail is failing to deliver',
     silent: [{ 'notify_channel_failing{instance="n",channel="mail"}': '1x17 0 1x1 0x20' }],
   },
   {
@@ -311,7 +311,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { 'notify_oldest_seconds{instance="n",channel="mail"}': '150x40' },
     labels: { channel: 'mail' },
-    summary: 'a message of the channel mail has waited for 2m 30s',
+    summary: 'a notification on the channel mail has waited for 2m 30s',
     silent: [
       { 'notify_oldest_seconds{instance="n",channel="mail"}': '100x40' },
       {
@@ -324,7 +324,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     alert: 'TelltaleLogLost',
     at: '10m',
     fires: { log_lost_entries_total: '0x10 60x40' },
-    summary: 'acknowledged entries were lost with their log',
+    summary: 'acknowledged entries were lost from Redis',
     silent: [{ log_lost_entries_total: '60x50' }],
   },
   {
@@ -332,7 +332,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '10m',
     fires: { 'leases_lost_total{instance="w"}': '0x10 2x40' },
     labels: { instance: 'w' },
-    summary: 'the worker at w pauses for seconds at a time',
+    summary: 'the worker at w is losing leases because it stalls for seconds',
     silent: [{ 'leases_lost_total{instance="w"}': '2x50' }],
   },
   {
@@ -359,7 +359,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
       'up{job="broker-logins",instance="b"}': '1x30',
     },
     labels: { instance: 'b' },
-    summary: 'the logins of the MQTT broker are out of date: b',
+    summary: 'the MQTT broker logins are out of date: b',
     silent: [
       { 'broker_logins_stale_seconds{instance="b"}': '9x30', 'up{job="broker-logins",instance="b"}': '1x30' },
       { 'broker_logins_stale_seconds{instance="b"}': '0x15 15 30 45 60 75 0x30' },
@@ -372,7 +372,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { 'up{job="broker-logins",instance="b"}': '1x10 0x30' },
     labels: { instance: 'b' },
-    summary: 'the logins of the MQTT broker are out of date: b',
+    summary: 'the MQTT broker logins are out of date: b',
     silent: [{ 'up{job="broker-logins",instance="b"}': '1x16 0 0 1x30' }],
   },
   {

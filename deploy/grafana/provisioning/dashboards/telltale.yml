@@ -4,7 +4,7 @@ providers:
   - name: telltale
     folder: Telltale
     type: file
-    # What is changed in the browser is kept nowhere: change the code (scripts/grafana) and run "npm run dashboards".
+    # Changes made in the browser are not saved: edit generate/monitoring/grafana and run "npm run dashboards".
     allowUiUpdates: false
     options:
       path: /etc/grafana/dashboards

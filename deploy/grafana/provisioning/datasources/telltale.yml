@@ -15,7 +15,7 @@ datasources:
     type: grafana-postgresql-datasource
     access: proxy
     url: postgres:5432
-    # May read measurements and alerts, and no keys.
+    # This role can read readings and alerts, but no keys.
     user: telltale_reader
     secureJsonData:
       password: $__file{/secrets/grafana/database-password}

@@ -1,4 +1,4 @@
-# For many thousand devices: several of each, as many as there is work for, and secrets from a store of yours.
+# For many thousands of devices: multiple replicas, autoscaling, and secrets from an external store.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: telltale

@@ -1,4 +1,4 @@
-# What waits decides how many work on it (KEDA asks Prometheus); of the others how busy they are.
+# Queue consumers scale on their backlog (KEDA queries Prometheus); the other services scale on load.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: { name: ingest }

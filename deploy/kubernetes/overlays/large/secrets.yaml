@@ -1,5 +1,5 @@
-# From a store of yours, by the External Secrets operator: an entry "telltale/<name>" for each, with a member for each file that
-# "../../make-secrets.sh large" writes.
+# Secrets from your store through the External Secrets operator: one entry "telltale/<name>" per secret, with a property for each
+# file that "../../make-secrets.sh large" writes.
 apiVersion: external-secrets.io/v1
 kind: ExternalSecret
 metadata: { name: ingest }

@@ -1,4 +1,4 @@
-# More of each, over several zones.
+# More replicas, spread over availability zones.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: ingest }

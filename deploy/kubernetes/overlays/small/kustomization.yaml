@@ -1,4 +1,4 @@
-# One of each, with secrets from files: "../../make-secrets.sh small" writes them, and the keys of tokens for the mesh.
+# One replica of each service. "../../make-secrets.sh small" writes the secret files and the mesh's token keys.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: telltale
@@ -6,7 +6,7 @@ bases: [../../base]
 images:
   - { name: telltale, newTag: 0.1.0 }
 patchesStrategicMerge: [secrets/token-keys.yaml]
-# By a name that stays services see new keys without a restart.
+# Stable secret names let services pick up new keys without a restart.
 generatorOptions: { disableNameSuffixHash: true }
 secretGenerator:
   - name: ingest
