@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import type { AttackChoice } from './attack/attack-kind.ts';
-import { placeAttackedFleet } from './attack/place-attacked-fleet.ts';
 import { planAttackers, type PlannedAttacker } from './attack/plan-attackers.ts';
 import { surveyRecording, type RecordingSurvey } from './replay/survey-recording.ts';
 import { hasSybilAttack } from './scenarios/field/field-scenario.ts';
@@ -78,4 +77,17 @@ function addDevices(fleet: Fleet, placements: readonly DevicePlacement[], attack
     attackers,
     reserved: added.slice(placements.length),
   };
+}
+
+/** Offshore, far from the legitimate devices, so that attackers' devices do not affect earthquake detection. */
+const LOCATION = { lat: 15.5, lon: -101.5 } as const;
+
+/** Places the devices reserved for attackers. They are registered like any other device. */
+function placeAttackedFleet(attackers: readonly PlannedAttacker[]): readonly DevicePlacement[] {
+  return attackers.map(({ deviceId }) => ({
+    id: deviceId,
+    site: `site-${deviceId}`,
+    owner: `owner-${deviceId}`,
+    ...LOCATION,
+  }));
 }

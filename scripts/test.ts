@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,10 +10,18 @@ import { openProcessGuard } from '../runtime/process/guard.ts';
 import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
 import { openDataFolder } from './test/data-folder.ts';
 import { readFileTimings } from './test/file-timing.ts';
-import { findTestFiles } from './test/find-test-files.ts';
 import { describeSlowest } from './test/slowest-files.ts';
 import { createTemplate } from './test/template-database.ts';
 import { writeTestRunners } from './test/write-programs.ts';
+
+/** Finds the test files whose path contains any of the patterns, or all if there are none. */
+function findTestFiles(patterns: readonly string[]): readonly string[] {
+  return readdirSync('tests', { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.test.ts'))
+    .map((path) => join('tests', path))
+    .filter((path) => patterns.length === 0 || patterns.some((pattern) => path.includes(pattern)))
+    .sort();
+}
 
 /** A test file that exceeds this is reported as hung. The slowest take one minute, or four on a slow, busy machine. */
 const FILE_DEADLINE_MS = 480_000;

@@ -11,7 +11,7 @@ import type { TelemetryPost } from '../transport/http-connection.ts';
 import type { AttackGenerator } from './attack.ts';
 import type { AttackKind } from './attack-kind.ts';
 import { createMalformedRequests } from './garbage.ts';
-import { createRestingPack } from './pack-now.ts';
+import { createRestingPack, nowS } from './pack-now.ts';
 import { ACCEPTED, BLOCKED, rejectionOutcome, type AttackOutcome } from './required-outcome.ts';
 
 export interface AttackGeneratorOptions {
@@ -71,8 +71,4 @@ function withUnknownApiKey(device: FleetDevice): FleetDevice {
 
 function withOversizeLength({ headers }: Envelope): TelemetryPost {
   return { headers: { ...headers, 'Content-Length': String(MAX_CONTENT_BYTES + 1) }, content: 'withheld' };
-}
-
-function nowS(): number {
-  return Math.floor(Date.now() / 1000);
 }

@@ -5,7 +5,7 @@ import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { NonceCounter } from '../fleet/nonce-counter.ts';
 import type { TelemetryPost } from '../transport/http-connection.ts';
 import type { Attack, AttackGenerator } from './attack.ts';
-import { createRestingPack } from './pack-now.ts';
+import { createRestingPack, nowS } from './pack-now.ts';
 import { BLOCKED, rejectionOutcome } from './required-outcome.ts';
 
 /** Invalid as both UTF-8 JSON and CBOR. */
@@ -47,8 +47,4 @@ export function createMalformedRequests(
 function twoApiKeys(post: TelemetryPost): TelemetryPost {
   const apiKey = String(post.headers['X-API-Key']);
   return { ...post, headers: { ...post.headers, 'X-API-Key': [apiKey, apiKey] } };
-}
-
-function nowS(): number {
-  return Math.floor(Date.now() / 1000);
 }

@@ -8,3 +8,5 @@ export function createRestingSample(): Sample {
 export function createRestingPack(deviceId: string): Pack {
   return createAccelerationPack(deviceId, [createRestingSample()]);
 }
+
+export const nowS = (): number => Math.floor(Date.now() / 1000);

@@ -19,7 +19,7 @@ export function formatManifest(
   return `${JSON.stringify(manifest, undefined, 1)}\n`;
 }
 
-/** SEC 1: 0x04 and both coordinates, 65 bytes. */
-function uncompressedPoint({ x, y }: { readonly x: string; readonly y: string }): Buffer {
+/** Encodes a P-256 public key as in SEC 1: 0x04 and both coordinates, 65 bytes. */
+export function uncompressedPoint({ x, y }: { readonly x: string; readonly y: string }): Buffer {
   return Buffer.concat([Buffer.of(4), Buffer.from(x, 'base64url'), Buffer.from(y, 'base64url')]);
 }

@@ -1,4 +1,4 @@
-import { build } from 'hdr-histogram-js';
+import { build, type Histogram } from 'hdr-histogram-js';
 import type { AcknowledgementKind, OutboxObserver } from '../device/outbox-observer.ts';
 import type { Pack } from '../pack.ts';
 import type { DeliveryResult } from '../transport/transport.ts';
@@ -28,7 +28,7 @@ export class DeliveryTally implements OutboxObserver {
   /** Envelopes that had to be sent or signed again. */
   readonly retriesByReason = new Map<string, number>();
   readonly #ledger: Ledger | undefined;
-  readonly #latencyUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
+  readonly #latencyUs = createHistogram();
 
   constructor(ledger: Ledger | undefined) {
     this.#ledger = ledger;
@@ -75,4 +75,9 @@ export class DeliveryTally implements OutboxObserver {
 
 function addTo(counts: Map<string, number>, key: string, amount: number): void {
   counts.set(key, (counts.get(key) ?? 0) + amount);
+}
+
+/** Creates an auto-resizing histogram with three significant digits. */
+export function createHistogram(): Histogram {
+  return build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
 }

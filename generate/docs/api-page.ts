@@ -3,12 +3,12 @@ import { createApiDocument } from './api-document.ts';
 
 const HEAD = `# API
 
-The console uses this REST API, and so can your programs. It listens on port 8082. The running platform describes every request and reply
+The console uses this REST API, and so can your programs. It listens on port 8082. The running platform describes every request and response
 at \`/docs\`, and as OpenAPI 3.1 at \`/docs/json\`. \`npm run docs:api\` writes this page from the code.
 
 ## A first request
 
-Make a token for your program, and send it as a bearer token:
+Create an API token for your program, and send it as a bearer token:
 
 \`\`\`
 export TELLTALE_TOKEN=$(npx --no-install telltale machine-tokens add my-script --account admin --scope operate --ttl 90d)
@@ -24,15 +24,15 @@ A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rig
 ## Conventions
 
 - **Lists** have \`items\` and \`next\`. Pass \`next\` as \`after\` to get the next page, and \`limit\` for its size.
-- **Concurrent changes**: a reply has an \`ETag\`. Send it back as \`If-Match\` with a change; if somebody else was faster, you get \`version-mismatch\`.
-- **Safe retries**: send an \`Idempotency-Key\` with a \`POST\` that creates something. The same key and request get the same reply again.
-- **Zones**: you see only what lies in your zones. Everything else answers \`not-found\`, as if it did not exist.
+- **Concurrent changes**: a response has an \`ETag\`. Send it back as \`If-Match\` with a change; if the resource has changed since, you get \`version-mismatch\`.
+- **Safe retries**: send an \`Idempotency-Key\` with a \`POST\` that creates something. The same key and request get the same response again.
+- **Zones**: you see only resources in your zones. Anything else returns \`not-found\`, as if it did not exist.
 - **Role and scope** of each request are listed below, and in OpenAPI as \`x-role\` and \`x-scope\`. \`global\` needs access to all zones, \`zone\` is
   [limited to yours](people.md#zones), \`self\` concerns your own account, sessions or jobs, and \`public\` needs no token.
-- **Errors** are \`application/problem+json\` (RFC 9457) with a stable \`code\`, a \`detail\` for people, and \`errors\` that name each wrong member.
+- **Errors** are \`application/problem+json\` (RFC 9457) with a stable \`code\`, a human-readable \`detail\`, and \`errors\` that name each invalid field.
 - **Live alerts** come over \`/ws/alerts\`, as the [alert stream](alerts.md) describes. A signed-in user gets a token for it from \`POST /v1/sessions/alerts-token\`.
-- **Machine tokens** get 403 from \`POST /v1/sessions/alerts-token\` and \`GET /v1/me\`, which need a signed-in user. For live alerts, a program
-  connects to the broadcaster with a token from \`telltale token\`. To check its machine token, it can call \`GET /v1/zones\`, which lists the
+- **API tokens** get 403 from \`POST /v1/sessions/alerts-token\` and \`GET /v1/me\`, which need a signed-in user. For live alerts, a program
+  connects to the broadcaster with a token from \`telltale token\`. To check its API token, it can call \`GET /v1/zones\`, which lists the
   zones that it sees.
 `;
 
@@ -40,38 +40,38 @@ A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rig
 const MEANINGS: Partial<Record<OperatorRefusalCode, string>> = {
   forbidden: 'your role or zones do not allow it',
   'not-found': 'it does not exist, or lies outside your zones',
-  'schema-invalid': '`errors` says which member is wrong and why',
+  'schema-invalid': '`errors` says which field is invalid and why',
   'zone-in-use': 'rules use the zone',
-  'version-mismatch': 'somebody else changed it: read it again',
+  'version-mismatch': 'it was changed concurrently: fetch it again',
   'idempotency-key-used': 'the key belongs to another request, or to one that is still running',
   'device-retired': 'the id and keys of a retired device cannot be used again',
   'key-invalid': 'the key is not a point on P-256, or its id is not allowed',
   'key-exists': 'this device has used the key id, or some device has used the key',
   'too-many-keys': 'two keys are active or will be: revoke one first',
-  'network-too-wide': 'repeat it with `force` if you mean it',
+  'network-too-wide': 'repeat the request with `force` to confirm',
   'alert-over': 'the alert has ended or was cancelled',
   'metric-unknown': 'the device has no such metric',
   'unit-unchanged': 'the metric already has this unit',
   'too-many-metrics': 'a device has at most 64 metrics',
   unauthorized: 'no valid token',
   'second-factor-needed': 'the password was right: send `challenge` with a code to `POST /v1/sessions`',
-  'code-wrong': 'the code of the second factor is wrong',
-  'second-factor-missing': 'admins need a second factor here',
+  'code-wrong': 'the two-factor code is wrong',
+  'second-factor-missing': 'admins must use two-factor authentication',
   'session-stolen': 'an old refresh token was used again, so the session was ended: sign in again',
   'quota-exceeded': 'too many requests: try again after `retry_after_s`',
   blocked: 'this address, account or token is blocked for a while: see [Security](security.md#visitors-of-the-api)',
   'too-late': 'the job can no longer be stopped',
-  'account-exists': 'the handle or e-mail address is taken',
+  'account-exists': 'the username or email address is taken',
   'last-admin': 'at least one admin has to remain',
   'reauthentication-needed': 'sign in again, then repeat the change within 15 minutes',
   'identity-in-use': 'the single sign-on identity is linked to another account',
   'no-provider': 'single sign-on is not configured',
   'provider-unavailable': 'the identity provider cannot be reached',
   'last-sign-in-method': 'set a password before you unlink single sign-on',
-  'no-mail': 'the account has no e-mail address, or no mail server is set up',
+  'no-mail': 'the account has no email address, or no mail server is set up',
   'channel-used': 'routes use the channel',
   'drill-at-night': 'confirm that people may be woken',
-  'delivery-waits': 'the message has not been sent yet',
+  'delivery-waits': 'the notification has not been sent yet',
 };
 
 function describeCodes(): readonly string[] {
@@ -86,7 +86,7 @@ function describeCodes(): readonly string[] {
 export async function createApiPage(): Promise<string> {
   const { paths } = await createApiDocument();
   const requests = Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, { tags, summary, 'x-role': role = 'anybody', 'x-scope': scope }]) => ({
+    Object.entries(methods).map(([method, { tags, summary, 'x-role': role = 'anyone', 'x-scope': scope }]) => ({
       tag: tags[0] ?? '',
       role,
       scope,

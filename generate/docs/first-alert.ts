@@ -3,9 +3,8 @@ import { join, resolve } from 'node:path';
 import { SERVICE_PORTS } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
-import { readTerminals } from './readme-terminals.ts';
-import { stabilize } from './stable-text.ts';
 import { openTerminal } from './terminal.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
 
 /** Generous, because the embedded database alone needs ten seconds of an idle core to start. */
 const READY_DEADLINE_MS = 180_000;
@@ -89,4 +88,31 @@ The third terminal acts as the device:
 \`\`\`text
 ${actor}\`\`\`
 `;
+}
+
+const SECTION = /^## Your own device\n(.*?)^## /ms;
+const BLOCK = /^```sh\n(.*?)^```$/gms;
+
+/** Extracts the README's first-alert commands, one list per terminal. */
+function readTerminals(readme: string): readonly (readonly string[])[] {
+  const [, section = ''] = SECTION.exec(readme) ?? [];
+  const terminals = [...section.matchAll(BLOCK)].map(([, block = '']) => block.trimEnd().split('\n'));
+  if (terminals.length !== 2) throw new CommandFailure('README.md has no section "Your own device" with two terminals');
+  return terminals;
+}
+
+/** Patterns for values that change between runs, with fixed replacements. */
+const VOLATILE: readonly (readonly [RegExp, string])[] = [
+  [/\b\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}\.\d{3}Z/g, '2026-11-22T10:00:00.000Z'],
+  [/\btt_[0-9A-Za-z]{12}_[0-9A-Za-z]{36}\b/g, 'tt_<id>_<secret>'],
+  [/\b[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}\b/g, '3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9'],
+];
+
+/**
+ * Makes a transcript reproducible.
+ * @param ports maps the ports used to the default ports
+ */
+function stabilize(text: string, ports: ReadonlyMap<string, string>): string {
+  const stable = VOLATILE.reduce((before, [pattern, replacement]) => before.replace(pattern, replacement), text);
+  return stable.replace(/(?<=127\.0\.0\.1:)\d+/g, (port) => ports.get(port) ?? port);
 }

@@ -7,7 +7,7 @@ export interface BenchContext {
   readonly folder: string;
   readonly stop: AbortSignal;
   /** Prints a progress line. */
-  readonly say: (line: string) => void;
+  readonly progress: (line: string) => void;
   /** Makes all servers fsync every write, as in production. */
   readonly durable?: boolean | undefined;
   /** Folder of recordings, for the benches that replay them. */

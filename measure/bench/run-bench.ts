@@ -1,11 +1,23 @@
+import { promisify } from 'node:util';
+import { execFile } from 'node:child_process';
 import { parseBenchOptions } from './bench-options.ts';
 import { openBenchFolder } from './bench-folder.ts';
 import { BENCHES, findBench } from './benches.ts';
-import { flushDiskCache } from './settle-disk.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
+
+/** A hung mount must not block the bench. */
+const TIMEOUT_MS = 30_000;
+
+/**
+ * Flushes dirty pages, because delayed write-back from a build or an earlier bench can stall an AOF fsync for hundreds
+ * of milliseconds. Does nothing if `sync` is unavailable.
+ */
+async function flushDiskCache(): Promise<void> {
+  await promisify(execFile)('sync', { timeout: TIMEOUT_MS }).catch(() => undefined);
+}
 
 /** Runs one benchmark and checks its targets. Only the result goes to stdout. */
 await runMain(async () => {
@@ -22,7 +34,7 @@ await runMain(async () => {
       guard,
       folder: folder.path,
       stop,
-      say: console.error,
+      progress: console.error,
       data,
       rules,
       baseline,

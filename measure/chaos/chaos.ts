@@ -32,7 +32,7 @@ await runMain(async () => {
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   const durations = options.quick ? QUICK_DURATIONS : FAULT_DURATIONS;
-  const context = { guard, folder: folder.path, stop, say: console.error };
+  const context = { guard, folder: folder.path, stop, progress: console.error };
   if (options.powerCut !== undefined) {
     const cut = await cutPower({ fsync: options.powerCut, isQuick: options.quick }, random, context);
     console.log(options.json ? JSON.stringify(cut) : formatPowerCut(cut));

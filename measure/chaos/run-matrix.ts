@@ -17,6 +17,7 @@ import { ChaosLoad } from './load/chaos-load.ts';
 import { HEAVY_RULES } from './load/heavy-rules.ts';
 import { PROBE_RULE } from './load/probe-rule.ts';
 import { ChaosStack, type ChaosStackOptions } from './stack/chaos-stack.ts';
+import { uncompressedPoint } from '../../firmware-sim/fleet/manifest.ts';
 
 export const FAULT_DURATIONS: FaultDurations = {
   deadMs: 3000,
@@ -64,8 +65,8 @@ export class ChaosRunner implements AsyncDisposable {
     this.#context = { stack, load, durations, random, shardCount: SHARD_COUNT };
   }
 
-  static async open(options: ChaosRunnerOptions, { folder, guard, say }: BenchContext): Promise<ChaosRunner> {
-    say(
+  static async open(options: ChaosRunnerOptions, { folder, guard, progress }: BenchContext): Promise<ChaosRunner> {
+    progress(
       `starting a platform with two workers, ${options.embedded === true ? 'PGlite' : 'PostgreSQL'}, ${options.cluster === undefined ? 'Redis' : 'a Redis Cluster'} and Mosquitto of its own`,
     );
     const stack = await ChaosStack.open(folder, guard, options);
@@ -189,8 +190,7 @@ async function register(stack: ChaosStack, fleet: readonly FleetDevice[]): Promi
 function registrationOf({ id: text, site, owner, lat, lon, api_key: apiKey, key }: FleetDevice): DeviceRegistration {
   const id = parseDeviceId(text);
   if (id === undefined) throw new Error(`${text} is not a device id`);
-  const { x, y } = key.private_key;
-  const point = Buffer.concat([Buffer.of(4), Buffer.from(x, 'base64url'), Buffer.from(y, 'base64url')]);
+  const point = uncompressedPoint(key.private_key);
   return {
     ...{ id, class: 'fixed', site, owner },
     position: { lat, lon },

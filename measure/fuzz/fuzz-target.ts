@@ -1,5 +1,4 @@
 import fc from 'fast-check';
-import { describeInput } from './describe-input.ts';
 
 /** A parser failure, with its shrunk counterexample. */
 export interface FuzzFinding {
@@ -54,4 +53,13 @@ function trimStack(error: unknown): string {
 function cpuUs(): number {
   const { user, system } = process.cpuUsage();
   return user + system;
+}
+
+const MAX_CHARACTERS = 4000;
+
+/** Formats a counterexample for pasting into a test: bytes as hex, anything else as source code. */
+function describeInput(input: unknown): string {
+  const text = input instanceof Uint8Array ? `hex ${Buffer.from(input).toString('hex')}` : fc.stringify(input);
+  if (text.length <= MAX_CHARACTERS) return text;
+  return `${text.slice(0, MAX_CHARACTERS)}… (${text.length} characters)`;
 }

@@ -41,7 +41,7 @@ await runMain(async () => {
   const stop = createStopRequest();
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
-  const context = { guard, folder: folder.path, stop, say: console.error };
+  const context = { guard, folder: folder.path, stop, progress: console.error };
   await using matrix = await ChaosRunner.open(
     { random: Math.random, inspect: true, audited: false, ingest: WITHOUT_LIMITS },
     context,

@@ -34,7 +34,7 @@ await runMain(async () => {
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   try {
-    const context = { guard, folder: folder.path, stop, say: console.error };
+    const context = { guard, folder: folder.path, stop, progress: console.error };
     const passed = await runPart(options, context);
     if (stop.aborted) return INTERRUPTED;
     return passed ? 0 : 1;

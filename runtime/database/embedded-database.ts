@@ -62,7 +62,7 @@ const START_PARAMS = [
 ];
 
 /** Opens the database in `dataDir`, initialising the folder if needed. */
-export async function openDataFolder(dataDir: string): Promise<EmbeddedDatabase> {
+export async function openPgliteFolder(dataDir: string): Promise<EmbeddedDatabase> {
   if (existsSync(join(dataDir, INITIALISED_MARKER_FILE)))
     return openWithPostgis({ dataDir, startParams: START_PARAMS });
   const empty = await promisify(brotliDecompress)(await readFile(EMPTY_DATABASE));

@@ -5,7 +5,7 @@ import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { CommandFailure, runMain } from '../process/failure.ts';
 import { maintainDatabase } from './database-maintenance.ts';
-import { openDataFolder } from './embedded-database.ts';
+import { openPgliteFolder } from './embedded-database.ts';
 
 /** Room for all services' pools. Connections are cheap, because PGlite runs one statement at a time. */
 const MAX_CONNECTIONS = 100;
@@ -18,7 +18,7 @@ await runMain(async () => {
   const [folder, port] = process.argv.slice(2);
   if (folder === undefined || port === undefined) throw new CommandFailure('usage: pglite-server <folder> <port>');
   const stop = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
-  const db = await openDataFolder(folder);
+  const db = await openPgliteFolder(folder);
   const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port: Number(port), maxConnections: MAX_CONNECTIONS });
   await server.start();
   const log = createLogger('pglite', 'info');

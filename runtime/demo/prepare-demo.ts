@@ -5,18 +5,19 @@ import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
 import { readNewRules } from '../../cli/rules-file.ts';
 import { untilProjected, withRedis } from '../../cli/stores/with-stores.ts';
 import { takeOutcome } from '../../cli/take-outcome.ts';
-import { createLocalOperator } from '../../control/actor.ts';
+import { createLocalOperator, type Actor } from '../../control/actor.ts';
 import { loadDemoRecord } from '../../control/system/demo/demo-manifest.ts';
 import { adoptDemo, installDemo, type DemoManifest } from '../../control/system/demo/install-demo.ts';
-import type { DatabaseStore } from '../../control/stores.ts';
+import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { projectFile } from '../settings/compiled.ts';
 import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
-import { removeLegacyDemoRule } from './legacy-demo.ts';
 import type { StackConnections } from '../settings/environment.ts';
 import type { PlatformStack } from '../stack.ts';
+import { deleteRule } from '../../control/alerting/rules/delete-rule.ts';
+import { listRules } from '../../control/alerting/rules/list-rules.ts';
 
 /** `auto` runs the demo where it is installed, and installs it only in an empty installation. */
 export type DemoChoice = 'auto' | 'on' | 'off';
@@ -73,4 +74,19 @@ export async function findReasonToSkipDemo(
   if (choice === 'off') return hasFleet ? '--no-sim; "telltale demo remove" deletes its devices' : '--no-sim';
   if (hasFleet || (await database.query('SELECT FROM devices LIMIT 1')).rowCount === 0) return undefined;
   return 'this installation has its own devices; --demo adds it anyway';
+}
+
+/** The demo rule of format version 1, which raises one alert per device. */
+const LEGACY_RULE = { rule: 'strong-motion', headline: 'Strong ground motion', status: 'Exercise' } as const;
+
+/** Deletes the legacy demo rule unless it was edited, so that a simulated earthquake raises a single alert. */
+async function removeLegacyDemoRule(stores: Stores, actor: Actor): Promise<void> {
+  const isUnedited = (await listRules(stores, actor)).some(
+    ({ rule, definition }) =>
+      rule === LEGACY_RULE.rule &&
+      definition['headline'] === LEGACY_RULE.headline &&
+      definition['status'] === LEGACY_RULE.status &&
+      definition['limit'] === 0.3,
+  );
+  if (isUnedited) await deleteRule(stores, actor, LEGACY_RULE.rule);
 }

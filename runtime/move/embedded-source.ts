@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PGlite } from '@electric-sql/pglite';
 import { Redis } from 'ioredis';
-import { INITIALISED_MARKER_FILE, openDataFolder } from '../database/embedded-database.ts';
+import { INITIALISED_MARKER_FILE, openPgliteFolder } from '../database/embedded-database.ts';
 import { lockFolder } from '../settings/lock-folder.ts';
 import { loadSecret } from '../settings/secrets.ts';
 import type { StackSettings } from '../settings/settings.ts';
@@ -38,7 +38,7 @@ export async function lockSource(settings: StackSettings): Promise<AsyncDisposab
 
 /** Opens the database read-only and in this process: COPY does not work over its socket. */
 export async function openSourceDatabase(folder: string): Promise<PGlite> {
-  const database = await openDataFolder(join(folder, 'pglite'));
+  const database = await openPgliteFolder(join(folder, 'pglite'));
   await database.exec('SET default_transaction_read_only = on');
   return database;
 }

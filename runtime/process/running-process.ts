@@ -5,8 +5,26 @@ import { Readable } from 'node:stream';
 import { describeExit, waitForExit, type ExitStatus } from './exit-status.ts';
 import { CommandFailure } from './failure.ts';
 import type { ProcessGuard } from './guard.ts';
-import { LineBuffer } from './line-buffer.ts';
 import { RotatingLog } from './rotating-log.ts';
+
+/** Retains a process's most recent output lines for error messages. */
+class LineBuffer {
+  readonly #capacity: number;
+  readonly #lines: string[] = [];
+
+  constructor(capacity: number) {
+    this.#capacity = capacity;
+  }
+
+  add(line: string): void {
+    this.#lines.push(line);
+    if (this.#lines.length > this.#capacity) this.#lines.shift();
+  }
+
+  last(count: number): readonly string[] {
+    return this.#lines.slice(-count);
+  }
+}
 
 const BUFFERED_LINES = 200;
 const SHOWN_LINES = 15;

@@ -6,7 +6,7 @@ import type { Pool } from 'pg';
 import { createLogger } from '../../platform/log/logger.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { openPostgres } from '../../platform/postgres/open-postgres.ts';
-import { openDataFolder } from '../../runtime/database/embedded-database.ts';
+import { openPgliteFolder } from '../../runtime/database/embedded-database.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 
 const MAX_CONNECTIONS = 8;
@@ -16,7 +16,7 @@ export interface TestEmbeddedDatabase extends AsyncDisposable {
 }
 
 async function serve(dataDir: string): Promise<{ readonly url: string; readonly close: () => Promise<void> }> {
-  const db = await openDataFolder(dataDir);
+  const db = await openPgliteFolder(dataDir);
   const port = await findFreePort();
   const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port, maxConnections: MAX_CONNECTIONS });
   await server.start();

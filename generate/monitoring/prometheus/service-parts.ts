@@ -23,7 +23,7 @@ ${absences}
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.job }} at {{ if $labels.instance }}{{ $labels.instance }}{{ else }}no address{{ end }} does not answer'
+          summary: '{{ $labels.job }} at {{ if $labels.instance }}{{ $labels.instance }}{{ else }}no address{{ end }} is down'
           runbook: docs/runbooks.md#telltaleservicedown
 
       - alert: TelltaleRestarts

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { build, type Histogram } from 'hdr-histogram-js';
+import type { Histogram } from 'hdr-histogram-js';
 import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
@@ -20,6 +20,7 @@ import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { AlertLoad, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertCause } from './alert-load.ts';
+import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 /** Each device sends one pack of ten readings per second. */
 const DEVICES = 200;
@@ -36,7 +37,7 @@ interface LatencyRun {
   readonly refused: ReadonlyMap<number, number>;
 }
 
-async function runAlertLatency({ guard, folder, stop, say, durable }: BenchContext): Promise<BenchReport> {
+async function runAlertLatency({ guard, folder, stop, progress, durable }: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'alert-latency');
   await mkdir(own);
   const fleet = createBenchFleet(DEVICES);
@@ -61,12 +62,12 @@ async function runAlertLatency({ guard, folder, stop, say, durable }: BenchConte
     await untilProjected(redis.client, version, stop);
     await using ingest = await startPrivateIngest(redis.url, own, guard);
     await subscriber.subscribe(redisChannels.alerts);
-    say(`warming up for ${WARM_UP_S} s`);
+    progress(`warming up for ${WARM_UP_S} s`);
     await measure(ingest.port, fleet, WARM_UP_S, subscriber, stop);
-    say(`${DEVICES * READINGS_PER_PACK} readings a second for ${SECONDS} s, with PostgreSQL`);
+    progress(`${DEVICES * READINGS_PER_PACK} readings a second for ${SECONDS} s, with PostgreSQL`);
     const withPostgres = await measure(ingest.port, fleet, SECONDS, subscriber, stop);
     await endCluster();
-    say(`the same for ${SECONDS} s, without PostgreSQL`);
+    progress(`the same for ${SECONDS} s, without PostgreSQL`);
     const withoutPostgres = await measure(ingest.port, fleet, SECONDS, subscriber, stop);
     return report(withPostgres, withoutPostgres, await redis.longestFsyncMs());
   } finally {
@@ -107,7 +108,7 @@ async function measure(
   stop: AbortSignal,
 ): Promise<LatencyRun> {
   const load = new AlertLoad({ port, devices, seconds, stop });
-  const latencyUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
+  const latencyUs = createHistogram();
   const receivedCounts = new Map<string, number>();
   const onMessage = (_channel: string, message: string): void => {
     const nowMs = performance.now();
@@ -143,7 +144,7 @@ const percentile = ({ latencyUs }: LatencyRun, part: number): number => msAt(lat
 
 function report(withPostgres: LatencyRun, withoutPostgres: LatencyRun, longestFsyncMs: number): BenchReport {
   const line = (name: string, stretch: LatencyRun): string =>
-    `${name}  p50 ${percentile(stretch, 50).toFixed(1)} ms, p99 ${percentile(stretch, 99).toFixed(1)} ms (bar ${TARGET_MS}) of ` +
+    `${name}  p50 ${percentile(stretch, 50).toFixed(1)} ms, p99 ${percentile(stretch, 99).toFixed(1)} ms (target ${TARGET_MS}) of ` +
     `${stretch.latencyUs.totalCount} transitions at ${Math.round(stretch.readingsPerS)} readings/s`;
   const problemsOf = (name: string, stretch: LatencyRun): string[] => [
     ...(percentile(stretch, 99) <= TARGET_MS

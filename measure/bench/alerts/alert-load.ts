@@ -1,5 +1,4 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { build } from 'hdr-histogram-js';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
@@ -7,6 +6,7 @@ import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts
 import { BENCH_METRIC, BENCH_UNIT } from '../load/bench-fleet.ts';
 import { LoadConnection } from '../load/load-connection.ts';
 import { encodeRequest } from '../load/sign-requests.ts';
+import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 export const READINGS_PER_PACK = 10;
 /** Every nth pack of a device raises or clears its alert. */
@@ -46,7 +46,7 @@ export class AlertLoad {
   /** Alert-changing packs by device id, in send order. */
   readonly causes = new Map<string, AlertCause[]>();
   /** Latency from send to acknowledgement, which includes the write to disk. */
-  readonly acknowledgedUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
+  readonly acknowledgedUs = createHistogram();
   readonly #options: AlertLoadOptions;
   readonly #senders: readonly Sender[];
   #accepted = 0;

@@ -1,13 +1,11 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Histogram } from 'hdr-histogram-js';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { startPrivateApi } from '../private-api.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { runConcurrentRequests, type RequestStatistics } from './concurrent-requests.ts';
 import { measureEmbeddedDemo, type EmbeddedMeasurement } from './embedded-demo.ts';
@@ -31,28 +29,25 @@ const TARGETS = {
 
 async function runApiBench(context: BenchContext): Promise<BenchReport> {
   const embedded = await measureEmbeddedDemo(context);
-  const { guard, folder, stop, say, durable } = context;
+  const { guard, folder, stop, progress, durable } = context;
   const own = join(folder, 'api');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   await using cluster = await openBenchCluster({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'api') };
-  const database = openPostgres(
-    { url: stores.databaseUrl, name: 'bench', maxConnections: 1 },
-    createLogger('bench', 'silent'),
-  );
+  const database = connectBenchDatabase(stores.databaseUrl);
   try {
     const fleet = createBenchFleet(DEVICES);
     await registerFleet(database, fleet, [], stop);
     const device = fleet[0]?.id ?? '';
-    say(`writing ${READINGS} readings of one device`);
+    progress(`writing ${READINGS} readings of one device`);
     const history = await writeHistory(database, [device], { readings: READINGS, days: DAYS });
     stop.throwIfAborted();
     await using api = await startPrivateApi(stores, database, own, guard);
     const range = (fromMs: number, toMs: number): string =>
       `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
     const { fromMs, toMs } = history;
-    say(`${SEQUENTIAL_REQUESTS} statistics queries and as many one-day history queries`);
+    progress(`${SEQUENTIAL_REQUESTS} statistics queries and as many one-day history queries`);
     // Vary the range to avoid cache hits.
     const statistics = await runConcurrentRequests(api, {
       ...{ clients: 1, requestsEach: SEQUENTIAL_REQUESTS },
@@ -68,7 +63,7 @@ async function runApiBench(context: BenchContext): Promise<BenchReport> {
         return `/v1/devices/${device}/readings?${range(from, from + 86_400_000)}`;
       }),
     });
-    say(`${CONCURRENT} requests at once`);
+    progress(`${CONCURRENT} requests at once`);
     const paths = [
       '/v1/platform',
       '/v1/devices?limit=100',
@@ -114,9 +109,9 @@ function report({ statistics, day, crowd, readings, embedded }: Measured): Bench
     },
     lines: [
       `${CONCURRENT} at once     p50 ${msAt(crowd.latencyUs, 50).toFixed(0)} ms, p99 ${p99Ms?.toFixed(0)} ms, ${Math.round(crowd.perS)} a second, ${failures.length} errors`,
-      `statistics      p99 ${statisticsMs?.toFixed(1)} ms of a device with ${readings} readings (bar ${TARGETS.statisticsMs})`,
-      `a day by minutes p99 ${dayMs?.toFixed(1)} ms (bar ${TARGETS.dayMs})`,
-      `embedded        ${(100 * embedded.quickShare).toFixed(2)} % of ${embedded.questions} queries within 100 ms (bar 99 %); storing at most ${embedded.busy.storing_s} s behind (bar ${TARGETS.storingS} s), rules ${embedded.busy.detecting_s} s, and ${embedded.calm.detecting_s} s without the console; an alert takes ${embedded.busy.alert_s} s, and ${embedded.calm.alert_s} s without`,
+      `statistics      p99 ${statisticsMs?.toFixed(1)} ms of a device with ${readings} readings (target ${TARGETS.statisticsMs})`,
+      `a day by minutes p99 ${dayMs?.toFixed(1)} ms (target ${TARGETS.dayMs})`,
+      `embedded        ${(100 * embedded.quickShare).toFixed(2)} % of ${embedded.questions} queries within 100 ms (target 99 %); storing at most ${embedded.busy.storing_s} s behind (target ${TARGETS.storingS} s), rules ${embedded.busy.detecting_s} s, and ${embedded.calm.detecting_s} s without the console; an alert takes ${embedded.busy.alert_s} s, and ${embedded.calm.alert_s} s without`,
     ],
     problems: [
       ...(embedded.quickShare >= TARGETS.quickShare ? [] : ['too many slow queries on the embedded database']),

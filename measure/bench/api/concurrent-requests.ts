@@ -1,5 +1,6 @@
 import { Agent, request } from 'node:http';
-import { build, type Histogram } from 'hdr-histogram-js';
+import type { Histogram } from 'hdr-histogram-js';
+import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 export interface ApiTarget {
   readonly port: number;
@@ -26,7 +27,7 @@ export async function runConcurrentRequests(
   { clients, requestsEach, paths }: RequestPlan,
 ): Promise<RequestStatistics> {
   const agent = new Agent({ keepAlive: true, maxSockets: clients });
-  const latencyUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
+  const latencyUs = createHistogram();
   const failures: string[] = [];
   const beganMs = performance.now();
   const runClient = async (client: number): Promise<void> => {

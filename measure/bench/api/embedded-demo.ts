@@ -44,7 +44,12 @@ export interface EmbeddedMeasurement {
  * Measures the `npm start` demo on the embedded database, first idle and then under the heaviest permitted console
  * load.
  */
-export async function measureEmbeddedDemo({ folder, guard, stop, say }: BenchContext): Promise<EmbeddedMeasurement> {
+export async function measureEmbeddedDemo({
+  folder,
+  guard,
+  stop,
+  progress,
+}: BenchContext): Promise<EmbeddedMeasurement> {
   const own = join(folder, 'demo');
   await mkdir(own);
   const ports = new Map<string, string>();
@@ -69,7 +74,7 @@ export async function measureEmbeddedDemo({ folder, guard, stop, say }: BenchCon
     const target = { port: port('TELLTALE_API_PORT'), token };
     const worker = port('TELLTALE_WORKER_ADMIN_PORT');
     await delay(SETTLE_MS, undefined, { signal: stop });
-    say('the demo alone');
+    progress('the demo alone');
     const measurePhase = async (): Promise<Lags> => {
       await untilNoAlert(target, stop);
       const before = await alertTimes(worker);
@@ -80,7 +85,7 @@ export async function measureEmbeddedDemo({ folder, guard, stop, say }: BenchCon
     };
     const calm = await measurePhase();
     const before = await countQueries(port('TELLTALE_API_ADMIN_PORT'));
-    say(`the demo beside ${TABS} tabs that load all they can`);
+    progress(`the demo beside ${TABS} tabs that load all they can`);
     const failures: string[] = [];
     const over = new AbortController();
     const [busy] = await Promise.all([

@@ -25,7 +25,7 @@ const PAINT_TARGET_MS = 2000;
 const FRAME_TARGET_MS = 200;
 const TIMES = 3;
 
-async function runConsole({ guard, folder, say, stop, durable }: BenchContext): Promise<BenchReport> {
+async function runConsole({ guard, folder, progress, stop, durable }: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'console');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
@@ -56,7 +56,7 @@ async function runConsole({ guard, folder, say, stop, durable }: BenchContext): 
     paints.push(await untilUseful(page));
   }
   const paintMs = Math.round([...paints].sort((a, b) => a - b)[Math.floor(TIMES / 2)] ?? Infinity);
-  say(`first useful paint after ${paints.map(Math.round).join(', ')} ms`);
+  progress(`first useful paint after ${paints.map(Math.round).join(', ')} ms`);
 
   await page.waitForSelector('.hearing[data-state=live]');
   await page.evaluate(`(() => {
@@ -89,8 +89,8 @@ async function runConsole({ guard, folder, say, stop, durable }: BenchContext): 
       faults: browser.faults,
     },
     lines: [
-      `${DEVICES} devices: first useful paint after ${paintMs} ms (bar ${PAINT_TARGET_MS})`,
-      `${ALERTS_PER_S} alerts a second: longest frame ${longestMs} ms (bar ${FRAME_TARGET_MS}), median ${medianMs} ms`,
+      `${DEVICES} devices: first useful paint after ${paintMs} ms (target ${PAINT_TARGET_MS})`,
+      `${ALERTS_PER_S} alerts a second: longest frame ${longestMs} ms (target ${FRAME_TARGET_MS}), median ${medianMs} ms`,
     ],
     problems: [
       ...(paintMs <= PAINT_TARGET_MS ? [] : [`the first useful paint came after ${paintMs} ms`]),

@@ -47,7 +47,7 @@ interface Outcome {
   readonly errorKm: readonly number[];
 }
 
-async function runDetection({ say, stop, rules: path = SHIPPED_RULES }: BenchContext): Promise<BenchReport> {
+async function runDetection({ progress, stop, rules: path = SHIPPED_RULES }: BenchContext): Promise<BenchReport> {
   const rules = readRules(path);
   const outcomes: Outcome[] = [];
   for (const [kind, count] of PLAN) {
@@ -57,7 +57,7 @@ async function runDetection({ say, stop, rules: path = SHIPPED_RULES }: BenchCon
       stop.throwIfAborted();
       const outcome = measure(kind, outcomes.length + 1, rules);
       outcomes.push(outcome);
-      say(describe(outcome));
+      progress(describe(outcome));
     }
   }
   return report(outcomes);
@@ -119,8 +119,8 @@ function report(outcomes: readonly Outcome[]): BenchReport {
     },
     lines: [
       `${outcomes.length} scenarios: ${detected} of ${expected} quakes detected, ${falseAlerts} false alerts`,
-      `alert ${medianS.toFixed(2)} s after the fourth P arrival (median, bar ${TARGETS.medianS}), p95 ${p95S.toFixed(2)} s (bar ${TARGETS.p95S})`,
-      `epicentre ${errorKm.toFixed(1)} km off (median, bar ${TARGETS.errorKm})`,
+      `alert ${medianS.toFixed(2)} s after the fourth P arrival (median, target ${TARGETS.medianS}), p95 ${p95S.toFixed(2)} s (target ${TARGETS.p95S})`,
+      `epicentre ${errorKm.toFixed(1)} km off (median, target ${TARGETS.errorKm})`,
     ],
     problems: [
       ...(expected === detected ? [] : [`${expected - detected} quakes were missed`]),

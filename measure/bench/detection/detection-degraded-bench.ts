@@ -15,7 +15,7 @@ type CaseResult = ReturnType<typeof resultOf>;
 type FaultResult = CaseResult & { readonly magnitude_change: ReportValue; readonly lost: boolean };
 
 async function runDetectionDegraded(context: BenchContext): Promise<BenchReport> {
-  const { data, only = '', places, say, stop } = context;
+  const { data, only = '', places, progress, stop } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
   const { devices, quakes } = readNetworkFolder(data);
   const rules = readRules(context.rules ?? SHIPPED_RULES);
@@ -28,7 +28,7 @@ async function runDetectionDegraded(context: BenchContext): Promise<BenchReport>
     await setImmediate();
     stop.throwIfAborted();
     const score = scoreRecording(quake, replayRecording(build(), devices, rules), devices, placesFor(quake, places));
-    say(`${quake.recording} ${name}: ${formatRecordingScore(score)}`);
+    progress(`${quake.recording} ${name}: ${formatRecordingScore(score)}`);
     return resultOf(name, score);
   };
 

@@ -4,8 +4,6 @@ import { once } from 'node:events';
 import { z } from 'zod';
 import { distanceM } from '../../../core/geo/position.ts';
 import { readRecording } from '../../../firmware-sim/replay/recording.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import { parseManifest } from '../../../cli/fleet/manifests/parse-manifest.ts';
 import { readRules } from '../../../cli/rules-file.ts';
@@ -19,7 +17,7 @@ import { runProcess, startProcess } from '../../../runtime/process/running-proce
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { startPrivateIngest } from '../load/private-ingest.ts';
 import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readNetworkFolder, type RecordedQuake } from './network-folder.ts';
@@ -43,7 +41,7 @@ const summarySchema = z.object({
 type Summary = z.infer<typeof summarySchema>;
 
 async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
-  const { data, guard, folder, say, stop, durable } = context;
+  const { data, guard, folder, progress, stop, durable } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
   const network = readNetworkFolder(data);
   const rules = readRules(context.rules ?? SHIPPED_RULES);
@@ -76,10 +74,7 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
   await using cluster = await openBenchCluster({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'live') };
-  const database = openPostgres(
-    { url: stores.databaseUrl, name: 'bench', maxConnections: 1 },
-    createLogger('bench', 'silent'),
-  );
+  const database = connectBenchDatabase(stores.databaseUrl);
   const store = new Registry(database);
   await store.registerDevices(parseManifest(await readFile(manifest, 'utf8')));
   const version = await store.applyRules(rules);
@@ -96,7 +91,7 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   await client.open();
 
   const durationS = Math.ceil(leadS + AFTER_ORIGIN_S);
-  say(`replaying ${durationS} s of ${quake.recording}, M ${quake.magnitude}, in real time`);
+  progress(`replaying ${durationS} s of ${quake.recording}, M ${quake.magnitude}, in real time`);
   const running = await startProcess(
     {
       ...simulator,
@@ -163,7 +158,7 @@ function report(
       packs_accepted: summary.packs_accepted,
     },
     lines: [
-      `third device ${thirdS} s after the origin, alert at the subscriber ${alertS ?? '-'} s, ${afterThirdS ?? '-'} s later (bar ${TARGET_S})`,
+      `third device ${thirdS} s after the origin, alert at the subscriber ${alertS ?? '-'} s, ${afterThirdS ?? '-'} s later (target ${TARGET_S})`,
       `${summary.packs_accepted} of ${summary.packs_sent} packs accepted, ${falseAlerts} false alerts`,
     ],
     problems: [

@@ -17,7 +17,7 @@ const baselineSchema = z.object({
 });
 
 async function runDetectionReal(context: BenchContext): Promise<BenchReport> {
-  const { data, rules: file, places, say, stop } = context;
+  const { data, rules: file, places, progress, stop } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
   const { devices, quakes } = readNetworkFolder(data);
   const rules = readRules(file ?? SHIPPED_RULES);
@@ -34,7 +34,7 @@ async function runDetectionReal(context: BenchContext): Promise<BenchReport> {
         : baseline?.per_recording.find((one) => one.recording === quake.recording);
     const delayS = roundOrNull((score.alert_s_after_origin ?? NaN) - (reference?.alert_s_after_origin ?? NaN), 2);
     scores.push({ ...score, delay_s_against_sparse_rules: delayS });
-    say(`${quake.recording}: ${formatRecordingScore(score)}`);
+    progress(`${quake.recording}: ${formatRecordingScore(score)}`);
   }
   return reportRecordings(scores);
 }

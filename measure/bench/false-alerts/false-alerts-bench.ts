@@ -23,7 +23,7 @@ interface CaseResult {
 }
 
 async function runFalseAlerts({
-  say,
+  progress,
   stop,
   rules: path = SHIPPED_RULES,
   only = '',
@@ -39,7 +39,7 @@ async function runFalseAlerts({
     await checkStop();
     const alerts = countAlerts(runDisturbed(run, rules));
     cases.push({ name: run.name, alerts });
-    say(`${run.name.padEnd(70)} ${alerts === 0 ? 'no alert' : `${alerts} FALSE ALERTS`}`);
+    progress(`${run.name.padEnd(70)} ${alerts === 0 ? 'no alert' : `${alerts} FALSE ALERTS`}`);
   }
   const shifts: MagnitudeShift[] = [];
   for (const network of ['dense', 'sparse'] as const) {
@@ -50,7 +50,7 @@ async function runFalseAlerts({
   for (const { offsets, budget } of DAYS) {
     const name = `a day of ${offsets.length} sensors`;
     if (!name.includes(only)) continue;
-    say(`Simulating ${name}...`);
+    progress(`Simulating ${name}...`);
     days.push(await simulateDay(sitesAt(offsets), budget, rules, checkStop));
   }
   if (cases.length + shifts.length + days.length === 0) {

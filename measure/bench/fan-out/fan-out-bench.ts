@@ -55,14 +55,14 @@ async function measure(server: Server, source: AlertSource, stop: AbortSignal): 
   return { bytesPerSocket, burst, single };
 }
 
-async function runFanOut({ guard, folder, stop, say, durable }: BenchContext): Promise<BenchReport> {
+async function runFanOut({ guard, folder, stop, progress, durable }: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'fan-out');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   const client = openRedis({ url: redis.url, name: 'bench', manner: 'patient' }, createLogger('bench', 'silent'));
   try {
     const port = await findFreePort();
-    say(`${SOCKETS} sockets on the broadcaster`);
+    progress(`${SOCKETS} sockets on the broadcaster`);
     let ours: Measurement;
     {
       await using broadcaster = await startPrivateService({
@@ -80,7 +80,7 @@ async function runFanOut({ guard, folder, stop, say, durable }: BenchContext): P
       const message = JSON.stringify({ type: 'subscribe', filters: SOURCE_FILTERS });
       ours = await measure({ port, pid: broadcaster.pid, message }, new AlertSource(client, 'fan-out'), stop);
     }
-    say(`${SOCKETS} sockets on a loop over ws`);
+    progress(`${SOCKETS} sockets on a loop over ws`);
     const wsPort = await findFreePort();
     const running = await startProcess(
       {
@@ -131,9 +131,9 @@ function report(ours: Measurement, theirs: Measurement): BenchReport {
     },
     lines: [
       `delivered        ${delivered} of ${expected}`,
-      `bursts of ${BURST}      ${cost(ours.burst)} a delivery, ws ${cost(theirs.burst)}: ${burstRatio.toFixed(3)} (bar ${TARGETS.burst})`,
-      `single alerts    ${cost(ours.single)} a delivery, ws ${cost(theirs.single)}: ${singleRatio.toFixed(3)} (bar ${TARGETS.single})`,
-      `the last client  has a single alert within ${p99Ms.toFixed(0)} ms (p99, bar ${TARGETS.withinMs}), of ws ${p99Of(theirs.single).toFixed(0)} ms`,
+      `bursts of ${BURST}      ${cost(ours.burst)} a delivery, ws ${cost(theirs.burst)}: ${burstRatio.toFixed(3)} (target ${TARGETS.burst})`,
+      `single alerts    ${cost(ours.single)} a delivery, ws ${cost(theirs.single)}: ${singleRatio.toFixed(3)} (target ${TARGETS.single})`,
+      `the last client  has a single alert within ${p99Ms.toFixed(0)} ms (p99, target ${TARGETS.withinMs}), of ws ${p99Of(theirs.single).toFixed(0)} ms`,
       `an idle socket   ${Math.round(ours.bytesPerSocket)} bytes of the server's memory, of ws ${Math.round(theirs.bytesPerSocket)}`,
     ],
     problems: [

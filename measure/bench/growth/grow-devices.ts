@@ -3,15 +3,13 @@ import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { BenchContext } from '../bench.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { FleetRounds } from '../unit-cost/fleet-rounds.ts';
@@ -43,16 +41,19 @@ const RULE = ruleSchema.parse({
 });
 
 /** Measures CPU time per message, from ingest to storage and rule evaluation, for growing fleet sizes. */
-export async function measureDeviceScaling({ folder, guard, stop, say, durable }: BenchContext): Promise<ScalingCurve> {
+export async function measureDeviceScaling({
+  folder,
+  guard,
+  stop,
+  progress,
+  durable,
+}: BenchContext): Promise<ScalingCurve> {
   const own = join(folder, 'devices');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
   await using cluster = await openBenchCluster({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'devices') };
-  const database = openPostgres(
-    { url: stores.databaseUrl, name: 'bench', maxConnections: 1 },
-    createLogger('bench', 'silent'),
-  );
+  const database = connectBenchDatabase(stores.databaseUrl);
   try {
     const all = createBenchFleet(MAX_DEVICES);
     await using worker = await startPrivateService({ name: 'worker', stores, folder: own, guard });
@@ -69,7 +70,7 @@ export async function measureDeviceScaling({ folder, guard, stop, say, durable }
     const points: CurvePoint[] = [];
     let known = 0;
     for (const { count, perS, messages } of FLEETS) {
-      say(`${count} devices`);
+      progress(`${count} devices`);
       const added = all.slice(known, count);
       await untilProjected(redis.client, await register(database, added, stop), stop);
       await rounds.measureEndToEnd({
@@ -83,7 +84,7 @@ export async function measureDeviceScaling({ folder, guard, stop, say, durable }
       const devices = added.filter((_, index) => index % every === 0);
       const packs = Math.floor(messages / devices.length);
       const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices, packs, perS });
-      say(COMPONENTS.map((part) => `${part} ${usPerPack[part].toFixed(0)}`).join(', '));
+      progress(COMPONENTS.map((part) => `${part} ${usPerPack[part].toFixed(0)}`).join(', '));
       points.push({ count, cost: COMPONENTS.reduce((sum, part) => sum + usPerPack[part], 0) });
     }
     const common = { name: 'devices', costOf: 'a message of ten readings', by: 'devices', unit: 'µs' } as const;

@@ -34,7 +34,7 @@ const SPACING_MS = 2000;
 
 /** Measures the cost of reading one device-day and of storing a reading as the table grows. */
 export async function measureHistoryScaling(maxRows: number, context: BenchContext): Promise<readonly ScalingCurve[]> {
-  const { folder, guard, stop, say, durable } = context;
+  const { folder, guard, stop, progress, durable } = context;
   const own = join(folder, 'history');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
@@ -53,7 +53,7 @@ export async function measureHistoryScaling(maxRows: number, context: BenchConte
     const storing: CurvePoint[] = [];
     const failures: string[] = [];
     for (let rows = MIN_ROWS, written = 0; rows <= maxRows; rows *= 10) {
-      say(`${rows} stored readings`);
+      progress(`${rows} stored readings`);
       const known = devices.slice(0, rows / MIN_ROWS);
       const history = await writeHistory(database, known.slice(written), { readings: READINGS_OF_DEVICE, days: DAYS });
       written = known.length;

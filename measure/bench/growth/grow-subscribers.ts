@@ -26,7 +26,7 @@ export async function measureSubscriberScaling({
   folder,
   guard,
   stop,
-  say,
+  progress,
   durable,
 }: BenchContext): Promise<ScalingCurve> {
   const own = join(folder, 'subscribers');
@@ -53,7 +53,7 @@ export async function measureSubscriberScaling({
     const problems: string[] = [];
     for (const plan of PLANS) {
       const { sockets } = plan;
-      say(`${sockets} subscribers`);
+      progress(`${sockets} subscribers`);
       await using subscribers = await SubscriberThread.open({ port, sockets, message });
       await subscribers.untilLive(sockets, LIVE_WITHIN_MS);
       await delay(SETTLE_MS, undefined, { signal: stop });

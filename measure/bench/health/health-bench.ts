@@ -4,12 +4,11 @@ import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealth } from '../../../control/system/health/present.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { endPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HEALTH_CHECK_INTERVAL_MS } from '../../../services/notifier/service.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { readCpuMs } from '../process-cost.ts';
 import { createInstallation, DEVICES, refreshLiveState, RULES } from './large-installation.ts';
@@ -40,7 +39,7 @@ async function runHealthBench(context: BenchContext): Promise<BenchReport> {
   await using server = await openPrivateRedis(folder, 'everysec', context.guard);
   await using cluster = await openBenchCluster(context);
   const url = await createBenchDatabase(cluster, 'health');
-  const database = openPostgres({ url, name: 'bench', maxConnections: 1 }, createLogger('bench', 'silent'));
+  const database = connectBenchDatabase(url);
   const stores = { database, redis: server.client };
   try {
     await createInstallation(stores);
@@ -75,7 +74,7 @@ async function runHealthBench(context: BenchContext): Promise<BenchReport> {
         percent,
       },
       lines: [
-        `${DEVICES} devices, ${RULES} rules: a check costs ${steadyMs} ms of processor time, ${percent.toFixed(2)} % of a core`,
+        `${DEVICES} devices, ${RULES} rules: a check costs ${steadyMs} ms of CPU time, ${percent.toFixed(2)} % of a core`,
         `after a change of the registry ${changedMs} ms; the first check ${firstMs} ms`,
       ],
       problems: [
@@ -91,7 +90,6 @@ async function runHealthBench(context: BenchContext): Promise<BenchReport> {
 
 export const healthBench: Bench = {
   name: 'health',
-  description:
-    'processor time of the health model with 10,000 devices and 1,000 rules, in the service, Redis and PostgreSQL',
+  description: 'CPU time of the health model with 10,000 devices and 1,000 rules, in the service, Redis and PostgreSQL',
   run: runHealthBench,
 };

@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { build, type Histogram } from 'hdr-histogram-js';
+import type { Histogram } from 'hdr-histogram-js';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import type { BenchContext } from '../bench.ts';
 import { openPrivateRedis, type Fsync, type PrivateRedis } from '../private-redis.ts';
@@ -10,6 +10,7 @@ import { startPrivateIngest, type PrivateIngest } from '../load/private-ingest.t
 import { signRequests } from '../load/sign-requests.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
 import { costSince, medianCost, readIngestCpuMs, type CostedPids, type MessageCost } from './message-cost.ts';
+import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 export interface LoadPlan {
   readonly devices: readonly FleetDevice[];
@@ -22,7 +23,7 @@ export interface LoadWindow {
   readonly warmUpMs: number;
   readonly windowMs: number;
   /** Upper bound on the request rate, used to pre-sign enough requests; running out fails the run. */
-  readonly mostPerS: number;
+  readonly maxPerS: number;
 }
 
 /** Results aggregated over all windows. */
@@ -47,7 +48,7 @@ export class BenchedIngest implements AsyncDisposable {
   readonly #stop: AbortSignal;
   readonly #redis: PrivateRedis;
   readonly #ingest: PrivateIngest;
-  readonly #latencyUs: Histogram = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
+  readonly #latencyUs: Histogram = createHistogram();
   readonly #failures = new Map<string, number>();
   readonly #windowsPerS: number[] = [];
   readonly #pids: CostedPids;
@@ -79,11 +80,11 @@ export class BenchedIngest implements AsyncDisposable {
   }
 
   /** Pre-signs one window's requests. They carry the current time, so they must be sent soon. */
-  sign({ warmUpMs, windowMs, mostPerS }: LoadWindow): Promise<Buffer[][]> {
+  sign({ warmUpMs, windowMs, maxPerS }: LoadWindow): Promise<Buffer[][]> {
     const { devices, connections } = this.#plan;
     return signRequests(devices, {
       connections,
-      requests: Math.ceil((mostPerS * (warmUpMs + windowMs)) / 1000 / connections),
+      requests: Math.ceil((maxPerS * (warmUpMs + windowMs)) / 1000 / connections),
       host: `127.0.0.1:${this.#ingest.port}`,
       stop: this.#stop,
     });

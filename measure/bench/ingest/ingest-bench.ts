@@ -25,7 +25,7 @@ const VERIFY_SAMPLE_MS = 500;
 const MAX_PER_EVENT_LOOP = 45_000;
 
 async function runIngestBench(context: BenchContext): Promise<BenchReport> {
-  const { stop, say } = context;
+  const { stop, progress } = context;
   const config = loadBenchedConfig();
   const devices = createBenchFleet(DEVICES);
   const [first] = devices;
@@ -36,14 +36,14 @@ async function runIngestBench(context: BenchContext): Promise<BenchReport> {
   await using everysec = await BenchedIngest.open('everysec', plan, context);
   await using always = await BenchedIngest.open('always', plan, context);
   for (let round = 1; round <= ROUNDS; round += 1) {
-    say(
+    progress(
       `round ${round} of ${ROUNDS}: verifying on one core, then appendfsync everysec and always, ${WINDOW_MS / 1000} s each`,
     );
     for (const benched of round % 2 === 0 ? [always, everysec] : [everysec, always]) {
       const window = {
         warmUpMs: round === 1 ? WARM_UP_MS : LATER_WARM_UP_MS,
         windowMs: WINDOW_MS,
-        mostPerS: Math.min(MAX_PER_EVENT_LOOP, verifyRate.highestPerS * config.verify.threads),
+        maxPerS: Math.min(MAX_PER_EVENT_LOOP, verifyRate.highestPerS * config.verify.threads),
       };
       const requests = await benched.sign(window);
       stop.throwIfAborted();

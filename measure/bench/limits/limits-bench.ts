@@ -1,5 +1,7 @@
+import { Worker } from 'node:worker_threads';
+import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, extname } from 'node:path';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { randomBytes } from 'node:crypto';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
@@ -10,7 +12,7 @@ import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
 import { PacedLoad } from '../load/paced-load.ts';
-import { startFlood } from './start-flood.ts';
+import type { FloodOptions, FloodResult } from './flood.ts';
 
 const HONEST_DEVICES = 300;
 const HONEST_CONNECTIONS = 100;
@@ -27,7 +29,7 @@ function corruptRequest(request: Buffer, index: number): Buffer {
   return Buffer.from(index % 2 === 0 ? wrong : wrong.replace(/X-API-Key: \S+/, `X-API-Key: ${apiKey}`), 'latin1');
 }
 
-async function runLimitsBench({ guard, folder, stop, say }: BenchContext): Promise<BenchReport> {
+async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): Promise<BenchReport> {
   const config = loadBenchedConfig();
   const devices = createBenchFleet(HONEST_DEVICES + 1);
   const honest = devices.slice(0, HONEST_DEVICES);
@@ -39,7 +41,7 @@ async function runLimitsBench({ guard, folder, stop, say }: BenchContext): Promi
   await using ingest = await startPrivateIngest(redis.url, redisFolder, guard);
   const host = `127.0.0.1:${ingest.port}`;
   const perConnection = (HONEST_PER_S * DURATION_S) / HONEST_CONNECTIONS;
-  say(`signing ${HONEST_PER_S * DURATION_S} requests`);
+  progress(`signing ${HONEST_PER_S * DURATION_S} requests`);
   const requests = await signRequests(honest, { connections: HONEST_CONNECTIONS, requests: perConnection, host, stop });
   const [floodRequests = []] = await signRequests(devices.slice(HONEST_DEVICES), {
     connections: 1,
@@ -47,7 +49,9 @@ async function runLimitsBench({ guard, folder, stop, say }: BenchContext): Promi
     host,
     stop,
   });
-  say(`${HONEST_PER_S} honest requests a second for ${DURATION_S} s, and a flood on ${FLOOD_CONNECTIONS} connections`);
+  progress(
+    `${HONEST_PER_S} honest requests a second for ${DURATION_S} s, and a flood on ${FLOOD_CONNECTIONS} connections`,
+  );
   await using flood = await startFlood({
     port: ingest.port,
     requests: floodRequests.map(corruptRequest),
@@ -68,7 +72,7 @@ async function runLimitsBench({ guard, folder, stop, say }: BenchContext): Promi
       fsync_longest_ms: longestFsyncMs,
     },
     lines: [
-      `honest   ${load.accepted} of ${load.due} accepted, p99 ${load.p99Ms.toFixed(1)} ms (bar ${TARGETS.p99Ms})`,
+      `honest   ${load.accepted} of ${load.due} accepted, p99 ${load.p99Ms.toFixed(1)} ms (target ${TARGETS.p99Ms})`,
       `flood    ${Math.round(flooded.perS)} requests/s, answered ${statuses}`,
       `disk     the longest sync of the log, warm-up included: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
     ],
@@ -88,3 +92,24 @@ export const limitsBench: Bench = {
   description: 'legitimate devices during a flood of bad signatures and unknown API keys',
   run: runLimitsBench,
 };
+
+interface RunningFlood extends AsyncDisposable {
+  readonly stop: () => Promise<FloodResult>;
+}
+
+/** Resolves when the flood has connected. */
+async function startFlood(options: FloodOptions): Promise<RunningFlood> {
+  const file = new URL(`./flood-thread${extname(import.meta.url)}`, import.meta.url);
+  const thread = new Worker(file, { workerData: options });
+  await once(thread, 'message');
+  return {
+    stop: async () => {
+      const result = new Promise<FloodResult>((resolve) => thread.once('message', resolve));
+      thread.postMessage('stop');
+      return await result;
+    },
+    [Symbol.asyncDispose]: async () => {
+      await thread.terminate();
+    },
+  };
+}

@@ -1,9 +1,10 @@
-import { build, type Histogram } from 'hdr-histogram-js';
+import type { Histogram } from 'hdr-histogram-js';
 import { canBindLocalAddress, localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { parseReply } from '../../../firmware-sim/transport/parse-reply.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { LoadConnection } from './load-connection.ts';
 import type { HttpReply } from './reply-reader.ts';
+import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 export interface ClosedLoopOptions {
   readonly port: number;
@@ -31,7 +32,7 @@ const LAST_REPLY_DEADLINE_MS = 10_000;
 export class ClosedLoop {
   readonly #options: ClosedLoopOptions;
   readonly #connections: readonly LoadConnection[];
-  readonly #latencyUs: Histogram = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
+  readonly #latencyUs: Histogram = createHistogram();
   readonly #failures = new Map<string, number>();
   #windowFromMs = 0;
   #windowToMs = 0;

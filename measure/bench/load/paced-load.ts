@@ -1,7 +1,7 @@
-import { build } from 'hdr-histogram-js';
 import { setTimeout as delay } from 'node:timers/promises';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { LoadConnection } from './load-connection.ts';
+import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 export interface PacedLoadOptions {
   readonly port: number;
@@ -36,7 +36,7 @@ const LAST_REPLY_MS = 2000;
 /** Open-loop load: each request has a scheduled time, and any delay counts towards its latency. */
 export class PacedLoad {
   readonly #options: PacedLoadOptions;
-  readonly #latencyUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
+  readonly #latencyUs = createHistogram();
   readonly #refused = new Map<number, number>();
   #accepted = 0;
 

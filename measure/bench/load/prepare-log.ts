@@ -7,6 +7,7 @@ import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { apiKeyRegistration, keyRegistration } from '../../../tests/support/registrations.ts';
 import { ProjectionWrite, type Triple } from '../../../services/worker/project/projection-write.ts';
 import { BENCH_METRIC, BENCH_UNIT } from './bench-fleet.ts';
+import { uncompressedPoint } from '../../../firmware-sim/fleet/manifest.ts';
 
 const ALWAYS_VALID = { not_before_ms: null, not_after_ms: null, revoked_at_ms: null };
 const REGISTRY_VERSION = '1';
@@ -39,8 +40,7 @@ export async function projectFleet(redis: Redis, devices: readonly FleetDevice[]
 }
 
 function deviceRecord({ id, site, owner, lat, lon, key }: FleetDevice): DeviceRecordJson {
-  const { x, y } = key.private_key;
-  const point = Buffer.concat([Buffer.of(4), Buffer.from(x, 'base64url'), Buffer.from(y, 'base64url')]);
+  const point = uncompressedPoint(key.private_key);
   const { publicKey, thumbprint } = keyRegistration(id, key.id, point);
   return {
     id,

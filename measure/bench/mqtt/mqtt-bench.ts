@@ -62,22 +62,22 @@ async function loadHttp(
   devices: readonly FleetDevice[],
   port: number,
   readMs: () => Readonly<Record<string, number>>,
-  { say, stop }: Pick<BenchContext, 'say' | 'stop'>,
+  { progress, stop }: Pick<BenchContext, 'progress' | 'stop'>,
 ): Promise<LoadResult & { readonly cost: CpuCostByComponent }> {
-  say('signing requests for HTTP');
+  progress('signing requests for HTTP');
   const requests = await signRequests(devices, {
     connections: HTTP_CONNECTIONS,
     requests: Math.ceil((MAX_PER_S.http * (WARM_UP_MS + WINDOW_MS)) / 1000 / HTTP_CONNECTIONS),
     host: `127.0.0.1:${port}`,
     stop,
   });
-  say(`HTTP: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
+  progress(`HTTP: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
   const costOf = startCpuMeter(readMs);
   const result = await new ClosedLoop({ port, requests, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop }).run();
   return { ...result, cost: costOf(result.accepted) };
 }
 
-async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise<BenchReport> {
+async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Promise<BenchReport> {
   const config = loadBenchedConfig();
   const devices = createBenchFleet(DEVICES);
   const own = join(folder, 'mqtt');
@@ -95,12 +95,12 @@ async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise
   const seconds = (WARM_UP_MS + WINDOW_MS) / 1000;
   const pids = { ingest: ingest.pid, redis: await readRedisInfo(redis.client, 'process_id') };
 
-  const http = await loadHttp(devices, ingest.port, () => readIngestCpuMs(pids), { say, stop });
+  const http = await loadHttp(devices, ingest.port, () => readIngestCpuMs(pids), { progress, stop });
   const entriesOfHttp = await countEntries(redis.client, config.shardCount);
 
-  say('signing packs for MQTT');
+  progress('signing packs for MQTT');
   const envelopes = await signForMqtt(devices, Math.ceil((MAX_PER_S.mqtt * seconds) / CLIENTS));
-  say(`MQTT: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
+  progress(`MQTT: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
   const costOf = startCpuMeter(() => ({ ...readIngestCpuMs(pids), broker: readCpuMs(broker.process.pid) }));
   const mqtt = await new ReceiptLoad({
     ...{ url: broker.url, envelopes, maxInFlight: MAX_IN_FLIGHT, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop },
@@ -118,9 +118,9 @@ async function runMqttBench({ guard, folder, stop, say }: BenchContext): Promise
       us_per_message_http: http.cost,
     },
     lines: [
-      `MQTT   ${Math.round(mqtt.acceptedPerS)} packs/s from publish to receipt (bar ${TARGETS.perS})`,
-      `HTTP   ${Math.round(http.acceptedPerS)} packs/s; MQTT reaches ${ratio.toFixed(2)} of it (bar ${TARGETS.ratio})`,
-      `processor time of a message, us: ${formatCpuCost(cost)}`,
+      `MQTT   ${Math.round(mqtt.acceptedPerS)} packs/s from publish to receipt (target ${TARGETS.perS})`,
+      `HTTP   ${Math.round(http.acceptedPerS)} packs/s; MQTT reaches ${ratio.toFixed(2)} of it (target ${TARGETS.ratio})`,
+      `CPU time of a message, us: ${formatCpuCost(cost)}`,
       `the same over HTTP: ${formatCpuCost(http.cost)}`,
     ],
     problems: [

@@ -26,9 +26,9 @@ const ATTEMPTS = 5;
 export async function findMaxThroughput(
   parts: LoadStepContext,
   plan: RampPlan,
-  say: (line: string) => void,
+  progress: (line: string) => void,
 ): Promise<MaxThroughput> {
-  const print = (stretch: LoadStepResult, seconds: number): void => say(describe(stretch, seconds));
+  const print = (stretch: LoadStepResult, seconds: number): void => progress(describe(stretch, seconds));
   let networks = plan.firstNetworks;
   let firstLimit: Bottleneck | undefined;
   for (let next = networks; firstLimit === undefined && next <= plan.maxNetworks;) {

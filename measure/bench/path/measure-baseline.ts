@@ -11,6 +11,7 @@ import type { BenchContext } from '../bench.ts';
 import { openBenchCluster } from '../private-database.ts';
 import { SensorLoad } from './sensor-load.ts';
 import { MAX_NETWORKS, type PlacedSensor } from './sensor-networks.ts';
+import { uncompressedPoint } from '../../../firmware-sim/fleet/manifest.ts';
 
 /** Initial load, meant to saturate the baseline; doubled for as long as the baseline keeps up. */
 const FIRST_NETWORKS = 24;
@@ -78,12 +79,6 @@ async function writeKeys(database: pg.Client, devices: readonly FleetDevice[]): 
   await database.query('CREATE TABLE devices (id text PRIMARY KEY, public_key bytea NOT NULL)');
   await database.query('INSERT INTO devices SELECT * FROM unnest($1::text[], $2::bytea[])', [
     devices.map(({ id }) => id),
-    devices.map(
-      ({
-        key: {
-          private_key: { x, y },
-        },
-      }) => Buffer.concat([Buffer.of(4), Buffer.from(x, 'base64url'), Buffer.from(y, 'base64url')]),
-    ),
+    devices.map(({ key }) => uncompressedPoint(key.private_key)),
   ]);
 }

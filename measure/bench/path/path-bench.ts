@@ -20,11 +20,11 @@ const STORED_WITHIN_MS = 60_000;
 const POLL_INTERVAL_MS = 500;
 
 async function runPathBench(context: BenchContext): Promise<BenchReport> {
-  const { say, stop } = context;
+  const { progress, stop } = context;
   const folder = join(context.folder, 'path');
   await mkdir(folder);
   const sensors = placeSensors(MAX_NETWORKS);
-  say(`${sensors.length} accelerometers of 31 samples a second; registering them`);
+  progress(`${sensors.length} accelerometers of 31 samples a second; registering them`);
   const measured = await withPathPlatform(sensors, { ...context, folder }, async (platform) => {
     const { redis, ingestPort, times } = platform;
     const load = new SensorLoad(ingestPort, sensors);
@@ -35,15 +35,15 @@ async function runPathBench(context: BenchContext): Promise<BenchReport> {
     try {
       const parts = { load, lags, times, stop };
       await holdLoad(parts, WARM_UP.networks, WARM_UP.seconds);
-      const { held, firstLimit } = await findMaxThroughput(parts, PLAN, say);
-      const overload = await overloadFor(parts, held.networks * OVERLOAD.factor, { platform, alerts, say });
+      const { held, firstLimit } = await findMaxThroughput(parts, PLAN, progress);
+      const overload = await overloadFor(parts, held.networks * OVERLOAD.factor, { platform, alerts, progress });
       return { held, firstLimit, overload };
     } finally {
       ended.abort();
       await running;
     }
   });
-  say('the same load against the naive baseline');
+  progress('the same load against the naive baseline');
   return reportPath({ ...measured, obviousPerS: await measureNaiveBaseline(sensors, { ...context, folder }) });
 }
 
@@ -54,16 +54,16 @@ async function overloadFor(
   {
     platform,
     alerts,
-    say,
-  }: { readonly platform: PathPlatform; readonly alerts: AlertLatencyMonitor } & Pick<BenchContext, 'say'>,
+    progress,
+  }: { readonly platform: PathPlatform; readonly alerts: AlertLatencyMonitor } & Pick<BenchContext, 'progress'>,
 ): Promise<OverloadResult> {
   const { load } = parts;
-  say(`twice as many accelerometers for ${OVERLOAD.seconds} s`);
+  progress(`twice as many accelerometers for ${OVERLOAD.seconds} s`);
   const sinceMs = Date.now();
   const stretch = await holdLoad(parts, networks, OVERLOAD.seconds);
   await load.settle();
   const latenciesMs = await alerts.latenciesMs(platform.redis.client, sinceMs, (id) => load.acknowledgementsOf(id));
-  say('waiting until everything that was acknowledged is stored');
+  progress('waiting until everything that was acknowledged is stored');
   const deadlineMs = performance.now() + STORED_WITHIN_MS;
   let stored = await platform.countStored();
   while (stored < load.accepted && performance.now() < deadlineMs) {

@@ -1,13 +1,11 @@
 import { join } from 'node:path';
 import { readRules } from '../../../cli/rules-file.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { BenchContext } from '../bench.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { startPrivateIngest } from '../load/private-ingest.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
+import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis, type PrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
@@ -34,10 +32,7 @@ export async function withPathPlatform<T>(
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   await using cluster = await openBenchCluster({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'path') };
-  const database = openPostgres(
-    { url: stores.databaseUrl, name: 'bench', maxConnections: 1 },
-    createLogger('bench', 'silent'),
-  );
+  const database = connectBenchDatabase(stores.databaseUrl);
   try {
     const devices = sensors.map(({ device }) => device);
     const version = await registerFleet(database, devices, readRules(RULES), stop);

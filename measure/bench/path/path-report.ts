@@ -45,11 +45,11 @@ export function reportPath({ held, firstLimit, overload, obviousPerS }: Measured
       ratio_to_obvious: round(held.readingsPerS / obviousPerS, 1),
     },
     lines: [
-      `${Math.round(held.readingsPerS)} readings/s through everything (bar ${TARGETS.readingsPerS}); with more, ${firstLimit ?? 'the load'} falls behind first`,
+      `${Math.round(held.readingsPerS)} readings/s through everything (target ${TARGETS.readingsPerS}); with more, ${firstLimit ?? 'the load'} falls behind first`,
       `microseconds of processor a reading: ${PROCESSES.map((name) => `${name} ${us[name]}`).join(', ')}`,
       `other programs had ${held.coresElsewhere.toFixed(2)} processors meanwhile, and ${stretch.coresElsewhere.toFixed(2)} later: only a quiet machine tells what it can do`,
       `detection ${held.detectLagS.toFixed(2)} s behind at most, storing ${held.storeLagS.toFixed(2)} s`,
-      `twice as many: ${Math.round(stretch.readingsPerS)} accepted, detection ${stretch.detectLagS.toFixed(2)} s behind at most (bar ${TARGETS.detectLagS}), storing ${stretch.storeLagS.toFixed(1)} s`,
+      `twice as many: ${Math.round(stretch.readingsPerS)} accepted, detection ${stretch.detectLagS.toFixed(2)} s behind at most (target ${TARGETS.detectLagS}), storing ${stretch.storeLagS.toFixed(1)} s`,
       `${latenciesMs.length} alerts meanwhile, p99 ${p99Ms?.toFixed(0) ?? '-'} ms after the acknowledgement of what caused them; ${lost} readings lost`,
       `Fastify, @noble/curves and an INSERT for each reading store ${Math.round(obviousPerS)}/s: ${(held.readingsPerS / obviousPerS).toFixed(0)} times less`,
     ],

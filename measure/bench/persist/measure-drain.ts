@@ -41,7 +41,7 @@ const COPIES = 5;
 export async function measureDrain(
   plan: LogPlan,
   cluster: TemporaryPostgres,
-  { folder, guard, stop, say, durable }: BenchContext,
+  { folder, guard, stop, progress, durable }: BenchContext,
 ): Promise<DrainMeasurement> {
   const name = 'drain';
   const own = await mkdtemp(join(folder, `${name}-`));
@@ -49,7 +49,7 @@ export async function measureDrain(
   const rows = plan.devices * plan.entriesPerDevice * plan.readingsPerEntry;
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   await initShardStreams(redis.client, plan.shardCount);
-  say(`${plan.readingsPerEntry} readings an entry: filling the log with ${rows}`);
+  progress(`${plan.readingsPerEntry} readings an entry: filling the log with ${rows}`);
   await fillLogs(redis.client, plan);
   stop.throwIfAborted();
   const pool = new pg.Pool({ connectionString: databaseUrl });
@@ -71,7 +71,7 @@ export async function measureDrain(
       bench: readCpuMs(process.pid),
     }));
   }
-  say(`${plan.readingsPerEntry} readings an entry: copying the same rows`);
+  progress(`${plan.readingsPerEntry} readings an entry: copying the same rows`);
   const copied = await copySame(databaseUrl);
   await dropBenchDatabase(cluster, name);
   return { rows, ...drain, ...copied };

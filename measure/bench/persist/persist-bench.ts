@@ -15,7 +15,7 @@ async function runPersistBench(context: BenchContext): Promise<BenchReport> {
     const plan = { devices: DEVICES, shardCount: DEFAULT_SHARD_COUNT, readingsPerEntry, entriesPerDevice };
     const drains: DrainMeasurement[] = [];
     while (drains.length < ROUNDS) {
-      context.say(`round ${drains.length + 1} of ${ROUNDS}`);
+      context.progress(`round ${drains.length + 1} of ${ROUNDS}`);
       drains.push(await measureDrain(plan, cluster, context));
     }
     return drains;
@@ -36,11 +36,11 @@ async function runPersistBench(context: BenchContext): Promise<BenchReport> {
       us_per_row_single: single.cost,
     },
     lines: [
-      `10 readings an entry   ${Math.round(packed.rowsPerS)} rows/s, ${ratio.toFixed(2)} of COPY (bar ${TARGET_RATIO})`,
+      `10 readings an entry   ${Math.round(packed.rowsPerS)} rows/s, ${ratio.toFixed(2)} of COPY (target ${TARGET_RATIO})`,
       `round by round: ${rounds.map((round) => ratioOf(round).toFixed(3)).join(', ')}`,
       `1 reading an entry     ${Math.round(single.rowsPerS)} rows/s, ${ratioSingle.toFixed(2)} of COPY`,
       `COPY                   ${Math.round(packed.copyPerS)} rows/s into a table without an index`,
-      `processor time of a row, us: ${formatCpuCost(packed.cost)}`,
+      `CPU time of a row, us: ${formatCpuCost(packed.cost)}`,
       `the same with 1 an entry: ${formatCpuCost(single.cost)}`,
     ],
     problems: [

@@ -1,4 +1,4 @@
-import { build, type Histogram } from 'hdr-histogram-js';
+import type { Histogram } from 'hdr-histogram-js';
 import type { Pool } from 'pg';
 import type { RequestChoice } from '../../../contracts/api/security.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
@@ -12,6 +12,7 @@ import { storeRequests } from '../../../platform/postgres/request-store.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { writeRequests } from './write-requests.ts';
+import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 const REQUESTS = 10_000_000;
 const DAYS = 30;
@@ -37,21 +38,21 @@ const SEARCHES: Readonly<Record<string, RequestChoice>> = {
   'an account and a rare route': { who: 'operator:person-7', route: '/v1/rare' },
 };
 
-async function runRequestsBench({ guard, stop, say, durable }: BenchContext): Promise<BenchReport> {
+async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<BenchReport> {
   await using cluster = await openBenchCluster({ guard, durable });
   const url = await createBenchDatabase(cluster, 'requests');
   const database = openPostgres({ url, name: 'bench', maxConnections: 3 }, createLogger('bench', 'silent'));
   try {
-    say(`writing ${REQUESTS} requests of ${DAYS} days`);
+    progress(`writing ${REQUESTS} requests of ${DAYS} days`);
     const written = await writeRequests(database, { requests: REQUESTS, days: DAYS }, stop);
     const slowest = new Map<string, number>();
-    say('the searches of the page');
+    progress('the searches of the page');
     for (const [name, choice] of Object.entries(SEARCHES)) {
       const search = async () => await listRequests({ database }, ACTOR, { ...choice, limit: PAGE });
       slowest.set(name, await measure(search, stop));
     }
     slowest.set('the page Security', await measure(async () => await describeSecurity({ database }, ACTOR), stop));
-    say('dropping days while requests are stored and searched');
+    progress('dropping days while requests are stored and searched');
     const waits = await dropDays(database, stop);
     return report(written, slowest, waits);
   } finally {
@@ -74,7 +75,7 @@ async function measure(query: () => Promise<Outcome<unknown>>, stop: AbortSignal
 
 /** Drops daily partitions and returns the latencies of concurrent reads and writes. */
 async function dropDays(database: Pool, stop: AbortSignal): Promise<Histogram> {
-  const waitsUs = build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
+  const waitsUs = createHistogram();
   let isDropping = true;
   const use = async (work: () => Promise<unknown>): Promise<void> => {
     while (isDropping) {
@@ -114,9 +115,9 @@ function report(written: number, slowest: ReadonlyMap<string, number>, waitsUs: 
     },
     lines: [
       ...[...slowest].map(
-        ([name, ms]) => `${name.padEnd(28)} at most ${ms.toFixed(1)} ms of ${RUNS} (bar ${TARGET_MS})`,
+        ([name, ms]) => `${name.padEnd(28)} at most ${ms.toFixed(1)} ms of ${RUNS} (target ${TARGET_MS})`,
       ),
-      `dropping ${DAYS / 2} days          ${waitsUs.totalCount} others waited at most ${longestMs.toFixed(1)} ms (bar ${TARGET_MS})`,
+      `dropping ${DAYS / 2} days          ${waitsUs.totalCount} others waited at most ${longestMs.toFixed(1)} ms (target ${TARGET_MS})`,
     ],
     problems: [
       ...slow.map(([name, ms]) => `${name} takes ${ms.toFixed(0)} ms`),

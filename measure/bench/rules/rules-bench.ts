@@ -8,7 +8,7 @@ const MANY = 1000;
 const ROUNDS = 7;
 const MAX_COST_RATIO = 1.5;
 
-function runRulesBench({ stop, say }: BenchContext): Promise<BenchReport> {
+function runRulesBench({ stop, progress }: BenchContext): Promise<BenchReport> {
   const [few, many]: [number[], number[]] = [[], []];
   let problem: string | undefined;
   for (let round = 0; round < ROUNDS; round += 1) {
@@ -19,7 +19,7 @@ function runRulesBench({ stop, say }: BenchContext): Promise<BenchReport> {
     }
     few.push(withFew.perReadingUs);
     many.push(withMany.perReadingUs);
-    say(
+    progress(
       `round ${round + 1} of ${ROUNDS}: ${withFew.perReadingUs.toFixed(2)} and ${withMany.perReadingUs.toFixed(2)} us`,
     );
   }
@@ -35,7 +35,7 @@ function runRulesBench({ stop, say }: BenchContext): Promise<BenchReport> {
     lines: [
       `${DEVICES} devices, two rules apply to each reading`,
       `${FEW} rules     ${median(few).toFixed(2)} us a reading`,
-      `${MANY} rules   ${median(many).toFixed(2)} us a reading, ${ratio.toFixed(2)} times as much (bar ${MAX_COST_RATIO})`,
+      `${MANY} rules   ${median(many).toFixed(2)} us a reading, ${ratio.toFixed(2)} times as much (target ${MAX_COST_RATIO})`,
     ],
     problems: [
       ...(problem === undefined ? [] : [problem]),

@@ -36,7 +36,7 @@ const REFERENCE_MS = 2000;
 const RULES = 'deploy/rules/earthquake-dense.json';
 
 async function runUnitCost(context: BenchContext): Promise<BenchReport> {
-  const { guard, folder, stop, say, durable } = context;
+  const { guard, folder, stop, progress, durable } = context;
   const own = join(folder, 'unit-cost');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
@@ -47,7 +47,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
   const log = createLogger('bench', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
   try {
-    say(`${DEVICES} devices: making their keys and registering them`);
+    progress(`${DEVICES} devices: making their keys and registering them`);
     const all = createBenchFleet(DEVICES + WARM_UP_DEVICES);
     const empty = await readSizes(redis.client, database);
     const version = await registerFleet(database, all, rulesOfBench(), stop);
@@ -70,7 +70,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
     if (first === undefined) throw new Error('a fleet without a device');
     const reference = new VerifyRate(first, Date.now());
     reference.sample(REFERENCE_MS);
-    const { costs, bytes } = await measure(rounds, all, { redis: redis.client, database, say });
+    const { costs, bytes } = await measure(rounds, all, { redis: redis.client, database, progress });
     reference.sample(REFERENCE_MS);
     const listening = await measureListening(redis.client, shards);
     return reportUnitCost({
@@ -107,22 +107,22 @@ async function measureListening(redis: Redis, shards: number): Promise<number> {
 interface Stores {
   readonly redis: Redis;
   readonly database: Pool;
-  readonly say: (line: string) => void;
+  readonly progress: (line: string) => void;
 }
 
 async function measure(
   rounds: FleetRounds,
   all: readonly FleetDevice[],
-  { redis, database, say }: Stores,
+  { redis, database, progress }: Stores,
 ): Promise<{ readonly costs: Costs; readonly bytes: Readonly<Record<string, number>> }> {
   const devices = all.slice(0, DEVICES);
   const allOnce = { devices, packs: 1, readings: READINGS_PER_PACK, perS: BUSY_PER_S };
   const someOften = { ...allOnce, devices: devices.slice(0, KNOWN.devices), packs: KNOWN.packs };
-  say('warming up');
+  progress('warming up');
   await rounds.measureEndToEnd({ devices: all.slice(DEVICES), ...WARM_UP, readings: READINGS_PER_PACK });
   const idle = await rounds.measureIdle();
   const before = await readSizes(redis, database);
-  say(`${QUIET_PER_S} packs a second`);
+  progress(`${QUIET_PER_S} packs a second`);
   const some = devices.slice(0, DEVICES / 2);
   const quiet = await rounds.measureEndToEnd({
     devices: some,
@@ -131,7 +131,7 @@ async function measure(
     perS: QUIET_PER_S,
   });
 
-  say(`${BUSY_PER_S} packs a second, with the worker paused`);
+  progress(`${BUSY_PER_S} packs a second, with the worker paused`);
   rounds.pauseWorker();
   let busy: readonly [RoundCost, RoundCost];
   let logged: Sizes;
@@ -142,13 +142,13 @@ async function measure(
   } finally {
     rounds.resumeWorker();
   }
-  say('the worker catches up');
+  progress('the worker catches up');
   const storing = await rounds.measureStorage(busy);
   const after = await readSizes(redis, database);
   const idleHeard = await rounds.measureIdle();
   const state = await readRedisBytes(redis);
 
-  say('the same with one reading in a pack');
+  progress('the same with one reading in a pack');
   rounds.pauseWorker();
   let single: readonly [RoundCost, RoundCost];
   try {

@@ -57,7 +57,7 @@ export function reportUnitCost({ costs, verifyUs, listening, bytes, problems }: 
     },
     lines: [
       `one signature on one core                       ${verifyUs.toFixed(0)} us: what follows is as fast as this machine is now`,
-      `${'processor time'.padEnd(48)}${columns(COMPONENTS)}`,
+      `${'CPU time'.padEnd(48)}${columns(COMPONENTS)}`,
       line(`us a pack of ${READINGS_PER_PACK}, ${QUIET_PER_S} a second`, costs.quiet),
       line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PER_S} a second, key unknown`, costs.busyUnknown),
       line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PER_S} a second, key known`, costs.busyKnown),

@@ -4,9 +4,10 @@ import { DATA_PLANE } from '../../../contracts/services.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ComponentName } from '../stack/chaos-stack.ts';
 import { NETWORK_LINKS } from '../stack/chaos-stack.ts';
-import { readDetectionLags } from '../audit/detection-lags.ts';
 import { countBacklog } from '../audit/backlog.ts';
 import type { Fault } from './fault.ts';
+import { DetectionLags } from '../../../services/ingest/overload/detection-lags.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Detection lag at which ingest starts shedding load from high-volume devices. */
 const BEHIND_MS = 500;
@@ -271,3 +272,9 @@ export const FAULTS: readonly Fault[] = [
   twiceTheLoad,
   poisonEntry,
 ];
+
+/** Detection lag in milliseconds for each shard that a worker has reported on. */
+async function readDetectionLags(redis: Redis, shardCount: number): Promise<readonly number[]> {
+  const lags = await new DetectionLags(redis, shardCount).read();
+  return [...lags.values()].map(({ ms }) => ms);
+}

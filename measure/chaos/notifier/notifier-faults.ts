@@ -54,7 +54,7 @@ export async function runNotifierFaults(
 ): Promise<readonly FaultReport[]> {
   const faults = NOTIFIER_FAULTS.filter(({ name }) => names.includes(name));
   if (faults.length === 0) return [];
-  context.say('starting a notifier with a mail server and a Redis of its own');
+  context.progress('starting a notifier with a mail server and a Redis of its own');
   await using stack = await openNotifierStack(context);
   const source = new AlertSource(stack.redis.client, NOTIFIER_RULE_ID);
   const reports: FaultReport[] = [];

@@ -9,7 +9,7 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { endPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
 import { startRedis } from '../../../runtime/servers/start-redis.ts';
 import { startService } from '../../../runtime/servers/start-service.ts';
@@ -19,7 +19,7 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { MailServer } from '../../../tests/support/mail-server.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { createBenchDatabase } from '../../bench/private-database.ts';
+import { createBenchDatabase, connectBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis, type PrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 import { BreakableProcess } from '../stack/breakable-process.ts';
@@ -101,10 +101,7 @@ async function start(
   await mail.open();
   const worker = use('worker', await startPrivateService({ name: 'worker', stores, folder, guard }));
   await worker.untilReady();
-  const database = openPostgres(
-    { url: databaseUrl, name: 'chaos', maxConnections: 1 },
-    createLogger('chaos', 'silent'),
-  );
+  const database = connectBenchDatabase(databaseUrl);
   resources.defer('connection', async () => await endPostgres(database));
   await addEmailRoute(database, KeyRing.parse(keyRing), mail.port);
 

@@ -79,12 +79,12 @@ async function broadcast(
   urls: readonly string[],
   redis: Redis,
   { clients: count, alerts, token }: BroadcastOptions,
-  { stop, say }: BenchContext,
+  { stop, progress }: BenchContext,
 ): Promise<BroadcastReport> {
   const source = new AlertSource(redis, RULE);
   const clients: BroadcastClient[] = [];
   try {
-    say(`${count} clients over ${urls.length} broadcasters`);
+    progress(`${count} clients over ${urls.length} broadcasters`);
     for (let first = 0; first < count; first += CONNECT_BATCH) {
       const some = Array.from({ length: Math.min(CONNECT_BATCH, count - first) }, (_, index) => {
         return new BroadcastClient(urls[(first + index) % urls.length] ?? '', token);
@@ -95,7 +95,7 @@ async function broadcast(
         throw new CommandFailure(`A client cannot listen: ${problem}.`);
       });
     }
-    say(`${alerts} alerts`);
+    progress(`${alerts} alerts`);
     const raisedAt = new Map<string, number>();
     for (let alert = 0; alert < alerts && !stop.aborted; alert += 1) {
       const { subject, askedAtMs } = await source.raise();

@@ -8,7 +8,7 @@ import { startProcess, type RunningProcess } from '../../../runtime/process/runn
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { killWithChildren } from './kill-with-children.ts';
+import { findDescendants } from '../../process-tree.ts';
 
 const DEADLINE_MS = 180_000;
 const SAMPLES_PER_MINUTE = 6;
@@ -51,7 +51,7 @@ export async function stressDisk(minutes: number, capMinutes: number, context: B
       peak = Math.max(peak, await megabytesIn(folder));
     }
     if (running.hasExited) throw running.failure('ended early');
-    context.say(`minute ${sizes.push(peak)}: ${peak} MB`);
+    context.progress(`minute ${sizes.push(peak)}: ${peak} MB`);
   }
   const stored = sumMetric(await readMetrics(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
   await killWithChildren(running);
@@ -93,4 +93,21 @@ async function megabytesIn(folder: string): Promise<number> {
   // Files can be deleted during the scan.
   const files = await Promise.all(names.map((name) => stat(join(folder, name)).catch(() => ({ size: 0 }))));
   return Math.round(files.reduce((sum, { size }) => sum + size, 0) / 1e6);
+}
+
+const RELEASE_PORTS_MS = 2000;
+
+/** SIGKILL for a process and its children. The parent is frozen first, so that it cannot shut any of them down cleanly. */
+async function killWithChildren(parent: RunningProcess): Promise<void> {
+  parent.signal('SIGSTOP');
+  for (const pid of findDescendants(parent.pid)) {
+    try {
+      process.kill(pid, 'SIGKILL');
+    } catch {
+      // Already exited.
+    }
+  }
+  parent.kill('SIGKILL');
+  await parent.exited;
+  await delay(RELEASE_PORTS_MS);
 }

@@ -44,7 +44,7 @@ export async function stressIngest(options: IngestStressOptions, context: BenchC
   return await withIngestTarget(options.url, devices, context, async ({ url, countPacks }) => {
     const outcome = await sendTo(url, prepared, options.seconds, context);
     if (countPacks === undefined) return outcome;
-    context.say('waiting for the statistics to include all accepted packs');
+    context.progress('waiting for the statistics to include all accepted packs');
     return { ...outcome, statistics: await untilCounted(countPacks, outcome.summary.honest_accepted, context.stop) };
   });
 }
@@ -63,9 +63,9 @@ async function sendTo(
   url: URL,
   { fleet, devices, attackers, reserved }: PreparedFleet<undefined>,
   seconds: number,
-  { say, stop }: BenchContext,
+  { progress, stop }: BenchContext,
 ): Promise<StressOutcome> {
-  say(`${devices.length} sensors and ${attackers.length} attackers send for ${seconds} s to ${url.origin}`);
+  progress(`${devices.length} sensors and ${attackers.length} attackers send for ${seconds} s to ${url.origin}`);
   const abandon = new AbortController();
   // Every waiting device adds an abort listener.
   setMaxListeners(0, abandon.signal, stop);

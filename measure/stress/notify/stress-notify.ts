@@ -58,7 +58,7 @@ export const isNotifyPassed = ({ expected, delivered, doubled }: NotifyReport): 
 
 /** Sends an alert storm through many routes, and measures whether it slows WebSocket delivery. */
 export async function stressNotify(options: NotifyOptions, context: BenchContext): Promise<NotifyReport> {
-  const { folder, guard, say } = context;
+  const { folder, guard, progress } = context;
   await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   await using counter = await new WebhookCounter().start();
@@ -83,7 +83,7 @@ export async function stressNotify(options: NotifyOptions, context: BenchContext
   using subscriber = new BroadcastClient(`ws://127.0.0.1:${port}/ws/alerts`, undefined);
   try {
     await subscriber.untilLive(false);
-    say(`${BASELINE_ALERTS} alerts without routes`);
+    progress(`${BASELINE_ALERTS} alerts without routes`);
     const without = await raise(
       client,
       { count: BASELINE_ALERTS, everyMs: BASELINE_INTERVAL_MS, rule: 'stress-alone' },
@@ -91,7 +91,7 @@ export async function stressNotify(options: NotifyOptions, context: BenchContext
     );
     await delay(LATE_MS);
     await addRoutes(database, KeyRing.parse(keyRing), counter.url, options.routes);
-    say(`${options.alerts} alerts in ${options.seconds} s to ${options.routes} routes`);
+    progress(`${options.alerts} alerts in ${options.seconds} s to ${options.routes} routes`);
     const everyMs = (options.seconds * 1000) / options.alerts;
     const raisedAt = await raise(client, { count: options.alerts, everyMs, rule: RULE }, context);
     const expected = raisedAt.size * options.routes;

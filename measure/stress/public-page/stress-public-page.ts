@@ -44,10 +44,10 @@ const EMBED_EVERY = 5;
 
 /** In each state of PostgreSQL, viewers behind one address open the page with empty caches; then an earthquake begins. */
 export async function stressPublicPage(options: PublicPageOptions, context: BenchContext): Promise<PublicPageReport> {
-  const { folder, guard, say } = context;
+  const { folder, guard, progress } = context;
   await using database = await PostgresServer.prepare(guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  const postgres = new BreakableProcess('postgres', database.start, say);
+  const postgres = new BreakableProcess('postgres', database.start, progress);
   const client = openRedis({ url: redis.url, name: 'stress', manner: 'patient' }, createLogger('stress', 'silent'));
   try {
     await postgres.start();
@@ -69,7 +69,7 @@ export async function stressPublicPage(options: PublicPageOptions, context: Benc
     for (const state of ['up', 'hanging', 'down'] as const) {
       if (state === 'hanging') await postgres.freeze();
       if (state === 'down') await postgres.stop('SIGINT');
-      say(`${options.viewers} viewers, PostgreSQL ${state}`);
+      progress(`${options.viewers} viewers, PostgreSQL ${state}`);
       phases.push({ postgres: state, ...(await runPhase(origin, client, options, context.stop)) });
     }
     const passed = phases.every(

@@ -34,7 +34,10 @@ export function isReconnectPassed({
   return areAllBack && restart_s <= TARGET_S && kill_s <= TARGET_S && gaps === 0;
 }
 
-export async function stressReconnect(clients: number, { folder, guard, say }: BenchContext): Promise<ReconnectReport> {
+export async function stressReconnect(
+  clients: number,
+  { folder, guard, progress }: BenchContext,
+): Promise<ReconnectReport> {
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   const port = await findFreePort();
   let broadcaster: PrivateService | undefined;
@@ -56,14 +59,14 @@ export async function stressReconnect(clients: number, { folder, guard, say }: B
   await start();
   try {
     using storm = new ReconnectStorm();
-    say(`${clients} clients connect`);
+    progress(`${clients} clients connect`);
     await storm.connect(`ws://127.0.0.1:${port}/ws/alerts`, clients, CONNECT_WITHIN_MS);
-    say('the broadcaster restarts');
+    progress('the broadcaster restarts');
     const restarted = await storm.run(async () => {
       await broadcaster?.[Symbol.asyncDispose]();
       await start();
     }, BACK_WITHIN_MS);
-    say('the broadcaster is killed');
+    progress('the broadcaster is killed');
     const killed = await storm.run(async () => {
       if (broadcaster !== undefined) process.kill(broadcaster.pid, 'SIGKILL');
       await start();

@@ -5,9 +5,8 @@ import type { Pool } from 'pg';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { endPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../../tests/support/alert-requests.ts';
 import { EPICENTRE, quorumOf } from '../../../tests/support/earthquakes.ts';
@@ -19,6 +18,7 @@ import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
 import { Receivers } from './receivers.ts';
 import { addSubscribers, addTown, STAFF } from './town.ts';
+import { connectBenchDatabase } from '../../bench/private-database.ts';
 
 /** Output of `npm run stress -- worst-day --json`. Times are measured from the call that appends the alert. */
 export interface WorstDayReport {
@@ -55,15 +55,12 @@ export const isWorstDayPassed = (report: WorstDayReport, queued: number): boolea
 
 /** An earthquake during a database outage, an alert storm, a mail backlog, a hanging webhook and a notifier crash. */
 export async function stressWorstDay(queued: number, context: BenchContext): Promise<WorstDayReport> {
-  const { folder, guard, say, stop: signal } = context;
+  const { folder, guard, progress, stop: signal } = context;
   await using server = await PostgresServer.prepare(guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   await using receivers = await new Receivers().start();
-  const postgres = new BreakableProcess('postgres', server.start, say);
-  const database = openPostgres(
-    { url: server.url, name: 'stress', maxConnections: 1 },
-    createLogger('stress', 'silent'),
-  );
+  const postgres = new BreakableProcess('postgres', server.start, progress);
+  const database = connectBenchDatabase(server.url);
   try {
     await postgres.start();
     await server.createDatabase();
@@ -89,7 +86,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
     await using _survivor = await start('notifier', 'second');
     const alerts = new Alerts(new AlertLog(redis.client), receivers, signal);
 
-    say('five earthquakes on a healthy platform');
+    progress('five earthquakes on a healthy platform');
     const idle: number[] = [];
     for (let index = 0; index < 5; index += 1) {
       await delay(1000, undefined, { signal });
@@ -105,7 +102,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
     );
     await delay(6000, undefined, { signal });
 
-    say(
+    progress(
       `PostgreSQL stops; ${MINOR_ALERTS} Minor alerts, an earthquake for ${subscribers} subscribers, and a notifier is killed`,
     );
     await postgres.stop('SIGINT');
@@ -127,7 +124,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
     }
     await alerts.append('cleared', alerts.estimate('first'));
 
-    say(`the siren had it after ${sirenMs} ms; waiting for ${2 * subscribers} subscriber emails`);
+    progress(`the siren had it after ${sirenMs} ms; waiting for ${2 * subscribers} subscriber emails`);
     await until(
       () => toSubscribers() >= 2 * subscribers,
       signal,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { PGlite } from '@electric-sql/pglite';
 import { migrate } from '../../../platform/postgres/migrate.ts';
-import { openDataFolder } from '../../../runtime/database/embedded-database.ts';
+import { openPgliteFolder } from '../../../runtime/database/embedded-database.ts';
 import { listTables, selectRows, type Queryable } from '../../../runtime/move/catalog.ts';
 import { copyDatabase } from '../../../runtime/move/copy-database.ts';
 import { openTargetDatabase } from '../../../runtime/move/target-database.ts';
@@ -32,7 +32,7 @@ let folder: string;
 let source: PGlite;
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-move-'));
-  source = await openDataFolder(join(folder, 'pglite'));
+  source = await openPgliteFolder(join(folder, 'pglite'));
   await source.exec(
     'CREATE TABLE schema_migrations (id serial PRIMARY KEY, name text, run_on timestamp DEFAULT now())',
   );

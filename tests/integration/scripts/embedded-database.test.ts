@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
 import pg from 'pg';
-import { openDataFolder, type EmbeddedDatabase } from '../../../runtime/database/embedded-database.ts';
+import { openPgliteFolder, type EmbeddedDatabase } from '../../../runtime/database/embedded-database.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 
 /** Its Bind arrives in many chunks, between which the other connections have their turn. */
@@ -18,7 +18,7 @@ let server: PGLiteSocketServer;
 let url: string;
 
 async function serve(): Promise<void> {
-  db = await openDataFolder(folder);
+  db = await openPgliteFolder(folder);
   const port = await findFreePort();
   server = new PGLiteSocketServer({ db, host: '127.0.0.1', port, maxConnections: 20 });
   await server.start();

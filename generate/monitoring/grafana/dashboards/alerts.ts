@@ -6,18 +6,18 @@ const SEVERITIES = { Extreme: 'dark-red', Severe: 'red', Moderate: 'orange', Min
 export const alertsDashboard = createDashboard({
   uid: 'telltale-alerts',
   title: 'Telltale: alerts',
-  description: 'Active alerts, how fast they were raised, and who was told.',
+  description: 'Active alerts, alert latency, subscribers and notifications.',
   from: 'now-6h',
   refresh: '1m',
   variables: [sqlVariable('rule', 'Rule', `SELECT DISTINCT id FROM rules UNION SELECT 'none' ORDER BY 1`)],
   rows: [
     {
-      title: 'Now',
+      title: 'Overview',
       lines: [
         [
           sqlStat({
             title: 'Active',
-            description: 'Alerts that people should act on; exercises and tests do not count.',
+            description: 'Active alerts, excluding exercises and tests.',
             sql: `SELECT count(*) AS active FROM alerts WHERE state = 'active' AND status = 'Actual' AND rule_id IN ($rule)`,
             steps: [
               [null, 'green'],
@@ -25,7 +25,7 @@ export const alertsDashboard = createDashboard({
             ],
           }),
           sqlStat({
-            title: 'Not acknowledged',
+            title: 'Unacknowledged',
             description: 'Active alerts that are not acknowledged, exercises included.',
             sql: `SELECT count(*) AS open FROM alerts WHERE state = 'active' AND acknowledged_at IS NULL AND rule_id IN ($rule)`,
             steps: [
@@ -34,7 +34,7 @@ export const alertsDashboard = createDashboard({
             ],
           }),
           stat({
-            title: 'Raised within',
+            title: 'Detection latency (p99)',
             description: 'From the reading to the alert, 99th percentile.',
             unit: 's',
             queries: [
@@ -50,7 +50,7 @@ export const alertsDashboard = createDashboard({
             ],
           }),
           stat({
-            title: 'Told within',
+            title: 'Delivery latency (p99)',
             description: 'From the alert to its delivery, 99th percentile.',
             unit: 's',
             queries: [
@@ -73,7 +73,8 @@ export const alertsDashboard = createDashboard({
           }),
           stat({
             title: 'Connected broadcasters',
-            description: 'Of all broadcasters. The others tell their subscribers that they cannot hear.',
+            description:
+              'Share of broadcasters connected to the alert stream. Disconnected ones warn their subscribers.',
             unit: 'percentunit',
             queries: [{ expr: 'avg(alert_stream_up)', legend: '' }],
             steps: [
@@ -85,10 +86,10 @@ export const alertsDashboard = createDashboard({
         [
           map({
             title: 'Alerts',
-            description: 'Alerts with a position that were active in this time, by severity.',
+            description: 'Alerts with a position that were active in the time range, by severity.',
             colors: SEVERITIES,
             sql: `SELECT ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon, severity AS state,
-       headline, rule_id AS rule, subject, status, alerts.state AS life, raised_at, ended_at
+       headline, rule_id AS rule, subject, status, alerts.state AS lifecycle, raised_at, ended_at
   FROM alerts
  WHERE position IS NOT NULL AND raised_at <= $__timeTo() AND (ended_at >= $__timeFrom() OR ended_at IS NULL) AND rule_id IN ($rule)`,
           }),
@@ -96,7 +97,7 @@ export const alertsDashboard = createDashboard({
         [
           table({
             title: 'Alerts',
-            description: 'The newest first.',
+            description: 'Newest first.',
             sql: `SELECT raised_at, severity, headline, subject, rule_id AS rule, status, state, version, acknowledged_by, ended_at, id
   FROM alerts WHERE $__timeFilter(raised_at) AND rule_id IN ($rule) ORDER BY raised_at DESC LIMIT 200`,
           }),
@@ -104,7 +105,7 @@ export const alertsDashboard = createDashboard({
       ],
     },
     {
-      title: 'Decisions',
+      title: 'Detection',
       lines: [
         [
           sqlTimeSeries({
@@ -115,7 +116,7 @@ export const alertsDashboard = createDashboard({
           }),
           timeSeries({
             title: 'Transitions',
-            description: 'By kind of rule and kind of change.',
+            description: 'By rule kind and transition kind.',
             unit: 'cps',
             queries: [
               {
@@ -129,8 +130,8 @@ export const alertsDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'From the reading to the alert',
-            description: 'From when the reading was accepted.',
+            title: 'Detection latency',
+            description: 'From the acceptance of the reading to the alert.',
             unit: 's',
             queries: quantiles('alert_decision_seconds'),
           }),
@@ -138,14 +139,14 @@ export const alertsDashboard = createDashboard({
         [
           table({
             title: 'Rules',
-            description: 'How often each has raised an alert in this time, and how many are active.',
+            description: 'Alerts raised per rule in the time range, and how many are still active.',
             sql: `SELECT rule_id AS rule, count(*) AS raised, count(*) FILTER (WHERE state = 'active') AS active,
        count(*) FILTER (WHERE state = 'cancelled') AS cancelled, max(raised_at) AS last_at
   FROM alerts WHERE $__timeFilter(raised_at) AND rule_id IN ($rule) GROUP BY 1 ORDER BY 2 DESC`,
           }),
           table({
-            title: 'Latest changes',
-            description: 'With their actors.',
+            title: 'Recent transitions',
+            description: 'The last 100 transitions and who caused them.',
             sql: `SELECT t.decided_at, t.kind, a.severity, a.subject, a.rule_id AS rule, t.version, t.actor, t.note
   FROM alert_transitions t JOIN alerts a ON a.id = t.alert_id
  WHERE $__timeFilter(t.decided_at) AND a.rule_id IN ($rule) ORDER BY t.decided_at DESC LIMIT 100`,
@@ -158,8 +159,8 @@ export const alertsDashboard = createDashboard({
       lines: [
         [
           timeSeries({
-            title: 'Connected',
-            description: 'With their different filter sets, and connections that wait to be admitted.',
+            title: 'Connections',
+            description: 'Open connections, distinct filter sets, and connections waiting for admission.',
             unit: 'short',
             queries: [
               { expr: 'sum(ws_connections)', legend: 'WebSocket' },
@@ -169,14 +170,14 @@ export const alertsDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'From the alert to its delivery',
-            description: 'By broadcaster. One that could not hear Redis is late.',
+            title: 'Delivery latency',
+            description: 'From the alert to its delivery. Rises when a broadcaster loses Redis.',
             unit: 's',
             queries: quantiles('alert_delivery_seconds'),
           }),
           timeSeries({
-            title: 'Resumed, and gaps',
-            description: '`complete` is normal; each gap is somebody who may have missed something.',
+            title: 'Resumes and gaps',
+            description: '`complete` is normal; each gap is a subscriber that may have missed alerts.',
             unit: 'reqps',
             queries: [
               { expr: 'sum by (outcome) (rate(ws_resume_total[$__rate_interval]))', legend: '{{outcome}}' },
@@ -186,50 +187,48 @@ export const alertsDashboard = createDashboard({
         ],
         [
           timeSeries({
-            title: 'Connections that ended',
-            description: 'By close code: 1006 is the network, or a client that read too slowly.',
+            title: 'Closed connections',
+            description: 'By close code; 1006 is a network failure or a slow consumer.',
             unit: 'reqps',
             queries: [
               { expr: 'sum by (code) (rate(ws_closed_total[$__rate_interval]))', legend: '{{code}}' },
-              { expr: 'sum(rate(ws_slow_consumer_closed_total[$__rate_interval]))', legend: 'did not read' },
+              { expr: 'sum(rate(ws_slow_consumer_closed_total[$__rate_interval]))', legend: 'slow consumer' },
             ],
           }),
           timeSeries({
-            title: 'Transitions told late',
-            description:
-              'That were not heard when they were published and came from the stream, and the times that the stream was torn.',
+            title: 'Late transitions',
+            description: 'Transitions missed on Pub/Sub and recovered from the stream, and stream resets.',
             unit: 'cps',
             queries: [
               { expr: 'sum(rate(ws_alerts_caught_up_total[$__rate_interval]))', legend: 'late' },
               { expr: 'sum(rate(ws_alerts_published_total[$__rate_interval]))', legend: 'all' },
-              { expr: 'sum(increase(ws_stream_resets_total[$__rate_interval]))', legend: 'torn' },
+              { expr: 'sum(increase(ws_stream_resets_total[$__rate_interval]))', legend: 'stream resets' },
             ],
           }),
         ],
       ],
     },
     {
-      title: 'People',
+      title: 'Notifications and jobs',
       lines: [
         [
           timeSeries({
-            title: 'Messages',
-            description: 'Attempts to deliver a message, by outcome.',
+            title: 'Notification attempts',
+            description: 'Delivery attempts by outcome.',
             unit: 'cps',
             queries: [
               { expr: 'sum by (outcome) (rate(notify_attempts_total[$__rate_interval]))', legend: '{{outcome}}' },
             ],
           }),
           timeSeries({
-            title: 'From due to delivered',
-            description: 'Of what arrived.',
+            title: 'Notification latency',
+            description: 'From due time to successful delivery.',
             unit: 's',
             queries: quantiles('notify_delivery_seconds'),
           }),
           timeSeries({
-            title: 'Waiting',
-            description:
-              'Messages that are due, by channel. One that fails is in the list of channels of the console, with the reason.',
+            title: 'Queued notifications',
+            description: 'Notifications that are due, by channel. The console shows why a channel is failing.',
             unit: 'short',
             queries: [{ expr: 'max by (channel) (notify_waiting_deliveries)', legend: '{{channel}}' }],
           }),
@@ -237,7 +236,7 @@ export const alertsDashboard = createDashboard({
         [
           timeSeries({
             title: 'Jobs',
-            description: 'Back-tests and imports that run, and those that wait for their turn.',
+            description: 'Running and queued backtests and imports.',
             unit: 'short',
             queries: [
               { expr: 'sum(jobs_running)', legend: 'running' },
@@ -245,8 +244,8 @@ export const alertsDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'What became of jobs',
-            description: 'By kind and outcome. Why one was refused or failed is on its page in the console.',
+            title: 'Job outcomes',
+            description: 'By kind and outcome. The console shows why a job was rejected or failed.',
             unit: 'short',
             queries: [
               {
@@ -256,8 +255,8 @@ export const alertsDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'How long jobs take',
-            description: 'From start to end. TELLTALE_JOBS_TIME_LIMIT_S ends the longest.',
+            title: 'Job duration',
+            description: 'From start to end, limited by TELLTALE_JOBS_TIME_LIMIT_S.',
             unit: 's',
             queries: quantiles('jobs_run_seconds'),
           }),

@@ -22,29 +22,29 @@ const LAST_SEEN =
 export const fleetDashboard = createDashboard({
   uid: 'telltale-fleet',
   title: 'Telltale: fleet',
-  description: 'The devices, where they are, and whether they are heard.',
+  description: 'Device locations, online status and clock skew.',
   from: 'now-1h',
   refresh: '1m',
   variables: [sqlVariable('zone', 'Zone', `SELECT id FROM zones UNION ALL SELECT 'none' ORDER BY 1`)],
   rows: [
     {
-      title: 'Now',
+      title: 'Overview',
       lines: [
         [
           sqlStat({
             title: 'Devices',
-            description: 'Registered.',
+            description: 'Registered devices.',
             sql: `SELECT count(*) AS devices FROM ${SELECTED_DEVICES}`,
           }),
           sqlStat({
-            title: 'Heard',
-            description: 'Within five minutes.',
-            sql: `SELECT count(*) AS heard FROM ${SELECTED_DEVICES} ${LAST_SEEN} WHERE newest.at > now() - interval '5 minutes'`,
+            title: 'Online',
+            description: 'Seen in the last five minutes.',
+            sql: `SELECT count(*) AS online FROM ${SELECTED_DEVICES} ${LAST_SEEN} WHERE newest.at > now() - interval '5 minutes'`,
           }),
           sqlStat({
-            title: 'Silent',
-            description: 'Heard before, but not within five minutes.',
-            sql: `SELECT count(*) AS silent FROM ${SELECTED_DEVICES} ${LAST_SEEN} WHERE newest.at <= now() - interval '5 minutes'`,
+            title: 'Offline',
+            description: 'Seen before, but not in the last five minutes.',
+            sql: `SELECT count(*) AS offline FROM ${SELECTED_DEVICES} ${LAST_SEEN} WHERE newest.at <= now() - interval '5 minutes'`,
             steps: [
               [null, 'green'],
               [1, 'orange'],
@@ -52,23 +52,23 @@ export const fleetDashboard = createDashboard({
           }),
           sqlStat({
             title: 'Disabled',
-            description: 'By an operator: everything they send is refused.',
+            description: 'Disabled by an operator; their messages are rejected.',
             sql: `SELECT count(*) AS disabled FROM ${SELECTED_DEVICES} WHERE disabled`,
           }),
         ],
         [
           map({
             title: 'Devices',
-            description: 'By their newest position, and by whether they are heard.',
-            colors: { heard: 'green', silent: 'orange', 'never heard': 'gray', disabled: 'red' },
+            description: 'Latest position of each device, coloured by status.',
+            colors: { online: 'green', offline: 'orange', 'never seen': 'gray', disabled: 'red' },
             sql: `SELECT d.id AS device,
        ST_Y(coalesce(p.position, d.position)::geometry) AS lat,
        ST_X(coalesce(p.position, d.position)::geometry) AS lon,
        CASE WHEN d.disabled THEN 'disabled'
-            WHEN newest.at > now() - interval '5 minutes' THEN 'heard'
-            WHEN newest.at IS NOT NULL THEN 'silent'
-            ELSE 'never heard' END AS state,
-       d.class, d.site, d.status, newest.at AS heard_at
+            WHEN newest.at > now() - interval '5 minutes' THEN 'online'
+            WHEN newest.at IS NOT NULL THEN 'offline'
+            ELSE 'never seen' END AS state,
+       d.class, d.site, d.status, newest.at AS last_seen
   FROM ${SELECTED_DEVICES}
   LEFT JOIN newest_positions p ON p.device_id = d.id
   ${LAST_SEEN}
@@ -83,16 +83,16 @@ export const fleetDashboard = createDashboard({
       lines: [
         [
           sqlTimeSeries({
-            title: 'Readings a minute, by metric',
-            description: 'As they are stored, by the clock of the devices.',
+            title: 'Readings per minute, by metric',
+            description: 'Stored readings, by device timestamp.',
             sql: `SELECT m.time AS time, metrics.name AS metric, sum(m.readings) AS value
   FROM readings_minute m JOIN metrics USING (device_id, metric_id) JOIN ${SELECTED_DEVICES} ON d.id = m.device_id
  WHERE $__timeFilter(m.time)
  GROUP BY 1, 2 ORDER BY 1`,
           }),
           timeSeries({
-            title: 'Packs by zone',
-            description: 'Packs that rules have checked. A silent zone raises TelltaleSilentZone.',
+            title: 'Messages by zone',
+            description: 'Messages evaluated by rules. A zone without messages fires TelltaleSilentZone.',
             unit: 'cps',
             queries: [{ expr: 'sum by (zone) (rate(zone_packs_total[$__rate_interval]))', legend: '{{zone}}' }],
           }),
@@ -100,27 +100,27 @@ export const fleetDashboard = createDashboard({
       ],
     },
     {
-      title: 'Clocks and silence',
+      title: 'Clock skew and offline devices',
       lines: [
         [
           timeSeries({
-            title: 'Clocks of devices behind ours',
+            title: 'Device clock skew',
             description:
-              'What messages say beside when they come; the way of the message is in it. All off alike: it is our clock.',
+              'Arrival time minus device time, including network delay. If all devices are equally skewed, check the server clock.',
             unit: 's',
             queries: quantiles('clock_skew_seconds', undefined, [0.05, 0.5, 0.95]),
           }),
           table({
-            title: 'Clocks furthest off',
+            title: 'Largest clock skew',
             description: 'Milliseconds behind the platform, smoothed.',
             sql: `SELECT c.device_id AS device, c.offset_ms, c.lowest_ms, c.highest_ms, c.envelopes, c.updated_at
   FROM device_clocks c JOIN ${SELECTED_DEVICES} ON d.id = c.device_id
  ORDER BY abs(c.offset_ms) DESC LIMIT 50`,
           }),
           table({
-            title: 'Heard last',
-            description: 'Devices that have been silent longest come first.',
-            sql: `SELECT d.id AS device, d.site, d.owner, d.class, newest.at AS heard_at
+            title: 'Last seen',
+            description: 'Longest offline first.',
+            sql: `SELECT d.id AS device, d.site, d.owner, d.class, newest.at AS last_seen
   FROM ${SELECTED_DEVICES} ${LAST_SEEN}
  ORDER BY newest.at NULLS FIRST LIMIT 50`,
           }),

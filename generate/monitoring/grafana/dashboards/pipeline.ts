@@ -4,24 +4,24 @@ import { quantiles, stat, timeSeries } from '../panels.ts';
 export const pipelineDashboard = createDashboard({
   uid: 'telltale-pipeline',
   title: 'Telltale: pipeline',
-  description: 'What comes in, how long it takes, and what waits.',
+  description: 'Throughput, latency and backlog, from ingest to storage.',
   from: 'now-1h',
   refresh: '10s',
   variables: [labelVariable('shard', 'Shard', 'detect_lag_seconds')],
   rows: [
     {
-      title: 'Now',
+      title: 'Overview',
       lines: [
         [
           stat({
             title: 'Accepted',
-            description: 'Readings acknowledged to devices, a second.',
+            description: 'Readings acknowledged per second.',
             unit: 'cps',
             queries: [{ expr: 'sum(rate(ingest_readings_total[$__rate_interval]))', legend: '' }],
           }),
           stat({
             title: 'Stored',
-            description: 'Readings stored in the database, a second. Follows the accepted ones.',
+            description: 'Readings stored per second; should match the accepted rate.',
             unit: 'cps',
             queries: [
               {
@@ -31,8 +31,8 @@ export const pipelineDashboard = createDashboard({
             ],
           }),
           stat({
-            title: 'Refused',
-            description: 'Share of all messages. The dashboard "security" shows the codes.',
+            title: 'Rejected',
+            description: 'Share of messages rejected. The security dashboard shows the error codes.',
             unit: 'percentunit',
             queries: [
               {
@@ -47,8 +47,8 @@ export const pipelineDashboard = createDashboard({
             ],
           }),
           stat({
-            title: 'Waits to be stored',
-            description: 'Entries of all shards.',
+            title: 'Storage backlog',
+            description: 'Unstored entries across all shards.',
             unit: 'short',
             queries: [{ expr: 'sum(stream_pending_entries{stream="readings"})', legend: '' }],
             steps: [
@@ -58,8 +58,8 @@ export const pipelineDashboard = createDashboard({
             ],
           }),
           stat({
-            title: 'Rules are behind',
-            description: 'Alerts are late by this much.',
+            title: 'Detection lag',
+            description: 'How far rule evaluation is behind ingest; alerts are delayed by this much.',
             unit: 's',
             queries: [{ expr: 'max(detect_lag_seconds)', legend: '' }],
             steps: [
@@ -70,7 +70,7 @@ export const pipelineDashboard = createDashboard({
           }),
           stat({
             title: 'Dead letters',
-            description: 'Entries that cannot be stored and wait for a decision.',
+            description: 'Entries that could not be stored and must be replayed or discarded.',
             unit: 'short',
             queries: [{ expr: 'sum(dlq_waiting_entries)', legend: '' }],
             steps: [
@@ -87,20 +87,20 @@ export const pipelineDashboard = createDashboard({
         [
           timeSeries({
             title: 'Messages by outcome',
-            description: 'The same codes as in the replies.',
+            description: 'By response code.',
             unit: 'reqps',
             isStacked: true,
             queries: [{ expr: 'sum by (code) (rate(ingest_requests_total[$__rate_interval]))', legend: '{{code}}' }],
           }),
           timeSeries({
-            title: 'Time to reply',
-            description: 'From the header of a message to its reply, which is sent once the message is on disk.',
+            title: 'Response time',
+            description: 'From the request headers to the response, which is sent once the message is on disk.',
             unit: 's',
             queries: quantiles('ingest_request_duration_seconds', 'transport'),
           }),
           timeSeries({
-            title: 'Told to come back',
-            description: 'Messages answered with 503, by cause. Normally none.',
+            title: 'Load shedding',
+            description: '503 responses by cause. Normally zero.',
             unit: 'reqps',
             queries: [
               { expr: 'sum by (cause) (rate(ingest_reduced_capacity_total[$__rate_interval]))', legend: '{{cause}}' },
@@ -109,32 +109,32 @@ export const pipelineDashboard = createDashboard({
         ],
         [
           timeSeries({
-            title: 'Connections and messages under way',
-            description: 'Of devices over HTTP, and of ingest to the broker.',
+            title: 'Connections and in-flight messages',
+            description: 'HTTP connections from devices, and connections from ingest to the MQTT broker.',
             unit: 'short',
             queries: [
               { expr: 'sum(ingest_connections)', legend: 'HTTP connections' },
-              { expr: 'sum(ingest_in_flight_requests)', legend: 'messages without a reply' },
+              { expr: 'sum(ingest_in_flight_requests)', legend: 'in-flight messages' },
               { expr: 'sum(ingest_mqtt_connections) or vector(0)', legend: 'broker connections' },
-              { expr: 'sum(rate(ingest_mqtt_retries_total[$__rate_interval]))', legend: 'MQTT retries a second' },
+              { expr: 'sum(rate(ingest_mqtt_retries_total[$__rate_interval]))', legend: 'MQTT retries per second' },
             ],
           }),
           timeSeries({
             title: 'Verification',
-            description: 'Time to verify a batch of up to 16 envelopes, and how many wait.',
+            description: 'Time to verify a batch of up to 16 envelopes, and the queue depth.',
             unit: 's',
             queries: [
               ...quantiles('signature_verify_duration_seconds'),
-              { expr: 'sum(verify_queue_depth)', legend: 'envelopes that wait (number)' },
+              { expr: 'sum(verify_queue_depth)', legend: 'queued envelopes (count)' },
             ],
           }),
           timeSeries({
             title: 'Admission',
-            description: 'Time to write a batch of up to 64 envelopes to Redis, including the disk, and how many wait.',
+            description: 'Time to write a batch of up to 64 envelopes to Redis, including fsync, and the queue depth.',
             unit: 's',
             queries: [
               ...quantiles('admit_duration_seconds'),
-              { expr: 'sum(admit_queue_depth)', legend: 'envelopes that wait (number)' },
+              { expr: 'sum(admit_queue_depth)', legend: 'queued envelopes (count)' },
             ],
           }),
         ],
@@ -145,7 +145,7 @@ export const pipelineDashboard = createDashboard({
       lines: [
         [
           timeSeries({
-            title: 'Waits to be stored, by shard',
+            title: 'Storage backlog by shard',
             description: 'Entries that still have to be stored.',
             unit: 'short',
             queries: [
@@ -156,14 +156,15 @@ export const pipelineDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'Age of the oldest waiting entry',
-            description: 'By stream: readings, alerts, requests of devices, security events.',
+            title: 'Stream lag',
+            description:
+              'Age of the oldest pending entry, by stream: readings, alerts, device requests and security events.',
             unit: 's',
             queries: [{ expr: 'max by (stream) (stream_lag_seconds)', legend: '{{stream}}' }],
           }),
           timeSeries({
-            title: 'Rules behind the log',
-            description: 'By shard, and association behind the triggers. Below 2 s is normal.',
+            title: 'Detection lag by shard',
+            description: 'Rule evaluation lag by shard, and trigger association lag. Below 2 s is normal.',
             unit: 's',
             queries: [
               { expr: 'max by (shard) (detect_lag_seconds{shard=~"$shard"})', legend: '{{shard}}' },
@@ -173,50 +174,50 @@ export const pipelineDashboard = createDashboard({
         ],
         [
           timeSeries({
-            title: 'Time to store a batch',
-            description: 'Time to store a batch.',
+            title: 'Batch write time',
+            description: 'Time to store one batch of readings in PostgreSQL.',
             unit: 's',
             queries: quantiles('persist_batch_duration_seconds'),
           }),
           timeSeries({
-            title: 'Readings of a batch',
-            description: 'Small batches are normal under light load.',
+            title: 'Batch size',
+            description: 'Readings per batch. Small batches are normal under light load.',
             unit: 'short',
             queries: quantiles('persist_batch_rows'),
           }),
           timeSeries({
             title: 'Database connections',
-            description: 'By pool: `store` is for readings, `write` for the rest, `read` for the registry.',
+            description: 'By pool: `store` is for readings, `write` for other writes, `read` for the registry.',
             unit: 'short',
             queries: [
               { expr: 'sum by (pool) (postgres_pool_connections{state="used"})', legend: '{{pool}} used' },
-              { expr: 'sum by (pool) (postgres_pool_waiting_requests)', legend: '{{pool}} waited for' },
+              { expr: 'sum by (pool) (postgres_pool_waiting_requests)', legend: '{{pool}} waiting' },
             ],
           }),
         ],
         [
           timeSeries({
             title: 'Leases',
-            description: 'What each worker works on.',
+            description: 'Leases held by each worker.',
             unit: 'short',
             isStacked: true,
             queries: [{ expr: 'sum by (instance, lease) (leases_held)', legend: '{{instance}} {{lease}}' }],
           }),
           timeSeries({
             title: 'Failing loops',
-            description: 'Failed passes, which were tried again. Normally none.',
+            description: 'Failed iterations of background loops, which are retried. Normally zero.',
             unit: 'ops',
             queries: [{ expr: 'sum by (loop) (rate(loop_failures_total[$__rate_interval]))', legend: '{{loop}}' }],
           }),
           timeSeries({
             title: 'Registry',
-            description: 'Age of the copy that services use, and enrolments and new keys of devices.',
+            description: 'Staleness of the registry projection in Redis, and how many versions ingest is behind.',
             unit: 's',
             queries: [
               { expr: 'min(projection_stale_seconds)', legend: 'projection' },
               {
                 expr: 'max(registry_version) - min(ingest_registry_version)',
-                legend: 'versions that ingest is behind (number)',
+                legend: 'ingest version lag (count)',
               },
             ],
           }),
@@ -228,8 +229,8 @@ export const pipelineDashboard = createDashboard({
       lines: [
         [
           timeSeries({
-            title: 'Processor time',
-            description: 'In cores. The main thread can use one; verify threads come on top.',
+            title: 'CPU usage',
+            description: 'In cores. The main thread can use at most one; verify threads add to that.',
             unit: 'short',
             queries: [
               {
@@ -239,8 +240,8 @@ export const pipelineDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'Event loop',
-            description: 'How long due work waits, 99th percentile.',
+            title: 'Event loop lag',
+            description: 'Event loop delay, 99th percentile.',
             unit: 's',
             queries: [
               {
@@ -251,7 +252,7 @@ export const pipelineDashboard = createDashboard({
           }),
           timeSeries({
             title: 'Memory',
-            description: 'Resident.',
+            description: 'Resident set size.',
             unit: 'bytes',
             queries: [
               {
@@ -261,8 +262,8 @@ export const pipelineDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'Connections to Redis',
-            description: '1 is up.',
+            title: 'Redis connections',
+            description: '1 if connected, 0 if down.',
             unit: 'short',
             queries: [
               { expr: 'min by (service, connection) (redis_connection_up)', legend: '{{service}} {{connection}}' },

@@ -4,18 +4,18 @@ import { sqlTimeSeries, stat, table, timeSeries } from '../panels.ts';
 export const securityDashboard = createDashboard({
   uid: 'telltale-security',
   title: 'Telltale: security',
-  description: 'Refused messages, blocks and security events.',
+  description: 'Rejected messages, blocks and security events.',
   from: 'now-6h',
   refresh: '1m',
   variables: [labelVariable('code', 'Code', 'ingest_requests_total')],
   rows: [
     {
-      title: 'Now',
+      title: 'Overview',
       lines: [
         [
           stat({
-            title: 'Forged or unknown',
-            description: 'Messages a second with a wrong signature or an unknown API key.',
+            title: 'Authentication failures',
+            description: 'Messages per second with an invalid signature or an unknown API key.',
             unit: 'reqps',
             queries: [
               {
@@ -31,7 +31,7 @@ export const securityDashboard = createDashboard({
           }),
           stat({
             title: 'Blocked sources',
-            description: 'Addresses, and devices at addresses, that are blocked for failures.',
+            description: 'Addresses, and device and address pairs, that are blocked after repeated failures.',
             unit: 'short',
             queries: [{ expr: 'max(ingest_blocked_sources)', legend: '' }],
             steps: [
@@ -40,20 +40,20 @@ export const securityDashboard = createDashboard({
             ],
           }),
           stat({
-            title: 'Suspects',
+            title: 'Suspicious sources',
             description: 'Sources with recent failures.',
             unit: 'short',
             queries: [{ expr: 'max(ingest_suspects)', legend: '' }],
           }),
           stat({
             title: 'Blocked networks',
-            description: 'By operators.',
+            description: 'Networks blocked by operators.',
             unit: 'short',
             queries: [{ expr: 'max(ingest_blocked_networks)', legend: '' }],
           }),
           stat({
-            title: 'Lost events',
-            description: 'Since the processes began, because Redis was away.',
+            title: 'Dropped events',
+            description: 'Security events dropped since process start because Redis was unavailable.',
             unit: 'short',
             queries: [{ expr: 'sum(ingest_security_events_dropped_total)', legend: '' }],
             steps: [
@@ -65,11 +65,11 @@ export const securityDashboard = createDashboard({
       ],
     },
     {
-      title: 'Refused',
+      title: 'Rejections',
       lines: [
         [
           timeSeries({
-            title: 'Refused messages by code',
+            title: 'Rejected messages by code',
             description: 'The codes are explained in docs/protocol.md.',
             unit: 'reqps',
             isStacked: true,
@@ -81,15 +81,15 @@ export const securityDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'Over a quota',
-            description: 'By limit.',
+            title: 'Rate-limited messages',
+            description: 'By rate limit policy.',
             unit: 'reqps',
             isStacked: true,
             queries: [{ expr: 'sum by (policy) (rate(rate_limited_total[$__rate_interval]))', legend: '{{policy}}' }],
           }),
           timeSeries({
-            title: 'Blocks decided',
-            description: 'Of an address, or of a device at an address.',
+            title: 'New blocks',
+            description: 'By scope: an address, or a device at an address.',
             unit: 'short',
             queries: [
               { expr: 'sum by (scope) (increase(ingest_blocks_total[$__rate_interval]))', legend: '{{scope}}' },
@@ -98,8 +98,8 @@ export const securityDashboard = createDashboard({
         ],
         [
           timeSeries({
-            title: 'Subscribers refused',
-            description: 'Connections by reason, and tokens by outcome.',
+            title: 'Rejected subscribers',
+            description: 'Rejected connections by reason, and protocol errors by code.',
             unit: 'reqps',
             queries: [
               { expr: 'sum by (reason) (rate(ws_refused_total[$__rate_interval]))', legend: '{{reason}}' },
@@ -107,7 +107,7 @@ export const securityDashboard = createDashboard({
             ],
           }),
           timeSeries({
-            title: 'Requests to the registry',
+            title: 'Registry requests',
             description: 'Enrolments and new keys, by outcome.',
             unit: 'reqps',
             queries: [
@@ -126,7 +126,7 @@ export const securityDashboard = createDashboard({
         [
           sqlTimeSeries({
             title: 'Events by kind',
-            description: 'Similar failures make one event every 10 s.',
+            description: 'Similar failures are grouped into one event every 10 s.',
             sql: `SELECT date_bin('1 minute', at, 'epoch') AS time, kind AS metric, sum(coalesce((detail->>'count')::bigint, 1)) AS value
   FROM security_events WHERE $__timeFilter(at) GROUP BY 1, 2 ORDER BY 1`,
             width: 10,
@@ -149,7 +149,7 @@ export const securityDashboard = createDashboard({
           }),
           table({
             title: 'Devices',
-            description: 'Devices with the most reports. Somebody else may have claimed to be the device.',
+            description: 'Devices with the most failures. The sender may have been impersonating the device.',
             sql: `SELECT device_id AS device, sum(coalesce((detail->>'count')::bigint, 1)) AS failures,
        array_to_string(array_agg(DISTINCT kind), ', ') AS kinds, max(at) AS last_at
   FROM security_events WHERE $__timeFilter(at) AND device_id IS NOT NULL GROUP BY 1 ORDER BY 2 DESC LIMIT 50`,
