@@ -59,7 +59,7 @@ spec:
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: '{{ $labels.job }} at {{ if $labels.instance }}{{ $labels.instance }}{{ else }}no address{{ end }} does not answer'
+            summary: '{{ $labels.job }} at {{ if $labels.instance }}{{ $labels.instance }}{{ else }}no address{{ end }} is down'
             runbook: docs/runbooks.md#telltaleservicedown
 
         - alert: TelltaleRestarts
@@ -74,7 +74,7 @@ spec:
           for: 30s
           labels: { severity: critical }
           annotations:
-            summary: '{{ $labels.service }} at {{ $labels.instance }} has no Redis (connection {{ $labels.connection }})'
+            summary: '{{ $labels.service }} at {{ $labels.instance }} cannot reach Redis (connection {{ $labels.connection }})'
             runbook: docs/runbooks.md#telltaleredisdown
 
         - alert: TelltaleRulesFail
@@ -82,7 +82,7 @@ spec:
           for: 30s
           labels: { severity: critical }
           annotations:
-            summary: 'the loop "{{ $labels.loop }}" of the worker at {{ $labels.instance }} fails: it raises no alerts'
+            summary: 'the loop "{{ $labels.loop }}" of the worker at {{ $labels.instance }} is failing: no alerts are raised'
             runbook: docs/runbooks.md#telltalerulesfail
 
         - alert: TelltaleLoopFails
@@ -90,7 +90,7 @@ spec:
           for: 2m
           labels: { severity: warning }
           annotations:
-            summary: 'the loop "{{ $labels.loop }}" of the worker at {{ $labels.instance }} fails'
+            summary: 'the loop "{{ $labels.loop }}" of the worker at {{ $labels.instance }} is failing'
             runbook: docs/runbooks.md#telltaleloopfails
 
         - alert: TelltaleBacklog
@@ -98,7 +98,7 @@ spec:
           for: 2m
           labels: { severity: warning }
           annotations:
-            summary: '{{ $value }} entries of {{ $labels.stream }}/{{ $labels.shard }} wait to be stored'
+            summary: '{{ $value }} entries of {{ $labels.stream }}/{{ $labels.shard }} are waiting to be stored'
             runbook: docs/runbooks.md#telltalebacklog
 
         - alert: TelltaleLogFull
@@ -106,7 +106,7 @@ spec:
           for: 30s
           labels: { severity: critical }
           annotations:
-            summary: '{{ $value }} shards are full: devices are told to come back later'
+            summary: '{{ $value }} shards are full: ingest is shedding load'
             runbook: docs/runbooks.md#telltalelogfull
 
         - alert: TelltaleStorageLag
@@ -122,7 +122,7 @@ spec:
           for: 30s
           labels: { severity: critical }
           annotations:
-            summary: 'rules are {{ $value | humanizeDuration }} behind the log: alerts are late'
+            summary: 'rules are {{ $value | humanizeDuration }} behind ingest: alerts are delayed'
             runbook: docs/runbooks.md#telltaledetectionlag
 
         - alert: TelltaleRejections
@@ -130,7 +130,7 @@ spec:
           for: 5m
           labels: { severity: warning }
           annotations:
-            summary: '{{ $value | humanizePercentage }} of all messages are refused'
+            summary: '{{ $value | humanizePercentage }} of messages are rejected'
             runbook: docs/runbooks.md#telltalerejections
 
         - alert: TelltaleForgeries
@@ -138,7 +138,7 @@ spec:
           for: 5m
           labels: { severity: warning }
           annotations:
-            summary: '{{ $value | humanize }} messages a second are refused as {{ $labels.code }}'
+            summary: '{{ $value | humanize }} messages per second are rejected as {{ $labels.code }}'
             runbook: docs/runbooks.md#telltaleforgeries
 
         - alert: TelltaleReducedCapacity
@@ -146,7 +146,7 @@ spec:
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: 'devices are told to come back later: {{ $labels.cause }}'
+            summary: 'ingest is shedding load: {{ $labels.cause }}'
             runbook: docs/runbooks.md#telltalereducedcapacity
 
         - alert: TelltaleDeadLetters
@@ -154,7 +154,7 @@ spec:
           for: 5m
           labels: { severity: warning }
           annotations:
-            summary: '{{ $value }} entries cannot be stored and wait for a decision'
+            summary: '{{ $value }} dead letters must be replayed or discarded'
             runbook: docs/runbooks.md#telltaledeadletters
 
         - alert: TelltaleSilentZone
@@ -164,7 +164,7 @@ spec:
           for: 1m
           labels: { severity: warning }
           annotations:
-            summary: 'the zone {{ $labels.zone }} is silent'
+            summary: 'the zone {{ $labels.zone }} sends no data'
             runbook: docs/runbooks.md#telltalesilentzone
 
         - alert: TelltaleClocksRefused
@@ -172,7 +172,7 @@ spec:
           for: 5m
           labels: { severity: warning }
           annotations:
-            summary: '{{ $value | humanizePercentage }} of all messages are refused because of a wrong clock'
+            summary: '{{ $value | humanizePercentage }} of messages are rejected for clock skew'
             runbook: docs/runbooks.md#telltaleclocksrefused
 
         - alert: TelltaleOwnClock
@@ -182,7 +182,7 @@ spec:
           for: 5m
           labels: { severity: critical }
           annotations:
-            summary: 'half of all messages are {{ $value | humanize }} s behind this server: its own clock is probably wrong'
+            summary: 'the median message is {{ $value | humanize }} s behind this server: the server clock is probably wrong'
             runbook: docs/runbooks.md#telltaleownclock
 
         - alert: TelltaleDeviceClocksOff
@@ -190,7 +190,7 @@ spec:
           for: 30m
           labels: { severity: warning }
           annotations:
-            summary: 'devices with clocks that are more than 10 s off: {{ $value }}'
+            summary: 'devices with clock skew above 10 s: {{ $value }}'
             runbook: docs/runbooks.md#telltaledeviceclocksoff
 
         - alert: TelltaleNoLeader
@@ -201,7 +201,7 @@ spec:
           for: 30s
           labels: { severity: critical }
           annotations:
-            summary: 'no worker takes care of {{ if $labels.lease }}{{ $labels.lease }}{{ else }}some of the shards{{ end }}'
+            summary: 'no worker holds the lease for {{ if $labels.lease }}{{ $labels.lease }}{{ else }}some of the shards{{ end }}'
             runbook: docs/runbooks.md#telltalenoleader
 
         - alert: TelltaleProjectionStale
@@ -209,7 +209,7 @@ spec:
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: 'changes of devices and rules from {{ $value | humanizeDuration }} ago are not in force yet'
+            summary: 'device and rule changes from {{ $value | humanizeDuration }} ago are not active yet'
             runbook: docs/runbooks.md#telltaleprojectionstale
 
         - alert: TelltaleBroadcasterDeaf
@@ -217,7 +217,7 @@ spec:
           for: 15s
           labels: { severity: critical }
           annotations:
-            summary: 'the broadcaster at {{ $labels.instance }} cannot hear new alerts'
+            summary: 'the broadcaster at {{ $labels.instance }} is disconnected from the alert stream'
             runbook: docs/runbooks.md#telltalebroadcasterdeaf
 
         - alert: TelltaleAlertsLost
@@ -240,7 +240,7 @@ spec:
           for: 5m
           labels: { severity: warning }
           annotations:
-            summary: '{{ $value | humanize }} subscribers a second are disconnected because they read too slowly'
+            summary: '{{ $value | humanize }} slow subscribers per second are disconnected'
             runbook: docs/runbooks.md#telltaleslowsubscribers
 
         - alert: TelltaleAlertsLate
@@ -250,7 +250,7 @@ spec:
           for: 2m
           labels: { severity: critical }
           annotations:
-            summary: 'alerts take {{ $value | humanizeDuration }}'
+            summary: 'alert latency is {{ $value | humanizeDuration }}'
             runbook: docs/runbooks.md#telltalealertslate
 
         - alert: TelltaleNobodyTold
@@ -258,7 +258,7 @@ spec:
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: 'the notifier at {{ $labels.instance }} is {{ $value | humanizeDuration }} behind: people hear of no alerts'
+            summary: 'the notifier at {{ $labels.instance }} is {{ $value | humanizeDuration }} behind: notifications are not being sent'
             runbook: docs/runbooks.md#telltalenobodytold
 
         - alert: TelltaleUnhealthy
@@ -274,7 +274,7 @@ spec:
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: 'the channel {{ $labels.channel }} delivers nothing'
+            summary: 'the channel {{ $labels.channel }} is failing to deliver'
             runbook: docs/runbooks.md#telltalechannelfails
 
         - alert: TelltaleMessagesLate
@@ -282,21 +282,21 @@ spec:
           for: 1m
           labels: { severity: warning }
           annotations:
-            summary: 'a message of the channel {{ $labels.channel }} has waited for {{ $value | humanizeDuration }}'
+            summary: 'a notification on the channel {{ $labels.channel }} has waited for {{ $value | humanizeDuration }}'
             runbook: docs/runbooks.md#telltalemessageslate
 
         - alert: TelltaleLogLost
           expr: sum(increase(log_lost_entries_total[1h])) > 0
           labels: { severity: critical }
           annotations:
-            summary: 'acknowledged entries were lost with their log'
+            summary: 'acknowledged entries were lost from Redis'
             runbook: docs/runbooks.md#telltaleloglost
 
         - alert: TelltaleLeasesLost
           expr: sum by (instance) (increase(leases_lost_total[10m])) > 0
           labels: { severity: warning }
           annotations:
-            summary: 'the worker at {{ $labels.instance }} pauses for seconds at a time'
+            summary: 'the worker at {{ $labels.instance }} is losing leases because it stalls for seconds'
             runbook: docs/runbooks.md#telltaleleaseslost
 
         - alert: TelltaleSecurityEventsDropped
@@ -321,7 +321,7 @@ spec:
           for: 1m
           labels: { severity: warning }
           annotations:
-            summary: 'the logins of the MQTT broker are out of date: {{ $labels.instance }}'
+            summary: 'the MQTT broker logins are out of date: {{ $labels.instance }}'
             runbook: docs/runbooks.md#telltaleloginsstale
 
         - alert: TelltaleBusy

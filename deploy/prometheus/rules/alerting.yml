@@ -19,7 +19,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.job }} at {{ if $labels.instance }}{{ $labels.instance }}{{ else }}no address{{ end }}  is down'
+          summary: '{{ $labels.job }} at {{ if $labels.instance }}{{ $labels.instance }}{{ else }}no address{{ end }} is down'
           runbook: docs/runbooks.md#telltaleservicedown
 
       - alert: TelltaleRestarts
