@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { severitySchema } from '../../core/alerts/alert.ts';
-import type { SavedState } from '../../core/detection/engine/rule-state-store.ts';
+import type { SavedRuleState } from '../../core/detection/engine/rule-state-store.ts';
 import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
 import type { MonitorState } from '../../core/seismology/motion-monitor.ts';
 import { monitorSchema } from './motion.ts';
@@ -110,7 +110,7 @@ export interface DetectCheckpoint {
   /** Stream id of the last evaluated entry; `0` before the first. */
   readonly position: string;
   /** Keyed by `<rule>|<device>`. */
-  readonly states: ReadonlyMap<string, SavedState>;
+  readonly states: ReadonlyMap<string, SavedRuleState>;
   /** Keyed by device id. */
   readonly clocks?: ReadonlyMap<string, SenderClock> | undefined;
   /** Keyed by `<rule>|<device>`. */
@@ -123,7 +123,7 @@ const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
 
 /** Skips states of rule kinds from later versions. The alert log still records which alerts are active. */
 export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): DetectCheckpoint {
-  const states = new Map<string, SavedState>();
+  const states = new Map<string, SavedRuleState>();
   const clocks = new Map<string, SenderClock>();
   const monitors = new Map<string, MonitorState>();
   const unreadable: string[] = [];
@@ -167,7 +167,7 @@ function parseMonitor(json: string): MonitorState | undefined {
   }
 }
 
-function parseState(json: string): SavedState | undefined {
+function parseState(json: string): SavedRuleState | undefined {
   const input: unknown = JSON.parse(json);
   const { kind } = kindSchema.parse(input);
   if (!isKnownKind(kind)) return undefined;

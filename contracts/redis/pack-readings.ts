@@ -1,4 +1,4 @@
-import { POSITION, type NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC, type NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
 import type { AdmittedPack } from './admitted-pack.ts';
 import { positionsOf } from './pack-positions.ts';
 
@@ -34,7 +34,7 @@ export function nonNumericMetricsOf({ metrics, metric, value }: PackColumns): re
 export function positionReadingsOf(pack: PackColumns): readonly NumericReading[] {
   return positionsOf(pack).map(({ timeUs, lat, lon }) => ({
     device: pack.device,
-    metric: POSITION,
+    metric: POSITION_METRIC,
     timeUs,
     value: 0,
     position: { lat, lon },

@@ -1,4 +1,4 @@
-import { POSITION } from '../detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../detection/engine/reading-evaluation.ts';
 import { isInScope, RuleIndex } from '../detection/engine/rule-index.ts';
 import { inUnitOf, unitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
@@ -107,7 +107,7 @@ function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<DeviceRu
       if (matched.get(rule) !== true) matched.set(rule, inUnitOf(rule, reading) !== undefined);
     }
     if (positionPartOf(name, unit) !== 'lat') continue;
-    for (const rule of index.rulesFor(POSITION, target)) matched.set(rule, true);
+    for (const rule of index.rulesFor(POSITION_METRIC, target)) matched.set(rule, true);
   }
   return matched;
 }

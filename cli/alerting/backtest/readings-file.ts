@@ -1,5 +1,5 @@
 import type { RunDevice, RunPack } from '../../../core/detection/engine/detection-run.ts';
-import { POSITION, type NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC, type NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
@@ -110,7 +110,7 @@ function readingOf(fields: ReadingFields): NumericReading | undefined {
   if (!fields.isEmpty('lat') || !fields.isEmpty('lon')) {
     if (!fields.isEmpty('value')) fields.refuse('value', 'is in one reading with lat and lon: give each its own');
     const position = { lat: fields.degrees('lat'), lon: fields.degrees('lon') };
-    return { device, timeUs, metric: POSITION, value: 0, position };
+    return { device, timeUs, metric: POSITION_METRIC, value: 0, position };
   }
   const metric = fields.text('metric');
   if (parseMetricName(metric) === undefined) fields.refuse('metric', 'is no name that a metric can have');

@@ -1,7 +1,7 @@
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { RunDevice, RunPack } from '../../../core/detection/engine/detection-run.ts';
-import { LONGEST_WAIT_S } from '../../../core/detection/engine/timers.ts';
-import { readAreas } from '../../../core/detection/engine/rule-index.ts';
+import { MAX_REORDER_DELAY_S } from '../../../core/detection/engine/timers.ts';
+import { parseZoneAreas } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { DELAYED_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
@@ -55,7 +55,7 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
       ...device,
       position: lat === null || lon === null ? undefined : { lat, lon },
     })),
-    areas: readAreas(zones.rows.map(({ id, area }) => [id, area])),
+    areas: parseZoneAreas(zones.rows.map(({ id, area }) => [id, area])),
     withoutPosition: devices.rows.filter(({ lat }) => lat === null).length,
   };
 }
@@ -91,7 +91,7 @@ export function historyFilterOf(rules: readonly Rule[]): HistoryFilter {
   const metrics = rules.flatMap((rule) => ('scope' in rule && 'metrics' in rule.scope ? rule.scope.metrics : []));
   const ages = rules.map((rule) => {
     if (rule.kind === 'absence') return Math.min(rule.absent_s, MAX_ABSENCE_LOOKBACK_S);
-    return 'lateness_s' in rule && rule.lateness_s > LONGEST_WAIT_S ? rule.lateness_s : 0;
+    return 'lateness_s' in rule && rule.lateness_s > MAX_REORDER_DELAY_S ? rule.lateness_s : 0;
   });
   return {
     metrics: [...new Set(metrics)],

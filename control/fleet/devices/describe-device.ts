@@ -1,5 +1,5 @@
 import type { Device } from '../../../contracts/api/devices.ts';
-import { POSITION } from '../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -71,7 +71,7 @@ export async function describeDevice(
   } = known.value;
   const applicable = await rules.watching({ device: id, zones: details.all_zones, tags: details.tags }, [
     ...metrics.map(({ metric }) => metric),
-    POSITION,
+    POSITION_METRIC,
   ]);
   return accept({
     version,

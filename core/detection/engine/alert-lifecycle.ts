@@ -8,24 +8,24 @@
  *                           raised ──▶ updated (severity, repeats) ──▶ cleared
  */
 import type { Evidence, Severity } from '../../alerts/alert.ts';
-import { judgeMeasure, type HysteresisState } from '../kinds/hysteresis.ts';
+import { applyMeasure, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isInForce } from '../rules/active-hours.ts';
-import type { Measured, RuleTransition } from './reading-evaluation.ts';
+import type { MeasureResult, RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 
-/** What is remembered of an alert beside the condition. */
-export interface AlertMemory {
-  /** The condition holds, and nobody was told: it is muted, or out of hours. */
+/** Alert state that is stored with a rule's condition state. The field names are part of the checkpoint format. */
+export interface AlertState {
+  /** The condition holds, but the alert is suppressed by a mute or by the rule's schedule. */
   readonly held?: true | undefined;
-  /** Of the levels of severity, in the order of the rule. */
+  /** Condition state of each severity level, in the order of `rule.levels`. */
   readonly levels?: readonly HysteresisState[] | undefined;
-  /** Times at which the condition began to hold last, oldest first. */
+  /** Times of the most recent raises, oldest first. Used to detect flapping. */
   readonly raises?: readonly number[] | undefined;
-  /** When people were told last. */
+  /** Event time of the last published transition. */
   readonly toldUs?: number | undefined;
-  /** When there was news last that nobody could be told. */
+  /** Event time of the last transition that was suppressed and is still to be published. */
   readonly untoldUs?: number | undefined;
-  /** What they were told then, where it is not the rule's. */
+  /** Severity of the last published transition, if it differs from `rule.severity`. */
   readonly toldSeverity?: Severity | undefined;
 }
 
@@ -33,31 +33,31 @@ interface Condition {
   readonly raised: boolean;
 }
 
-/** Best first. */
+/** In ascending order of severity. */
 const SEVERITIES: readonly Severity[] = ['Unknown', 'Minor', 'Moderate', 'Severe', 'Extreme'];
-const QUIET: HysteresisState = { raised: false, metrics: {} };
+const NOT_RAISED: HysteresisState = { raised: false, metrics: {} };
 
-/** While an alert comes and goes it clears only after a long quiet. */
+/** Seconds that the condition must stay clear. A flapping alert must stay clear for the whole flapping window. */
 export function clearAfterS(
   rule: Extract<DeviceRule, { readonly flapping?: unknown; readonly clear_after_s: number }>,
-  { raises = [] }: AlertMemory,
+  { raises = [] }: AlertState,
 ): number {
   const { flapping, clear_after_s: clearAfter } = rule;
   if (flapping === undefined || raises.length < flapping.raises) return clearAfter;
   return Math.max(clearAfter, flapping.within_s);
 }
 
-/** What is remembered after a measure, and what is told. */
+/** Returns the alert state after a measure has been evaluated, and the transition to publish, if any. */
 export function decideAlert(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
   device: string,
-  before: Condition & AlertMemory,
+  before: Condition & AlertState,
   after: Condition,
-  measured: Measured,
-): { readonly told: AlertMemory; readonly transition?: RuleTransition | undefined } {
+  measured: MeasureResult,
+): { readonly told: AlertState; readonly transition?: RuleTransition | undefined } {
   const { measure, isStronger = false } = measured;
   const { timeUs } = measure;
-  const wasTold = before.raised && before.held !== true;
+  const wasPublished = before.raised && before.held !== true;
   const raises =
     rule.flapping === undefined
       ? undefined
@@ -66,29 +66,29 @@ export function decideAlert(
   const severity = severityOf(rule, levels);
   const { toldUs = timeUs, toldSeverity = rule.severity } = before;
   if (!after.raised) {
-    const transition = wasTold ? describe(rule, 'cleared', toldSeverity, measured) : undefined;
+    const transition = wasPublished ? buildTransition(rule, 'cleared', toldSeverity, measured) : undefined;
     return { told: { raises, levels }, transition };
   }
   const now = { raises, levels, toldUs: timeUs, toldSeverity: severity === rule.severity ? undefined : severity };
-  if (!wasTold) {
+  if (!wasPublished) {
     if (!isInForce(rule, device, timeUs)) return { told: { held: true, raises, levels, untoldUs: timeUs } };
-    return { told: now, transition: describe(rule, 'raised', severity, measured) };
+    return { told: now, transition: buildTransition(rule, 'raised', severity, measured) };
   }
   const isDue = rule.repeat_every_s !== undefined && timeUs - toldUs >= rule.repeat_every_s * 1e6;
-  const isNews = isStronger || isDue || severity !== toldSeverity;
-  // What cannot be told now is news until it can.
-  if (!isNews || !isInForce(rule, device, timeUs)) {
+  const hasUpdate = isStronger || isDue || severity !== toldSeverity;
+  // A suppressed update is recorded in `untoldUs`, and published when the suppression ends.
+  if (!hasUpdate || !isInForce(rule, device, timeUs)) {
     const told = { raises, levels, toldUs, toldSeverity: before.toldSeverity };
-    return { told: isNews ? { ...told, untoldUs: timeUs } : told };
+    return { told: hasUpdate ? { ...told, untoldUs: timeUs } : told };
   }
-  return { told: now, transition: describe(rule, 'updated', severity, measured) };
+  return { told: now, transition: buildTransition(rule, 'updated', severity, measured) };
 }
 
-function describe(
+function buildTransition(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
   kind: RuleTransition['kind'],
   severity: Severity,
-  measured: Measured,
+  measured: MeasureResult,
 ): RuleTransition {
   const { measure, burst } = measured;
   const told = { kind, atUs: measure.timeUs, severity, evidence: evidenceOf(rule, kind, severity, measured) };
@@ -96,34 +96,34 @@ function describe(
 }
 
 function nextRaises(
-  { raises: most, within_s: withinS }: { readonly raises: number; readonly within_s: number },
+  { raises: maxRaises, within_s: withinS }: { readonly raises: number; readonly within_s: number },
   before: readonly number[] | undefined,
   isRaisedNow: boolean,
   timeUs: number,
 ): readonly number[] | undefined {
-  // Whether it comes and goes is decided when it comes, and holds until it has gone.
+  // Flapping is determined at each raise and applies until the alert clears.
   if (!isRaisedNow) return before;
-  return [...(before ?? []).filter((raisedUs) => timeUs - raisedUs <= withinS * 1e6), timeUs].slice(-most);
+  return [...(before ?? []).filter((raisedUs) => timeUs - raisedUs <= withinS * 1e6), timeUs].slice(-maxRaises);
 }
 
-/** Each level is a condition of its own. */
+/** Each severity level has its own hysteresis state machine. */
 function nextLevels(
   rule: DeviceRule,
-  before: AlertMemory,
+  before: AlertState,
   after: Condition,
-  { measure, names }: Measured,
+  { measure, names }: MeasureResult,
 ): readonly HysteresisState[] | undefined {
   if (!('levels' in rule) || rule.levels.length === 0) return undefined;
   const { duration_s, clear_after_s, when } = rule;
   return rule.levels.map((level, index) => {
-    const state = before.levels?.[index] ?? QUIET;
-    const judged = judgeMeasure({ when, duration_s, clear_after_s, ...level }, state, measure, names);
-    // The next alert is another one.
-    return judged.raised && !after.raised ? { ...judged, raised: false } : judged;
+    const state = before.levels?.[index] ?? NOT_RAISED;
+    const next = applyMeasure({ when, duration_s, clear_after_s, ...level }, state, measure, names);
+    // Levels reset when the alert clears, so that the next alert starts at the base severity.
+    return next.raised && !after.raised ? { ...next, raised: false } : next;
   });
 }
 
-/** The worst of the levels that are reached. */
+/** The highest severity among the levels that are reached. */
 function severityOf(rule: DeviceRule, levels: readonly HysteresisState[] | undefined): Severity {
   if (levels === undefined || !('levels' in rule)) return rule.severity;
   return rule.levels.reduce<Severity>(
@@ -137,10 +137,10 @@ function evidenceOf(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
   kind: RuleTransition['kind'],
   severity: Severity,
-  { readings, told }: Measured,
+  { readings, computedValue: told }: MeasureResult,
 ): Evidence {
-  // Member by member: to spread several objects into one takes many times as long.
-  const evidence: { -readonly [Member in keyof Omit<Evidence, 'readings'>]: Evidence[Member] } = {
+  // Assigned field by field: spreading several objects is many times slower.
+  const evidence: { -readonly [Field in keyof Omit<Evidence, 'readings'>]: Evidence[Field] } = {
     rule_version: rule.version,
   };
   if (rule.kind === 'geofence') evidence.zone = rule.zone;
@@ -152,7 +152,7 @@ function evidenceOf(
   });
 }
 
-/** That of the severity. */
+/** The limit that was crossed: the clear limit, or the limit of the level with this severity. */
 function limitOf(
   rule: Extract<DeviceRule, { readonly limit: number }>,
   kind: RuleTransition['kind'],

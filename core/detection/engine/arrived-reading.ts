@@ -1,8 +1,8 @@
 import type { ReadingAge } from './reading-age.ts';
 import type { NumericReading } from './reading-evaluation.ts';
 
-/** A reading as it was when it came. */
+/** A reading together with its age on arrival. */
 export interface ArrivedReading extends NumericReading {
-  /** Where that may keep it from a rule. */
+  /** Set only if the reading is too old for some rules. */
   readonly age?: ReadingAge | undefined;
 }

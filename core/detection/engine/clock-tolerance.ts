@@ -1,8 +1,8 @@
 import type { DeviceRule, QuorumRule } from '../rules/rule.ts';
 
 /**
- * How far the clock of a device may be off before its votes stop fitting those of others: two devices that are off by this much
- * in opposite directions use up the coincidence window. Undefined if the trigger rules feed no enabled quorum.
+ * Maximum clock offset, in seconds, that the quorums fed by these trigger rules tolerate: two devices that are off by
+ * this much in opposite directions use up the coincidence window. Undefined if the rules feed no enabled quorum.
  */
 export function clockToleranceS(
   quorums: readonly QuorumRule[],

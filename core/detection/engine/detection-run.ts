@@ -1,7 +1,7 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import type { Position } from '../../geo/position.ts';
 import type { ZoneArea } from '../../geo/zone-area.ts';
-import { Detector, hearingOf, noteHeard, type ArrivedPack } from '../kinds/detector.ts';
+import { Detector, triggerActivityOf, updatedPresence, type ArrivedPack } from './detector.ts';
 import { ARRIVAL_GRACE_US } from './evaluate.ts';
 import type { Heard, PlacedDevice } from '../quorum/heard.ts';
 import type { QuorumTransition } from '../quorum/quorum-event.ts';
@@ -17,37 +17,37 @@ import { inTimeOrder, RuleStates, type FoundPastAlert } from './rule-states.ts';
 export interface RunDevice extends RuleTarget {
   readonly site: string | null;
   readonly owner: string | null;
-  /** Without one it has no vote. */
+  /** A device without a position cannot take part in a quorum. */
   readonly position: Position | undefined;
   readonly status: CapStatus;
   readonly isMobile?: boolean | undefined;
 }
 
-/** What one device sent, and when it came. */
+/** One message of a device, with its arrival time. */
 export interface RunPack {
   readonly device: string;
   /** Unix microseconds. */
   readonly arrivedUs: number;
-  /** When it was signed, by the device's clock; when it came, unless told. */
+  /** Signing time by the device's clock. Defaults to `arrivedUs`. */
   readonly createdUs?: number | undefined;
   readonly clock?: SenderClock | undefined;
   readonly readings: readonly NumericReading[];
 }
 
-interface RunMoment {
-  /** Unix microseconds of virtual time. */
+interface SimulatedTime {
+  /** Simulated time of the transition, Unix microseconds. */
   readonly nowUs: number;
 }
 
-/** Of a rule over readings, also when it emits triggers. */
-interface DeviceRunTransition extends RunMoment {
+/** A transition of a per-device rule, whether it emits alerts or triggers. */
+interface DeviceRunTransition extends SimulatedTime {
   readonly of: 'device';
   readonly rule: DeviceRule;
   readonly device: string;
   readonly transition: RuleTransition;
 }
 
-interface QuorumRunTransition extends RunMoment {
+interface QuorumRunTransition extends SimulatedTime {
   readonly of: 'quorum';
   readonly rule: QuorumRule;
   readonly transition: QuorumTransition;
@@ -55,24 +55,27 @@ interface QuorumRunTransition extends RunMoment {
 
 export type RunTransition = DeviceRunTransition | QuorumRunTransition;
 
-/** What only time changes is looked at once in this time. */
-const ADVANCE_EVERY_US = 1_000_000;
-/** Who was heard reaches association as late as it may when it is live. */
-const LISTEN_EVERY_US = 500_000;
+/** Interval at which timers and quorums are advanced. */
+const ADVANCE_INTERVAL_US = 1_000_000;
+/** Device presence reaches the quorums with the same maximum delay as in the live worker. */
+const PRESENCE_INTERVAL_US = 500_000;
 
-/** Rules over packs in the order of their arrival, in one process and on virtual time, which is that of the arrivals. */
+/**
+ * Runs detection and association in one process over messages in arrival order, on a simulated clock that follows their
+ * arrival times. Used by backtests and benchmarks.
+ */
 export class DetectionRun {
   readonly #rules: RuleIndex;
   readonly #devices: ReadonlyMap<string, RunDevice>;
   readonly #detector = new Detector(new RuleStates());
   readonly #quorums = new Quorums();
-  readonly #heard = new Map<string, Map<string, Heard>>();
+  readonly #presence = new Map<string, Map<string, Heard>>();
   #triggers = 0;
-  #passedUs = -Infinity;
+  #clockUs = -Infinity;
   #advancedUs = -Infinity;
-  #listenedUs = -Infinity;
+  #presenceUpdatedUs = -Infinity;
 
-  /** @param areas of zones, for geofences */
+  /** @param areas zone geometries for geofence rules, by zone id */
   constructor(rules: readonly Rule[], devices: readonly RunDevice[], areas?: ReadonlyMap<string, ZoneArea>) {
     this.#rules = new RuleIndex(rules, areas);
     this.#devices = new Map(devices.map((device) => [device.device, device]));
@@ -85,79 +88,86 @@ export class DetectionRun {
     const times = { arrivedUs, receivedUs: arrivedUs, seenUs: arrivedUs, createdUs };
     const pack = { ...times, clock, isMobile: device.isMobile, readings: inTimeOrder(readings) };
     const { timed, caused, reports } = this.#detector.receive(device, this.#rules, pack);
-    this.#hear(device, pack);
+    this.#recordPresence(device, pack);
     return [
       ...passed,
-      ...[...timed, ...caused].flatMap(({ rule, transition }) => this.#follow(device, rule, transition, arrivedUs)),
+      ...[...timed, ...caused].flatMap(({ rule, transition }) =>
+        this.#withQuorumTransitions(device, rule, transition, arrivedUs),
+      ),
       ...reports.flatMap(({ rule, motion }) =>
         this.#associate(device, arrivedUs, (entry, voter) => motionNewsOf(entry, rule, voter, motion)),
       ),
     ];
   }
 
-  /** What time alone changes until then: nothing else has come. */
+  /** Advances the simulated clock without new messages, and returns the timer-driven transitions. */
   advanceTo(nowUs: number): readonly RunTransition[] {
-    const told: RunTransition[] = [];
-    // Somebody would have been there all the time.
-    while (this.#passedUs > -Infinity && this.#isWaiting() && this.#passedUs + ADVANCE_EVERY_US < nowUs) {
-      told.push(...this.#pass(this.#passedUs + ADVANCE_EVERY_US));
+    const transitions: RunTransition[] = [];
+    // Step through the gap, as a live worker would have done.
+    while (this.#clockUs > -Infinity && this.#hasPendingTimers() && this.#clockUs + ADVANCE_INTERVAL_US < nowUs) {
+      transitions.push(...this.#tick(this.#clockUs + ADVANCE_INTERVAL_US));
     }
-    return [...told, ...this.#pass(nowUs)];
+    return [...transitions, ...this.#tick(nowUs)];
   }
 
-  /** Excursions inside backlogs, found since the last call. */
+  /** Returns the past alerts found in late readings since the last call. */
   takePastAlerts(): readonly FoundPastAlert[] {
     return this.#detector.states.takePastAlerts();
   }
 
-  #isWaiting(): boolean {
-    return this.#detector.states.mayChange(this.#rules) || this.#quorums.isBusy;
+  #hasPendingTimers(): boolean {
+    return this.#detector.states.hasPendingWork(this.#rules) || this.#quorums.isBusy;
   }
 
-  #pass(nowUs: number): readonly RunTransition[] {
-    this.#passedUs = Math.max(this.#passedUs, nowUs);
-    const passing = this.#detector.passTime(this.#rules, nowUs - ARRIVAL_GRACE_US);
+  #tick(nowUs: number): readonly RunTransition[] {
+    this.#clockUs = Math.max(this.#clockUs, nowUs);
+    const passing = this.#detector.advanceTime(this.#rules, nowUs - ARRIVAL_GRACE_US);
     let step = passing.next();
     while (step.done !== true) step = passing.next(this.#devices.get(step.value));
     const timed = step.value.flatMap(({ rule, device, transition }) => {
       const sender = this.#devices.get(device);
-      return sender === undefined ? [] : this.#follow(sender, rule, transition, nowUs);
+      return sender === undefined ? [] : this.#withQuorumTransitions(sender, rule, transition, nowUs);
     });
     return [...timed, ...this.#advanceQuorums(nowUs)];
   }
 
-  #hear(device: RunDevice, pack: ArrivedPack): void {
+  #recordPresence(device: RunDevice, pack: ArrivedPack): void {
     if (this.#detector.sensors.of(device.device).isStuck) return;
-    const hearing = hearingOf(device, this.#rules, pack);
-    const before = (rule: string): Heard | undefined => this.#heard.get(rule)?.get(device.device);
-    for (const [rule, heard] of noteHeard(placedDeviceOf(device), hearing, pack.seenUs, before)) {
-      const ofRule = this.#heard.get(rule) ?? new Map<string, Heard>();
-      this.#heard.set(rule, ofRule.set(device.device, heard));
+    const activity = triggerActivityOf(device, this.#rules, pack);
+    const before = (rule: string): Heard | undefined => this.#presence.get(rule)?.get(device.device);
+    for (const [rule, heard] of updatedPresence(placedDeviceOf(device), activity, pack.seenUs, before)) {
+      const byDevice = this.#presence.get(rule) ?? new Map<string, Heard>();
+      this.#presence.set(rule, byDevice.set(device.device, heard));
     }
   }
 
-  #follow(device: RunDevice, rule: DeviceRule, transition: RuleTransition, nowUs: number): readonly RunTransition[] {
-    const itself: RunTransition = { of: 'device', nowUs, rule, device: device.device, transition };
-    if (rule.emits === 'alert') return [itself];
-    return [itself, ...this.#associate(device, nowUs, (id, voter) => triggerNewsOf(id, rule.id, voter, transition))];
+  #withQuorumTransitions(
+    device: RunDevice,
+    rule: DeviceRule,
+    transition: RuleTransition,
+    nowUs: number,
+  ): readonly RunTransition[] {
+    const own: RunTransition = { of: 'device', nowUs, rule, device: device.device, transition };
+    if (rule.emits === 'alert') return [own];
+    return [own, ...this.#associate(device, nowUs, (id, voter) => triggerNewsOf(id, rule.id, voter, transition))];
   }
 
-  #associate(device: RunDevice, nowUs: number, newsOf: (id: string, voter: VotingDevice) => TriggerNews) {
+  #associate(device: RunDevice, nowUs: number, messageOf: (id: string, voter: VotingDevice) => TriggerNews) {
     const { position } = device;
     if (position === undefined) return [];
     this.#triggers += 1;
-    const news = newsOf(`${this.#triggers}-0`, { ...device, position });
-    return this.#quorums.take(this.#rules.quorums, news, nowUs).map((decision) => told(decision, nowUs));
+    const message = messageOf(`${this.#triggers}-0`, { ...device, position });
+    return this.#quorums.take(this.#rules.quorums, message, nowUs).map((decision) => toRunTransition(decision, nowUs));
   }
 
   #advanceQuorums(nowUs: number): readonly RunTransition[] {
-    if (nowUs - this.#listenedUs >= LISTEN_EVERY_US) {
-      this.#listenedUs = nowUs;
-      this.#quorums.listenTo(new Map([...this.#heard].map(([rule, heard]) => [rule, new Map(heard)])));
+    if (nowUs - this.#presenceUpdatedUs >= PRESENCE_INTERVAL_US) {
+      this.#presenceUpdatedUs = nowUs;
+      this.#quorums.listenTo(new Map([...this.#presence].map(([rule, heard]) => [rule, new Map(heard)])));
     }
-    if (nowUs - this.#advancedUs < ADVANCE_EVERY_US) return [];
+    if (nowUs - this.#advancedUs < ADVANCE_INTERVAL_US) return [];
     this.#advancedUs = nowUs;
-    return this.#quorums.advance(this.#rules.quorums, nowUs).map((decision) => told(decision, nowUs));
+    return this.#quorums.advance(this.#rules.quorums, nowUs).map((decision) => toRunTransition(decision, nowUs));
   }
 }
 
@@ -165,6 +175,6 @@ function placedDeviceOf({ device, site, owner, position }: RunDevice): PlacedDev
   return position && { device, site, owner, position };
 }
 
-function told(decision: QuorumDecision, nowUs: number): RunTransition {
+function toRunTransition(decision: QuorumDecision, nowUs: number): RunTransition {
   return { of: 'quorum', nowUs, ...decision };
 }

@@ -1,62 +1,66 @@
 import type { ZoneArea } from '../../geo/zone-area.ts';
-import { absenceDueUs, hearReading, passTime, type AbsenceState } from '../kinds/absence.ts';
+import { absenceDueUs, evaluateAbsence, fireAbsenceTimer, type AbsenceState } from '../kinds/absence.ts';
 import type { ArrivedReading } from './arrived-reading.ts';
 import { evaluateDeviation } from '../kinds/deviation.ts';
 import { evaluateGeofence } from '../kinds/geofence.ts';
-import type { HoldingState } from '../kinds/holding-state.ts';
-import { letGo, lettingGoUs, takeIn, type Released, type Waiting } from './lateness.ts';
+import type { ConditionState } from '../kinds/condition-state.ts';
+import { flushBuffer, flushDueUs, bufferReading, type ReleasedReadings, type ReorderBuffer } from './reorder-buffer.ts';
 import {
-  isLasting,
-  LONGEST_WAIT_S,
-  nextMoment,
-  passMoment,
-  type LastingRule,
-  type Moment,
-  type Reached,
+  hasTimers,
+  MAX_REORDER_DELAY_S,
+  nextRuleTimer,
+  fireRuleTimer,
+  type TimerRule,
+  type RuleTimer,
+  type QuietUntil,
 } from './timers.ts';
-import { allowAfter, beginAnew, withoutLasting } from './order.ts';
+import { clampNewestTimes, resetOrdering, withoutRetainedReadings } from './clock-correction.ts';
 import { evaluateRate } from '../kinds/rate.ts';
 import { inUnitOf, strengthOf, unitOf } from '../rules/rule-unit.ts';
-import { isNews, ownOf, type MetricState } from '../kinds/hysteresis.ts';
-import type { Evaluation, Measured, NumericReading, RuleTransition } from './reading-evaluation.ts';
+import { isNewerReading, ownProperty, type MetricState } from '../kinds/hysteresis.ts';
+import type { KindEvaluation, MeasureResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
 import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
-import { clearAfterS, decideAlert, type AlertMemory } from './alert-lifecycle.ts';
+import { clearAfterS, decideAlert, type AlertState } from './alert-lifecycle.ts';
 import { evaluateThreshold } from '../kinds/threshold.ts';
 
-export type HoldingRule = Exclude<DeviceRule, AbsenceRule>;
+export type ConditionRule = Exclude<DeviceRule, AbsenceRule>;
 
-type FollowedState = HoldingState & AlertMemory & Waiting;
+type ConditionRuleState = ConditionState & AlertState & ReorderBuffer;
 
 /**
- * Time stands this far behind the newest pack, because ingest may need a moment from taking a pack to the log.
+ * Timers run this far behind the newest message, to allow for the delay between ingest accepting a message and
+ * appending it to the log.
  */
 export const ARRIVAL_GRACE_US = 1_000_000;
 
-/** What a rule remembers of one device. */
-export type RuleState = FollowedState | (AbsenceState & AlertMemory);
+/** The state of one rule for one device. */
+export type RuleState = ConditionRuleState | (AbsenceState & AlertState);
 
 export interface RuleEvaluation {
-  /** The same object when nothing changed. */
+  /** The input state itself (same reference) if nothing changed. */
   readonly state: RuleState;
-  readonly transitions: readonly PlacedTransition[];
+  readonly transitions: readonly OrderedTransition[];
 }
 
-export interface PlacedTransition {
+export interface OrderedTransition {
   readonly transition: RuleTransition;
-  /** Of what caused it, among all that was evaluated with one reading: the same when it is evaluated again. */
+  /** Ordinal among the transitions caused by one reading. Deterministic, so that a replay yields the same cause. */
   readonly place: number;
 }
 
-/** What a rule needs to know beside the reading. */
-export interface Surroundings {
-  /** When the reading came, Unix microseconds by the clock of the platform. */
+/** What a rule needs for an evaluation apart from the reading. */
+export interface EvaluationContext {
+  /** Arrival time of the reading, Unix microseconds by the server's clock. */
   readonly arrivedUs: number;
-  /** Up to which it makes readings of later envelopes old, Unix microseconds by the device's clock; without an end unless told. */
+  /**
+   * Latest plausible reading time of the message, by the device's clock. A reading dated after it must not make later
+   * messages look out of order. Unlimited by default.
+   */
   readonly reachedUs?: number | undefined;
   readonly areaOf: (zone: string) => ZoneArea | undefined;
 }
 
-/** Of a device of which nothing is known, but whether the alert is raised. */
+/** The state for a device of which only the alert's status is known. */
 export function initialState({ kind }: DeviceRule, raised: boolean): RuleState {
   switch (kind) {
     case 'threshold':
@@ -73,172 +77,191 @@ export function initialState({ kind }: DeviceRule, raised: boolean): RuleState {
 }
 
 /**
- * What a reading changes; the same reading again changes nothing. What a rule of another kind remembers under the same id counts
- * for nothing but whether the alert is raised.
+ * Evaluates one reading. Idempotent: a repeated reading changes nothing. If the rule's kind has changed, the old state
+ * is discarded except for whether the alert is raised.
  */
 export function evaluateRule(
   rule: DeviceRule,
   known: RuleState,
   reading: ArrivedReading,
-  surroundings: Surroundings,
+  context: EvaluationContext,
 ): RuleEvaluation {
   const before = known.kind === rule.kind ? known : { ...initialState(rule, known.raised), held: known.held };
   if (rule.kind === 'absence') {
     if (before.kind !== 'absence') return { state: known, transitions: [] };
-    const { state, transition } = hearReading(rule, before, reading, surroundings.arrivedUs);
-    return { state: state === before ? known : state, transitions: atFirst(transition) };
+    const { state, transition } = evaluateAbsence(rule, before, reading, context.arrivedUs);
+    return { state: state === before ? known : state, transitions: asOnlyTransition(transition) };
   }
   if (before.kind === 'absence') return { state: known, transitions: [] };
   if (rule.lateness_s === 0 && before.waiting === undefined) {
-    const { state, transitions } = evaluateInOrder(rule, before, [reading], surroundings);
+    const { state, transitions } = evaluateInOrder(rule, before, [reading], context);
     return { state: state === before ? known : state, transitions };
   }
-  const mayBeBehind = rule.lateness_s > LONGEST_WAIT_S || reading.age?.isLate === true;
+  const mayBeBehind = rule.lateness_s > MAX_REORDER_DELAY_S || reading.age?.isLate === true;
   if (mayBeBehind && reading.timeUs <= (before.watermarkUs ?? -Infinity)) {
-    return evaluateBehind(rule, before, reading, surroundings);
+    return evaluateBehind(rule, before, reading, context);
   }
-  const released = takeIn(before, reading, waitUsOf(rule), surroundings);
-  if (released.left === undefined) return { state: known, transitions: [] };
-  return release(rule, before, released, surroundings);
+  const released = bufferReading(before, reading, reorderDelayUs(rule), context);
+  if (released.buffer === undefined) return { state: known, transitions: [] };
+  return evaluateReleased(rule, before, released, context);
 }
 
-/** Like `evaluateRule`, after what the previous readings made true by lasting until this one. For rules without `lateness_s`. */
+/**
+ * Like `evaluateRule`, but first fires the timers that fell due between the previous reading and this one. Only for
+ * rules without `lateness_s`.
+ */
 export function evaluateAfterGap(
-  rule: HoldingRule,
+  rule: ConditionRule,
   before: RuleState,
   reading: NumericReading,
-  surroundings: Surroundings,
+  context: EvaluationContext,
 ): RuleEvaluation {
   const isOrdered = before.kind === rule.kind && before.waiting === undefined;
-  if (!isOrdered || !isLasting(rule) || !isNews(before, reading))
-    return evaluateRule(rule, before, reading, surroundings);
-  return evaluateInOrder(rule, before, [reading], surroundings, surroundings.arrivedUs - reading.timeUs);
+  if (!isOrdered || !hasTimers(rule) || !isNewerReading(before, reading))
+    return evaluateRule(rule, before, reading, context);
+  return evaluateInOrder(rule, before, [reading], context, context.arrivedUs - reading.timeUs);
 }
 
-/** What the last readings make true by lasting until a time of the device's clock. */
-export function passGap(rule: HoldingRule, device: string, before: RuleState, untilUs: number): RuleEvaluation {
-  if (before.kind !== rule.kind || !isLasting(rule)) return { state: before, transitions: [] };
-  const { state, transitions } = passMoments(rule, device, before, untilUs);
-  return { state, transitions: transitions.map(inPlace) };
-}
-
-/** What a device has gathered comes in parts: of one metric all may be evaluated before another one's comes, which has an order of its own. */
-function evaluateBehind(
-  rule: HoldingRule,
-  before: FollowedState,
-  reading: NumericReading,
-  surroundings: Surroundings,
+/** Fires the timers that fall due before `untilUs` (device clock), assuming that the last readings still hold. */
+export function fireTimersUntil(
+  rule: ConditionRule,
+  device: string,
+  before: RuleState,
+  untilUs: number,
 ): RuleEvaluation {
-  const { state, transitions } = evaluateInOrder(rule, before, [reading], surroundings);
+  if (before.kind !== rule.kind || !hasTimers(rule)) return { state: before, transitions: [] };
+  const { state, transitions } = fireDueTimers(rule, device, before, untilUs);
+  return { state, transitions: transitions.map(withOrdinal) };
+}
+
+/**
+ * Evaluates a reading that is behind the watermark. A backlog is uploaded in parts, so one metric may be evaluated
+ * completely before another arrives; order is then enforced per metric.
+ */
+function evaluateBehind(
+  rule: ConditionRule,
+  before: ConditionRuleState,
+  reading: NumericReading,
+  context: EvaluationContext,
+): RuleEvaluation {
+  const { state, transitions } = evaluateInOrder(rule, before, [reading], context);
   const { waiting, arrivedUs, reachedUs } = before;
   return { state: state === before ? before : { ...state, waiting, arrivedUs, reachedUs }, transitions };
 }
 
-/** When time alone may change the state, Unix microseconds by the clock of the platform. */
+/** When the state's next timer is due, Unix microseconds by the server's clock. */
 export function dueUs(rule: DeviceRule, device: string, state: RuleState): number | undefined {
   if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
   if (state.kind === 'absence') return undefined;
-  const goingUs = lettingGoUs(state, waitUsOf(rule));
-  const moment = isLasting(rule) ? momentOf(rule, device, state) : undefined;
-  return moment === undefined || (goingUs !== undefined && goingUs < moment.dueUs) ? goingUs : moment.dueUs;
+  const flushUs = flushDueUs(state, reorderDelayUs(rule));
+  const timer = hasTimers(rule) ? nextTimerOf(rule, device, state) : undefined;
+  return timer === undefined || (flushUs !== undefined && flushUs < timer.dueUs) ? flushUs : timer.dueUs;
 }
 
-/** What time has changed, and when it was due, Unix microseconds by the clock of the platform. */
-interface TimeEvaluation extends RuleEvaluation {
+/** The result of a timer, with the time at which it was due (Unix microseconds by the server's clock). */
+interface TimerEvaluation extends RuleEvaluation {
   readonly dueUs: number;
 }
 
 /**
- * The next thing that time alone changes.
+ * Fires the state's next timer.
  *
- * @param atUs when the state was due
- * @param nowUs no reading has come until then
+ * @param atUs when the timer was due
+ * @param nowUs time up to which no further reading has arrived
  */
-export function evaluateTime(
+export function evaluateTimer(
   rule: DeviceRule,
   before: RuleState,
   device: string,
   atUs: number,
   nowUs: number,
-  areaOf: Surroundings['areaOf'],
-): TimeEvaluation {
+  areaOf: EvaluationContext['areaOf'],
+): TimerEvaluation {
   if (rule.kind === 'absence') {
     if (before.kind !== 'absence') return { state: before, transitions: [], dueUs: atUs };
-    const { state, transition } = passTime(rule, device, before, atUs, nowUs);
-    return { state, transitions: atFirst(transition), dueUs: transition?.atUs ?? atUs };
+    const { state, transition } = fireAbsenceTimer(rule, device, before, atUs, nowUs);
+    return { state, transitions: asOnlyTransition(transition), dueUs: transition?.atUs ?? atUs };
   }
   if (before.kind === 'absence') return { state: before, transitions: [], dueUs: atUs };
-  const goingUs = lettingGoUs(before, waitUsOf(rule)) ?? Infinity;
-  if (isLasting(rule)) {
-    const untilUs = Math.min(nowUs, goingUs);
-    const moment = momentOf(rule, device, before, ({ timeUs, countsUs }) => timeUs + untilUs - countsUs);
-    if (moment !== undefined && moment.dueUs <= goingUs) {
-      const { state, transitions } = passMoment(rule, device, before, moment.atUs);
-      return { state, transitions: transitions.map(inPlace), dueUs: moment.dueUs };
+  const flushUs = flushDueUs(before, reorderDelayUs(rule)) ?? Infinity;
+  if (hasTimers(rule)) {
+    const untilUs = Math.min(nowUs, flushUs);
+    const timer = nextTimerOf(rule, device, before, ({ timeUs, countsUs }) => timeUs + untilUs - countsUs);
+    if (timer !== undefined && timer.dueUs <= flushUs) {
+      const { state, transitions } = fireRuleTimer(rule, device, before, timer.atUs);
+      return { state, transitions: transitions.map(withOrdinal), dueUs: timer.dueUs };
     }
   }
-  return { ...release(rule, before, letGo(before, device), { arrivedUs: atUs, areaOf }), dueUs: atUs };
+  return { ...evaluateReleased(rule, before, flushBuffer(before, device), { arrivedUs: atUs, areaOf }), dueUs: atUs };
 }
 
-/** The clock of the device was set back: what waits is evaluated, and order, durations and waiting begin anew. */
-export function beginRuleAnew(
+/** Handles a device clock that was set back: flushes the reorder buffer, then resets ordering and durations. */
+export function resetAfterClockStep(
   rule: DeviceRule,
   device: string,
   before: RuleState,
   atUs: number,
-  surroundings: Surroundings,
+  context: EvaluationContext,
 ): RuleEvaluation {
   if (before.kind === 'absence' || rule.kind === 'absence') return { state: before, transitions: [] };
-  const { state, transitions } = release(rule, before, letGo(before, device), surroundings);
-  return { state: beginAnew(state, atUs, surroundings.arrivedUs), transitions };
+  const { state, transitions } = evaluateReleased(rule, before, flushBuffer(before, device), context);
+  return { state: resetOrdering(state, atUs, context.arrivedUs), transitions };
 }
 
-/** Unless a reading that waits comes first. */
-function momentOf(rule: LastingRule, device: string, state: FollowedState, reached?: Reached): Moment | undefined {
+/** The next timer, unless a buffered reading precedes it. */
+function nextTimerOf(
+  rule: TimerRule,
+  device: string,
+  state: ConditionRuleState,
+  reached?: QuietUntil,
+): RuleTimer | undefined {
   if (state.unit !== unitOf(rule)) return undefined;
   const untilUs = (state.waiting?.[0]?.timeUs ?? Infinity) - ARRIVAL_GRACE_US;
-  const moment = nextMoment(rule, device, state, reached && ((last) => Math.min(reached(last), untilUs)));
-  return moment !== undefined && moment.atUs < untilUs ? moment : undefined;
+  const timer = nextRuleTimer(rule, device, state, reached && ((last) => Math.min(reached(last), untilUs)));
+  return timer !== undefined && timer.atUs < untilUs ? timer : undefined;
 }
 
-export function waitUsOf({ lateness_s: latenessS }: HoldingRule): number {
-  return Math.min(latenessS, LONGEST_WAIT_S) * 1e6;
+export function reorderDelayUs({ lateness_s: latenessS }: ConditionRule): number {
+  return Math.min(latenessS, MAX_REORDER_DELAY_S) * 1e6;
 }
 
-function release(
-  rule: HoldingRule,
-  before: FollowedState,
-  { readings, left, delayUs }: Released,
-  surroundings: Surroundings,
-): { readonly state: FollowedState; readonly transitions: readonly PlacedTransition[] } {
-  const countsAfterUs = delayUs + waitUsOf(rule);
-  const { state, transitions } = evaluateInOrder(rule, before, readings, surroundings, countsAfterUs);
-  const known = left?.watermarkUs === undefined ? state : allowAfter(state, left.watermarkUs);
+function evaluateReleased(
+  rule: ConditionRule,
+  before: ConditionRuleState,
+  { readings, buffer: left, delayUs }: ReleasedReadings,
+  context: EvaluationContext,
+): { readonly state: ConditionRuleState; readonly transitions: readonly OrderedTransition[] } {
+  const countsAfterUs = delayUs + reorderDelayUs(rule);
+  const { state, transitions } = evaluateInOrder(rule, before, readings, context, countsAfterUs);
+  const known = left?.watermarkUs === undefined ? state : clampNewestTimes(state, left.watermarkUs);
   return { state: { ...known, waiting: undefined, arrivedUs: undefined, reachedUs: undefined, ...left }, transitions };
 }
 
-/** @param countsAfterUs its time a reading counts, of those that have waited: others count from when they came */
+/**
+ * @param countsAfterUs for buffered readings, the delay from a reading's time to the start of its timers. Other
+ * readings start their timers on arrival.
+ */
 function evaluateInOrder(
-  rule: HoldingRule,
-  before: FollowedState,
+  rule: ConditionRule,
+  before: ConditionRuleState,
   readings: readonly NumericReading[],
-  { areaOf, arrivedUs, reachedUs = Infinity }: Surroundings,
+  { areaOf, arrivedUs, reachedUs = Infinity }: EvaluationContext,
   countsAfterUs?: number,
-): { readonly state: FollowedState; readonly transitions: readonly PlacedTransition[] } {
+): { readonly state: ConditionRuleState; readonly transitions: readonly OrderedTransition[] } {
   let state = before;
   let transitions: RuleTransition[] | undefined;
-  const lastingRule = isLasting(rule) ? rule : undefined;
+  const timedRule = hasTimers(rule) ? rule : undefined;
   for (const given of readings) {
     const reading = inUnitOf(rule, given);
     if (reading === undefined) continue;
     const countsUs = countsAfterUs === undefined ? arrivedUs : reading.timeUs + countsAfterUs;
     let known = withoutOtherUnit(rule, state);
-    if (lastingRule !== undefined && countsAfterUs !== undefined) {
-      const until = passMoments(lastingRule, reading.device, known, reading.timeUs - ARRIVAL_GRACE_US);
+    if (timedRule !== undefined && countsAfterUs !== undefined) {
+      const until = fireDueTimers(timedRule, reading.device, known, reading.timeUs - ARRIVAL_GRACE_US);
       if (until.transitions.length > 0) (transitions ??= []).push(...until.transitions);
       known = state = until.state;
     }
-    // Readings that have waited are in order: time has reached each of them, and no later one.
+    // Buffered readings are sorted, so each one's own time is the latest plausible time.
     const after = evaluateKind(rule, known, reading, areaOf, countsAfterUs === undefined ? reachedUs : reading.timeUs);
     if (after.state === known) continue;
     if (after.measured === undefined) {
@@ -246,23 +269,27 @@ function evaluateInOrder(
       continue;
     }
     const { told, transition } = decideAlert(rule, reading.device, known, after.state, after.measured);
-    state = withMemory(after.state, told, known);
-    if (lastingRule !== undefined) keepLasting(state, after.measured, reading, countsUs);
+    state = withAlertState(after.state, told, known);
+    if (timedRule !== undefined) retainReading(state, after.measured, reading, countsUs);
     if (transition === undefined) continue;
     const strength = strengthOf(rule, given, transition);
     const complete = withPosition(transition, reading);
     (transitions ??= []).push(strength === undefined ? complete : { ...complete, strength });
   }
-  return { state, transitions: transitions === undefined ? NOTHING : transitions.map(inPlace) };
+  return { state, transitions: transitions === undefined ? NO_TRANSITIONS : transitions.map(withOrdinal) };
 }
 
-const NOTHING: readonly PlacedTransition[] = [];
+const NO_TRANSITIONS: readonly OrderedTransition[] = [];
 
-type Draft<State> = { -readonly [Member in keyof State]: State[Member] };
+type Mutable<State> = { -readonly [Field in keyof State]: State[Field] };
 
-/** Adds to a state that was just made, in place: to spread several objects into one takes many times as long. */
-function withMemory(made: HoldingState, told: AlertMemory, { watermarkUs, unit }: FollowedState): FollowedState {
-  const state: Draft<FollowedState> = made;
+/** Mutates the newly created state: spreading several objects is many times slower. */
+function withAlertState(
+  made: ConditionState,
+  told: AlertState,
+  { watermarkUs, unit }: ConditionRuleState,
+): ConditionRuleState {
+  const state: Mutable<ConditionRuleState> = made;
   if (told.held !== undefined) state.held = told.held;
   if (told.levels !== undefined) state.levels = told.levels;
   if (told.raises !== undefined) state.raises = told.raises;
@@ -274,62 +301,62 @@ function withMemory(made: HoldingState, told: AlertMemory, { watermarkUs, unit }
   return state;
 }
 
-/** What was made true between two readings that have waited, had they come in time. */
-function passMoments(
-  rule: LastingRule,
+/** Fires the timers that would have fired between two buffered readings, had they arrived in time. */
+function fireDueTimers(
+  rule: TimerRule,
   device: string,
-  before: FollowedState,
+  before: ConditionRuleState,
   untilUs: number,
-): { readonly state: FollowedState; readonly transitions: readonly RuleTransition[] } {
+): { readonly state: ConditionRuleState; readonly transitions: readonly RuleTransition[] } {
   let state = before;
   const transitions: RuleTransition[] = [];
   for (;;) {
-    const moment = nextMoment(rule, device, state, () => untilUs);
-    if (moment === undefined || moment.atUs >= untilUs) return { state, transitions };
-    const passed = passMoment(rule, device, state, moment.atUs);
-    if (passed.transitions.length === 0 && isSame(passed.state, state)) return { state, transitions };
+    const timer = nextRuleTimer(rule, device, state, () => untilUs);
+    if (timer === undefined || timer.atUs >= untilUs) return { state, transitions };
+    const passed = fireRuleTimer(rule, device, state, timer.atUs);
+    if (passed.transitions.length === 0 && isSameState(passed.state, state)) return { state, transitions };
     state = passed.state;
     transitions.push(...passed.transitions);
   }
 }
 
-/** What is due and has changed nothing would be due for ever. */
-export function isSame(a: RuleState, b: RuleState): boolean {
+/** Deep equality. Used to stop a timer that is due but changes nothing, which would otherwise fire forever. */
+export function isSameState(a: RuleState, b: RuleState): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }
 
-/** Keeps the reading while something may come of it without another one, in a state that was just made. */
-function keepLasting(
-  state: FollowedState,
-  { measure: { metric, value } }: Measured,
+/** Stores the reading in the newly created state while a timer may still need it. */
+function retainReading(
+  state: ConditionRuleState,
+  { measure: { metric, value } }: MeasureResult,
   { timeUs, position }: NumericReading,
   countsUs: number,
 ): void {
-  const known: Draft<MetricState> | undefined = ownOf(state.metrics, metric);
+  const known: Mutable<MetricState> | undefined = ownProperty(state.metrics, metric);
   if (known === undefined || value === undefined || (!state.raised && known.beyondSinceUs === undefined)) return;
   known.lasting = position === undefined ? { timeUs, countsUs, value } : { timeUs, countsUs, value, position };
 }
 
-function inPlace(transition: RuleTransition, place: number): PlacedTransition {
+function withOrdinal(transition: RuleTransition, place: number): OrderedTransition {
   return { transition, place };
 }
 
 /**
- * Values in another unit than the rule is meant in by now say nothing: it measures anew. Its alert and what depends on times alone
- * stay as they are.
+ * Discards signal state that was measured in another unit than the rule now has. The alert and its timestamps are
+ * retained.
  */
 function withoutOtherUnit(
-  rule: HoldingRule,
-  state: HoldingState & AlertMemory & Waiting,
-): HoldingState & AlertMemory & Waiting {
+  rule: ConditionRule,
+  state: ConditionState & AlertState & ReorderBuffer,
+): ConditionState & AlertState & ReorderBuffer {
   const unit = unitOf(rule);
   if (state.unit === unit) return state;
   if (state.kind === 'rate') return { ...state, unit, samples: {}, newest: undefined };
-  if (state.kind !== 'deviation') return { ...withoutLasting(state), unit };
+  if (state.kind !== 'deviation') return { ...withoutRetainedReadings(state), unit };
   return { ...state, unit, inputs: {}, gathered: undefined, baseline: undefined, burst: undefined };
 }
 
-function atFirst(transition: RuleTransition | undefined): readonly PlacedTransition[] {
+function asOnlyTransition(transition: RuleTransition | undefined): readonly OrderedTransition[] {
   return transition === undefined ? [] : [{ transition, place: 0 }];
 }
 
@@ -338,12 +365,12 @@ function withPosition(transition: RuleTransition, { position }: NumericReading):
 }
 
 function evaluateKind(
-  given: HoldingRule,
-  before: HoldingState & AlertMemory,
+  given: ConditionRule,
+  before: ConditionState & AlertState,
   reading: NumericReading,
-  areaOf: Surroundings['areaOf'],
+  areaOf: EvaluationContext['areaOf'],
   reachedUs: number,
-): Evaluation<HoldingState> {
+): KindEvaluation<ConditionState> {
   const rule = given.flapping === undefined ? given : { ...given, clear_after_s: clearAfterS(given, before) };
   if (rule.kind === 'threshold' && before.kind === 'threshold') return evaluateThreshold(rule, before, reading);
   if (rule.kind === 'rate' && before.kind === 'rate') return evaluateRate(rule, before, reading);

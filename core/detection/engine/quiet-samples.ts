@@ -4,9 +4,9 @@
  * the same.
  */
 import { canGoOn, largestAmplitude, magnitudeOf, takeSample, type BaselineDraft } from '../signal/baseline.ts';
-import { LARGEST_VALUE, MEASURE, type DeviationState } from '../kinds/deviation.ts';
+import { MAX_VALUE, DEVIATION_MEASURE, type DeviationState } from '../kinds/deviation.ts';
 import type { RuleState } from './evaluate.ts';
-import { ownOf, sideOf, type MetricState } from '../kinds/hysteresis.ts';
+import { ownProperty, limitSideOf, type MetricState } from '../kinds/hysteresis.ts';
 import { draftInput, keepInput, takeInput, type InputDraft, type InputState } from '../signal/input-conditioning.ts';
 import type { ArrivedReading } from './arrived-reading.ts';
 import type { DeviationRule, DeviceRule } from '../rules/rule.ts';
@@ -76,11 +76,11 @@ function isQuiet(rule: DeviationRule, state: RuleState): state is QuietState {
 }
 
 function draftOf({ scope }: DeviationRule, { metrics, inputs, baseline }: QuietState): Draft | undefined {
-  const known = ownOf(metrics, MEASURE);
+  const known = ownProperty(metrics, DEVIATION_MEASURE);
   if (known === undefined) return undefined;
   const drafts: InputDraft[] = [];
   for (const metric of scope.metrics) {
-    const input = ownOf(inputs, metric);
+    const input = ownProperty(inputs, metric);
     if (input === undefined) return undefined;
     drafts.push(draftInput(input));
   }
@@ -117,14 +117,14 @@ function takeQuietly(rule: DeviationRule, draft: Draft, readings: readonly Arriv
   const conditioning = { largestStep: 2 * largestAmplitude(rule, baseline), highpass_hz: rule.highpass_hz };
   const outputOf = (axis: number): number => {
     const input = inputs[axis];
-    const value = Math.max(-LARGEST_VALUE, Math.min(LARGEST_VALUE, readings[from + axis]?.value ?? 0));
+    const value = Math.max(-MAX_VALUE, Math.min(MAX_VALUE, readings[from + axis]?.value ?? 0));
     return input === undefined ? 0 : takeInput(conditioning, input, value, elapsedS);
   };
   const amplitude = magnitudeOf(inputs.length, outputOf);
   const value = takeSample(rule, baseline, amplitude, timeUs);
   draft.newestUs = timeUs;
   if (value === undefined) draft.withinSinceUs = undefined;
-  else if (sideOf(rule, value) === 'within') draft.withinSinceUs = Math.min(draft.withinSinceUs ?? timeUs, timeUs);
+  else if (limitSideOf(rule, value) === 'within') draft.withinSinceUs = Math.min(draft.withinSinceUs ?? timeUs, timeUs);
   else return false;
   return true;
 }
@@ -138,7 +138,7 @@ function keep(rule: DeviationRule, before: QuietState, draft: Draft): DeviationS
     if (input !== undefined) inputs[metric] = keepInput(input);
   }
   const metrics: Record<string, MetricState> = { ...before.metrics };
-  metrics[MEASURE] = judged;
+  metrics[DEVIATION_MEASURE] = judged;
   const { watermarkUs, unit } = before;
   const state: { -readonly [Member in keyof QuietState]: QuietState[Member] } = {
     kind: 'deviation',

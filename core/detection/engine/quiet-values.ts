@@ -4,7 +4,7 @@
  */
 import type { ArrivedReading } from './arrived-reading.ts';
 import type { RuleState } from './evaluate.ts';
-import { ownOf, sideOf, type MetricState } from '../kinds/hysteresis.ts';
+import { ownProperty, limitSideOf, type MetricState } from '../kinds/hysteresis.ts';
 import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
 import { unitOf } from '../rules/rule-unit.ts';
 
@@ -30,7 +30,7 @@ export function passQuietValues(
   if (rule.kind !== 'threshold' || !isSimple(rule) || !isQuiet(rule, before)) return undefined;
   const { metrics } = rule.scope;
   const unit = unitOf(rule);
-  const judged: (MetricState | undefined)[] = metrics.map((metric) => ownOf(before.metrics, metric));
+  const judged: (MetricState | undefined)[] = metrics.map((metric) => ownProperty(before.metrics, metric));
   let place = from;
   let isChanged = false;
   for (; place < readings.length; place += 1) {
@@ -43,7 +43,7 @@ export function passQuietValues(
     if (unit !== undefined && reading.unit !== undefined && reading.unit !== unit) break;
     const known = judged[metric];
     if (known !== undefined && timeUs <= known.newestUs) break;
-    const side = sideOf(rule, value);
+    const side = limitSideOf(rule, value);
     if (side === 'beyond') break;
     const sinceUs = side === 'within' ? Math.min(known?.withinSinceUs ?? timeUs, timeUs) : undefined;
     judged[metric] = sinceUs === undefined ? { newestUs: timeUs } : { newestUs: timeUs, withinSinceUs: sinceUs };

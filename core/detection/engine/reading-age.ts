@@ -1,26 +1,26 @@
 import { isDelayedEnvelope, isLateReading, isStaleReading, type EnvelopeTimes } from '../../telemetry/reading.ts';
-import { LONGEST_WAIT_S } from './timers.ts';
+import { MAX_REORDER_DELAY_S } from './timers.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 
-/** Of a reading that is not live for every rule. */
+/** Describes a reading that is too old for at least some rules. */
 export interface ReadingAge {
-  /** The envelope was held back on its way. */
+  /** The envelope was delayed in transit, between signing and arrival. */
   readonly isHeld: boolean;
   readonly isLate: boolean;
-  /** Over a minute old by our clock when it came. */
+  /** The reading was over a minute old on arrival, by the server's clock. */
   readonly wasOld: boolean;
-  /** Over a minute old by our clock when it is evaluated. */
+  /** The reading is over a minute old at evaluation, by the server's clock. */
   readonly isOld: boolean;
-  /** When it came, in microseconds. */
+  /** Age of the reading on arrival, in microseconds. */
   readonly ageUs: number;
 }
 
 /**
- * Undefined for a reading that is live for every rule.
+ * Returns undefined for a reading that is recent enough for every rule.
  *
- * @param seenUs when it is evaluated, Unix microseconds by our clock
+ * @param seenUs evaluation time, Unix microseconds by the server's clock
  */
-export function ageOf(timeUs: number, envelope: EnvelopeTimes, seenUs: number): ReadingAge | undefined {
+export function readingAgeOf(timeUs: number, envelope: EnvelopeTimes, seenUs: number): ReadingAge | undefined {
   const [late, old] = [isLateReading(timeUs, envelope), isStaleReading(timeUs, seenUs)];
   if (!late && !old) return undefined;
   const held = isDelayedEnvelope(envelope);
@@ -33,14 +33,15 @@ export function ageOf(timeUs: number, envelope: EnvelopeTimes, seenUs: number): 
   };
 }
 
-/** Whether a reading of that age changes anything for a rule. */
-export function counts(rule: DeviceRule, age: ReadingAge): boolean {
+/** Whether the rule evaluates a reading of this age. */
+export function acceptsAge(rule: DeviceRule, age: ReadingAge): boolean {
   if (rule.kind === 'absence') return !age.isHeld;
   if (rule.emits === 'trigger') {
-    // What waits has to be the same when it is evaluated again later.
+    // With a reorder buffer the decision must not depend on the evaluation time, or a replay would buffer other
+    // readings.
     if (age.wasOld || (age.isOld && rule.lateness_s === 0)) return false;
   }
-  // Thresholds take readings of any age: see late/late-evaluation.ts.
+  // Threshold alerts accept readings of any age: see late/late-evaluation.ts.
   if (rule.kind === 'threshold' && rule.emits === 'alert') return true;
-  return rule.lateness_s > LONGEST_WAIT_S ? age.ageUs <= rule.lateness_s * 1e6 : !age.isLate;
+  return rule.lateness_s > MAX_REORDER_DELAY_S ? age.ageUs <= rule.lateness_s * 1e6 : !age.isLate;
 }

@@ -3,75 +3,77 @@ import type { Position } from '../../geo/position.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
 import type { Measure } from '../kinds/hysteresis.ts';
 
-/** A reading whose value can be compared. */
+/** A reading with a numeric value that rules can evaluate. */
 export interface NumericReading {
   readonly device: string;
   readonly metric: string;
   /** Unix microseconds, by the device's clock. */
   readonly timeUs: number;
-  /** In the unit of the metric, or once it has met a rule, in that of the rule. */
+  /** In the metric's unit, or in the rule's unit after `inRuleUnit`. */
   readonly value: number;
-  /** Primary SenML unit of the metric; undefined when the device names none. */
+  /** Primary SenML unit of the metric; undefined if the device sends none. */
   readonly unit?: string | undefined;
-  /** Of a reported position alone, which is no metric of its own: see POSITION. */
+  /** Set only when `metric` is POSITION_METRIC. */
   readonly position?: Position | undefined;
 }
 
-/** In place of the metric of what is a whole position. No metric has this name. */
-export const POSITION = '@position';
+/**
+ * Pseudo-metric for a reported position (latitude and longitude). It is not a valid metric name, so it cannot collide.
+ */
+export const POSITION_METRIC = '@position';
 
-/** What has changed about the alert of one rule and device. */
+/** A state change of the alert or trigger of one rule and device. */
 export interface RuleTransition {
-  /** `updated`: it has become much stronger, is more or less severe, or goes on. */
+  /** `updated`: the peak has grown, the severity has changed, or a repeat is due. */
   readonly kind: 'raised' | 'updated' | 'cleared' | 'cancelled';
-  /** Time of the reading, or of what time alone has caused. */
+  /** Time of the reading or timer that caused the transition. */
   readonly atUs: number;
   readonly severity: Severity;
   readonly evidence: Evidence;
-  /** Of the alert that it cancels, where the rule or device has another one by now. */
+  /** Status of the cancelled alert, if the rule or device has since been given another status. */
   readonly status?: CapStatus | undefined;
-  /** When it began, and how strong it has been since, where the rule can tell that better than from the reading. */
+  /** Onset and peak of the signal. Only deviation rules provide them. */
   readonly burst?: Burst | undefined;
-  /** For those who listen to triggers, whatever unit the rule is meant in. */
-  readonly strength?: Strength | undefined;
-  /** Ground motion up to the end of the same pack. */
+  /** Peak amplitude in the metric's unit, for quorums. Only trigger rules provide it. */
+  readonly strength?: TriggerStrength | undefined;
+  /** Ground motion up to the end of the message that caused the transition. */
   readonly motion?: MotionReport | undefined;
-  /** Where the device was, where the rule looks at that. */
+  /** The device's reported position. Only geofence rules provide it. */
   readonly position?: Position | undefined;
 }
 
 export interface Burst {
-  /** Unix microseconds, by the device's clock. */
+  /** Start of the burst, Unix microseconds by the device's clock. */
   readonly onsetUs: number;
-  /** Largest amplitude since, in the unit of the metrics. */
+  /** Largest amplitude since the onset. */
   readonly peak: number;
 }
 
-export interface Strength {
+export interface TriggerStrength {
   readonly peak: number;
-  /** Of the metric, in which the peak is; undefined when it has none. */
+  /** Unit of the metric and of `peak`; undefined if the metric has none. */
   readonly unit?: string | undefined;
-  /** It is a difference or a change: another unit scales it, and does not shift it. */
+  /** The peak is a difference or a rate, so a unit conversion scales it but applies no offset. */
   readonly isChange?: true | undefined;
 }
 
-/** What a rule has compared with its limits. */
-export interface Measured {
+/** The result of comparing one measure with a rule's limits. */
+export interface MeasureResult {
   readonly measure: Measure;
-  /** All that the rule measures. */
+  /** Names of all measures of the rule. */
   readonly names: readonly string[];
-  /** Those that it was made of. */
+  /** Returns the readings from which the measure was computed, for the alert's evidence. */
   readonly readings: () => readonly NumericReading[];
-  /** What was compared, where that is not the value of a reading. */
-  readonly told?: number | undefined;
+  /** The computed value to put into the evidence, if it is not a reading's own value. */
+  readonly computedValue?: number | undefined;
   readonly burst?: Burst | undefined;
-  /** Those who listen to triggers should know how strong it has become. */
+  /** The peak has grown enough for an `updated` trigger. */
   readonly isStronger?: boolean | undefined;
 }
 
-/** What became of a rule's state, which is the same object when nothing changed. */
-export interface Evaluation<State> {
+/** The result of evaluating one reading. `state` is the input state itself if nothing changed. */
+export interface KindEvaluation<State> {
   readonly state: State;
-  /** Undefined when nothing was measured. */
-  readonly measured?: Measured | undefined;
+  /** Undefined if the reading produced no measure. */
+  readonly measured?: MeasureResult | undefined;
 }

@@ -1,60 +1,61 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
-import { POSITION } from './reading-evaluation.ts';
+import { POSITION_METRIC } from './reading-evaluation.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 
 export interface RuleTarget {
   readonly device: string;
   readonly zones: readonly string[];
   readonly tags: readonly string[];
-  /** `Actual` unless given. */
+  /** Defaults to `Actual`. */
   readonly status?: CapStatus | undefined;
 }
 
-/** Rules of one metric, each at one of the names that its scope has, or at none. */
-interface Scoped {
+/** The rules of one metric, indexed by the most selective part of their scope. */
+interface RulesByScope {
   readonly everywhere: DeviceRule[];
   readonly byDevice: Map<string, DeviceRule[]>;
   readonly byZone: Map<string, DeviceRule[]>;
   readonly byTag: Map<string, DeviceRule[]>;
 }
 
-/** What was found for a device, while it has these zones and tags. */
-interface Found {
+/** Cached lookup results of one device. Valid while its `zones` and `tags` arrays are the same objects. */
+interface CachedLookup {
   readonly zones: readonly string[];
   readonly tags: readonly string[];
   readonly byMetric: Map<string, readonly DeviceRule[]>;
 }
 
-const NONE: readonly DeviceRule[] = [];
+const NO_RULES: readonly DeviceRule[] = [];
 
-/** The rules that apply to a reading, found by its metric and device: cost grows with those, not with all rules. */
+/** Finds the rules that apply to a metric and device. Lookup cost depends on the matching rules, not on the total. */
 export class RuleIndex {
-  /** Also those that are not enabled. */
+  /** All quorum rules, including disabled ones. */
   readonly quorums: readonly QuorumRule[];
-  /** Also those that are not enabled. */
-  readonly ofDevices: readonly DeviceRule[];
+  /** All per-device rules, including disabled ones. */
+  readonly deviceRules: readonly DeviceRule[];
   readonly #byId: ReadonlyMap<string, DeviceRule>;
   readonly #triggerRules: ReadonlySet<string>;
-  readonly #byMetric = new Map<string, Scoped>();
+  readonly #byMetric = new Map<string, RulesByScope>();
   readonly #areas: ReadonlyMap<string, ZoneArea>;
-  readonly #found = new Map<string, Found>();
+  readonly #cache = new Map<string, CachedLookup>();
 
-  /** @param areas of zones, by id: those that geofences look at */
+  /** @param areas zone geometries for geofence rules, by zone id */
   constructor(rules: readonly Rule[], areas: ReadonlyMap<string, ZoneArea> = new Map()) {
     this.#areas = areas;
     this.quorums = rules.filter((rule): rule is QuorumRule => rule.kind === 'quorum');
-    const ofDevices = rules.filter((rule): rule is DeviceRule => rule.kind !== 'quorum');
-    this.ofDevices = ofDevices;
-    this.#byId = new Map(ofDevices.map((rule) => [rule.id, rule]));
-    this.#triggerRules = new Set(ofDevices.filter(({ emits }) => emits === 'trigger').map(({ id }) => id));
-    for (const rule of ofDevices) {
+    const deviceRules = rules.filter((rule): rule is DeviceRule => rule.kind !== 'quorum');
+    this.deviceRules = deviceRules;
+    this.#byId = new Map(deviceRules.map((rule) => [rule.id, rule]));
+    this.#triggerRules = new Set(deviceRules.filter(({ emits }) => emits === 'trigger').map(({ id }) => id));
+    for (const rule of deviceRules) {
       if (!rule.enabled) continue;
-      for (const metric of rule.kind === 'geofence' ? [POSITION] : new Set(rule.scope.metrics)) this.#add(metric, rule);
+      for (const metric of rule.kind === 'geofence' ? [POSITION_METRIC] : new Set(rule.scope.metrics))
+        this.#add(metric, rule);
     }
   }
 
-  /** Also one that is not enabled. */
+  /** Finds a per-device rule by id, including disabled ones. */
   find(id: string): DeviceRule | undefined {
     return this.#byId.get(id);
   }
@@ -63,7 +64,7 @@ export class RuleIndex {
     return this.#areas.get(zone);
   }
 
-  /** Also of a rule that is not enabled. */
+  /** Whether the rule emits triggers, even if it is disabled. */
   emitsTriggers(id: string): boolean {
     return this.#triggerRules.has(id);
   }
@@ -72,9 +73,9 @@ export class RuleIndex {
     return this.#triggerRules.size > 0;
   }
 
-  /** Of those that look at any of the metrics. */
+  /** The enabled trigger rules that read any of these metrics of the device. */
   triggerRulesFor(metrics: Iterable<string>, target: RuleTarget): readonly DeviceRule[] {
-    if (!this.hasTriggerRules) return NONE;
+    if (!this.hasTriggerRules) return NO_RULES;
     const found: DeviceRule[] = [];
     for (const metric of metrics) {
       for (const rule of this.rulesFor(metric, target)) {
@@ -85,12 +86,12 @@ export class RuleIndex {
   }
 
   rulesFor(metric: string, target: RuleTarget): readonly DeviceRule[] {
-    // Devices may have many metrics that no rule looks at.
-    if (!this.#byMetric.has(metric)) return NONE;
+    // Checked first so that metrics without rules do not grow the cache.
+    if (!this.#byMetric.has(metric)) return NO_RULES;
     const { device, zones, tags } = target;
-    let found = this.#found.get(device);
+    let found = this.#cache.get(device);
     if (found === undefined || found.zones !== zones || found.tags !== tags) {
-      this.#found.set(device, (found = { zones, tags, byMetric: new Map() }));
+      this.#cache.set(device, (found = { zones, tags, byMetric: new Map() }));
     }
     let rules = found.byMetric.get(metric);
     if (rules === undefined) found.byMetric.set(metric, (rules = this.#findRules(metric, target)));
@@ -107,7 +108,7 @@ export class RuleIndex {
       ...target.zones.map((zone) => byZone.get(zone) ?? []),
       ...target.tags.map((tag) => byTag.get(tag) ?? []),
     ].filter((rules) => rules.length > 0);
-    // A device may be in two zones of one rule.
+    // Deduplicate: a device may be in two zones of one rule.
     const found = candidates.length === 1 ? (candidates[0] ?? []) : [...new Set(candidates.flat())];
     return found.every((rule) => isInScope(rule, target)) ? found : found.filter((rule) => isInScope(rule, target));
   }
@@ -119,15 +120,15 @@ export class RuleIndex {
       this.#byMetric.set(metric, scoped);
     }
     const { devices, zones, tags } = rule.scope;
-    if (devices !== undefined) addAt(scoped.byDevice, devices, rule);
-    else if (zones !== undefined) addAt(scoped.byZone, zones, rule);
-    else if (tags !== undefined) addAt(scoped.byTag, tags, rule);
+    if (devices !== undefined) addToIndex(scoped.byDevice, devices, rule);
+    else if (zones !== undefined) addToIndex(scoped.byZone, zones, rule);
+    else if (tags !== undefined) addToIndex(scoped.byTag, tags, rule);
     else scoped.everywhere.push(rule);
   }
 }
 
-/** Areas of zones as the registry has them. What is none is left out. */
-export function readAreas(areas: Iterable<readonly [string, unknown]>): ReadonlyMap<string, ZoneArea> {
+/** Parses zone geometries from the registry, skipping invalid ones. */
+export function parseZoneAreas(areas: Iterable<readonly [string, unknown]>): ReadonlyMap<string, ZoneArea> {
   const read = new Map<string, ZoneArea>();
   for (const [zone, area] of areas) {
     const parsed = zoneAreaSchema.safeParse(area);
@@ -136,7 +137,7 @@ export function readAreas(areas: Iterable<readonly [string, unknown]>): Readonly
   return read;
 }
 
-function addAt(rules: Map<string, DeviceRule[]>, names: readonly string[], rule: DeviceRule): void {
+function addToIndex(rules: Map<string, DeviceRule[]>, names: readonly string[], rule: DeviceRule): void {
   for (const name of new Set(names)) {
     const known = rules.get(name);
     if (known === undefined) rules.set(name, [rule]);

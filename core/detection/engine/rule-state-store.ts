@@ -1,117 +1,121 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import type { PendingAxes } from '../signal/align-axes.ts';
 import type { RuleState } from './evaluate.ts';
-import { withoutActive } from '../late/late-evaluation.ts';
+import { withActivePeriodClosed } from '../late/late-evaluation.ts';
 import type { LateState } from '../late/late-state.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { RuleIndex, RuleTarget } from './rule-index.ts';
 
-/** A rule's state as it is checkpointed. Older workers drop the additions. */
-export type SavedState = RuleState & {
+/** A rule's state as it is checkpointed. Release 38b2dba ignores the three extra fields. */
+export type SavedRuleState = RuleState & {
   readonly axes?: PendingAxes | undefined;
   readonly late?: LateState | undefined;
   readonly raisedAs?: CapStatus | undefined;
 };
 
-/** What one rule knows of one device. */
-export interface Kept {
+/** The mutable record of one rule and one device. */
+export interface RuleRecord {
   readonly rule: string;
   readonly device: string;
   /** `<rule>|<device>` */
   readonly key: string;
-  /** Undefined while nothing is known but that an alert is active. */
+  /** Undefined before the first reading. */
   state: RuleState | undefined;
   axes: PendingAxes | undefined;
   late: LateState | undefined;
-  /** The status of the alert that it raised last, unless that was `Actual`. */
+  /** Status of the last raised alert, unless it was `Actual`. */
   raisedAs: CapStatus | undefined;
-  /** An alert is active, and there is no state. */
-  isBare: boolean;
-  /** Since they were last taken. */
+  /** An alert is active, but no state was restored for it. */
+  isRaisedWithoutState: boolean;
+  /** Changed since the last `takeChanged`. */
   isChanged: boolean;
-  /** When its timer fires; Infinity while there is none. */
+  /** When the record's timer fires; Infinity if none is set. */
   timerUs: number;
 }
 
-/** A rule that looks at readings of a device, and what it knows of it. */
+/** A rule that applies to a device, with its record for that device. */
 export interface Applying {
   readonly rule: DeviceRule;
-  readonly kept: Kept;
+  readonly kept: RuleRecord;
 }
 
-/** What was found for the metrics that a device sent last, while it has these zones and tags. */
-interface Found extends Pick<RuleTarget, 'zones' | 'tags'> {
+/** Cached rules for the metrics of a device's last message. Valid while its zones, tags and the rules are unchanged. */
+interface CachedRules extends Pick<RuleTarget, 'zones' | 'tags'> {
   readonly rules: RuleIndex;
   readonly metrics: readonly string[];
-  readonly applying: readonly Applying[];
+  readonly applicable: readonly Applying[];
 }
 
-interface KnownDevice {
-  readonly byRule: Map<string, Kept>;
-  found: Found | undefined;
+interface DeviceRecords {
+  readonly byRule: Map<string, RuleRecord>;
+  cached: CachedRules | undefined;
 }
 
-/** Ids of rules have no such sign. */
-export function namesOf(key: string): { readonly rule: string; readonly device: string } {
+/** Splits `<rule>|<device>`. Rule ids cannot contain `|`. */
+export function splitStateKey(key: string): { readonly rule: string; readonly device: string } {
   const at = key.indexOf('|');
   return { rule: key.slice(0, at), device: key.slice(at + 1) };
 }
 
-/** By device and rule. What is known is changed in place: with every reading it changes for each rule that looks at it. */
-export class KeptStates {
-  readonly #byDevice = new Map<string, KnownDevice>();
-  #changed: Kept[] = [];
+/** Rule states by device and rule. Records are mutated in place, because every message changes them. */
+export class RuleStateStore {
+  readonly #byDevice = new Map<string, DeviceRecords>();
+  #changed: RuleRecord[] = [];
 
-  constructor(states: Iterable<readonly [key: string, state: SavedState]>) {
+  constructor(states: Iterable<readonly [key: string, state: SavedRuleState]>) {
     for (const [key, { axes, late, raisedAs, ...state }] of states) {
-      const { rule, device } = namesOf(key);
-      const kept = this.of(rule, device);
+      const { rule, device } = splitStateKey(key);
+      const kept = this.getOrCreate(rule, device);
       kept.state = state;
       kept.axes = axes;
       kept.raisedAs = raisedAs;
-      kept.late = late === undefined || state.raised ? late : withoutActive(late, state);
+      kept.late = late === undefined || state.raised ? late : withActivePeriodClosed(late, state);
     }
   }
 
-  find(rule: string, device: string): Kept | undefined {
+  find(rule: string, device: string): RuleRecord | undefined {
     return this.#byDevice.get(device)?.byRule.get(rule);
   }
 
-  /** Makes room for what is not known yet. */
-  of(rule: string, device: string): Kept {
-    return keptOf(this.#deviceOf(device), rule, device);
+  /** Returns the record, creating it if necessary. */
+  getOrCreate(rule: string, device: string): RuleRecord {
+    return recordOf(this.#deviceOf(device), rule, device);
   }
 
   /**
-   * The rules that look at any of the metrics, each once.
-   *
-   * @param metrics of a pack, which is mostly like the one before it: of each device one look-up is enough then
+   * The distinct rules that read any of these metrics. Cached per device, because consecutive messages usually have the
+   * same metrics.
    */
-  applyingTo(target: RuleTarget, rules: RuleIndex, metrics: readonly string[]): readonly Applying[] {
+  applicableRules(target: RuleTarget, rules: RuleIndex, metrics: readonly string[]): readonly Applying[] {
     const { device, zones, tags } = target;
     const known = this.#deviceOf(device);
-    const { found } = known;
-    if (found?.rules === rules && found.zones === zones && found.tags === tags && isSame(found.metrics, metrics)) {
-      return found.applying;
+    const { cached } = known;
+    if (
+      cached?.rules === rules &&
+      cached.zones === zones &&
+      cached.tags === tags &&
+      isSameList(cached.metrics, metrics)
+    ) {
+      return cached.applicable;
     }
     const all = new Set(metrics.flatMap((metric) => rules.rulesFor(metric, target)));
-    const applying = [...all].map((rule) => ({ rule, kept: keptOf(known, rule.id, device) }));
-    known.found = { rules, zones, tags, metrics, applying };
-    return applying;
+    const applicable = [...all].map((rule) => ({ rule, kept: recordOf(known, rule.id, device) }));
+    known.cached = { rules, zones, tags, metrics, applicable };
+    return applicable;
   }
 
-  *all(): Generator<Kept> {
+  *all(): Generator<RuleRecord> {
     for (const { byRule } of this.#byDevice.values()) yield* byRule.values();
   }
 
-  note(kept: Kept): void {
+  markChanged(kept: RuleRecord): void {
     if (kept.isChanged) return;
     kept.isChanged = true;
     this.#changed.push(kept);
   }
 
-  takeChanged(): ReadonlyMap<string, SavedState> {
-    const changed = new Map<string, SavedState>();
+  takeChanged(): ReadonlyMap<string, SavedRuleState> {
+    const changed = new Map<string, SavedRuleState>();
     for (const kept of this.#changed) {
       kept.isChanged = false;
       const { key, state, axes, late, raisedAs } = kept;
@@ -125,14 +129,14 @@ export class KeptStates {
     return changed;
   }
 
-  #deviceOf(device: string): KnownDevice {
+  #deviceOf(device: string): DeviceRecords {
     let known = this.#byDevice.get(device);
-    if (known === undefined) this.#byDevice.set(device, (known = { byRule: new Map(), found: undefined }));
+    if (known === undefined) this.#byDevice.set(device, (known = { byRule: new Map(), cached: undefined }));
     return known;
   }
 }
 
-function keptOf({ byRule }: KnownDevice, rule: string, device: string): Kept {
+function recordOf({ byRule }: DeviceRecords, rule: string, device: string): RuleRecord {
   let kept = byRule.get(rule);
   if (kept === undefined) {
     const key = `${rule}|${device}`;
@@ -144,7 +148,7 @@ function keptOf({ byRule }: KnownDevice, rule: string, device: string): Kept {
       axes: undefined,
       late: undefined,
       raisedAs: undefined,
-      isBare: false,
+      isRaisedWithoutState: false,
       isChanged: false,
       timerUs: Infinity,
     };
@@ -153,7 +157,7 @@ function keptOf({ byRule }: KnownDevice, rule: string, device: string): Kept {
   return kept;
 }
 
-function isSame(a: readonly string[], b: readonly string[]): boolean {
+function isSameList(a: readonly string[], b: readonly string[]): boolean {
   if (a.length !== b.length) return false;
   for (let index = 0; index < a.length; index += 1) if (a[index] !== b[index]) return false;
   return true;

@@ -1,14 +1,17 @@
-/** What the newest envelope of a device says of the clock that stamped it. */
+/** The clock reading in a device's newest envelope. */
 export interface SenderClock {
-  /** Enough of the thumbprint of the key that signed to tell it from another one. */
+  /** Prefix of the signing key's thumbprint, long enough to tell a device's keys apart. */
   readonly key: string;
   readonly nonce: number;
-  /** Unix microseconds, by the device's clock. */
+  /** Signing time, Unix microseconds by the device's clock. */
   readonly createdUs: number;
 }
 
-/** Nonces of a key only grow with time: when one does and `created` falls, the clock was set back. */
-export function followClock(
+/**
+ * Detects a clock that was set back: a key's nonces only increase, so a higher nonce with an earlier `created` proves
+ * it.
+ */
+export function trackSenderClock(
   before: SenderClock | undefined,
   envelope: SenderClock,
 ): { readonly clock: SenderClock; readonly wasSetBack: boolean } {

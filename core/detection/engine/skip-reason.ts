@@ -1,12 +1,12 @@
 import type { SkipReason } from '../../sensor-health/skipped-readings.ts';
-import { MEASURE } from '../kinds/deviation.ts';
+import { DEVIATION_MEASURE } from '../kinds/deviation.ts';
 import type { RuleState } from './evaluate.ts';
-import { ownOf } from '../kinds/hysteresis.ts';
+import { ownProperty } from '../kinds/hysteresis.ts';
 import type { NumericReading } from './reading-evaluation.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { inUnitOf } from '../rules/rule-unit.ts';
 
-/** Whether a deviation rule gave up an incomplete sample for a newer one. */
+/** Whether a deviation rule discarded an incomplete sample in favour of a newer one. */
 export function hasDroppedSample(before: RuleState, after: RuleState): boolean {
   if (before.kind !== 'deviation' || after.kind !== 'deviation' || before.gathered === undefined) return false;
   return (
@@ -14,12 +14,13 @@ export function hasDroppedSample(before: RuleState, after: RuleState): boolean {
   );
 }
 
-/** Why a reading left the state of a rule unchanged. Undefined when the rule did not need it. */
+/** Why a reading left a rule's state unchanged. Undefined if the rule did not need the reading. */
 export function skipReasonOf(rule: DeviceRule, state: RuleState, reading: NumericReading): SkipReason | undefined {
   if (state.kind === 'absence') return undefined;
   if (inUnitOf(rule, reading) === undefined) return 'wrong_unit';
   const { metric, timeUs } = reading;
-  const newestUs = ownOf(state.metrics, state.kind === 'deviation' ? MEASURE : metric)?.newestUs ?? -Infinity;
+  const newestUs =
+    ownProperty(state.metrics, state.kind === 'deviation' ? DEVIATION_MEASURE : metric)?.newestUs ?? -Infinity;
   const isWaiting = state.waiting?.some((each) => each.metric === metric && each.timeUs === timeUs) === true;
   if (timeUs === newestUs || isWaiting) return 'same_time';
   return timeUs < Math.max(newestUs, (state.watermarkUs ?? -Infinity) + 1) ? 'out_of_order' : undefined;

@@ -7,154 +7,173 @@
  *
  * A moment is judged as if the last readings came again then.
  */
-import { hasAlarmed, judgeMeasure, ownOf, type HysteresisState, type LastingReading } from '../kinds/hysteresis.ts';
+import {
+  hasAlarmed,
+  applyMeasure,
+  ownProperty,
+  type HysteresisState,
+  type RetainedReading,
+} from '../kinds/hysteresis.ts';
 import { lastRepeatUs, nextInForceUs } from '../rules/next-active-time.ts';
-import { POSITION, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
+import { POSITION_METRIC, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule, GeofenceRule, ThresholdRule } from '../rules/rule.ts';
-import { clearAfterS, decideAlert, type AlertMemory } from './alert-lifecycle.ts';
-import { limitsOfFence } from '../kinds/geofence.ts';
+import { clearAfterS, decideAlert, type AlertState } from './alert-lifecycle.ts';
+import { geofenceLimits } from '../kinds/geofence.ts';
 
-export type LastingRule = ThresholdRule | GeofenceRule;
-type LastingState = HysteresisState & AlertMemory;
+export type TimerRule = ThresholdRule | GeofenceRule;
+type TimerState = HysteresisState & AlertState;
 
-export interface Moment {
-  /** Unix microseconds, by the device's clock. */
+export interface RuleTimer {
+  /** Event time of the timer, Unix microseconds by the device's clock. */
   readonly atUs: number;
-  /** By the clock of the log. */
+  /** When the timer fires, Unix microseconds by the log's clock. */
   readonly dueUs: number;
 }
 
-/** What readings wait at most, in seconds: a rule with a longer lateness takes old readings, and has no other timers. */
-export const LONGEST_WAIT_S = 60;
+/**
+ * Maximum time in the reorder buffer, in seconds. A rule with a larger `lateness_s` accepts old readings and has no
+ * other timers.
+ */
+export const MAX_REORDER_DELAY_S = 60;
 
-export function isLasting(rule: DeviceRule): rule is LastingRule {
+export function hasTimers(rule: DeviceRule): rule is TimerRule {
   return (
     (rule.kind === 'threshold' || rule.kind === 'geofence') &&
     rule.emits === 'alert' &&
-    rule.lateness_s <= LONGEST_WAIT_S
+    rule.lateness_s <= MAX_REORDER_DELAY_S
   );
 }
 
-/** Up to which nothing else has come, by the device's clock, as far as its last reading tells. */
-export type Reached = (last: LastingReading) => number;
+/** Returns the time (device clock) up to which no reading has arrived, extrapolated from the last reading. */
+export type QuietUntil = (last: RetainedReading) => number;
 
-/** @param reached what nobody was there to repeat until then is not made up for */
-export function nextMoment(
-  rule: LastingRule,
+/**
+ * The next timer of a state.
+ *
+ * @param reached repeats that were missed before this time are skipped, not made up for
+ */
+export function nextRuleTimer(
+  rule: TimerRule,
   device: string,
-  state: LastingState,
-  reached: Reached = () => -Infinity,
-): Moment | undefined {
-  const next = changeOf(rule, state, state);
+  state: TimerState,
+  reached: QuietUntil = () => -Infinity,
+): RuleTimer | undefined {
+  const next = conditionTimer(rule, state, state);
   if (!state.raised) return next;
   let first = next;
-  for (const level of state.levels ?? []) first = firstOf(rule, first, changeOf(rule, level, state));
+  for (const level of state.levels ?? []) first = earlierTimer(rule, first, conditionTimer(rule, level, state));
   if (rule.repeat_every_s === undefined && state.untoldUs === undefined) return first;
-  const last = newestOf(rule, state);
+  const last = newestRetained(rule, state);
   if (last === undefined) return first;
   const untilUs = Math.min(reached(last), first?.atUs ?? Infinity) - 1;
-  return firstOf(rule, first, tellingOf(rule, device, state, last, untilUs));
+  return earlierTimer(rule, first, repeatTimer(rule, device, state, last, untilUs));
 }
 
-/** When a condition begins or ends to hold, if no reading comes. */
-function changeOf(rule: LastingRule, condition: HysteresisState, state: LastingState): Moment | undefined {
-  let next: Moment | undefined;
+/** When the condition will be raised or cleared if no further reading arrives. */
+function conditionTimer(rule: TimerRule, condition: HysteresisState, state: TimerState): RuleTimer | undefined {
+  let next: RuleTimer | undefined;
   if (!condition.raised) {
-    for (const name of namesOf(rule)) {
-      const sinceUs = ownOf(condition.metrics, name)?.beyondSinceUs;
-      if (sinceUs !== undefined) next = firstOf(rule, next, momentOf(state, name, sinceUs, rule.duration_s));
+    for (const name of measureNamesOf(rule)) {
+      const sinceUs = ownProperty(condition.metrics, name)?.beyondSinceUs;
+      if (sinceUs !== undefined) next = earlierTimer(rule, next, durationTimer(state, name, sinceUs, rule.duration_s));
     }
     return next;
   }
-  // Flapping holds back the end of the alert, not that of a level.
+  // Flapping delays the clearing of the alert, but not of a severity level.
   const quietS = condition === state ? clearAfterS(rule, state) : rule.clear_after_s;
   let alarmed = false;
-  for (const name of namesOf(rule)) alarmed ||= hasAlarmed(ownOf(condition.metrics, name));
-  // Of an alert of which nothing is known any quiet metric is enough; else all that alarmed have to be quiet.
-  for (const name of namesOf(rule)) {
-    const known = ownOf(condition.metrics, name);
+  for (const name of measureNamesOf(rule)) alarmed ||= hasAlarmed(ownProperty(condition.metrics, name));
+  // All metrics that alarmed must be clear. If none is known to have alarmed (a restored alert), any clear metric
+  // suffices.
+  for (const name of measureNamesOf(rule)) {
+    const known = ownProperty(condition.metrics, name);
     if (known === undefined || (alarmed && !hasAlarmed(known))) continue;
     const sinceUs = known.withinSinceUs;
-    const moment = sinceUs === undefined ? undefined : momentOf(state, name, sinceUs, quietS);
-    if (!alarmed) next = firstOf(rule, next, moment);
-    else if (moment === undefined) return undefined;
-    else if (next === undefined || moment.atUs > next.atUs) next = moment;
+    const timer = sinceUs === undefined ? undefined : durationTimer(state, name, sinceUs, quietS);
+    if (!alarmed) next = earlierTimer(rule, next, timer);
+    else if (timer === undefined) return undefined;
+    else if (next === undefined || timer.atUs > next.atUs) next = timer;
   }
   return next;
 }
 
-/** When people are to be told of an alert that goes on. */
-function tellingOf(
-  rule: LastingRule,
+/** When an active alert is next published: a repeat, or an update that was suppressed. */
+function repeatTimer(
+  rule: TimerRule,
   device: string,
-  { toldUs, untoldUs }: LastingState,
-  last: LastingReading,
+  { toldUs, untoldUs }: TimerState,
+  last: RetainedReading,
   untilUs: number,
-): Moment | undefined {
+): RuleTimer | undefined {
   const everyUs = rule.repeat_every_s === undefined ? undefined : Math.ceil(rule.repeat_every_s * 1e6);
-  let newsUs = untoldUs;
-  if (newsUs === undefined && everyUs !== undefined) {
-    newsUs = lastRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
+  let updateUs = untoldUs;
+  if (updateUs === undefined && everyUs !== undefined) {
+    updateUs = lastRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
   }
-  const atUs = newsUs === undefined ? undefined : nextInForceUs(rule, device, newsUs);
+  const atUs = updateUs === undefined ? undefined : nextInForceUs(rule, device, updateUs);
   return atUs === undefined ? undefined : { atUs, dueUs: last.countsUs + atUs - last.timeUs };
 }
 
-function momentOf({ metrics }: HysteresisState, name: string, sinceUs: number, lastsS: number): Moment | undefined {
-  const lasting = ownOf(metrics, name)?.lasting;
+function durationTimer(
+  { metrics }: HysteresisState,
+  name: string,
+  sinceUs: number,
+  lastsS: number,
+): RuleTimer | undefined {
+  const lasting = ownProperty(metrics, name)?.lasting;
   if (lasting === undefined) return undefined;
   const atUs = Math.max(lasting.timeUs, sinceUs + Math.ceil(lastsS * 1e6));
   return { atUs, dueUs: lasting.countsUs + atUs - lasting.timeUs };
 }
 
-/** Where readings wait for earlier ones their own times decide about the order, and else when they came. */
-function firstOf(
-  { lateness_s: latenessS }: LastingRule,
-  a: Moment | undefined,
-  b: Moment | undefined,
-): Moment | undefined {
+/** The earlier timer: by event time if the rule reorders readings, otherwise by due time. */
+function earlierTimer(
+  { lateness_s: latenessS }: TimerRule,
+  a: RuleTimer | undefined,
+  b: RuleTimer | undefined,
+): RuleTimer | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return (latenessS > 0 ? b.atUs < a.atUs : b.dueUs < a.dueUs) ? b : a;
 }
 
-function newestOf(rule: LastingRule, { metrics }: HysteresisState): LastingReading | undefined {
-  let newest: LastingReading | undefined;
-  for (const name of namesOf(rule)) {
-    const lasting = ownOf(metrics, name)?.lasting;
+function newestRetained(rule: TimerRule, { metrics }: HysteresisState): RetainedReading | undefined {
+  let newest: RetainedReading | undefined;
+  for (const name of measureNamesOf(rule)) {
+    const lasting = ownProperty(metrics, name)?.lasting;
     if (lasting !== undefined && (newest === undefined || lasting.countsUs > newest.countsUs)) newest = lasting;
   }
   return newest;
 }
 
-/** What a moment changes, and tells with its time. */
-export function passMoment<State extends LastingState>(
-  rule: LastingRule,
+/** Fires a timer: evaluates the retained readings again as if they had been taken at `atUs`. */
+export function fireRuleTimer<State extends TimerState>(
+  rule: TimerRule,
   device: string,
   before: State,
   atUs: number,
 ): { readonly state: State; readonly transitions: readonly RuleTransition[] } {
-  const names = namesOf(rule);
+  const names = measureNamesOf(rule);
   const clearAfter = clearAfterS(rule, before);
-  const limits = { ...(rule.kind === 'geofence' ? limitsOfFence(rule) : rule), clear_after_s: clearAfter };
+  const limits = { ...(rule.kind === 'geofence' ? geofenceLimits(rule) : rule), clear_after_s: clearAfter };
   const transitions: RuleTransition[] = [];
   let state = before;
-  for (const name of inOrderOfConcern(names, before)) {
-    const known = ownOf(state.metrics, name);
+  for (const name of alarmedFirst(names, before)) {
+    const known = ownProperty(state.metrics, name);
     if (known?.lasting === undefined) continue;
     const { lasting, newestUs } = known;
     const { value, position } = lasting;
     const measure = { metric: name, timeUs: atUs, value };
-    const { raised, metrics } = judgeMeasure(limits, state, measure, names);
-    const readings = () => readingsOf(device, name, lasting);
+    const { raised, metrics } = applyMeasure(limits, state, measure, names);
+    const readings = () => evidenceReadingsOf(device, name, lasting);
     const { told, transition } = decideAlert(rule, device, state, { raised }, { measure, names, readings });
-    const judged = { ...(ownOf(metrics, name) ?? known), newestUs, lasting };
-    state = { ...state, ...NOTHING_TOLD, ...told, raised, metrics: { ...metrics, [name]: judged } };
+    const next = { ...(ownProperty(metrics, name) ?? known), newestUs, lasting };
+    state = { ...state, ...EMPTY_ALERT_STATE, ...told, raised, metrics: { ...metrics, [name]: next } };
     if (transition !== undefined) transitions.push(position === undefined ? transition : { ...transition, position });
   }
   return { state, transitions };
 }
 
-const NOTHING_TOLD: AlertMemory = {
+const EMPTY_ALERT_STATE: AlertState = {
   held: undefined,
   levels: undefined,
   raises: undefined,
@@ -163,21 +182,21 @@ const NOTHING_TOLD: AlertMemory = {
   toldSeverity: undefined,
 };
 
-/** Those that are beyond the limit first, because people are told of the first one that is news. */
-function inOrderOfConcern(names: readonly string[], { metrics }: HysteresisState): readonly string[] {
+/** Sorts metrics beyond the limit first, because the first metric that causes a transition provides its evidence. */
+function alarmedFirst(names: readonly string[], { metrics }: HysteresisState): readonly string[] {
   if (names.length === 1) return names;
-  const concernOf = (name: string): number => {
-    const state = ownOf(metrics, name);
+  const priorityOf = (name: string): number => {
+    const state = ownProperty(metrics, name);
     return state?.beyondSinceUs !== undefined ? 0 : state?.alarmed === true ? 1 : 2;
   };
-  return [...names].sort((a, b) => concernOf(a) - concernOf(b));
+  return [...names].sort((a, b) => priorityOf(a) - priorityOf(b));
 }
 
-/** As they were, at their own time. */
-export function readingsOf(
+/** The retained reading as evidence, with its original time. A position becomes `lat` and `lon`. */
+export function evidenceReadingsOf(
   device: string,
   metric: string,
-  { timeUs, value, position }: Pick<LastingReading, 'timeUs' | 'value' | 'position'>,
+  { timeUs, value, position }: Pick<RetainedReading, 'timeUs' | 'value' | 'position'>,
 ): readonly NumericReading[] {
   if (position === undefined) return [{ device, metric, timeUs, value }];
   return [
@@ -186,8 +205,8 @@ export function readingsOf(
   ];
 }
 
-const FENCE = [POSITION];
+const GEOFENCE_MEASURES = [POSITION_METRIC];
 
-function namesOf(rule: LastingRule): readonly string[] {
-  return rule.kind === 'geofence' ? FENCE : rule.scope.metrics;
+function measureNamesOf(rule: TimerRule): readonly string[] {
+  return rule.kind === 'geofence' ? GEOFENCE_MEASURES : rule.scope.metrics;
 }

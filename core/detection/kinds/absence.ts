@@ -15,44 +15,44 @@ import { isInForce } from '../rules/active-hours.ts';
 import { lastRepeatUs, nextInForceUs } from '../rules/next-active-time.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import type { AbsenceRule } from '../rules/rule.ts';
-import type { AlertMemory } from '../engine/alert-lifecycle.ts';
+import type { AlertState } from '../engine/alert-lifecycle.ts';
 
 export interface AbsenceState {
   readonly kind: 'absence';
   readonly raised: boolean;
-  /** When the newest reading came, Unix microseconds by the clock of the platform; undefined before the first. */
+  /** Arrival time of the newest reading, Unix microseconds by the server's clock; undefined before the first. */
   readonly heardUs?: number | undefined;
-  /** The newest reading of those that came last. */
+  /** The last reading received, for the alert's evidence. */
   readonly last?: { readonly metric: string; readonly timeUs: number; readonly value: number } | undefined;
 }
 
 interface AbsenceEvaluation {
-  readonly state: AbsenceState & AlertMemory;
+  readonly state: AbsenceState & AlertState;
   readonly transition?: RuleTransition | undefined;
 }
 
-/** A reading has come. */
-export function hearReading(
+/** Records the arrival of a reading, and clears the alert if it is raised. */
+export function evaluateAbsence(
   rule: AbsenceRule,
-  before: AbsenceState & AlertMemory,
+  before: AbsenceState & AlertState,
   { device, metric, timeUs, value }: NumericReading,
   arrivedUs: number,
 ): AbsenceEvaluation {
   const isKnown = arrivedUs <= (before.heardUs ?? -Infinity) && timeUs <= (before.last?.timeUs ?? -Infinity);
   if (isKnown) return { state: before };
   const heardUs = Math.max(arrivedUs, before.heardUs ?? -Infinity);
-  // The last one need not have the latest time: the clock of a device may be set back.
+  // Stored even if its time is earlier than the previous one's: the device's clock may have been set back.
   const last = { metric, timeUs, value };
   const state: AbsenceState = { kind: 'absence', raised: false, heardUs, last };
   if (!before.raised || before.held === true) return { state };
-  return { state, transition: describe(rule, device, 'cleared', state, before.heardUs, arrivedUs) };
+  return { state, transition: buildTransition(rule, device, 'cleared', state, before.heardUs, arrivedUs) };
 }
 
-/** When time alone may change something, Unix microseconds. */
+/** When the rule's next timer is due, Unix microseconds. */
 export function absenceDueUs(
   rule: AbsenceRule,
   device: string,
-  { raised, held, heardUs, toldUs }: AbsenceState & AlertMemory,
+  { raised, held, heardUs, toldUs }: AbsenceState & AlertState,
 ): number | undefined {
   if (heardUs === undefined) return undefined;
   if (!raised) return heardUs + Math.round(rule.absent_s * 1e6);
@@ -61,27 +61,27 @@ export function absenceDueUs(
   return nextInForceUs(rule, device, (toldUs ?? heardUs) + Math.round(rule.repeat_every_s * 1e6));
 }
 
-/** It is due, and nothing has come until now. */
-export function passTime(
+/** Fires the timer that was due at `dueUs`. No reading has arrived up to `nowUs`. */
+export function fireAbsenceTimer(
   rule: AbsenceRule,
   device: string,
-  before: AbsenceState & AlertMemory,
+  before: AbsenceState & AlertState,
   dueUs: number,
   nowUs: number,
 ): AbsenceEvaluation {
-  const isTold = before.raised && before.held !== true;
+  const isPublished = before.raised && before.held !== true;
   const everyUs = Math.round((rule.repeat_every_s ?? Infinity) * 1e6);
-  const atUs = isTold ? lastRepeatUs(rule, device, dueUs, { everyUs, untilUs: nowUs - 1 }) : dueUs;
+  const atUs = isPublished ? lastRepeatUs(rule, device, dueUs, { everyUs, untilUs: nowUs - 1 }) : dueUs;
   const state = { ...before, raised: true, toldUs: atUs };
   if (!isInForce(rule, device, atUs)) return { state: { ...state, held: true } };
-  const kind = isTold ? 'updated' : 'raised';
+  const kind = isPublished ? 'updated' : 'raised';
   return {
     state: { ...state, held: undefined },
-    transition: describe(rule, device, kind, state, before.heardUs, atUs),
+    transition: buildTransition(rule, device, kind, state, before.heardUs, atUs),
   };
 }
 
-function describe(
+function buildTransition(
   rule: AbsenceRule,
   device: string,
   kind: 'raised' | 'updated' | 'cleared',

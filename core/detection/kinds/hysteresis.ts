@@ -13,7 +13,7 @@
  */
 import type { Position } from '../../geo/position.ts';
 
-export interface Limits {
+export interface HysteresisLimits {
   readonly when: 'above' | 'below' | 'beyond';
   readonly limit: number;
   readonly clear_limit: number;
@@ -21,28 +21,28 @@ export interface Limits {
   readonly clear_after_s: number;
 }
 
-/** The newest reading of a metric, which goes on until the next one: see moments.ts. */
-export interface LastingReading {
-  /** Unix microseconds, by the device's clock. */
+/** The newest reading of a metric. Timers assume that its value holds until the next reading: see engine/timers.ts. */
+export interface RetainedReading {
+  /** Time of the reading, Unix microseconds by the device's clock. */
   readonly timeUs: number;
-  /** From when on it counts, Unix microseconds by the clock of the log. */
+  /** Start of the reading's timers, Unix microseconds by the log's clock. */
   readonly countsUs: number;
-  /** What was compared with the limits. */
+  /** The value that was compared with the limits. */
   readonly value: number;
   readonly position?: Position | undefined;
 }
 
 export interface MetricState {
-  /** Readings up to this time change nothing any more. */
+  /** Time of the newest evaluated measure. Readings up to this time are ignored. */
   readonly newestUs: number;
-  /** Since when every measure was beyond the limit. */
+  /** Start of the current run of measures beyond the limit. */
   readonly beyondSinceUs?: number | undefined;
-  /** Since when every measure was within the clear limit. */
+  /** Start of the current run of measures within the clear limit. */
   readonly withinSinceUs?: number | undefined;
-  /** Came back from beyond the limit while the alert was raised. */
+  /** The metric was beyond the limit at some point during the current alert. */
   readonly alarmed?: boolean | undefined;
-  /** While time alone may make something of it. */
-  readonly lasting?: LastingReading | undefined;
+  /** The newest reading, retained while a timer may need it. */
+  readonly lasting?: RetainedReading | undefined;
 }
 
 export interface HysteresisState {
@@ -50,51 +50,56 @@ export interface HysteresisState {
   readonly metrics: Readonly<Record<string, MetricState>>;
 }
 
-/** What is compared with the limits. */
+/** A value that a rule compares with its limits. */
 export interface Measure {
   readonly metric: string;
   readonly timeUs: number;
-  /** Undefined when it cannot be told. */
+  /** Undefined if the value cannot be computed yet. */
   readonly value: number | undefined;
 }
 
-/** Whether a metric has no newer reading: evaluating a reading twice is the same as evaluating it once. */
-export function isNews(state: HysteresisState, { metric, timeUs }: Pick<Measure, 'metric' | 'timeUs'>): boolean {
-  const before = ownOf(state.metrics, metric);
+/** Whether the reading is newer than the metric's newest evaluated one. This check makes evaluation idempotent. */
+export function isNewerReading(
+  state: HysteresisState,
+  { metric, timeUs }: Pick<Measure, 'metric' | 'timeUs'>,
+): boolean {
+  const before = ownProperty(state.metrics, metric);
   return before === undefined || timeUs > before.newestUs;
 }
 
-/** A metric may be named as what every object has, such as `constructor`. */
-export function ownOf<T>(byMetric: Readonly<Record<string, T>>, metric: string): T | undefined {
+/** Looks up an own property only, because a metric may have a name such as `constructor`. */
+export function ownProperty<T>(byMetric: Readonly<Record<string, T>>, metric: string): T | undefined {
   return Object.hasOwn(byMetric, metric) ? byMetric[metric] : undefined;
 }
 
 /**
- * @param measure newer than the newest of its metric
- * @param names of all that the rule measures: others that are in the state keep nothing raised
+ * Advances the state machine by one measure.
+ *
+ * @param measure must be newer than the metric's newest one
+ * @param names all measures of the rule; other entries in the state cannot keep the alert raised
  */
-export function judgeMeasure(
-  limits: Limits,
+export function applyMeasure(
+  limits: HysteresisLimits,
   state: HysteresisState,
   measure: Measure,
   names: readonly string[],
 ): HysteresisState {
   const { metric, timeUs } = measure;
-  const judged = nextMetricState(limits, state, measure);
+  const next = nextMetricState(limits, state, measure);
   const metrics: Record<string, MetricState> = { ...state.metrics };
-  metrics[metric] = judged;
-  if (!state.raised) return { raised: hasHeld(judged.beyondSinceUs, timeUs, limits.duration_s), metrics };
+  metrics[metric] = next;
+  if (!state.raised) return { raised: hasHeld(next.beyondSinceUs, timeUs, limits.duration_s), metrics };
   const isQuiet = (since: MetricState): boolean => hasHeld(since.withinSinceUs, timeUs, limits.clear_after_s);
-  const isOver =
-    isQuiet(judged) &&
+  const isCleared =
+    isQuiet(next) &&
     names.every((name) => {
-      const other = ownOf(metrics, name);
+      const other = ownProperty(metrics, name);
       return other === undefined || !hasAlarmed(other) || isQuiet(other);
     });
-  return isOver ? { raised: false, metrics: withoutAlarms(metrics) } : { raised: true, metrics };
+  return isCleared ? { raised: false, metrics: withoutAlarms(metrics) } : { raised: true, metrics };
 }
 
-/** The next alert is another one. */
+/** Resets the `alarmed` flags for the next alert. */
 function withoutAlarms(metrics: HysteresisState['metrics']): HysteresisState['metrics'] {
   const quiet: Record<string, MetricState> = {};
   for (const name of Object.keys(metrics)) {
@@ -107,13 +112,17 @@ function withoutAlarms(metrics: HysteresisState['metrics']): HysteresisState['me
 export const hasAlarmed = (metric: MetricState | undefined): boolean =>
   metric !== undefined && (metric.alarmed === true || metric.beyondSinceUs !== undefined);
 
-function nextMetricState(limits: Limits, { raised, metrics }: HysteresisState, measure: Measure): MetricState {
+function nextMetricState(
+  limits: HysteresisLimits,
+  { raised, metrics }: HysteresisState,
+  measure: Measure,
+): MetricState {
   const { metric, timeUs, value } = measure;
-  const before = ownOf(metrics, metric);
+  const before = ownProperty(metrics, metric);
   const alarmed = (raised && hasAlarmed(before)) || undefined;
-  // A reading that was ahead of its time may have begun it.
+  // The stored start may be later than this measure, if it came from a reading dated in the future.
   const since = (knownUs = timeUs): number => Math.min(knownUs, timeUs);
-  switch (value === undefined ? 'band' : sideOf(limits, value)) {
+  switch (value === undefined ? 'band' : limitSideOf(limits, value)) {
     case 'beyond':
       return { newestUs: timeUs, alarmed, beyondSinceUs: since(before?.beyondSinceUs) };
     case 'within':
@@ -123,8 +132,8 @@ function nextMetricState(limits: Limits, { raised, metrics }: HysteresisState, m
   }
 }
 
-export function sideOf(
-  { when, limit, clear_limit: clearLimit }: Pick<Limits, 'when' | 'limit' | 'clear_limit'>,
+export function limitSideOf(
+  { when, limit, clear_limit: clearLimit }: Pick<HysteresisLimits, 'when' | 'limit' | 'clear_limit'>,
   value: number,
 ): 'beyond' | 'band' | 'within' {
   switch (when) {

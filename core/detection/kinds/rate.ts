@@ -14,35 +14,39 @@
  *
  * A reading that is not newer than the newest of its metric changes nothing.
  */
-import { isNews, judgeMeasure, ownOf, type HysteresisState } from './hysteresis.ts';
-import type { Evaluation, NumericReading } from '../engine/reading-evaluation.ts';
+import { isNewerReading, applyMeasure, ownProperty, type HysteresisState } from './hysteresis.ts';
+import type { KindEvaluation, NumericReading } from '../engine/reading-evaluation.ts';
 import type { RateRule } from '../rules/rule.ts';
 
-/** Unix microseconds, and the value then; of a counter also how long all restarts took until then, and by how much it fell in them. */
+/**
+ * A reading's time (Unix microseconds) and value. For a counter, also the cumulative duration and drop of its resets.
+ */
 export type RateSample = readonly [timeUs: number, value: number, restartsUs?: number, fallen?: number];
 
 export interface RateState extends HysteresisState {
   readonly kind: 'rate';
-  /** By metric, oldest first: at most ten, more only until those of a shorter `over_s` have grown old. */
+  /** Reference candidates by metric, oldest first. At most ten, or temporarily more after `over_s` was increased. */
   readonly samples: Readonly<Record<string, readonly RateSample[]>>;
-  /** Of counters, by metric: the newest reading, whether it is kept to compare with or not. */
+  /** For counters: the newest reading of each metric, whether or not it is in `samples`. */
   readonly newest?: Readonly<Record<string, RateSample>> | undefined;
 }
 
-/** They are written with every checkpoint. */
-const SAMPLES_PER_STRETCH = 8;
-/** A reference that is older says little about now. */
-const OLDEST_REFERENCE = 2;
-/** Part of the stretch that must be left without restarts. */
-const LEAST_COUNTED = 1 / 2;
+/** Kept small, because the samples are written with every checkpoint. */
+const SAMPLES_PER_WINDOW = 8;
+/** Maximum age of the reference, as a multiple of `over_s`. */
+const MAX_REFERENCE_AGE = 2;
+/** Fraction of `over_s` that must remain after counter resets are excluded. */
+const MIN_COUNTED_FRACTION = 1 / 2;
 
-export function evaluateRate(rule: RateRule, before: RateState, reading: NumericReading): Evaluation<RateState> {
-  if (!isNews(before, reading)) return { state: before };
+export function evaluateRate(rule: RateRule, before: RateState, reading: NumericReading): KindEvaluation<RateState> {
+  if (!isNewerReading(before, reading)) return { state: before };
   const { metric, timeUs, value } = reading;
   const overUs = Math.round(rule.over_s * 1e6);
-  const known = earlierSamples(ownOf(before.samples, metric) ?? [], timeUs);
+  const known = earlierSamples(ownProperty(before.samples, metric) ?? [], timeUs);
   const sample: RateSample =
-    rule.counter === true ? count(ownOf(before.newest ?? {}, metric) ?? known.at(-1), timeUs, value) : [timeUs, value];
+    rule.counter === true
+      ? counterSample(ownProperty(before.newest ?? {}, metric) ?? known.at(-1), timeUs, value)
+      : [timeUs, value];
   const needed = neededSamples(known, timeUs, overUs);
   const reference = referenceOf(needed, timeUs, overUs);
   const rate = reference === undefined ? undefined : ratePerS(reference, sample, overUs);
@@ -50,7 +54,7 @@ export function evaluateRate(rule: RateRule, before: RateState, reading: Numeric
   const { metrics: names } = rule.scope;
   const state: RateState = {
     kind: 'rate',
-    ...judgeMeasure(rule, before, measure, names),
+    ...applyMeasure(rule, before, measure, names),
     samples: { ...before.samples, [metric]: withReading(needed, sample, overUs) },
     ...(rule.counter === true && { newest: { ...before.newest, [metric]: sample } }),
   };
@@ -58,15 +62,15 @@ export function evaluateRate(rule: RateRule, before: RateState, reading: Numeric
     const [fromUs, from] = reference ?? [timeUs, value];
     return [{ ...reading, timeUs: fromUs, value: from }, reading];
   };
-  return { state, measured: { measure, names, readings: compared, told: rate } };
+  return { state, measured: { measure, names, readings: compared, computedValue: rate } };
 }
 
-/** One that was ahead of its time is no reference for those that come after it. */
+/** Drops samples that were dated in the future, which cannot serve as a reference. */
 function earlierSamples(samples: readonly RateSample[], nowUs: number): readonly RateSample[] {
   return (samples.at(-1)?.[0] ?? -Infinity) < nowUs ? samples : samples.filter(([timeUs]) => timeUs < nowUs);
 }
 
-/** Time goes on: what is older than the reference of now is no reference any more. */
+/** Drops samples older than the current reference. */
 function neededSamples(samples: readonly RateSample[], nowUs: number, overUs: number): readonly RateSample[] {
   const first = samples.findLastIndex(([timeUs]) => nowUs - timeUs >= overUs);
   return first <= 0 ? samples : samples.slice(first);
@@ -75,31 +79,29 @@ function neededSamples(samples: readonly RateSample[], nowUs: number, overUs: nu
 function referenceOf([oldest]: readonly RateSample[], nowUs: number, overUs: number): RateSample | undefined {
   if (oldest === undefined) return undefined;
   const ageUs = nowUs - oldest[0];
-  return ageUs >= overUs && ageUs <= OLDEST_REFERENCE * overUs ? oldest : undefined;
+  return ageUs >= overUs && ageUs <= MAX_REFERENCE_AGE * overUs ? oldest : undefined;
 }
 
 function withReading(samples: readonly RateSample[], reading: RateSample, overUs: number): readonly RateSample[] {
   const newest = samples.at(-1);
-  return newest !== undefined && reading[0] - newest[0] < overUs / SAMPLES_PER_STRETCH
-    ? samples
-    : [...samples, reading];
+  return newest !== undefined && reading[0] - newest[0] < overUs / SAMPLES_PER_WINDOW ? samples : [...samples, reading];
 }
 
-/** A counter does not count down: it has begun anew, at 0 or elsewhere. */
-function count(before: RateSample | undefined, timeUs: number, value: number): RateSample {
+/** Accumulates counter resets: any decrease is treated as a reset. */
+function counterSample(before: RateSample | undefined, timeUs: number, value: number): RateSample {
   const [beforeUs, beforeValue, restartsUs = 0, fallen = 0] = before ?? [timeUs, value];
   return value < beforeValue
     ? [timeUs, value, restartsUs + timeUs - beforeUs, fallen + beforeValue - value]
     : [timeUs, value, restartsUs, fallen];
 }
 
-/** Finite, so that it can be written as JSON. Undefined where too little is left beside restarts. */
+/** The rate, clamped to a finite number for JSON. Undefined if too little time remains after excluding resets. */
 function ratePerS(reference: RateSample, newest: RateSample, overUs: number): number | undefined {
   const [fromUs, from, earlierUs = 0, earlier = 0] = reference;
-  // Readings of what is no counter have no restarts, and neither have those from before it was one.
+  // Samples of gauges, and samples from before the rule became a counter, have no reset fields.
   const [toUs, to, restartsUs = earlierUs, fallen = earlier] = newest;
   const countedUs = toUs - fromUs - (restartsUs - earlierUs);
-  if (countedUs < overUs * LEAST_COUNTED) return undefined;
+  if (countedUs < overUs * MIN_COUNTED_FRACTION) return undefined;
   const rate = (to - from + (fallen - earlier)) / (countedUs / 1e6);
   return Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, rate));
 }

@@ -1,9 +1,9 @@
 /**
- * A threshold rule compares the value of each reading with its limits: see hysteresis.ts for the state machine. A reading
- * that is not newer than the newest of its metric changes nothing.
+ * A threshold rule compares each reading's value with its limits: see hysteresis.ts for the state machine. A reading
+ * that is not newer than the previous one of its metric is ignored.
  */
-import { isNews, judgeMeasure, type HysteresisState } from './hysteresis.ts';
-import type { Evaluation, NumericReading } from '../engine/reading-evaluation.ts';
+import { isNewerReading, applyMeasure, type HysteresisState } from './hysteresis.ts';
+import type { KindEvaluation, NumericReading } from '../engine/reading-evaluation.ts';
 import type { ThresholdRule } from '../rules/rule.ts';
 
 export interface ThresholdState extends HysteresisState {
@@ -14,9 +14,9 @@ export function evaluateThreshold(
   rule: ThresholdRule,
   before: ThresholdState,
   reading: NumericReading,
-): Evaluation<ThresholdState> {
-  if (!isNews(before, reading)) return { state: before };
-  const { raised, metrics } = judgeMeasure(rule, before, reading, rule.scope.metrics);
+): KindEvaluation<ThresholdState> {
+  if (!isNewerReading(before, reading)) return { state: before };
+  const { raised, metrics } = applyMeasure(rule, before, reading, rule.scope.metrics);
   const state: ThresholdState = { kind: 'threshold', raised, metrics };
   return { state, measured: { measure: reading, names: rule.scope.metrics, readings: () => [reading] } };
 }

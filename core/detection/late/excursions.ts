@@ -1,20 +1,20 @@
-/** Excursions found in late readings, and which stretches of time people already know about. */
+/** Limit excursions found in late readings, and the periods that have already been reported. */
 import { isSeverityAtLeast } from '../../notifications/route-match.ts';
-import type { HoldingRule, RuleState } from '../engine/evaluate.ts';
+import type { ConditionRule, RuleState } from '../engine/evaluate.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import { inUnitOf } from '../rules/rule-unit.ts';
 
-/** An alert that late readings have raised and that nobody has been told about. Times are by the device's clock. */
+/** An alert that late readings have raised and that has not been published. Times are by the device's clock. */
 export interface Excursion {
   /** When the limit was crossed. */
   readonly sinceUs: number;
-  /** The raise, with the worst severity and the most extreme reading so far. */
+  /** The `raised` transition, with the highest severity and the most extreme reading so far. */
   readonly peak: RuleTransition;
-  /** The raise, with the current severity. */
+  /** The `raised` transition, with the current severity. */
   readonly current: RuleTransition;
 }
 
-/** An excursion that was over when it became known. */
+/** An excursion that had already ended when its readings arrived. */
 export interface PastAlert {
   readonly sinceUs: number;
   readonly raised: RuleTransition;
@@ -23,19 +23,19 @@ export interface PastAlert {
 
 type Span = readonly [fromUs: number, toUs: number];
 
-/** Prevents a second report when readings are uploaded again. */
-export interface Reported {
-  /** Of the latest live and past alerts. */
+/** Periods already covered by an alert. Prevents a second report when readings are uploaded again. */
+export interface ReportedPeriods {
+  /** Periods of the most recent live and past alerts. */
   readonly spans: readonly Span[];
-  /** Of the active live alert. */
+  /** Start of the active live alert. */
   readonly activeSinceUs?: number | undefined;
 }
 
-export const NOTHING_REPORTED: Reported = { spans: [] };
+export const NOTHING_REPORTED: ReportedPeriods = { spans: [] };
 const MAX_SPANS = 16;
 
-/** @param before the state before the raise */
-export function beginExcursion(rule: HoldingRule, before: RuleState, raised: RuleTransition): Excursion {
+/** @param before the rule's state before the alert was raised */
+export function beginExcursion(rule: ConditionRule, before: RuleState, raised: RuleTransition): Excursion {
   const metrics = before.kind === 'absence' ? [] : Object.values(before.metrics);
   const crossings = metrics.map(({ beyondSinceUs = Infinity }) => beyondSinceUs);
   const sinceUs = Math.min(raised.atUs - Math.round(rule.duration_s * 1e6), ...crossings);
@@ -51,8 +51,8 @@ export function updateExcursion(excursion: Excursion, updated: RuleTransition): 
   };
 }
 
-/** Keeps the most extreme value as the evidence of a threshold rule. */
-export function withReading(rule: HoldingRule, excursion: Excursion, given: NumericReading): Excursion {
+/** For threshold rules, makes the most extreme reading the excursion's evidence. */
+export function withExtremeReading(rule: ConditionRule, excursion: Excursion, given: NumericReading): Excursion {
   const { peak } = excursion;
   const [known] = peak.evidence.readings;
   const reading = inUnitOf(rule, given);
@@ -65,15 +65,17 @@ export function withReading(rule: HoldingRule, excursion: Excursion, given: Nume
   return { ...excursion, peak: { ...peak, evidence } };
 }
 
-export function isReported({ spans, activeSinceUs = Infinity }: Reported, [fromUs, toUs]: Span): boolean {
+export function isReported({ spans, activeSinceUs = Infinity }: ReportedPeriods, [fromUs, toUs]: Span): boolean {
   return toUs >= activeSinceUs || spans.some((span) => fromUs <= span[1] && toUs >= span[0]);
 }
 
-export function addSpan(reported: Reported, span: Span): Reported {
+export function addReportedSpan(reported: ReportedPeriods, span: Span): ReportedPeriods {
   return { ...reported, spans: [...reported.spans, span].slice(-MAX_SPANS) };
 }
 
-export function endActive(reported: Reported, atUs: number): Reported {
+export function endActivePeriod(reported: ReportedPeriods, atUs: number): ReportedPeriods {
   const { spans, activeSinceUs } = reported;
-  return activeSinceUs === undefined ? reported : addSpan({ spans }, [activeSinceUs, Math.max(activeSinceUs, atUs)]);
+  return activeSinceUs === undefined
+    ? reported
+    : addReportedSpan({ spans }, [activeSinceUs, Math.max(activeSinceUs, atUs)]);
 }

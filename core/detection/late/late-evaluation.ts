@@ -13,44 +13,44 @@ import {
   dueUs,
   evaluateAfterGap,
   evaluateRule,
-  evaluateTime,
+  evaluateTimer,
   initialState,
-  passGap,
-  waitUsOf,
-  type HoldingRule,
-  type PlacedTransition,
+  fireTimersUntil,
+  reorderDelayUs,
+  type ConditionRule,
+  type OrderedTransition,
   type RuleEvaluation,
   type RuleState,
-  type Surroundings,
+  type EvaluationContext,
 } from '../engine/evaluate.ts';
-import { isNews, type MetricState } from '../kinds/hysteresis.ts';
+import { isNewerReading, type MetricState } from '../kinds/hysteresis.ts';
 import type { RuleTransition } from '../engine/reading-evaluation.ts';
 import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
 import { skipReasonOf } from '../engine/skip-reason.ts';
 import {
-  addSpan,
+  addReportedSpan,
   beginExcursion,
-  endActive,
+  endActivePeriod,
   isReported,
   NOTHING_REPORTED,
   updateExcursion,
-  withReading,
+  withExtremeReading,
   type Excursion,
   type PastAlert,
-  type Reported,
+  type ReportedPeriods,
 } from './excursions.ts';
 import type { Backfill, CatchUp, LateState } from './late-state.ts';
 
-/** The wait for the next message of an upload grows with the age of the readings: 3 s at 90 s. */
+/** How long to wait for the next message of an upload. It grows with the age of the readings: 3 s at an age of 90 s. */
 const HOLD = { share: 1 / 30, minUs: 2e6, maxUs: 15e6 };
 /** A backfill never raises a live alert, so it can wait longer for the rest of an excursion. */
 const BACKFILL = { openUs: 60e6, endingUs: 3e6, forgetUs: 600e6 };
 
-export function raisesAlerts(rule: DeviceRule): rule is HoldingRule {
+export function raisesAlerts(rule: DeviceRule): rule is ConditionRule {
   return rule.emits === 'alert' && rule.kind !== 'absence';
 }
 
-/** When time alone may change the state, by the clock of the log. */
+/** When the next timer of a state with late readings is due, by the log's clock. */
 export function lateDueUs(rule: DeviceRule, device: string, state: RuleState, late: LateState): number | undefined {
   const due = Math.min(
     ruleDueUs(rule, device, state, late.catchUp),
@@ -60,16 +60,16 @@ export function lateDueUs(rule: DeviceRule, device: string, state: RuleState, la
   return due === Infinity ? undefined : due;
 }
 
-/** During an upload the next reading decides how long the previous one held, not a timer. */
+/** Timers are paused during an upload: the next reading decides how long the previous value held. */
 function ruleDueUs(rule: DeviceRule, device: string, state: RuleState, catchUp: CatchUp | undefined): number {
   const isPaused = catchUp !== undefined && state.kind !== 'absence' && state.waiting === undefined;
   return (isPaused ? undefined : dueUs(rule, device, state)) ?? Infinity;
 }
 
-/** A restored state whose alert ended after the checkpoint. */
-export function withoutActive(late: LateState, state: RuleState): LateState {
+/** Closes the active period of a restored state whose alert ended after the checkpoint. */
+export function withActivePeriodClosed(late: LateState, state: RuleState): LateState {
   const newestUs = Math.max(0, ...metricsOf(state).map((metric) => metric.newestUs));
-  return { ...late, reported: endActive(late.reported, newestUs) };
+  return { ...late, reported: endActivePeriod(late.reported, newestUs) };
 }
 
 const metricsOf = (state: RuleState): readonly MetricState[] =>
@@ -77,19 +77,19 @@ const metricsOf = (state: RuleState): readonly MetricState[] =>
 const isBeyond = (state: RuleState): boolean =>
   metricsOf(state).some(({ beyondSinceUs }) => beyondSinceUs !== undefined);
 
-/** One step, a reading or a timer, of one rule and device. */
+/** Evaluates one step (a reading or a timer) of one rule and device, taking late readings into account. */
 export class LateEvaluation {
   state: RuleState;
-  /** Of live alerts. */
-  readonly transitions: PlacedTransition[] = [];
+  /** Transitions of live alerts. */
+  readonly transitions: OrderedTransition[] = [];
   readonly past: PastAlert[] = [];
-  readonly #rule: HoldingRule;
+  readonly #rule: ConditionRule;
   readonly #device: string;
   #catchUp: CatchUp | undefined;
   #backfill: Backfill | undefined;
-  #reported: Reported;
+  #reported: ReportedPeriods;
 
-  constructor(rule: HoldingRule, device: string, state: RuleState, late: LateState | undefined) {
+  constructor(rule: ConditionRule, device: string, state: RuleState, late: LateState | undefined) {
     this.#rule = rule;
     this.#device = device;
     this.state = state;
@@ -102,39 +102,39 @@ export class LateEvaluation {
     return { catchUp: this.#catchUp, backfill: this.#backfill, reported: this.#reported };
   }
 
-  /** Returns false when the reading was not evaluated. */
-  take(reading: ArrivedReading, surroundings: Surroundings): boolean {
+  /** Evaluates a reading. Returns false if it was skipped. */
+  evaluate(reading: ArrivedReading, context: EvaluationContext): boolean {
     const isLate = reading.age?.isLate === true;
     const isAfterGap = this.#rule.lateness_s === 0 && (isLate || this.#catchUp !== undefined);
-    const evaluation = (isAfterGap ? evaluateAfterGap : evaluateRule)(this.#rule, this.state, reading, surroundings);
+    const evaluation = (isAfterGap ? evaluateAfterGap : evaluateRule)(this.#rule, this.state, reading, context);
     if (evaluation.state === this.state) {
-      return (isLate || this.#backfill !== undefined) && this.#takeBackfill(reading, surroundings);
+      return (isLate || this.#backfill !== undefined) && this.#evaluateBackfill(reading, context);
     }
-    if (isLate) this.#extendCatchUp(reading, surroundings.arrivedUs);
-    else this.#noteLive(reading, surroundings.arrivedUs);
+    if (isLate) this.#extendCatchUp(reading, context.arrivedUs);
+    else this.#markLiveReading(reading, context.arrivedUs);
     this.apply(evaluation);
     if (this.#catchUp?.excursion !== undefined) {
-      this.#catchUp = { ...this.#catchUp, excursion: withReading(this.#rule, this.#catchUp.excursion, reading) };
+      this.#catchUp = { ...this.#catchUp, excursion: withExtremeReading(this.#rule, this.#catchUp.excursion, reading) };
     }
     if (!isLate && this.#rule.lateness_s === 0) this.#endCatchUp();
     return true;
   }
 
-  /** Runs the timer that `lateDueUs` named. Returns when it was due. */
-  passTime(atUs: number, nowUs: number, areaOf: Surroundings['areaOf']): number {
+  /** Fires the timer that `lateDueUs` returned. Returns when it was due. */
+  fireTimer(atUs: number, nowUs: number, areaOf: EvaluationContext['areaOf']): number {
     if (ruleDueUs(this.#rule, this.#device, this.state, this.#catchUp) <= atUs) {
-      const evaluation = evaluateTime(this.#rule, this.state, this.#device, atUs, nowUs, areaOf);
+      const evaluation = evaluateTimer(this.#rule, this.state, this.#device, atUs, nowUs, areaOf);
       this.apply(evaluation);
       return evaluation.dueUs;
     }
     if (this.#catchUp?.untilUs === atUs) {
       this.#clearIfOver(this.#catchUp);
       this.#endCatchUp();
-    } else this.#passBackfill(atUs);
+    } else this.#fireBackfillTimer(atUs);
     return atUs;
   }
 
-  /** The clock of the device was set back, so earlier times no longer compare. */
+  /** Resets the state after the device's clock was set back, because earlier times are no longer comparable. */
   restart(): void {
     this.#endCatchUp();
     this.#closeBackfill();
@@ -142,7 +142,7 @@ export class LateEvaluation {
     this.#reported = NOTHING_REPORTED;
   }
 
-  /** Adopts an evaluation of the rule's own state, and sorts its transitions into live and withheld ones. */
+  /** Applies an evaluation of the rule's main state, and either publishes or withholds each transition. */
   apply({ state, transitions }: RuleEvaluation): void {
     let before = this.state;
     this.state = state;
@@ -150,7 +150,7 @@ export class LateEvaluation {
       const catchUp = this.#catchUp;
       const isWithheld = transition.kind === 'raised' && transition.atUs < (catchUp?.liveFromUs ?? Infinity);
       if (catchUp !== undefined && (isWithheld || catchUp.excursion !== undefined)) {
-        this.#catchUp = { ...catchUp, excursion: this.#follow(catchUp.excursion, before, transition) };
+        this.#catchUp = { ...catchUp, excursion: this.#trackExcursion(catchUp.excursion, before, transition) };
       } else this.#publish(transition);
       if (transition.kind === 'cleared') before = state;
     }
@@ -161,12 +161,16 @@ export class LateEvaluation {
     const earliestUs = this.#catchUp === undefined ? 0 : (this.#reported.activeSinceUs ?? 0);
     const transition = given.atUs < earliestUs ? { ...given, atUs: earliestUs } : given;
     if (transition.kind === 'raised') this.#reported = { ...this.#reported, activeSinceUs: transition.atUs };
-    else if (transition.kind !== 'updated') this.#reported = endActive(this.#reported, transition.atUs);
+    else if (transition.kind !== 'updated') this.#reported = endActivePeriod(this.#reported, transition.atUs);
     this.transitions.push({ transition, place: this.transitions.length });
   }
 
-  /** Returns the excursion that is still open. */
-  #follow(excursion: Excursion | undefined, before: RuleState, transition: RuleTransition): Excursion | undefined {
+  /** Applies a transition to a withheld excursion. Returns the excursion if it is still open. */
+  #trackExcursion(
+    excursion: Excursion | undefined,
+    before: RuleState,
+    transition: RuleTransition,
+  ): Excursion | undefined {
     if (transition.kind === 'raised') return beginExcursion(this.#rule, before, transition);
     if (excursion === undefined) return undefined;
     if (transition.kind === 'updated') return updateExcursion(excursion, transition);
@@ -174,7 +178,7 @@ export class LateEvaluation {
     const atUs = Math.max(raised.atUs, transition.atUs);
     if (!isReported(this.#reported, [sinceUs, atUs])) {
       this.past.push({ sinceUs, raised, cleared: { ...transition, atUs, severity: raised.severity } });
-      this.#reported = addSpan(this.#reported, [sinceUs, atUs]);
+      this.#reported = addReportedSpan(this.#reported, [sinceUs, atUs]);
     }
     return undefined;
   }
@@ -184,23 +188,23 @@ export class LateEvaluation {
     const before = this.#catchUp;
     if (before?.liveFromUs !== undefined) return;
     if (before !== undefined && timeUs - before.timeUs <= 2 * (arrivedUs - before.arrivedUs)) return;
-    // By the arrival, not the signing time, which a backtest does not know.
+    // Uses the arrival time, because a backtest does not know the signing time.
     const holdUs = Math.min(HOLD.maxUs, Math.max(HOLD.minUs, (arrivedUs - timeUs) * HOLD.share));
-    const untilUs = arrivedUs + Math.round(waitUsOf(this.#rule) + holdUs);
+    const untilUs = arrivedUs + Math.round(reorderDelayUs(this.#rule) + holdUs);
     this.#catchUp = { untilUs, timeUs, arrivedUs, excursion: before?.excursion };
   }
 
-  #noteLive({ timeUs }: ArrivedReading, arrivedUs: number): void {
+  #markLiveReading({ timeUs }: ArrivedReading, arrivedUs: number): void {
     const before = this.#catchUp;
     if (before === undefined || before.liveFromUs !== undefined) return;
-    const untilUs = Math.min(before.untilUs, arrivedUs + Math.round(waitUsOf(this.#rule)));
+    const untilUs = Math.min(before.untilUs, arrivedUs + Math.round(reorderDelayUs(this.#rule)));
     this.#catchUp = { ...before, untilUs, liveFromUs: timeUs };
   }
 
-  /** The last readings were within the limits, and `clear_after_s` has passed since. */
+  /** Clears the excursion if the last readings were within the limits and `clear_after_s` has passed since. */
   #clearIfOver({ excursion, arrivedUs }: CatchUp): void {
     if (excursion === undefined) return;
-    const passed = passGap(this.#rule, this.#device, this.state, arrivedUs);
+    const passed = fireTimersUntil(this.#rule, this.#device, this.state, arrivedUs);
     if (!passed.state.raised) this.apply(passed);
   }
 
@@ -210,13 +214,13 @@ export class LateEvaluation {
     if (excursion !== undefined) this.#publish(excursion.current);
   }
 
-  #takeBackfill(reading: ArrivedReading, surroundings: Surroundings): boolean {
+  #evaluateBackfill(reading: ArrivedReading, context: EvaluationContext): boolean {
     if (this.#rule.kind !== 'threshold' || skipReasonOf(this.#rule, this.state, reading) !== 'out_of_order')
       return false;
     const { timeUs } = reading;
-    const rule = withoutWaiting(this.#rule);
+    const rule = withoutLateness(this.#rule);
     const known = this.#backfill;
-    if (known?.state.kind === 'threshold' && !isNews(known.state, reading)) {
+    if (known?.state.kind === 'threshold' && !isNewerReading(known.state, reading)) {
       if (timeUs >= known.fromUs) return false;
       this.#closeBackfill();
       this.#backfill = undefined;
@@ -227,24 +231,24 @@ export class LateEvaluation {
       newestUs: timeUs,
       excursion: undefined,
     };
-    const { state, transitions } = evaluateAfterGap(rule, before.state, reading, surroundings);
+    const { state, transitions } = evaluateAfterGap(rule, before.state, reading, context);
     let { excursion } = before;
-    for (const { transition } of transitions) excursion = this.#follow(excursion, before.state, transition);
+    for (const { transition } of transitions) excursion = this.#trackExcursion(excursion, before.state, transition);
     const waitUs = excursion === undefined ? BACKFILL.forgetUs : isBeyond(state) ? BACKFILL.openUs : BACKFILL.endingUs;
     this.#backfill = {
       state,
       fromUs: Math.min(before.fromUs, timeUs),
       newestUs: Math.max(before.newestUs, timeUs),
-      untilUs: surroundings.arrivedUs + waitUs,
-      excursion: excursion && withReading(rule, excursion, reading),
+      untilUs: context.arrivedUs + waitUs,
+      excursion: excursion && withExtremeReading(rule, excursion, reading),
     };
     return true;
   }
 
-  #passBackfill(atUs: number): void {
+  #fireBackfillTimer(atUs: number): void {
     const backfill = this.#backfill;
     if (backfill?.excursion === undefined) this.#backfill = undefined;
-    // Live readings are beyond the limit too: wait until they raise the alert or return.
+    // Live readings are beyond the limit too: wait until they raise the alert or return within the limit.
     else if (isBeyond(backfill.state) && isBeyond(this.state) && !this.state.raised) {
       this.#backfill = { ...backfill, untilUs: atUs + BACKFILL.openUs };
     } else {
@@ -253,20 +257,27 @@ export class LateEvaluation {
     }
   }
 
-  /** The backlog ends in an excursion. Either it continues as the live alert, or it ended before the live readings. */
+  /**
+   * Closes a backfill that ends during an excursion, which either continues as the live alert or ended before the live
+   * readings.
+   */
   #closeBackfill(): void {
     const { state, excursion, newestUs = 0 } = this.#backfill ?? {};
     if (this.#rule.kind !== 'threshold' || state === undefined || excursion === undefined) return;
     const live = metricsOf(this.state);
     const liveUs = Math.max(newestUs, ...live.map((metric) => metric.newestUs));
-    const { transitions } = passGap(withoutWaiting(this.#rule), this.#device, state, liveUs);
+    const { transitions } = fireTimersUntil(withoutLateness(this.#rule), this.#device, state, liveUs);
     const cleared = transitions.find(({ transition }) => transition.kind === 'cleared')?.transition;
     if (cleared === undefined && isBeyond(state) && this.state.raised) return;
     const atUs = Math.max(newestUs, ...live.map(({ withinSinceUs = 0 }) => withinSinceUs));
     const evidence = { rule_version: this.#rule.version, readings: [] };
-    this.#follow(excursion, state, cleared ?? { kind: 'cleared', atUs, severity: excursion.peak.severity, evidence });
+    this.#trackExcursion(
+      excursion,
+      state,
+      cleared ?? { kind: 'cleared', atUs, severity: excursion.peak.severity, evidence },
+    );
   }
 }
 
-const withoutWaiting = (rule: ThresholdRule): ThresholdRule =>
+const withoutLateness = (rule: ThresholdRule): ThresholdRule =>
   rule.lateness_s === 0 ? rule : { ...rule, lateness_s: 0 };

@@ -1,32 +1,32 @@
 import type { RuleState } from '../engine/evaluate.ts';
-import type { Excursion, Reported } from './excursions.ts';
+import type { Excursion, ReportedPeriods } from './excursions.ts';
 
-/** Late readings that are the newest of their metric are arriving. */
+/** An upload in progress: late readings are arriving that are still the newest of their metric. */
 export interface CatchUp {
-  /** When the upload counts as finished, by the clock of the log. */
+  /** When the upload is considered finished, by the log's clock. */
   readonly untilUs: number;
-  /** The reading that last extended `untilUs`: its time, and its arrival by the clock of the log. */
+  /** Time of the reading that last extended `untilUs`. `arrivedUs` is its arrival by the log's clock. */
   readonly timeUs: number;
   readonly arrivedUs: number;
-  /** Time of the first live reading since. */
+  /** Time of the first live reading after the upload. */
   readonly liveFromUs?: number | undefined;
   readonly excursion?: Excursion | undefined;
 }
 
-/** A second state of the rule, for a backlog that arrives behind newer readings. */
+/** A separate rule state for a backlog that arrives after newer readings. */
 export interface Backfill {
   readonly state: RuleState;
-  /** Times of its first and newest reading. */
+  /** Times of the backlog's first and newest readings. */
   readonly fromUs: number;
   readonly newestUs: number;
-  /** When an open excursion is closed, or else the backfill is forgotten, by the clock of the log. */
+  /** When the open excursion is closed, or without one, when the backfill expires. By the log's clock. */
   readonly untilUs: number;
   readonly excursion?: Excursion | undefined;
 }
 
-/** What one rule remembers of a device's late readings. Release 38b2dba ignores it. */
+/** Late-reading state of one rule and device. Release 38b2dba ignores it. */
 export interface LateState {
   readonly catchUp?: CatchUp | undefined;
   readonly backfill?: Backfill | undefined;
-  readonly reported: Reported;
+  readonly reported: ReportedPeriods;
 }

@@ -3,7 +3,7 @@
  * rule, so that limits, states and evidence are all in the rule's unit.
  */
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import type { NumericReading, RuleTransition, Strength } from '../engine/reading-evaluation.ts';
+import type { NumericReading, RuleTransition, TriggerStrength } from '../engine/reading-evaluation.ts';
 import type { DeviceRule } from './rule.ts';
 
 /** In which unit values are that a rule remembers; undefined for those of the metrics. */
@@ -32,7 +32,7 @@ export function strengthOf(
   rule: DeviceRule,
   given: NumericReading,
   { burst, evidence }: RuleTransition,
-): Strength | undefined {
+): TriggerStrength | undefined {
   if (rule.emits !== 'trigger' || given.position !== undefined) return undefined;
   const { unit } = given;
   const told = { ...(unit !== undefined && { unit }) };

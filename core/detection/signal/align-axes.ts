@@ -6,8 +6,8 @@ import type { SkipRecorder } from '../../sensor-health/skipped-readings.ts';
 import { LATE_AFTER_US } from '../../telemetry/reading.ts';
 import type { ArrivedReading } from '../engine/arrived-reading.ts';
 import { MAX_AXIS_SKEW_US } from '../kinds/deviation.ts';
-import { ownOf } from '../kinds/hysteresis.ts';
-import { counts } from '../engine/reading-age.ts';
+import { ownProperty } from '../kinds/hysteresis.ts';
+import { acceptsAge } from '../engine/reading-age.ts';
 import type { DeviationRule, DeviceRule } from '../rules/rule.ts';
 
 /** `origin` is the index of the reading in the current pack; earlier packs have none. */
@@ -95,7 +95,7 @@ function enqueue(
   readings: readonly ArrivedReading[],
   { from, evaluatedUs, reachedUs, skips }: AlignContext,
 ): Axis {
-  const { samples: queued = [], unit: queuedUnit } = ownOf(before ?? {}, metric) ?? {};
+  const { samples: queued = [], unit: queuedUnit } = ownProperty(before ?? {}, metric) ?? {};
   const horizonUs = Math.max(reachedUs, readings.at(-1)?.timeUs ?? 0) + MAX_AXIS_SKEW_US;
   const samples = queued.filter(([timeUs]) => timeUs > evaluatedUs && timeUs <= horizonUs);
   let unit = queuedUnit;
@@ -105,7 +105,7 @@ function enqueue(
     if (reading?.metric !== metric) continue;
     const { timeUs, value, age } = reading;
     const place = samples.findLastIndex(([queuedUs]) => queuedUs <= timeUs);
-    if (age !== undefined && !counts(rule, age)) skips?.skip(rule.id, 'late', metric);
+    if (age !== undefined && !acceptsAge(rule, age)) skips?.skip(rule.id, 'late', metric);
     else if (timeUs < evaluatedUs) skips?.skip(rule.id, 'out_of_order', metric);
     else if (timeUs === evaluatedUs || samples[place]?.[0] === timeUs) skips?.skip(rule.id, 'same_time', metric);
     else {

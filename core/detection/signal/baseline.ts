@@ -3,7 +3,7 @@
  * spaced. Before a baseline is as old as its time constant it is an average of all that there was, and measures nothing; nor does
  * it before it has seen quiet, because what was going on when it began has no onset.
  */
-import { sideOf } from '../kinds/hysteresis.ts';
+import { limitSideOf } from '../kinds/hysteresis.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 
 export interface Baseline {
@@ -74,7 +74,7 @@ export function takeSample(
       ? takeEnergy(rule, baseline, amplitude, timeUs)
       : takeValue(rule, baseline, amplitude, timeUs);
   if (baseline.settled !== true) {
-    if (!isOld || sideOf(rule, value) !== 'within') return undefined;
+    if (!isOld || limitSideOf(rule, value) !== 'within') return undefined;
     baseline.settled = true;
   }
   return finite(value);

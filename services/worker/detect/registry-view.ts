@@ -5,7 +5,7 @@ import {
   parseZoneRecord,
   type DeviceRecord,
 } from '../../../contracts/redis/registry.ts';
-import { readAreas, RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import { parseZoneAreas, RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -117,5 +117,5 @@ export class RegistryView {
 }
 
 function readZones(zones: readonly string[], records: readonly (string | null)[]): ReadonlyMap<string, ZoneArea> {
-  return readAreas(zones.map((zone, index) => [zone, parseZoneRecord(records[index] ?? null)?.area]));
+  return parseZoneAreas(zones.map((zone, index) => [zone, parseZoneRecord(records[index] ?? null)?.area]));
 }

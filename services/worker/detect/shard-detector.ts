@@ -11,15 +11,20 @@ import {
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { leastSeriousStatus } from '../../../core/alerts/alert.ts';
 import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
-import { Detector, hearingOf, noteHeard, type ArrivedPack } from '../../../core/detection/kinds/detector.ts';
+import {
+  Detector,
+  triggerActivityOf,
+  updatedPresence,
+  type ArrivedPack,
+} from '../../../core/detection/engine/detector.ts';
 import type { RuleReport } from '../../../core/detection/signal/ground-motion.ts';
-import { withoutLasting } from '../../../core/detection/engine/order.ts';
+import { withoutRetainedReadings } from '../../../core/detection/engine/clock-correction.ts';
 import type { Heard, PlacedDevice } from '../../../core/detection/quorum/heard.ts';
 import { motionNewsOf, triggerNewsOf, type VotingDevice } from '../../../core/detection/quorum/trigger-of.ts';
 import type { RuleTransition } from '../../../core/detection/engine/reading-evaluation.ts';
 import type { DeviceRule } from '../../../core/detection/rules/rule.ts';
 import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/evaluate.ts';
-import type { SavedState } from '../../../core/detection/engine/rule-state-store.ts';
+import type { SavedRuleState } from '../../../core/detection/engine/rule-state-store.ts';
 import type { RuleIndex, RuleTarget } from '../../../core/detection/engine/rule-index.ts';
 import {
   inTimeOrder,
@@ -153,7 +158,7 @@ export class ShardDetector {
 
   /** Whether time or these rules can change anything. */
   mayChange(rules: RuleIndex): boolean {
-    return this.#detector.states.mayChange(rules);
+    return this.#detector.states.hasPendingWork(rules);
   }
 
   /**
@@ -163,7 +168,7 @@ export class ShardDetector {
    */
   async advanceTime(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): Promise<Caused> {
     this.#passedUs = Math.max(this.#passedUs, logUs - ARRIVAL_GRACE_US);
-    const passing = this.#detector.passTime(rules, this.#passedUs);
+    const passing = this.#detector.advanceTime(rules, this.#passedUs);
     let step = passing.next();
     while (step.done !== true) {
       const device = await deviceOf(step.value);
@@ -186,7 +191,7 @@ export class ShardDetector {
     const told = found.flatMap(({ id, device }) =>
       isWatched(device)
         ? []
-        : states.dismiss(id, rules, logUs).map((each) => ({ ...each, device, cause: this.#causeByTime(each) })),
+        : states.removeDevice(id, rules, logUs).map((each) => ({ ...each, device, cause: this.#causeByTime(each) })),
     );
     return this.#tell(told, undefined);
   }
@@ -235,9 +240,9 @@ export class ShardDetector {
   #hear(device: DeviceRecord, pack: ArrivedPack, rules: RuleIndex): void {
     // A stuck sensor would count as a witness that felt nothing.
     if (this.sensors.of(device.id).isStuck) return;
-    const hearing = hearingOf(targetOf(device), rules, pack);
+    const hearing = triggerActivityOf(targetOf(device), rules, pack);
     const before = (rule: string): Heard | undefined => this.#heard.get(presenceField(rule, device.id));
-    for (const [rule, heard] of noteHeard(placedDeviceOf(device), hearing, pack.seenUs, before)) {
+    for (const [rule, heard] of updatedPresence(placedDeviceOf(device), hearing, pack.seenUs, before)) {
       const field = presenceField(rule, device.id);
       this.#heard.set(field, heard);
       this.#heardAnew.add(field);
@@ -312,10 +317,10 @@ function tell(caused: readonly ToldCause[], receivedUs: number | undefined): Cau
 }
 
 /** Its alert is not active: it may be raised by the next reading, unless nobody was to be told, or somebody took it back. */
-function asOver(state: SavedState, isCancelled: boolean): SavedState {
+function asOver(state: SavedRuleState, isCancelled: boolean): SavedRuleState {
   const isWithheld = state.late?.catchUp?.excursion !== undefined;
   if (!state.raised || state.held === true || isWithheld || isCancelled) return state;
-  return { ...(state.kind === 'absence' ? state : withoutLasting(state)), raised: false };
+  return { ...(state.kind === 'absence' ? state : withoutRetainedReadings(state)), raised: false };
 }
 
 export function describe(

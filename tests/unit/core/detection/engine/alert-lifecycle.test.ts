@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Measured } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import type { MeasureResult } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
-import { clearAfterS, decideAlert, type AlertMemory } from '../../../../../core/detection/engine/alert-lifecycle.ts';
+import { clearAfterS, decideAlert, type AlertState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
 import { replayHistory } from '../../../../support/rule-history.ts';
 
 type HoldingRule = Exclude<DeviceRule, { readonly kind: 'absence' }>;
@@ -17,9 +17,9 @@ function ruleWith(changes: Record<string, unknown> = {}): HoldingRule & { readon
 }
 
 /** A value at a second, of a condition that holds or not. */
-function tell(rule: HoldingRule, before: AlertMemory & { readonly raised: boolean }, timeS: number, raised = true) {
+function tell(rule: HoldingRule, before: AlertState & { readonly raised: boolean }, timeS: number, raised = true) {
   const reading = { device: 'dev-1', metric: 'x', timeUs: timeS * 1e6, value: 11 };
-  const measured: Measured = { measure: reading, names: ['x'], readings: () => [reading] };
+  const measured: MeasureResult = { measure: reading, names: ['x'], readings: () => [reading] };
   return decideAlert(rule, 'dev-1', before, { raised }, measured);
 }
 
@@ -109,13 +109,13 @@ test('the times at which it came are kept as far as they count', () => {
 
 test('evidence has the limit of a value, the zone of a fence, and what was made of readings', () => {
   const reading = { device: 'dev-1', metric: 'x', timeUs: 7, value: 11 };
-  const evidenceOf = (rule: HoldingRule, more: Partial<Measured> = {}) => {
+  const evidenceOf = (rule: HoldingRule, more: Partial<MeasureResult> = {}) => {
     const measured = { measure: reading, names: ['x'], readings: () => [reading], ...more };
     return decideAlert(rule, 'dev-1', { raised: false }, { raised: true }, measured).transition;
   };
   const readings = [{ device: 'dev-1', metric: 'x', time_us: 7, value: 11 }];
   assert.deepEqual(evidenceOf(ruleWith())?.evidence, { rule_version: 2, limit: 10, readings });
-  assert.deepEqual(evidenceOf(ruleWith({ unit: 'Cel' }), { told: 3 })?.evidence, {
+  assert.deepEqual(evidenceOf(ruleWith({ unit: 'Cel' }), { computedValue: 3 })?.evidence, {
     ...{ rule_version: 2, limit: 10, measure: 3, unit: 'Cel' },
     readings,
   });

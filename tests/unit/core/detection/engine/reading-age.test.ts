@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ageOf, counts, type ReadingAge } from '../../../../../core/detection/engine/reading-age.ts';
+import { readingAgeOf, acceptsAge, type ReadingAge } from '../../../../../core/detection/engine/reading-age.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 
 const NOW_US = 1_700_000_000e6;
@@ -21,12 +21,12 @@ const absence = deviceRuleSchema.parse({
 
 test('a reading is live up to a minute after it was measured, by the clock of its device and by ours', () => {
   const envelope = { createdUs: NOW_US, receivedUs: NOW_US };
-  assert.equal(ageOf(NOW_US - MINUTE_US, envelope, NOW_US), undefined);
-  assert.deepEqual(ageOf(NOW_US - MINUTE_US - 1, envelope, NOW_US), {
+  assert.equal(readingAgeOf(NOW_US - MINUTE_US, envelope, NOW_US), undefined);
+  assert.deepEqual(readingAgeOf(NOW_US - MINUTE_US - 1, envelope, NOW_US), {
     ...{ isHeld: false, isLate: true, wasOld: true, isOld: true },
     ageUs: MINUTE_US + 1,
   });
-  assert.deepEqual(ageOf(NOW_US, envelope, NOW_US + MINUTE_US + 1), {
+  assert.deepEqual(readingAgeOf(NOW_US, envelope, NOW_US + MINUTE_US + 1), {
     ...{ isHeld: false, isLate: false, wasOld: false, isOld: true },
     ageUs: 0,
   });
@@ -34,34 +34,38 @@ test('a reading is live up to a minute after it was measured, by the clock of it
 
 test('what an envelope was held on its way counts as age', () => {
   const held = { createdUs: NOW_US - 301e6, receivedUs: NOW_US };
-  assert.deepEqual(ageOf(NOW_US - 302e6, held, NOW_US), {
+  assert.deepEqual(readingAgeOf(NOW_US - 302e6, held, NOW_US), {
     ...{ isHeld: true, isLate: true, wasOld: true, isOld: true },
     ageUs: 302e6,
   });
   const slow = { createdUs: NOW_US - 300e6, receivedUs: NOW_US };
-  assert.equal(ageOf(NOW_US - 302e6, slow, NOW_US)?.ageUs, 2e6);
+  assert.equal(readingAgeOf(NOW_US - 302e6, slow, NOW_US)?.ageUs, 2e6);
 });
 
 test('each rule takes readings as old as it has use for', () => {
   const young: ReadingAge = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
   const late = { ...young, isLate: true, ageUs: 3600e6 };
-  assert.deepEqual([counts(absence, late), counts(absence, { ...young, isHeld: true })], [true, false]);
-  assert.deepEqual([counts(ruleWith(), young), counts(ruleWith(), late)], [true, true]);
-  assert.equal(counts(ruleWith({ emits: 'trigger' }), late), false);
+  assert.deepEqual([acceptsAge(absence, late), acceptsAge(absence, { ...young, isHeld: true })], [true, false]);
+  assert.deepEqual([acceptsAge(ruleWith(), young), acceptsAge(ruleWith(), late)], [true, true]);
+  assert.equal(acceptsAge(ruleWith({ emits: 'trigger' }), late), false);
   const rate = { kind: 'rate', over_s: 60 };
-  assert.deepEqual([counts(ruleWith(rate), young), counts(ruleWith(rate), late)], [true, false]);
-  assert.equal(counts(ruleWith({ ...rate, lateness_s: 60 }), late), false);
+  assert.deepEqual([acceptsAge(ruleWith(rate), young), acceptsAge(ruleWith(rate), late)], [true, false]);
+  assert.equal(acceptsAge(ruleWith({ ...rate, lateness_s: 60 }), late), false);
   const patient = ruleWith({ ...rate, lateness_s: 3600 });
-  assert.deepEqual([counts(patient, late), counts(patient, { ...late, ageUs: 3600e6 + 1 })], [true, false]);
+  assert.deepEqual([acceptsAge(patient, late), acceptsAge(patient, { ...late, ageUs: 3600e6 + 1 })], [true, false]);
 });
 
 test('a vote is for now: what was old when it came is none, nor what is evaluated too late, unless it has waited', () => {
   const young: ReadingAge = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
   const trigger = ruleWith({ emits: 'trigger' });
-  assert.equal(counts(trigger, young), true);
-  assert.equal(counts(trigger, { ...young, wasOld: true }), false);
-  assert.equal(counts(trigger, { ...young, isOld: true }), false);
-  assert.equal(counts(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, isOld: true }), true);
-  assert.equal(counts(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, wasOld: true }), false);
-  assert.equal(counts(ruleWith(), { ...young, wasOld: true, isOld: true }), true, 'alerts are late rather than lost');
+  assert.equal(acceptsAge(trigger, young), true);
+  assert.equal(acceptsAge(trigger, { ...young, wasOld: true }), false);
+  assert.equal(acceptsAge(trigger, { ...young, isOld: true }), false);
+  assert.equal(acceptsAge(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, isOld: true }), true);
+  assert.equal(acceptsAge(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, wasOld: true }), false);
+  assert.equal(
+    acceptsAge(ruleWith(), { ...young, wasOld: true, isOld: true }),
+    true,
+    'alerts are late rather than lost',
+  );
 });

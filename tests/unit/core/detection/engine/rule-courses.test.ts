@@ -1,9 +1,9 @@
 /** What people are told of one device over time, with readings, timers and changes of the rule together. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Detector } from '../../../../../core/detection/kinds/detector.ts';
+import { Detector } from '../../../../../core/detection/engine/detector.ts';
 import {
-  POSITION,
+  POSITION_METRIC,
   type NumericReading,
   type RuleTransition,
 } from '../../../../../core/detection/engine/reading-evaluation.ts';
@@ -62,7 +62,7 @@ class Course {
   }
 
   waitUntil(timeS: number): this {
-    const passing = this.#detector.passTime(this.#rules, us(timeS));
+    const passing = this.#detector.advanceTime(this.#rules, us(timeS));
     let step = passing.next();
     while (step.done !== true) step = passing.next(this.target);
     this.transitions.push(...step.value.map(({ transition }) => transition));
@@ -173,7 +173,7 @@ test('the timers of a rule end when it becomes one of another kind', () => {
 test('a geofence tells where the device was, at once, after a duration and after waiting', () => {
   const position = { lat: 46, lon: 19.5 };
   for (const changes of [{}, { duration_s: 10 }, { lateness_s: 10 }]) {
-    const course = new Course({ ...AWAY, ...changes }).send(0, { ...x(0, 0), metric: POSITION, position });
+    const course = new Course({ ...AWAY, ...changes }).send(0, { ...x(0, 0), metric: POSITION_METRIC, position });
     assert.deepEqual(
       course.waitUntil(20).transitions.map((told) => told.position),
       [position],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { isInScope, readAreas, RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
+import { isInScope, parseZoneAreas, RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { deviceRuleSchema, ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 
 const NAMES = ['a', 'b', 'c'];
@@ -51,7 +51,7 @@ test('the rules that are found are those that a look at each of them would find,
 });
 
 test('an area that is none is left out', () => {
-  const areas = readAreas([
+  const areas = parseZoneAreas([
     [
       'good',
       {
@@ -91,7 +91,7 @@ test('rules are found by their ids, quorums apart, and those that emit triggers 
   const index = new RuleIndex(rules);
   const target = { device: 'dev-1', zones: [], tags: [] };
   const idsOf = (found: readonly Rule[]) => found.map(({ id }) => id);
-  assert.deepEqual([idsOf(index.quorums), idsOf(index.ofDevices)], [['q'], ['t', 'a', 'g']]);
+  assert.deepEqual([idsOf(index.quorums), idsOf(index.deviceRules)], [['q'], ['t', 'a', 'g']]);
   assert.deepEqual([index.find('a')?.id, index.find('q')], ['a', undefined]);
   assert.deepEqual([index.emitsTriggers('t'), index.emitsTriggers('a'), index.hasTriggerRules], [true, false, true]);
   assert.deepEqual(idsOf(index.triggerRulesFor(['x', 'y', 'z'], target)), ['t']);

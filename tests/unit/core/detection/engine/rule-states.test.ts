@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { inTimeOrder, RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
-import { POSITION } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../../support/harbour.ts';
 
@@ -28,7 +28,7 @@ const kindsOf = (told: readonly { readonly transition: { readonly kind: string }
 
 /** What time has changed until then. */
 const pass = (states: RuleStates, timeS: number, rules = RULES) =>
-  states.due(rules, us(timeS)).flatMap((due) => states.passTime(due, TARGET, rules, us(timeS)));
+  states.takeExpiredTimers(rules, us(timeS)).flatMap((due) => states.fireTimers(due, TARGET, rules, us(timeS)));
 
 test('readings are put in the order of their times, and those of one time stay as they are', () => {
   const readings = [{ timeUs: 2 }, { timeUs: 1, a: 1 }, { timeUs: 1, a: 2 }];
@@ -37,29 +37,29 @@ test('readings are put in the order of their times, and those of one time stay a
 
 test('time has something to do while a condition lasts, and when rules have changed', () => {
   const states = new RuleStates();
-  assert.equal(states.mayChange(RULES), true);
-  states.follow(RULES, us(0));
-  assert.equal(states.mayChange(RULES), false);
-  assert.equal(states.mayChange(new RuleIndex([high()])), true);
+  assert.equal(states.hasPendingWork(RULES), true);
+  states.applyRules(RULES, us(0));
+  assert.equal(states.hasPendingWork(RULES), false);
+  assert.equal(states.hasPendingWork(new RuleIndex([high()])), true);
   send(states, 0, 11);
-  assert.equal(states.mayChange(RULES), true);
+  assert.equal(states.hasPendingWork(RULES), true);
   assert.deepEqual(pass(states, 60), [], 'it is due then, and not before');
   const [told, ...more] = pass(states, 60.1);
   assert.deepEqual([told?.transition.kind, told?.dueUs, told?.place, more.length], ['raised', us(60), 0, 0]);
-  assert.equal(states.mayChange(RULES), false);
+  assert.equal(states.hasPendingWork(RULES), false);
 });
 
 test('a device that the rule is not for is not told of when time has passed', () => {
   const states = new RuleStates();
   send(states, 0, 11);
-  const dueOnes = states.due(RULES, us(100));
+  const dueOnes = states.takeExpiredTimers(RULES, us(100));
   assert.deepEqual(
     dueOnes.map(({ rule, device }) => [rule.id, device]),
     [['high', 'dev-1']],
   );
   for (const due of dueOnes) {
-    assert.deepEqual(states.passTime(due, { ...TARGET, tags: [] }, RULES, us(100)), []);
-    assert.deepEqual(states.passTime(due, TARGET, RULES, us(100)), [], 'nothing is known of it any more');
+    assert.deepEqual(states.fireTimers(due, { ...TARGET, tags: [] }, RULES, us(100)), []);
+    assert.deepEqual(states.fireTimers(due, TARGET, RULES, us(100)), [], 'nothing is known of it any more');
   }
 });
 
@@ -87,14 +87,14 @@ test('what a rule has raised is taken back when it is switched off, once, also w
     (states: RuleStates) => void (send(states, 0, 11), pass(states, 61)),
   ]) {
     const states = new RuleStates();
-    states.follow(RULES, us(0));
+    states.applyRules(RULES, us(0));
     raise(states);
-    const told = states.follow(OFF, us(100));
+    const told = states.applyRules(OFF, us(100));
     assert.deepEqual(
       told.map(({ device, dueUs, transition: { kind, atUs, evidence } }) => [device, dueUs, kind, atUs, evidence]),
       [['dev-1', us(100), 'cancelled', us(100), { rule_version: 2, readings: [] }]],
     );
-    assert.deepEqual(states.follow(new RuleIndex([high({ enabled: false })]), us(101)), []);
+    assert.deepEqual(states.applyRules(new RuleIndex([high({ enabled: false })]), us(101)), []);
     assert.deepEqual(states.raisedDevices, []);
   }
 });
@@ -106,13 +106,13 @@ test('a device that has left the scope, or that nobody watches, has no alerts', 
     pass(states, 61);
     return states;
   };
-  assert.deepEqual(raised().leave(TARGET, RULES, us(70)), []);
-  assert.deepEqual(kindsOf(raised().leave({ ...TARGET, tags: [] }, RULES, us(70))), ['cancelled']);
-  assert.deepEqual(raised().leave({ ...TARGET, device: 'dev-2', tags: [] }, RULES, us(70)), []);
+  assert.deepEqual(raised().cancelOutOfScope(TARGET, RULES, us(70)), []);
+  assert.deepEqual(kindsOf(raised().cancelOutOfScope({ ...TARGET, tags: [] }, RULES, us(70))), ['cancelled']);
+  assert.deepEqual(raised().cancelOutOfScope({ ...TARGET, device: 'dev-2', tags: [] }, RULES, us(70)), []);
   const states = raised();
-  assert.deepEqual(kindsOf(states.dismiss('dev-1', RULES, us(70))), ['cancelled']);
-  assert.deepEqual(states.dismiss('dev-1', RULES, us(71)), []);
-  assert.deepEqual(states.dismiss('dev-2', RULES, us(71)), []);
+  assert.deepEqual(kindsOf(states.removeDevice('dev-1', RULES, us(70))), ['cancelled']);
+  assert.deepEqual(states.removeDevice('dev-1', RULES, us(71)), []);
+  assert.deepEqual(states.removeDevice('dev-2', RULES, us(71)), []);
 });
 
 test('states are given away as they change, and another one goes on from them', () => {
@@ -123,7 +123,7 @@ test('states are given away as they change, and another one goes on from them', 
   assert.equal(states.takeChanged().size, 0);
   const other = new RuleStates(kept);
   assert.deepEqual(pass(other, 61), [], 'before it follows rules it has no timers');
-  other.follow(RULES, us(61));
+  other.applyRules(RULES, us(61));
   assert.deepEqual(kindsOf(pass(other, 62)), ['raised']);
   assert.deepEqual(new RuleStates(other.takeChanged()).raisedDevices, ['dev-1']);
 });
@@ -150,7 +150,12 @@ test('a device that stays in a zone is told of with where it is', () => {
   const rules = new RuleIndex([fence], new Map([['harbour', HARBOUR]]));
   const states = new RuleStates();
   const position = { lat: 47.5, lon: 19.5 };
-  states.evaluate(TARGET, rules, [{ device: 'dev-1', metric: POSITION, timeUs: us(0), value: 0, position }], us(0));
+  states.evaluate(
+    TARGET,
+    rules,
+    [{ device: 'dev-1', metric: POSITION_METRIC, timeUs: us(0), value: 0, position }],
+    us(0),
+  );
   assert.deepEqual(
     pass(states, 61, rules).map(({ transition }) => [transition.kind, transition.position]),
     [['raised', position]],
@@ -188,7 +193,7 @@ test('an alert that nobody was told of is not cancelled, unless it turns out to 
   for (const states of [held, active]) send(states, 0, 11, muted);
   active.assumeRaised('high|dev-1', muted);
   assert.deepEqual(
-    [held, active].map((states) => kindsOf(states.follow(OFF, us(1)))),
+    [held, active].map((states) => kindsOf(states.applyRules(OFF, us(1)))),
     [[], ['cancelled']],
   );
 });
@@ -202,7 +207,7 @@ test('a device that loses its tag has each alert cancelled that is still active'
   send(states, 0, 30, rules);
   send(states, 1, 11, rules);
   assert.deepEqual(
-    states.leave({ ...TARGET, tags: [] }, rules, us(2)).map(({ rule }) => rule.id),
+    states.cancelOutOfScope({ ...TARGET, tags: [] }, rules, us(2)).map(({ rule }) => rule.id),
     ['over-6', 'over-7'],
   );
 });
@@ -211,17 +216,20 @@ test('what is known of a rule that is gone tells nothing, and keeps no timer', (
   const none = new RuleIndex([]);
   const [states, overdue] = [new RuleStates(), new RuleStates()];
   for (const each of [states, overdue]) send(each, 0, 11);
-  assert.deepEqual(overdue.due(none, us(100)), []);
+  assert.deepEqual(overdue.takeExpiredTimers(none, us(100)), []);
   states.assumeRaised('high|dev-1', none);
-  assert.deepEqual([states.follow(none, us(1)), states.leave(TARGET, none, us(1))], [[], []]);
-  assert.equal(states.mayChange(none), false);
+  assert.deepEqual([states.applyRules(none, us(1)), states.cancelOutOfScope(TARGET, none, us(1))], [[], []]);
+  assert.equal(states.hasPendingWork(none), false);
 });
 
 test('an active alert without a state goes on through new rules and a clock that is set back', () => {
   const states = new RuleStates();
   const rules = new RuleIndex([high(), high({ id: 'other' })]);
   states.assumeRaised('high|dev-1', rules);
-  assert.deepEqual([states.follow(rules, us(0)), states.beginAnew('dev-1', rules, us(0), us(0))], [[], []]);
+  assert.deepEqual(
+    [states.applyRules(rules, us(0)), states.resetAfterClockStep('dev-1', rules, us(0), us(0))],
+    [[], []],
+  );
   assert.deepEqual(send(states, 1, 1, rules), ['cleared']);
 });
 
@@ -229,7 +237,7 @@ test('a rule that has only ignored readings of a device has nothing to cancel', 
   const states = new RuleStates();
   const reading = { device: 'dev-1', metric: 'x', timeUs: us(0), value: 11, unit: 'Pa' };
   states.evaluate(TARGET, new RuleIndex([high({ unit: 'm' })]), [reading], us(0));
-  assert.deepEqual(states.follow(OFF, us(1)), []);
+  assert.deepEqual(states.applyRules(OFF, us(1)), []);
 });
 
 test('a position that waits is evaluated when the clock is set back', () => {
@@ -238,9 +246,9 @@ test('a position that waits is evaluated when the clock is set back', () => {
     ...{ zone: 'harbour', when: 'outside', lateness_s: 10 },
   });
   const [states, rules] = [new RuleStates(), new RuleIndex([fence], new Map([['harbour', HARBOUR]]))];
-  const reading = { device: 'dev-1', metric: POSITION, timeUs: us(20), value: 0, position: { lat: 0, lon: 0 } };
+  const reading = { device: 'dev-1', metric: POSITION_METRIC, timeUs: us(20), value: 0, position: { lat: 0, lon: 0 } };
   states.evaluate(TARGET, rules, [reading], us(0));
-  assert.deepEqual(kindsOf(states.beginAnew('dev-1', rules, us(1), us(1))), ['raised']);
+  assert.deepEqual(kindsOf(states.resetAfterClockStep('dev-1', rules, us(1), us(1))), ['raised']);
 });
 
 test('what time causes has the same time and place, however late it is found', () => {

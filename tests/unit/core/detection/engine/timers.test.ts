@@ -1,14 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HysteresisState, LastingReading } from '../../../../../core/detection/kinds/hysteresis.ts';
-import { isLasting, nextMoment, passMoment, type LastingRule } from '../../../../../core/detection/engine/timers.ts';
+import type { HysteresisState, RetainedReading } from '../../../../../core/detection/kinds/hysteresis.ts';
+import {
+  hasTimers,
+  nextRuleTimer,
+  fireRuleTimer,
+  type TimerRule,
+} from '../../../../../core/detection/engine/timers.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
-import type { AlertMemory } from '../../../../../core/detection/engine/alert-lifecycle.ts';
+import type { AlertState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
 
 /** By the clock of the log everything is an hour later. */
 const HOUR_US = 3600e6;
 
-function ruleWith(changes: Record<string, unknown> = {}): LastingRule {
+function ruleWith(changes: Record<string, unknown> = {}): TimerRule {
   const rule = deviceRuleSchema.parse({
     ...{
       kind: 'threshold',
@@ -21,11 +26,11 @@ function ruleWith(changes: Record<string, unknown> = {}): LastingRule {
     ...{ when: 'above', limit: 10, clear_limit: 5, duration_s: 30, clear_after_s: 20 },
     ...changes,
   });
-  assert.ok(isLasting(rule));
+  assert.ok(hasTimers(rule));
   return rule;
 }
 
-const last = (timeS: number, value: number): LastingReading => ({
+const last = (timeS: number, value: number): RetainedReading => ({
   timeUs: timeS * 1e6,
   countsUs: timeS * 1e6 + HOUR_US,
   value,
@@ -42,15 +47,15 @@ const within = (timeS: number, sinceS = timeS) => ({
 });
 
 /** Seconds by the device's clock. */
-function next(rule: LastingRule, state: HysteresisState & AlertMemory, reachedS?: number): number | undefined {
-  const moment = nextMoment(rule, 'dev-1', state, reachedS === undefined ? undefined : () => reachedS * 1e6);
+function next(rule: TimerRule, state: HysteresisState & AlertState, reachedS?: number): number | undefined {
+  const moment = nextRuleTimer(rule, 'dev-1', state, reachedS === undefined ? undefined : () => reachedS * 1e6);
   if (moment === undefined) return undefined;
   assert.equal(moment.dueUs - moment.atUs, HOUR_US, 'due when its reading would be as old by the log');
   return moment.atUs / 1e6;
 }
 
 test('rules that look at each reading by itself go on without one, unless they emit triggers or wait for hours', () => {
-  const isOne = (changes: Record<string, unknown>) => isLasting(deviceRuleSchema.parse({ ...ruleWith(), ...changes }));
+  const isOne = (changes: Record<string, unknown>) => hasTimers(deviceRuleSchema.parse({ ...ruleWith(), ...changes }));
   assert.deepEqual([isOne({}), isOne({ lateness_s: 60 }), isOne({ lateness_s: 61 })], [true, true, false]);
   assert.equal(isOne({ emits: 'trigger' }), false);
   assert.equal(isOne({ kind: 'rate', over_s: 10 }), false);
@@ -95,18 +100,18 @@ test('people are told again of what goes on, as often as somebody was there to d
 
 test('what a moment changes is told with its time, and with the reading that still holds', () => {
   const before = { raised: false, metrics: { x: beyond(100) } };
-  const { state, transitions } = passMoment(ruleWith(), 'dev-1', before, 130e6);
+  const { state, transitions } = fireRuleTimer(ruleWith(), 'dev-1', before, 130e6);
   assert.deepEqual(
     transitions.map(({ kind, atUs, evidence }) => [kind, atUs, evidence.readings]),
     [['raised', 130e6, [{ device: 'dev-1', metric: 'x', time_us: 100e6, value: 11 }]]],
   );
   assert.deepEqual([state.raised, state.metrics.x.newestUs, state.metrics.x.lasting], [true, 100e6, last(100, 11)]);
-  assert.deepEqual(passMoment(ruleWith(), 'dev-1', before, 129.9e6).transitions, []);
+  assert.deepEqual(fireRuleTimer(ruleWith(), 'dev-1', before, 129.9e6).transitions, []);
 });
 
 test('people are told again of the metric that is beyond the limit', () => {
   const before = { raised: true, metrics: { x: within(100), y: beyond(100) }, toldUs: 100e6 };
-  const { transitions } = passMoment(ruleWith({ repeat_every_s: 60 }), 'dev-1', before, 160e6);
+  const { transitions } = fireRuleTimer(ruleWith({ repeat_every_s: 60 }), 'dev-1', before, 160e6);
   assert.deepEqual(
     transitions.map(({ kind, evidence }) => [kind, evidence.readings[0]?.metric]),
     [['updated', 'y']],
@@ -118,10 +123,10 @@ test('a fence tells where the device was', () => {
     ...{ kind: 'geofence', id: 'fence', version: 1, severity: 'Minor', headline: 'Away' },
     ...{ zone: 'harbour', when: 'outside', duration_s: 30 },
   });
-  assert.ok(isLasting(fence));
+  assert.ok(hasTimers(fence));
   const position = { lat: 47, lon: 19 };
   const metrics = { '@position': { ...beyond(100), lasting: { ...last(100, 1), position } } };
-  const { transitions } = passMoment(fence, 'dev-1', { raised: false, metrics }, 130e6);
+  const { transitions } = fireRuleTimer(fence, 'dev-1', { raised: false, metrics }, 130e6);
   assert.deepEqual(transitions[0]?.position, position);
   assert.deepEqual(
     transitions[0].evidence.readings.map(({ metric, value }) => [metric, value]),
@@ -138,7 +143,7 @@ test('of two durations the one that arrived first is next, and where readings wa
     { x: beyond(100), y: delayed },
     { x: delayed, y: beyond(100) },
   ]) {
-    const nextUs = (rule: LastingRule) => nextMoment(rule, 'dev-1', { raised: false, metrics })?.atUs;
+    const nextUs = (rule: TimerRule) => nextRuleTimer(rule, 'dev-1', { raised: false, metrics })?.atUs;
     assert.deepEqual([nextUs(ruleWith()), nextUs(ruleWith({ lateness_s: 20 }))], [130e6, 125e6]);
   }
 });

@@ -1,18 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { letGo, lettingGoUs, takeIn, type Waiting } from '../../../../../core/detection/engine/lateness.ts';
+import {
+  flushBuffer,
+  flushDueUs,
+  bufferReading,
+  type ReorderBuffer,
+} from '../../../../../core/detection/engine/reorder-buffer.ts';
 
 const LATENESS_US = 10;
 const reading = (timeUs: number, metric = 'x', value = 1) => ({ device: 'dev-1', metric, timeUs, value });
 const waiting = (timeUs: number, metric = 'x', value = 1) => ({ metric, timeUs, value });
 
-function take(before: Waiting, given: ReturnType<typeof reading>, arrivedUs = 1000, reachedUs?: number) {
-  const { readings, left, delayUs } = takeIn(before, given, LATENESS_US, { arrivedUs, reachedUs });
+function take(before: ReorderBuffer, given: ReturnType<typeof reading>, arrivedUs = 1000, reachedUs?: number) {
+  const { readings, buffer: left, delayUs } = bufferReading(before, given, LATENESS_US, { arrivedUs, reachedUs });
   return { times: readings.map(({ timeUs }) => timeUs), left, delayUs };
 }
 
 /** What waits after a reading that is news. */
-function leftAfter(before: Waiting, given: ReturnType<typeof reading>, arrivedUs?: number): Waiting {
+function leftAfter(before: ReorderBuffer, given: ReturnType<typeof reading>, arrivedUs?: number): ReorderBuffer {
   const { left } = take(before, given, arrivedUs);
   assert.ok(left !== undefined);
   return left;
@@ -32,7 +37,7 @@ test('a reading waits until one has come that is so much newer', () => {
 });
 
 test('what comes behind the watermark is too late, and the same again is no news', () => {
-  const before: Waiting = { waiting: [waiting(109), waiting(110)], watermarkUs: 100, arrivedUs: 1000 };
+  const before: ReorderBuffer = { waiting: [waiting(109), waiting(110)], watermarkUs: 100, arrivedUs: 1000 };
   assert.equal(take(before, reading(100)).left, undefined);
   assert.equal(take(before, reading(109)).left, undefined);
   assert.deepEqual(take(before, reading(101)).left?.waiting, [waiting(101), waiting(109), waiting(110)]);
@@ -41,7 +46,7 @@ test('what comes behind the watermark is too late, and the same again is no news
 test('of one time the order is that of metrics and values, whichever came first', () => {
   const all = [reading(100, 'y', 1), reading(100, 'x', 2), reading(100, 'x', 1)];
   for (const given of [all, all.toReversed()]) {
-    let state: Waiting = {};
+    let state: ReorderBuffer = {};
     for (const each of given) state = leftAfter(state, each);
     assert.deepEqual(state.waiting, [waiting(100, 'x', 1), waiting(100, 'x', 2), waiting(100, 'y', 1)]);
   }
@@ -50,24 +55,24 @@ test('of one time the order is that of metrics and values, whichever came first'
 test('a reading ahead of its envelope makes nothing late that comes after what the envelope has reached', () => {
   const ahead = take({}, reading(500), 1000, 105);
   assert.deepEqual(ahead.left, { waiting: [waiting(500)], watermarkUs: 95, arrivedUs: 1000, reachedUs: 105 });
-  assert.deepEqual(letGo(ahead.left, 'dev-1').left, { watermarkUs: 105 });
+  assert.deepEqual(flushBuffer(ahead.left, 'dev-1').buffer, { watermarkUs: 105 });
 });
 
 test('what waits is let go in order when nothing has come for as long', () => {
-  const before: Waiting = { waiting: [waiting(109), waiting(110)], watermarkUs: 100, arrivedUs: 1000 };
-  assert.equal(lettingGoUs(before, LATENESS_US + 0.4), 1010);
-  assert.deepEqual(letGo(before, 'dev-1'), {
+  const before: ReorderBuffer = { waiting: [waiting(109), waiting(110)], watermarkUs: 100, arrivedUs: 1000 };
+  assert.equal(flushDueUs(before, LATENESS_US + 0.4), 1010);
+  assert.deepEqual(flushBuffer(before, 'dev-1'), {
     readings: [reading(109), reading(110)],
     left: { watermarkUs: 110 },
     delayUs: 890,
   });
-  assert.equal(lettingGoUs({ watermarkUs: 100 }, LATENESS_US), undefined);
-  assert.deepEqual(letGo({ watermarkUs: 100 }, 'dev-1'), { readings: [], left: undefined, delayUs: 0 });
+  assert.equal(flushDueUs({ watermarkUs: 100 }, LATENESS_US), undefined);
+  assert.deepEqual(flushBuffer({ watermarkUs: 100 }, 'dev-1'), { readings: [], left: undefined, delayUs: 0 });
 });
 
 test('a reading that waits keeps its unit and its position', () => {
   const whole = { ...reading(100), unit: 'm', position: { lat: 47, lon: 19 } };
-  const { left } = takeIn({}, whole, LATENESS_US, { arrivedUs: 1000 });
+  const { buffer: left } = bufferReading({}, whole, LATENESS_US, { arrivedUs: 1000 });
   assert.ok(left !== undefined);
-  assert.deepEqual(letGo(left, 'dev-1').readings, [whole]);
+  assert.deepEqual(flushBuffer(left, 'dev-1').readings, [whole]);
 });

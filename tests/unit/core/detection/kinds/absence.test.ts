@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { absenceDueUs, hearReading, passTime, type AbsenceState } from '../../../../../core/detection/kinds/absence.ts';
+import {
+  absenceDueUs,
+  evaluateAbsence,
+  fireAbsenceTimer,
+  type AbsenceState,
+} from '../../../../../core/detection/kinds/absence.ts';
 import { deviceRuleSchema, type AbsenceRule } from '../../../../../core/detection/rules/rule.ts';
-import type { AlertMemory } from '../../../../../core/detection/engine/alert-lifecycle.ts';
+import type { AlertState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
 
 const START_US = 1_700_000_000e6;
 const us = (timeS: number): number => START_US + timeS * 1e6;
@@ -29,11 +34,11 @@ const HEARD: AbsenceState = {
   heardUs: us(1),
   last: { metric: 'x', timeUs: us(0), value: 7 },
 };
-const MISSED: AbsenceState & AlertMemory = { ...HEARD, raised: true, toldUs: us(61) };
+const MISSED: AbsenceState & AlertState = { ...HEARD, raised: true, toldUs: us(61) };
 
 test('a device counts as heard when its reading came, and the last reading is the newest of those that came last', () => {
   const hear = (before: AbsenceState, timeS: number, arrivedS: number) =>
-    hearReading(ruleWith(), before, reading(timeS, 9), us(arrivedS)).state;
+    evaluateAbsence(ruleWith(), before, reading(timeS, 9), us(arrivedS)).state;
   const first = hear({ kind: 'absence', raised: false }, 0, 1);
   assert.deepEqual([first.heardUs, first.last], [us(1), { metric: 'x', timeUs: us(0), value: 9 }]);
   const [later, held, early] = [hear(HEARD, -9, 2), hear(HEARD, 5, 1), hear(HEARD, 5, 0.5)];
@@ -45,7 +50,7 @@ test('a device counts as heard when its reading came, and the last reading is th
 });
 
 test('the next reading clears the alert, with how long there was none; what nobody was told of ends in silence', () => {
-  const clear = (before: AbsenceState & AlertMemory) => hearReading(ruleWith(), before, reading(100, 9), us(101));
+  const clear = (before: AbsenceState & AlertState) => evaluateAbsence(ruleWith(), before, reading(100, 9), us(101));
   assert.deepEqual(clear(MISSED).transition, {
     kind: 'cleared',
     atUs: us(101),
@@ -62,7 +67,7 @@ test('the next reading clears the alert, with how long there was none; what nobo
 });
 
 test('a device is due when it has been silent for long enough, then when people are to be told again', () => {
-  const due = (changes: Record<string, unknown>, state: AbsenceState & AlertMemory) =>
+  const due = (changes: Record<string, unknown>, state: AbsenceState & AlertState) =>
     absenceDueUs(ruleWith(changes), 'dev-1', state);
   assert.equal(due({}, { kind: 'absence', raised: false }), undefined, 'nobody has heard it');
   assert.equal(due({}, HEARD), us(61));
@@ -80,8 +85,8 @@ test('a device is due when it has been silent for long enough, then when people 
 });
 
 test('who is missed is told, told again, or kept until somebody may be told', () => {
-  const pass = (changes: Record<string, unknown>, before: AbsenceState & AlertMemory, dueS: number, nowS: number) => {
-    const { state, transition } = passTime(ruleWith(changes), 'dev-1', before, us(dueS), us(nowS));
+  const pass = (changes: Record<string, unknown>, before: AbsenceState & AlertState, dueS: number, nowS: number) => {
+    const { state, transition } = fireAbsenceTimer(ruleWith(changes), 'dev-1', before, us(dueS), us(nowS));
     return [transition?.kind, (transition?.atUs ?? state.toldUs ?? 0) - START_US, state.held];
   };
   assert.deepEqual(pass({}, HEARD, 61, 500), ['raised', 61e6, undefined]);
@@ -93,13 +98,13 @@ test('who is missed is told, told again, or kept until somebody may be told', ()
 });
 
 test('what is told of a device that is missed is how long it has been silent, and its last reading', () => {
-  const { transition } = passTime(ruleWith(), 'dev-1', HEARD, us(61), us(62));
+  const { transition } = fireAbsenceTimer(ruleWith(), 'dev-1', HEARD, us(61), us(62));
   assert.deepEqual(transition?.evidence, {
     rule_version: 3,
     limit: 60,
     measure: 60,
     readings: [{ device: 'dev-1', metric: 'x', time_us: us(0), value: 7 }],
   });
-  const unknown = passTime(ruleWith(), 'dev-1', { kind: 'absence', raised: false }, us(61), us(62));
+  const unknown = fireAbsenceTimer(ruleWith(), 'dev-1', { kind: 'absence', raised: false }, us(61), us(62));
   assert.deepEqual(unknown.transition?.evidence, { rule_version: 3, limit: 60, readings: [] });
 });

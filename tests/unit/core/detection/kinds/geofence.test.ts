@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { evaluateGeofence, limitsOfFence, type GeofenceState } from '../../../../../core/detection/kinds/geofence.ts';
-import { POSITION } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import { evaluateGeofence, geofenceLimits, type GeofenceState } from '../../../../../core/detection/kinds/geofence.ts';
+import { POSITION_METRIC } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { deviceRuleSchema, type GeofenceRule } from '../../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../../support/harbour.ts';
 
@@ -17,7 +17,7 @@ function ruleWith(changes: Record<string, unknown>): GeofenceRule {
 }
 
 const at = (lat: number, timeUs = 5) => ({
-  ...{ device: 'dev-1', metric: POSITION, timeUs, value: 0 },
+  ...{ device: 'dev-1', metric: POSITION_METRIC, timeUs, value: 0 },
   position: { lat, lon: 19.5 },
 });
 
@@ -30,7 +30,7 @@ test('a device is where the rule looks for it, inside of the zone or outside', (
 
 test('what was measured is the position, told as its latitude and longitude', () => {
   const { measured } = evaluateGeofence(ruleWith({ when: 'inside' }), QUIET, at(47.5), HARBOUR);
-  assert.deepEqual(measured?.measure, { metric: POSITION, timeUs: 5, value: 1 });
+  assert.deepEqual(measured?.measure, { metric: POSITION_METRIC, timeUs: 5, value: 1 });
   assert.deepEqual(measured.readings(), [
     { device: 'dev-1', metric: 'lat', timeUs: 5, value: 47.5 },
     { device: 'dev-1', metric: 'lon', timeUs: 5, value: 19.5 },
@@ -48,7 +48,7 @@ test('without a known zone, without a position and without news nothing is measu
 });
 
 test('a fence has the durations of its rule', () => {
-  assert.deepEqual(limitsOfFence(ruleWith({ when: 'inside', duration_s: 3, clear_after_s: 4 })), {
+  assert.deepEqual(geofenceLimits(ruleWith({ when: 'inside', duration_s: 3, clear_after_s: 4 })), {
     ...{ when: 'above', limit: 0.5, clear_limit: 0.5 },
     ...{ duration_s: 3, clear_after_s: 4 },
   });

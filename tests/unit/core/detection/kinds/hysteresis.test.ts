@@ -1,37 +1,40 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  isNews,
-  judgeMeasure,
-  sideOf,
+  isNewerReading,
+  applyMeasure,
+  limitSideOf,
   type HysteresisState,
-  type Limits,
+  type HysteresisLimits,
 } from '../../../../../core/detection/kinds/hysteresis.ts';
 
-const LIMITS: Limits = { when: 'above', limit: 10, clear_limit: 8, duration_s: 0, clear_after_s: 0 };
+const LIMITS: HysteresisLimits = { when: 'above', limit: 10, clear_limit: 8, duration_s: 0, clear_after_s: 0 };
 const QUIET: HysteresisState = { raised: false, metrics: {} };
 
 /** Whether it is raised after each measure: seconds, value, and metric where it is not `a`. */
-function follow(limits: Limits, measures: readonly (readonly [number, number | undefined, string?])[]): string {
+function follow(
+  limits: HysteresisLimits,
+  measures: readonly (readonly [number, number | undefined, string?])[],
+): string {
   let state = QUIET;
   return measures
     .map(([timeS, value, metric = 'a']) => {
-      state = judgeMeasure(limits, state, { metric, timeUs: timeS * 1e6, value }, ['a', 'b', 'constructor']);
+      state = applyMeasure(limits, state, { metric, timeUs: timeS * 1e6, value }, ['a', 'b', 'constructor']);
       return state.raised ? '!' : '.';
     })
     .join('');
 }
 
 test('a value at the limit is not beyond it, and one at the clear limit is within', () => {
-  const sides = (when: Limits['when'], values: readonly number[]) =>
+  const sides = (when: HysteresisLimits['when'], values: readonly number[]) =>
     values.map((value) =>
-      sideOf({ when, limit: when === 'below' ? 8 : 10, clear_limit: when === 'below' ? 10 : 8 }, value),
+      limitSideOf({ when, limit: when === 'below' ? 8 : 10, clear_limit: when === 'below' ? 10 : 8 }, value),
     );
   const expected = ['beyond', 'band', 'band', 'within', 'within'];
   assert.deepEqual(sides('above', [10.1, 10, 8.1, 8, -11]), expected);
   assert.deepEqual(sides('below', [7.9, 8, 9.9, 10, 11]), expected);
   assert.deepEqual(sides('beyond', [-10.1, -10, 8.1, -8, 0]), expected);
-  assert.equal(sideOf({ when: 'beyond', limit: 10, clear_limit: 8 }, 10.1), 'beyond');
+  assert.equal(limitSideOf({ when: 'beyond', limit: 10, clear_limit: 8 }, 10.1), 'beyond');
 });
 
 test('what holds as long as it has to raises, and every break begins the time anew', () => {
@@ -139,11 +142,11 @@ test('another metric that was beyond the limit must be quiet too; one that never
 });
 
 test('a reading is news when it is newer than all of its metric, whatever that is called', () => {
-  const state = judgeMeasure(LIMITS, QUIET, { metric: 'constructor', timeUs: 5, value: 1 }, ['constructor']);
+  const state = applyMeasure(LIMITS, QUIET, { metric: 'constructor', timeUs: 5, value: 1 }, ['constructor']);
   assert.deepEqual(
-    [4, 5, 6].map((timeUs) => isNews(state, { metric: 'constructor', timeUs })),
+    [4, 5, 6].map((timeUs) => isNewerReading(state, { metric: 'constructor', timeUs })),
     [false, false, true],
   );
-  assert.equal(isNews(state, { metric: 'a', timeUs: 1 }), true);
-  assert.equal(isNews(QUIET, { metric: 'toString', timeUs: 1 }), true);
+  assert.equal(isNewerReading(state, { metric: 'a', timeUs: 1 }), true);
+  assert.equal(isNewerReading(QUIET, { metric: 'toString', timeUs: 1 }), true);
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
 import { DetectionRun, type RunPack } from '../../../../../core/detection/engine/detection-run.ts';
-import { Detector } from '../../../../../core/detection/kinds/detector.ts';
+import { Detector } from '../../../../../core/detection/engine/detector.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { inTimeOrder, RuleStates } from '../../../../../core/detection/engine/rule-states.ts';

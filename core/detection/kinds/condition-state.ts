@@ -4,5 +4,5 @@ import type { RateState } from './rate.ts';
 import type { Meant } from '../rules/rule-unit.ts';
 import type { ThresholdState } from './threshold.ts';
 
-/** What a rule remembers of one device whose condition comes and goes with readings. */
-export type HoldingState = (ThresholdState | RateState | DeviationState | GeofenceState) & Meant;
+/** Per-device state of the rule kinds whose condition is raised and cleared by readings. */
+export type ConditionState = (ThresholdState | RateState | DeviationState | GeofenceState) & Meant;

@@ -4,11 +4,16 @@ import fc from 'fast-check';
 import {
   dueUs,
   evaluateRule,
-  evaluateTime,
+  evaluateTimer,
   initialState,
   type RuleState,
 } from '../../../../../core/detection/engine/evaluate.ts';
-import { letGo, lettingGoUs, takeIn, type Waiting } from '../../../../../core/detection/engine/lateness.ts';
+import {
+  flushBuffer,
+  flushDueUs,
+  bufferReading,
+  type ReorderBuffer,
+} from '../../../../../core/detection/engine/reorder-buffer.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import { throughCheckpoint } from '../../../../support/rule-history.ts';
@@ -53,7 +58,7 @@ function replay(rule: DeviceRule, readings: readonly NumericReading[], restart: 
   for (;;) {
     const due = dueUs(rule, 'dev-1', state);
     if (due === undefined || due >= nowUs) break;
-    const result = evaluateTime(rule, state, 'dev-1', due, nowUs, () => undefined);
+    const result = evaluateTimer(rule, state, 'dev-1', due, nowUs, () => undefined);
     assert.notDeepEqual(result.state, state, 'what was due has changed something');
     state = result.state;
     told.push(...result.transitions.map(({ transition }) => transition));
@@ -116,9 +121,9 @@ const at = (timeS: number, metric = 'x'): NumericReading => ({
   ...{ device: 'dev-1', metric, timeUs: timeS * 1e6, value: 1 },
 });
 /** Each comes a second after its time, and waits for ten. */
-const take = (before: Waiting, reading: NumericReading, latenessS = LATENESS_S) =>
-  takeIn(before, reading, latenessS * 1e6, { arrivedUs: reading.timeUs + 1e6 });
-const waiting = ({ readings, left }: ReturnType<typeof takeIn>) => [
+const take = (before: ReorderBuffer, reading: NumericReading, latenessS = LATENESS_S) =>
+  bufferReading(before, reading, latenessS * 1e6, { arrivedUs: reading.timeUs + 1e6 });
+const waiting = ({ readings, buffer: left }: ReturnType<typeof bufferReading>) => [
   readings.map(({ metric, timeUs }) => `${metric}${timeUs / 1e6}`).join(),
   left?.waiting?.map(({ metric, timeUs }) => `${metric}${timeUs / 1e6}`).join(),
   left?.watermarkUs,
@@ -142,16 +147,16 @@ test('a reading waits for one that is so much newer, and what comes at the water
 });
 
 test('one that is ahead of its envelope makes nothing late that comes behind that', () => {
-  const ahead = takeIn({}, at(200), 10e6, { arrivedUs: 101e6, reachedUs: 105e6 });
-  assert.deepEqual([waiting(ahead), ahead.left?.reachedUs], [['', 'x200', 95e6], 105e6]);
-  const gone = letGo(ahead.left ?? {}, 'dev-1');
+  const ahead = bufferReading({}, at(200), 10e6, { arrivedUs: 101e6, reachedUs: 105e6 });
+  assert.deepEqual([waiting(ahead), ahead.buffer?.reachedUs], [['', 'x200', 95e6], 105e6]);
+  const gone = flushBuffer(ahead.buffer ?? {}, 'dev-1');
   assert.deepEqual(gone, { readings: [at(200)], left: { watermarkUs: 105e6 }, delayUs: -99e6 });
 });
 
 test('what waits is let go when nothing has come for as long', () => {
-  const { left = {} } = take({}, at(100));
-  assert.equal(lettingGoUs(left, 10e6), 111e6);
-  assert.equal(lettingGoUs({}, 10e6), undefined);
-  assert.deepEqual(letGo(left, 'dev-1'), { readings: [at(100)], left: { watermarkUs: 100e6 }, delayUs: 1e6 });
-  assert.deepEqual(letGo({}, 'dev-1'), { readings: [], left: undefined, delayUs: 0 });
+  const { buffer: left = {} } = take({}, at(100));
+  assert.equal(flushDueUs(left, 10e6), 111e6);
+  assert.equal(flushDueUs({}, 10e6), undefined);
+  assert.deepEqual(flushBuffer(left, 'dev-1'), { readings: [at(100)], left: { watermarkUs: 100e6 }, delayUs: 1e6 });
+  assert.deepEqual(flushBuffer({}, 'dev-1'), { readings: [], left: undefined, delayUs: 0 });
 });

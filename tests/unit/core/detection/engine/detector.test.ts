@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Detector, hearingOf, type ArrivedPack } from '../../../../../core/detection/kinds/detector.ts';
+import { Detector, triggerActivityOf, type ArrivedPack } from '../../../../../core/detection/engine/detector.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
@@ -98,11 +98,11 @@ test('a device is heard by the rules that emit triggers, until its newest readin
     [98, 1],
     [97, 1, 'z'],
   ]);
-  const heard = hearingOf(TARGET, rules, pack);
+  const heard = triggerActivityOf(TARGET, rules, pack);
   assert.deepEqual([heard?.rules.map(({ id }) => id), heard?.untilUs], [['high'], us(99)]);
-  assert.equal(hearingOf(TARGET, index({}), pack), undefined);
-  assert.equal(hearingOf(TARGET, rules, packAt(100, [[99, 1, 'z']])), undefined);
-  assert.equal(hearingOf(TARGET, rules, packAt(100, [[30, 1]])), undefined);
+  assert.equal(triggerActivityOf(TARGET, index({}), pack), undefined);
+  assert.equal(triggerActivityOf(TARGET, rules, packAt(100, [[99, 1, 'z']])), undefined);
+  assert.equal(triggerActivityOf(TARGET, rules, packAt(100, [[30, 1]])), undefined);
 });
 
 test('a pack from before the clock was set back hides no reading after that', () => {

@@ -1,0 +1,68 @@
+/** Repairs a rule's ordering state after a device's clock, or one of its readings, was in the future. */
+import type { ConditionState } from '../kinds/condition-state.ts';
+import { ownProperty, type HysteresisState, type MetricState } from '../kinds/hysteresis.ts';
+import type { ReorderBuffer } from './reorder-buffer.ts';
+import type { AlertState } from './alert-lifecycle.ts';
+
+type OrderedState = ConditionState & AlertState & ReorderBuffer;
+
+/**
+ * Lowers each metric's newest time to `reachedUs`, so that a reading dated after its envelope does not block later
+ * ones.
+ *
+ * @param before the state before that reading; times that were already evaluated then stay blocked
+ */
+export function clampNewestTimes<State extends OrderedState>(
+  state: State,
+  reachedUs: number,
+  before?: OrderedState,
+): State {
+  const newestOf = (name: string, { newestUs }: MetricState): number =>
+    Math.min(newestUs, Math.max(reachedUs, ownProperty(before?.metrics ?? {}, name)?.newestUs ?? -Infinity));
+  if (Object.entries(state.metrics).every(([name, metric]) => metric.newestUs <= newestOf(name, metric))) return state;
+  const metrics = mapMetrics(state, (metric, name) => ({ ...metric, newestUs: newestOf(name, metric) }));
+  return state.kind === 'deviation' ? { ...state, metrics, gathered: undefined } : { ...state, metrics };
+}
+
+/**
+ * Resets ordering after the device's clock was set back. Running durations restart at `atUs`; alerts and baselines are
+ * retained.
+ *
+ * @param atUs current time by the device's clock
+ * @param countsUs current time by the log's clock
+ */
+export function resetOrdering<State extends OrderedState>(state: State, atUs: number, countsUs: number): State {
+  const resetMetric = (metric: MetricState): MetricState => ({
+    ...metric,
+    newestUs: 0,
+    ...(metric.beyondSinceUs !== undefined && { beyondSinceUs: atUs }),
+    ...(metric.withinSinceUs !== undefined && { withinSinceUs: atUs }),
+    ...(metric.lasting !== undefined && { lasting: { ...metric.lasting, timeUs: atUs, countsUs } }),
+  });
+  const reset: State = {
+    ...state,
+    metrics: mapMetrics(state, resetMetric),
+    levels: state.levels?.map((level) => ({ ...level, metrics: mapMetrics(level, resetMetric) })),
+    raises: state.raises?.map((raisedUs) => Math.min(raisedUs, atUs)),
+    toldUs: state.toldUs === undefined ? undefined : Math.min(state.toldUs, atUs),
+    untoldUs: state.untoldUs === undefined ? undefined : Math.min(state.untoldUs, atUs),
+    waiting: undefined,
+    watermarkUs: undefined,
+    arrivedUs: undefined,
+    reachedUs: undefined,
+  };
+  if (reset.kind === 'rate') return { ...reset, samples: {}, newest: undefined };
+  return reset.kind === 'deviation' ? { ...reset, gathered: undefined } : reset;
+}
+
+/** Drops the retained readings, so that no timer fires before the next reading. */
+export function withoutRetainedReadings<State extends HysteresisState>(state: State): State {
+  return { ...state, metrics: mapMetrics(state, (metric) => ({ ...metric, lasting: undefined })) };
+}
+
+function mapMetrics(
+  { metrics }: HysteresisState,
+  change: (metric: MetricState, name: string) => MetricState,
+): HysteresisState['metrics'] {
+  return Object.fromEntries(Object.entries(metrics).map(([name, metric]) => [name, change(metric, name)]));
+}

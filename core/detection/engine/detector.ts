@@ -1,0 +1,188 @@
+import type { SensorMonitor } from '../../sensor-health/sensor-monitor.ts';
+import { SensorMonitors } from '../../sensor-health/sensor-monitors.ts';
+import type { MonitorState } from '../../seismology/motion-monitor.ts';
+import { isStaleReading } from '../../telemetry/reading.ts';
+import { clockToleranceS } from './clock-tolerance.ts';
+import { GroundMotion, type RuleReport } from '../signal/ground-motion.ts';
+import { hear, type Heard, type PlacedDevice } from '../quorum/heard.ts';
+import { readingAgeOf } from './reading-age.ts';
+import { POSITION_METRIC, type NumericReading } from './reading-evaluation.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import type { RuleIndex, RuleTarget } from './rule-index.ts';
+import type { ArrivedReading } from './arrived-reading.ts';
+import type { CausedTransition, RuleStates, TimedTransition } from './rule-states.ts';
+import { trackSenderClock, type SenderClock } from './sender-clock.ts';
+
+/** One message of a device as detection receives it. Times are Unix microseconds. */
+export interface ArrivedPack {
+  /** Time of the log entry. Timers count from it. */
+  readonly arrivedUs: number;
+  readonly receivedUs: number;
+  /** Evaluation time, by the server's clock. */
+  readonly seenUs: number;
+  /** Signing time, by the device's clock. */
+  readonly createdUs: number;
+  /** Undefined if the signing key is unknown, as in a backtest. */
+  readonly clock?: SenderClock | undefined;
+  /** Sorted by time within each metric. */
+  readonly readings: readonly NumericReading[];
+  /** The metric of each reading that has no numeric value (a string, or only a sum). */
+  readonly nonNumeric?: readonly string[] | undefined;
+  /** The metrics that have a boolean value. */
+  readonly switches?: readonly string[] | undefined;
+  readonly isMobile?: boolean | undefined;
+}
+
+interface DetectionResult {
+  /** Transitions caused by a change of the device's zones or tags, or by its clock being set back. */
+  readonly timed: readonly TimedTransition[];
+  /** Transitions caused by the readings. */
+  readonly caused: readonly CausedTransition[];
+  readonly reports: readonly RuleReport[];
+}
+
+/** The trigger rules that received live readings in a message. */
+interface TriggerActivity {
+  readonly rules: readonly DeviceRule[];
+  /** Time of the newest live reading. */
+  readonly untilUs: number;
+}
+
+/** A reading may be dated this much after its envelope, because `created` has a resolution of one second. */
+const MAX_AHEAD_US = 1_000_000;
+
+/** Runs rules, ground-motion monitors and sensor-health monitors over messages. Shared by the worker and backtests. */
+export class Detector {
+  readonly states: RuleStates;
+  readonly motion: GroundMotion;
+  readonly sensors: SensorMonitors;
+  readonly #clocks: Map<string, SenderClock>;
+  readonly #changedClocks = new Set<string>();
+
+  /** @param clocks last known sender clocks, by device */
+  constructor(
+    states: RuleStates,
+    clocks: Iterable<readonly [string, SenderClock]> = [],
+    sensors = new SensorMonitors(),
+    motion: Iterable<readonly [string, MonitorState]> = [],
+  ) {
+    this.motion = new GroundMotion(motion);
+    this.states = states;
+    this.sensors = sensors;
+    this.#clocks = new Map(clocks);
+  }
+
+  receive(target: RuleTarget, rules: RuleIndex, pack: ArrivedPack): DetectionResult {
+    const { arrivedUs, createdUs, seenUs } = pack;
+    const cancelled = this.states.cancelOutOfScope(target, rules, arrivedUs);
+    const { newestUs, wasSetBack } = this.#trackClock(target.device, pack);
+    const reset = wasSetBack ? this.states.resetAfterClockStep(target.device, rules, createdUs, arrivedUs) : [];
+    const readings = withAges(pack, seenUs);
+    const sensor = this.sensors.of(target.device);
+    const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
+    const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, reachedUs, sensor.skips);
+    const { caused, reports } = this.motion.follow(target, rules, { readings, reachedUs }, evaluated);
+    this.#monitorHealth(sensor, target, rules, pack);
+    return { timed: reset.length === 0 ? cancelled : [...cancelled, ...reset], caused, reports };
+  }
+
+  /**
+   * Applies rule changes and fires expired timers. Yields the id of each device with an expired timer; the caller
+   * passes back its current record, or undefined if it is deleted or disabled.
+   *
+   * @param passedUs time up to which all messages have been evaluated
+   */
+  *advanceTime(
+    rules: RuleIndex,
+    passedUs: number,
+  ): Generator<string, readonly TimedTransition[], RuleTarget | undefined> {
+    const transitions = [...this.states.applyRules(rules, passedUs)];
+    for (const due of this.states.takeExpiredTimers(rules, passedUs)) {
+      const target = yield due.device;
+      transitions.push(...this.states.fireTimers(due, target, rules, passedUs));
+    }
+    return transitions;
+  }
+
+  /** Returns the sender clocks that have changed since the last call, by device. */
+  takeChangedClocks(): ReadonlyMap<string, SenderClock> {
+    const changed = new Map<string, SenderClock>();
+    for (const device of this.#changedClocks) {
+      const clock = this.#clocks.get(device);
+      if (clock !== undefined) changed.set(device, clock);
+    }
+    this.#changedClocks.clear();
+    return changed;
+  }
+
+  #monitorHealth(sensor: SensorMonitor, target: RuleTarget, rules: RuleIndex, pack: ArrivedPack): void {
+    for (const metric of pack.nonNumeric ?? []) {
+      for (const { id } of rules.rulesFor(metric, target)) sensor.skips.skip(id, 'not_a_number', metric);
+    }
+    if (this.states.downtime.between(sensor.atUs, pack.receivedUs) > 0) sensor.interrupt();
+    if (!sensor.observe(pack, (metric) => metric !== POSITION_METRIC && rules.rulesFor(metric, target).length > 0))
+      return;
+    const triggerRules = rules.triggerRulesFor(sensor.metricsWith(pack), target);
+    const role = { isMobile: pack.isMobile === true, clockToleranceS: clockToleranceS(rules.quorums, triggerRules) };
+    this.sensors.assess(target.device, role);
+  }
+
+  /**
+   * `newestUs` is the device's latest clock reading. It is before this envelope's `created` if the envelope predates a
+   * backward clock step.
+   */
+  #trackClock(device: string, { clock: given, createdUs }: ArrivedPack) {
+    if (given === undefined) return { newestUs: createdUs, wasSetBack: false };
+    const before = this.#clocks.get(device);
+    const { clock, wasSetBack } = trackSenderClock(before, given);
+    if (clock !== before) {
+      this.#clocks.set(device, clock);
+      this.#changedClocks.add(device);
+    }
+    return { newestUs: clock.createdUs, wasSetBack };
+  }
+}
+
+function withAges(pack: ArrivedPack, seenUs: number): readonly ArrivedReading[] {
+  const { readings } = pack;
+  // Usually every reading is live.
+  if (readings.every(({ timeUs }) => readingAgeOf(timeUs, pack, seenUs) === undefined)) return readings;
+  return readings.map((reading) => {
+    const age = readingAgeOf(reading.timeUs, pack, seenUs);
+    return age === undefined ? reading : { ...reading, age };
+  });
+}
+
+/**
+ * Returns the device's updated presence record for each trigger rule that received its readings.
+ *
+ * @param device undefined if the device has no position
+ * @param before returns a rule's previous record
+ */
+export function updatedPresence(
+  device: PlacedDevice | undefined,
+  activity: TriggerActivity | undefined,
+  seenUs: number,
+  before: (rule: string) => Heard | undefined,
+): readonly (readonly [rule: string, heard: Heard])[] {
+  if (device === undefined || activity === undefined) return [];
+  return activity.rules.map(({ id }) => [id, hear(before(id), device, activity.untilUs, seenUs)]);
+}
+
+/** Undefined if no trigger rule received a live reading. */
+export function triggerActivityOf(
+  target: RuleTarget,
+  rules: RuleIndex,
+  pack: ArrivedPack,
+): TriggerActivity | undefined {
+  if (!rules.hasTriggerRules) return undefined;
+  const metrics: string[] = [];
+  let untilUs = -Infinity;
+  for (const { metric, timeUs } of pack.readings) {
+    if (isStaleReading(timeUs, pack.seenUs)) continue;
+    if (!metrics.includes(metric)) metrics.push(metric);
+    if (timeUs > untilUs) untilUs = timeUs;
+  }
+  const activity = rules.triggerRulesFor(metrics, target);
+  return activity.length === 0 ? undefined : { rules: activity, untilUs };
+}
