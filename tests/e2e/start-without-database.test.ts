@@ -48,7 +48,7 @@ test('npm start sends a pending all-clear while PostgreSQL is down, and becomes 
 
   const settings = { ...(await findPlatformPorts()), ...platform.settings, TELLTALE_DEV_DIR: folder };
   await using start = await startProgram('scripts/start.js', ['--no-sim'], settings);
-  await untilOutput(start, /database at DATABASE_URL does not answer \(.+\)\. Starting without it/);
+  await untilOutput(start, /database at DATABASE_URL is unreachable \(.+\)\. Starting without it/);
   await eventually(() => assert.equal(events().at(-1), 'alert.cleared', outputOf(start)), START_DEADLINE_MS);
   assert.doesNotMatch(outputOf(start), /Telltale is ready/);
 
@@ -66,7 +66,7 @@ test('Ctrl-C ends the wait for the database', async (t) => {
     TELLTALE_DEV_DIR: folder,
     DATABASE_URL: `postgres://postgres@127.0.0.1:${await findFreePort()}/telltale`,
   });
-  await untilOutput(start, /database at DATABASE_URL does not answer/);
+  await untilOutput(start, /database at DATABASE_URL is unreachable/);
   await start.running.stop(STOP_DEADLINE_MS, 'SIGINT');
   assert.equal((await start.running.exited).signal, null, outputOf(start));
   assertNoStack('start', start.running.lastLines(Infinity));
