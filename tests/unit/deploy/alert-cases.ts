@@ -41,7 +41,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '5m',
     fires: { ...allUp, 'up{job="ingest",instance="ingest:1"}': '1 0x30' },
     labels: { job: 'ingest', instance: 'ingest:1' },
-    summary: 'ingest at ingest:1  is down',
+    summary: 'ingest at ingest:1 is down',
     silent: [{ ...allUp, 'up{job="ingest",instance="ingest:1"}': '1x16 0 0 0 1x20' }, allUp],
   },
   {
@@ -50,7 +50,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '10m',
     fires: { ...allUp, 'up{job="broadcaster",instance="broadcaster:1"}': '1x10 stale' },
     labels: { job: 'broadcaster' },
-    summary: 'broadcaster at no address  is down',
+    summary: 'broadcaster at no address is down',
     silent: [],
   },
   {
@@ -58,7 +58,7 @@ export const ALERT_CASES: readonly AlertCase[] = [
     at: '10m',
     fires: { ...allUp, 'up{job="worker",instance="worker:2"}': '1x20 stale' },
     labels: { job: 'worker', instance: 'one that was there' },
-    summary: 'worker at one that was there  is down',
+    summary: 'worker at one that was there is down',
     silent: [{ ...allUp, 'up{job="worker",instance="worker:2"}': '1x38 stale' }],
   },
   {
