@@ -1,4 +1,4 @@
-import type { MemberError, Outcome, Refusal } from '../control/outcome.ts';
+import type { FieldError, Outcome, OperationError } from '../control/outcome.ts';
 import { CommandFailure, UsageFailure } from '../platform/lifecycle/command-failure.ts';
 
 /** Members that are typed otherwise than `--member`: `''` for an argument. */
@@ -10,20 +10,20 @@ export function takeOutcome<T>(outcome: Outcome<T>, names: OptionNames = {}): T 
   throw failureOf(outcome.error, names);
 }
 
-function failureOf({ code, detail, errors, about }: Refusal, names: OptionNames): CommandFailure {
+function failureOf({ code, detail, errors, about }: OperationError, names: OptionNames): CommandFailure {
   const [first] = errors ?? [];
   if (first !== undefined) return new UsageFailure(inOptions(first, names), { code });
   const hint = code === 'device-retired' ? ` with "telltale devices enable ${about ?? '<device>'} --retired"` : '';
   return new CommandFailure(`${detail}${hint}`, { code });
 }
 
-function inOptions({ pointer, detail }: MemberError, names: OptionNames): string {
+function inOptions({ pointer, detail }: FieldError, names: OptionNames): string {
   const [, member = ''] = pointer.split('/');
   return `${names[member] ?? `--${member}`} ${detail}`.trim();
 }
 
 /** The same of a file, in which each mistake has a line of its own. */
-export function takeListed<T>(outcome: Outcome<T>, head: string, describe: (error: MemberError) => string): T {
+export function takeListed<T>(outcome: Outcome<T>, head: string, describe: (error: FieldError) => string): T {
   if (outcome.ok) return outcome.value;
   const { code, errors, detail } = outcome.error;
   if (errors === undefined) throw new CommandFailure(detail, { code });

@@ -2,38 +2,37 @@ import type { PoolClient } from 'pg';
 import { accept } from '../core/result.ts';
 import { bumpRegistryVersion, bumpTrustVersion } from '../platform/postgres/registry-version.ts';
 import type { Actor, Role } from './actor.ts';
-import { changeWithAudit, type Change } from './change-with-audit.ts';
+import { changeWithAudit, type AuditedChange } from './change-with-audit.ts';
 import type { Outcome } from './outcome.ts';
 import type { DatabaseStore } from './stores.ts';
 
-/** What a change answers once it is committed. */
-export interface Written<T> {
+/** Result of a committed registry change. */
+export interface RegistryWrite<T> {
   readonly result: T;
-  /** The services know the change when their projection has this version: see projection.ts. */
+  /** The change is live once the Redis projection reaches this version; see projection.ts. */
   readonly registryVersion: string;
 }
 
-export interface ChangeRights {
-  /** The least role that may do it. */
+export interface RegistryChangeOptions {
+  /** Minimum role required. */
   readonly needs: Role;
-  /** Whether devices may do less from then on: what was judged before is judged again. */
-  readonly takesAway?: boolean;
+  /** True if the change revokes access from devices, so that earlier authorisation decisions must be checked again. */
+  readonly revokesAccess?: boolean;
 }
 
 /**
- * The one way to change the registry: as `changeWithAudit`, under the registry's lock, so that whatever `change` has read holds until
- * the commit.
- *
- * @param change gets the version to write on every row that it touches
+ * Runs `change` like `changeWithAudit`, but under the registry lock, so that everything it reads stays valid until the
+ * commit. All registry changes go through this function.
+ * @param change receives the registry version to write on every row that it touches
  */
 export async function changeRegistry<T>(
   { database }: DatabaseStore,
   actor: Actor,
-  { needs, takesAway = false }: ChangeRights,
-  change: (client: PoolClient, version: string) => Promise<Outcome<Change<T>>>,
-): Promise<Outcome<Written<T>>> {
+  { needs, revokesAccess = false }: RegistryChangeOptions,
+  change: (client: PoolClient, version: string) => Promise<Outcome<AuditedChange<T>>>,
+): Promise<Outcome<RegistryWrite<T>>> {
   return await changeWithAudit(database, actor, needs, async (client) => {
-    const registryVersion = await (takesAway ? bumpTrustVersion(client) : bumpRegistryVersion(client));
+    const registryVersion = await (revokesAccess ? bumpTrustVersion(client) : bumpRegistryVersion(client));
     const changed = await change(client, registryVersion);
     if (!changed.ok) return changed;
     const { result, facts } = changed.value;

@@ -1,48 +1,47 @@
 import type { z } from 'zod';
-import type { OperatorRefusalCode } from '../contracts/operations/operator-refusal.ts';
+import type { OperationErrorCode } from '../contracts/operations/error-codes.ts';
 import { accept, reject, type Result } from '../core/result.ts';
 
-/** One member of the input that is wrong. */
-export interface MemberError {
-  /** RFC 6901, such as `/tags/0`. */
+/** A validation error in one input field. */
+export interface FieldError {
+  /** JSON pointer (RFC 6901), such as `/tags/0`. */
   readonly pointer: string;
-  /** What is said of it, without its name: `north is no number`. */
+  /** The message without the field name, such as `north is not a number`. */
   readonly detail: string;
 }
 
-export interface Refusal {
-  readonly code: OperatorRefusalCode;
-  /** A sentence without its full stop, for people. */
+export interface OperationError {
+  readonly code: OperationErrorCode;
+  /** Human-readable sentence without a final full stop. */
   readonly detail: string;
-  readonly errors?: readonly MemberError[];
-  /** The id of what is in the way, where `detail` names one. */
+  readonly errors?: readonly FieldError[];
+  /** Id of the conflicting resource, if `detail` names one. */
   readonly about?: string;
-  /** Proves what was right so far, for who has to say more. */
+  /** Signed token that continues a sign-in with the second factor. */
   readonly challenge?: string;
-  /** When it may be tried again. */
   readonly retryAfterS?: number;
 }
 
-/** What was asked for, or why not. What nobody could expect is thrown. */
-export type Outcome<T> = Result<T, Refusal>;
+/** An operation's result or its expected error. Unexpected errors are thrown. */
+export type Outcome<T> = Result<T, OperationError>;
 
-export function refuse(
-  code: OperatorRefusalCode,
+export function rejectWith(
+  code: OperationErrorCode,
   detail: string,
-  errors?: readonly MemberError[],
-): { readonly ok: false; readonly error: Refusal } {
+  errors?: readonly FieldError[],
+): { readonly ok: false; readonly error: OperationError } {
   return reject({ code, detail, ...(errors !== undefined && { errors }) });
 }
 
-/** Reads input by its schema in contracts/operations: every way refuses the same input for the same reason. */
+/** Validates input against a schema from contracts/operations, so that the API and the CLI report the same errors. */
 export function parseInput<T extends z.ZodType>(schema: T, input: unknown): Outcome<z.output<T>> {
   const parsed = schema.safeParse(input);
   if (parsed.success) return accept(parsed.data);
   const errors = parsed.error.issues.map(({ path, message }) => ({ pointer: pointerOf(path), detail: message }));
-  return refuse('schema-invalid', errors.map(describe).join('; '), errors);
+  return rejectWith('schema-invalid', errors.map(describe).join('; '), errors);
 }
 
-function describe({ pointer, detail }: MemberError): string {
+function describe({ pointer, detail }: FieldError): string {
   return `${pointer.slice(1).replaceAll('/', ' ')} ${detail}`.trim();
 }
 

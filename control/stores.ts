@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { Redis } from '../platform/redis/open-redis.ts';
 
-/** Open connections to where the platform keeps what it knows. A function asks for those that it uses. */
+/** Open connections to the data stores. Each operation declares only those that it uses. */
 export interface Stores {
   readonly database: Pool;
   readonly redis: Redis;

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
-import type { Written } from '../../control/change-registry.ts';
+import type { RegistryWrite } from '../../control/change-registry.ts';
 import type { Outcome } from '../../control/outcome.ts';
-import { untilProjected as projected } from '../../control/projection.ts';
+import { waitForProjection as projected } from '../../control/projection.ts';
 import type { DatabaseStore } from '../../control/stores.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { createLogger } from '../../platform/log/logger.ts';
@@ -27,7 +27,7 @@ export interface Stores {
  * `onWritten`: it is good from then on, whether the services come to know it in time or not.
  */
 export async function applyChange<T>(
-  write: (stores: DatabaseStore) => Promise<Outcome<Written<T>>>,
+  write: (stores: DatabaseStore) => Promise<Outcome<RegistryWrite<T>>>,
   onWritten: (result: T) => void = () => undefined,
 ): Promise<T> {
   return await withStores(async ({ database, redisUrl }) => {

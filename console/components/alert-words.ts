@@ -1,4 +1,4 @@
-import type { Alert, Witness } from '../../contracts/api/alerts.ts';
+import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
 import { JOINED, formatKm, formatMeasure, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
 import { sizeOf, type Earthquake } from './earthquake.ts';
@@ -24,7 +24,7 @@ const NOT_ONLINE_NEARBY: ReadonlySet<string> = new Set(['silent', 'disabled', 't
  * @param alert with its witnesses, the sentence also says how many stations were online. `agreement.listening` is no such count.
  */
 export function agreementOf(
-  { agreement, witnesses = [] }: Pick<Alert, 'agreement'> & { readonly witnesses?: readonly Witness[] },
+  { agreement, witnesses = [] }: Pick<Alert, 'agreement'> & { readonly witnesses?: readonly StationEvidence[] },
   t: Texts,
   locale: string,
 ): string | undefined {

@@ -1,5 +1,5 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
-import type { Point } from '../../contracts/api/parts.ts';
+import type { Point } from '../../contracts/api/common.ts';
 import { distanceM, type Position } from '../../core/geo/position.ts';
 
 export type Wave = NonNullable<Alert['wave']>;

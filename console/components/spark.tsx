@@ -1,4 +1,4 @@
-import type { Activity } from '../../contracts/api/devices.ts';
+import type { DeviceActivity } from '../../contracts/api/devices.ts';
 import { lineThrough } from './trace.ts';
 
 const WIDTH = 144;
@@ -7,7 +7,7 @@ const HEIGHT = 24;
 const QUIETEST = 0.003;
 const STRONGEST = 2;
 
-export function Spark({ activity: { peaks, unit } }: { readonly activity: Activity }) {
+export function Spark({ activity: { peaks, unit } }: { readonly activity: DeviceActivity }) {
   const values = peaks.filter((peak) => peak !== null);
   const [least, most] = [Math.min(...values), Math.max(...values)];
   const share =

@@ -1,5 +1,5 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
-import type { NoVote } from '../../contracts/api/alerts.ts';
+import type { NoVoteReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { JOINED } from '../format/measures.ts';
 import type { Span } from '../format/times.ts';
@@ -173,7 +173,7 @@ export const en = {
     begins: 'origin',
     alert: 'alert',
     vote: (order: number) => `Trigger ${order}`,
-    noVote: (reason: NoVote, detail: string) =>
+    noVote: (reason: NoVoteReason, detail: string) =>
       ({
         silent: detail === '' ? 'Offline' : `Offline for ${detail}`,
         disabled: 'Disabled',

@@ -1,5 +1,5 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
-import type { NoVote } from '../../contracts/api/alerts.ts';
+import type { NoVoteReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { JOINED } from '../format/measures.ts';
 import type { Span } from '../format/times.ts';
@@ -178,7 +178,7 @@ export const es: Texts = {
     begins: 'origen',
     alert: 'alerta',
     vote: (order) => `Activación ${order}`,
-    noVote: (reason: NoVote, detail) =>
+    noVote: (reason: NoVoteReason, detail) =>
       ({
         silent: detail === '' ? 'Sin conexión' : `Sin conexión hace ${detail}`,
         disabled: 'Desactivado',

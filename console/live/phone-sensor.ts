@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { addedDeviceSchema } from '../../contracts/api/devices.ts';
-import { sentPackSchema } from '../../contracts/api/packs.ts';
+import { packResultSchema } from '../../contracts/api/packs.ts';
 import { ask } from '../api/api.ts';
 import { nowMs } from '../api/clock.ts';
 import { findPhone, keepPhone, type KnownPhone } from './phone-keys.ts';
@@ -107,7 +107,7 @@ function begin({ device, signer, apiKey }: KnownPhone): () => void {
     try {
       for (let [envelope] = waiting; envelope !== undefined; [envelope] = waiting) {
         const body = { api_key: apiKey, envelope };
-        const { refused } = await ask(sentPackSchema, '/v1/packs', { method: 'POST', body });
+        const { refused } = await ask(packResultSchema, '/v1/packs', { method: 'POST', body });
         if (measuring.value !== undefined) measuring.value = { device, refused: refused?.detail ?? null };
         // Those are sent again, as they are.
         if (refused !== null && (refused.status === 503 || refused.status === 429)) break;

@@ -1,4 +1,4 @@
-import type { Point } from '../../contracts/api/parts.ts';
+import type { Point } from '../../contracts/api/common.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { positionOf } from '../components/arrivals.ts';
 import type { Earthquake } from '../components/earthquake.ts';

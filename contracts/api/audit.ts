@@ -1,34 +1,34 @@
 import { z } from 'zod';
-import { momentSchema, pageOf } from './parts.ts';
+import { timestampSchema, pageOf } from './common.ts';
 
-/** `GET /v1/audit`: who changed what, the newest first. */
+/** Query of `GET /v1/audit`, which lists the newest entries first. */
 export const auditQuerySchema = z.object({
-  limit: z.coerce.number('is how many entries').int().min(1).max(500).default(100),
+  limit: z.coerce.number('must be a number of entries').int().min(1).max(500).default(100),
   after: z.string().optional(),
   /** `operator:<handle>`, `token:<id>`, `device:<id>` or `system`. */
   actor: z.string().max(200).optional(),
-  /** Such as `rule.change`. */
+  /** Audit action, such as `rule.change`. */
   action: z.string().max(64).optional(),
-  /** `device:dev-1`, or a noun with its colon for all of them. */
+  /** A subject such as `device:dev-1`, or a type prefix such as `device:`. */
   subject: z.string().max(200).optional(),
 });
 
-const membersSchema = z.record(z.string(), z.unknown()).nullable();
+const fieldsSchema = z.record(z.string(), z.unknown()).nullable();
 
 export const auditEntrySchema = z.object({
   seq: z.int(),
-  at: momentSchema,
+  at: timestampSchema,
   actor: z.string(),
   via: z.string(),
-  /** An address or a host. */
+  /** Client IP address, or host name for the CLI. */
   from: z.string().nullable(),
   role: z.string(),
   action: z.string(),
   subject: z.string(),
-  /** The members that have changed, as they were: null for what is new. Of secrets the names alone, as `concealed`. */
-  before: membersSchema,
-  /** As they are: null for what is gone. */
-  after: membersSchema,
+  /** Previous values of the changed fields; null for a creation. Secrets are listed by name only, under `concealed`. */
+  before: fieldsSchema,
+  /** New values of the changed fields; null for a deletion. */
+  after: fieldsSchema,
 });
 export type AuditEntry = z.infer<typeof auditEntrySchema>;
 export const auditSchema = pageOf(auditEntrySchema);

@@ -2,50 +2,50 @@ import { z } from 'zod';
 import { meantUnit } from '../../core/telemetry/unit-conversion.ts';
 import { primaryUnitOf } from '../../core/telemetry/units.ts';
 import { newKeySchema } from '../operations/keys.ts';
-import { momentSchema, pointSchema } from './parts.ts';
+import { timestampSchema, pointSchema } from './common.ts';
 
-/** What devices prove themselves with. Secrets are shown only in the answer that makes them. */
+/** Device credentials. A secret appears only in the response that creates it. */
 
 const overlap = z
   .number()
   .min(0)
   .max(366 * 86_400);
 
-/** `POST /v1/devices/{id}/keys`: with `overlap_s` its other keys end after so long. */
+/** Body of `POST /v1/devices/{id}/keys`. With `overlap_s`, the device's other keys expire after that time. */
 export const addKeySchema = newKeySchema.extend({ overlap_s: overlap.optional() });
 export const keySchema = z.object({ device: z.string(), key_id: z.string() });
 
-/** `POST /v1/devices/{id}/api-keys`: the other ones end after the overlap. */
+/** Body of `POST /v1/devices/{id}/api-keys`. The device's other API keys expire after the overlap. */
 export const renewApiKeySchema = z.strictObject({ overlap_s: overlap.default(3600) });
-export const madeApiKeySchema = z.object({
+export const issuedApiKeySchema = z.object({
   device: z.string(),
   api_key_id: z.string(),
   api_key: z.string(),
   others_end_in_s: z.number(),
 });
 
-/** `POST /v1/enrolment-tokens`: lets one device enrol, once, and says what it becomes. */
+/** Body of `POST /v1/enrolment-tokens`: a single-use token and the attributes of the device that it enrols. */
 export const addEnrolmentTokenSchema = z.strictObject({
-  /** The only device that it lets in; left out for any. */
+  /** Restricts the token to this device id. */
   device: z.string().max(128).optional(),
   class: z.enum(['fixed', 'mobile']).default('fixed'),
   site: z.string().max(100).nullable().default(null),
   owner: z.string().max(100).nullable().default(null),
   position: pointSchema.nullable().default(null),
-  /** How long it can be used, 30 days at most. */
+  /** Token lifetime in seconds, at most 30 days. */
   ttl_s: z
     .number()
     .positive()
     .max(30 * 86_400)
     .default(3600),
 });
-export const madeEnrolmentTokenSchema = z.object({
+export const issuedEnrolmentTokenSchema = z.object({
   token: z.string(),
   device: z.string().nullable(),
-  expires_at: momentSchema,
+  expires_at: timestampSchema,
 });
 
-/** `PUT /v1/devices/{id}/metrics/{metric}/unit`: null for none. */
+/** Body of `PUT /v1/devices/{id}/metrics/{metric}/unit`. Null means no unit. */
 export const correctUnitSchema = z.strictObject({
   unit: z
     .string()
@@ -53,7 +53,7 @@ export const correctUnitSchema = z.strictObject({
     .transform((text, context): string => {
       const unit = primaryUnitOf(text)?.unit;
       if (unit !== undefined) return unit;
-      context.addIssue(`is no SenML unit: write ${meantUnit(text) ?? 'one such as Cel, hPa or %RH'}`);
+      context.addIssue(`is not a SenML unit: use ${meantUnit(text) ?? 'one such as Cel, hPa or %RH'}`);
       return z.NEVER;
     })
     .nullable(),
@@ -63,7 +63,7 @@ export const correctedUnitSchema = z.object({
   metric: z.string(),
   unit: z.string().nullable(),
   unit_before: z.string().nullable(),
-  /** Under which name the readings that were stored before stay, in their unit. */
+  /** Metric name under which the earlier readings remain, with their original unit. */
   stored_before_is_now: z.string(),
   is_back: z.boolean(),
 });

@@ -11,9 +11,9 @@ export const demoRemovalSchema = z.object({
   /** Alerts to which only demo devices contributed. */
   alerts: z.int(),
   kept: z.object({
-    /** `in-use`: one of the user's rules has it as a trigger. */
+    /** Demo rules that are not deleted. `in-use`: one of the user's rules has it as a trigger. */
     rules: z.array(z.object({ rule: z.string(), reason: z.enum(['edited', 'in-use']) })),
-    /** Alerts with votes from both demo devices and others. */
+    /** Alerts that are not deleted, because real devices contributed to them too. */
     alerts: z.int(),
   }),
 });

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { momentSchema } from './parts.ts';
+import { timestampSchema } from './common.ts';
 
-/** Devices in files: `POST /v1/devices/imports`, `GET /v1/devices/export`. */
+/** Device import and export: `POST /v1/devices/imports`, `GET /v1/devices/export`. */
 
-/** Columns of a table of devices, in the order of an export. An import needs `id` alone. */
+/** Columns of a device CSV, in export order. An import requires only `id`. */
 export const DEVICE_COLUMNS = [
   'id',
   'name',
@@ -18,46 +18,46 @@ export const DEVICE_COLUMNS = [
 ] as const;
 export type DeviceColumn = (typeof DEVICE_COLUMNS)[number];
 
-const LARGEST_FILE_BYTES = 8 * 1024 * 1024;
-/** With what base64 and the names around it take. */
-export const LARGEST_IMPORT_BYTES = Math.ceil(LARGEST_FILE_BYTES * 1.4);
+const MAX_FILE_BYTES = 8 * 1024 * 1024;
+/** Request body limit: the file size plus base64 and JSON overhead. */
+export const MAX_IMPORT_BODY_BYTES = Math.ceil(MAX_FILE_BYTES * 1.4);
 
 export const startImportSchema = z.strictObject({
-  /** Of the file, for the list of jobs. */
+  /** File name, shown in the job list. */
   name: z.string().min(1).max(200),
-  /** CSV as it was saved. */
-  content: z.base64('is the content of the file in base64'),
+  /** The CSV file, base64-encoded. */
+  content: z.base64('must be the file content in base64'),
 });
 
-export const importMistakeSchema = z.object({
-  /** From 1; of a cell with line breaks its first. */
+export const importErrorSchema = z.object({
+  /** Line number, starting at 1. For a multi-line cell, its first line. */
   line: z.int(),
-  /** As the file calls it; null for the whole line. */
+  /** Column name as written in the file; null if the error concerns the entire line. */
   column: z.string().nullable(),
   detail: z.string(),
 });
-export type ImportMistake = z.infer<typeof importMistakeSchema>;
+export type ImportRowError = z.infer<typeof importErrorSchema>;
 
 export const importResultSchema = z.object({
   kind: z.literal('device-import'),
-  /** Devices in the file. */
+  /** Number of devices in the file. */
   devices: z.int(),
-  /** All there are; `mistakes` has the first of them. With one of them nothing is registered. */
+  /** Total number of errors; `mistakes` may be truncated. If there is any error, nothing is imported. */
   mistake_count: z.int(),
-  mistakes: z.array(importMistakeSchema),
-  /** Columns that say nothing about a device. */
+  mistakes: z.array(importErrorSchema),
+  /** Columns of the file that are not device fields. */
   ignored_columns: z.array(z.string()),
   added: z.int(),
   changed: z.int(),
-  /** For devices that were not known: each brings its own key with one. */
+  /** One enrolment token per new device, with which it registers its own key. */
   tokens: z.array(z.object({ device: z.string(), token: z.string() })),
-  tokens_expire_at: momentSchema.nullable(),
+  tokens_expire_at: timestampSchema.nullable(),
   /** Present if a quorum rule cannot fire with the devices as they are now. */
   warnings: z.array(z.string()).optional(),
 });
 export type ImportResult = z.infer<typeof importResultSchema>;
 
 export const exportQuerySchema = z.object({
-  format: z.enum(['csv', 'ndjson'], 'is csv or ndjson').default('csv'),
+  format: z.enum(['csv', 'ndjson'], 'must be csv or ndjson').default('csv'),
 });
 export type ExportFormat = z.infer<typeof exportQuerySchema>['format'];

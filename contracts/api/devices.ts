@@ -2,71 +2,84 @@ import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { TAG } from '../../core/detection/rules/rule-parts.ts';
 import { reportIntervalSchema } from '../operations/device.ts';
-import { lineSchema, momentSchema, namedSchema, pageOf, pageQuerySchema, pointSchema, severalOf } from './parts.ts';
+import {
+  singleLineSchema,
+  timestampSchema,
+  namedRefSchema,
+  pageOf,
+  pageQuerySchema,
+  pointSchema,
+  repeatedParam,
+} from './common.ts';
 import { sensorHealthSchema, sensorProblemSchema } from './sensor-health.ts';
 
 /** `/v1/devices` */
 
 /**
- * `online`: seen within three reporting intervals, or five seconds. `late`: what comes is more than a minute old. `silent`: none of
- * these. `disabled`: an operator has switched it off.
+ * `online`: seen within three reporting intervals, or five seconds. `late`: its readings arrive more than a minute old.
+ * `silent`: offline. `disabled`: disabled by an operator.
  */
 export const deviceStateSchema = z.enum(['online', 'late', 'silent', 'disabled']);
 export type DeviceState = z.infer<typeof deviceStateSchema>;
 
-/** Ids are those of `parseDeviceId`. */
+/** Accepts the same ids as `parseDeviceId`. */
 export const deviceIdSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9:._-]{0,127}$/, 'letters, digits and : . _ -');
 const tagSchema = z.string().regex(TAG, 'letters, digits and _ . -, at most 64');
 
 const deviceSummary = {
   id: z.string(),
-  /** Null for one that has no name but its id. */
+  /** Display name; null if the device has none. */
   name: z.string().nullable(),
   state: deviceStateSchema,
-  /** Null for one that was never heard. */
-  heard_at: momentSchema.nullable(),
+  /** Last-seen time; null if the device has never sent a message. */
+  heard_at: timestampSchema.nullable(),
   position: pointSchema.nullable(),
 };
 
-/** `GET /v1/devices/map`: what a map of all of them needs, in the order of ids; with an `ETag`. */
+/** Query of `GET /v1/devices/map`, which lists devices by id with only the fields that a map needs. */
 export const mapDevicesQuerySchema = pageQuerySchema;
 export const mapDeviceSchema = z.object(deviceSummary);
 export type MapDevice = z.infer<typeof mapDeviceSchema>;
 export const mapDevicesSchema = pageOf(mapDeviceSchema);
 
-/** `GET /v1/devices`: silent ones first, then late, online and disabled ones, each by name. Retired ones only when asked for. */
+/**
+ * Query of `GET /v1/devices`. Sorted by state (offline, late, online, disabled), then name. Excludes retired devices by
+ * default.
+ */
 export const devicesQuerySchema = pageQuerySchema.extend({
   zone: z.string().optional(),
   tag: z.string().optional(),
-  /** Part of a name, an id or a tag. */
+  /** Substring of the device's name, id or a tag. */
   text: z.string().max(100).optional(),
   state: deviceStateSchema.optional(),
-  /** Those that were not heard since. */
-  silent_since: momentSchema.optional(),
+  /** Only devices not seen since this time. */
+  silent_since: timestampSchema.optional(),
   retired: z.stringbool().optional(),
 });
 
 export const listedDeviceSchema = z.object({
   ...deviceSummary,
   class: z.enum(['fixed', 'mobile']),
-  /** What alerts about it are at most. */
+  /** Highest CAP status of alerts about this device. */
   status: capStatusSchema,
-  zones: z.array(namedSchema),
+  zones: z.array(namedRefSchema),
   tags: z.array(z.string()),
-  /** How far its clock is behind ours; negative when it is ahead, null when nobody knows. */
+  /** How far the device clock is behind the server; negative if ahead, null if unknown. */
   behind_ms: z.number().nullable(),
-  /** Code of the refusal since which nothing was accepted: why it is silent although it sends. */
+  /** Error code of the latest rejection, if no message was accepted since. Explains why a sending device is offline. */
   refused: z.string().nullable(),
-  /** Of a late one: how old what comes from it is. */
+  /** For a late device, the age of its readings on arrival. */
   late_by_s: z.number().nullable(),
-  /** Sensor faults, and rules that keep skipping its readings. Left out when there are none. */
+  /** Sensor faults, and rules that keep skipping the device's readings. Omitted if there are none. */
   problems: z.array(sensorProblemSchema).optional(),
 });
 export type ListedDevice = z.infer<typeof listedDeviceSchema>;
 
 const deviceOverviewSchema = listedDeviceSchema.extend({
   /** The newest stored reading of the device's first numeric metric, if any. */
-  latest: z.object({ metric: z.string(), value: z.number(), unit: z.string().nullable(), at: momentSchema }).optional(),
+  latest: z
+    .object({ metric: z.string(), value: z.number(), unit: z.string().nullable(), at: timestampSchema })
+    .optional(),
   /** The most severe active alert about the device, if any. Actual alerts take precedence over exercises and tests. */
   alert: z
     .object({ id: z.string(), headline: z.string(), severity: severitySchema, status: capStatusSchema })
@@ -74,88 +87,91 @@ const deviceOverviewSchema = listedDeviceSchema.extend({
 });
 export type DeviceOverview = z.infer<typeof deviceOverviewSchema>;
 
-/** `counts` are those of all states, by the other members of the query. */
+/** `counts` has the number of devices per state, applying every filter except `state`. */
 export const devicesSchema = pageOf(deviceOverviewSchema).extend({
   counts: z.object({ online: z.int(), late: z.int(), silent: z.int(), disabled: z.int() }),
 });
 export type Devices = z.infer<typeof devicesSchema>;
 
-/** `GET /v1/devices/activity?device=a&device=b`: how strong each was lately, for small plots. */
-export const activityQuerySchema = z.object({ device: severalOf(deviceIdSchema, 100) });
+/** Query of `GET /v1/devices/activity?device=a&device=b`, which returns recent peak values for sparklines. */
+export const activityQuerySchema = z.object({ device: repeatedParam(deviceIdSchema, 100) });
 export const activitySchema = z.object({
   items: z.array(
     z.object({
       device: z.string(),
-      /** What `peaks` are of: the magnitude of its acceleration without gravity, or else its first metric that is a number. */
+      /** The quantity in `peaks`: acceleration magnitude without gravity, or else the first numeric metric. */
       measure: z.string(),
       unit: z.string().nullable(),
-      /** Of the first one. */
-      from: momentSchema,
+      /** Start time of the first step. */
+      from: timestampSchema,
       step_s: z.number(),
-      /** The largest in each step; null where nothing came. */
+      /** Maximum value per step; null for a step without data. */
       peaks: z.array(z.number().nullable()),
     }),
   ),
 });
-export type Activity = z.infer<typeof activitySchema>['items'][number];
+export type DeviceActivity = z.infer<typeof activitySchema>['items'][number];
 
 const validity = {
-  not_before: momentSchema.nullable(),
-  not_after: momentSchema.nullable(),
-  revoked_at: momentSchema.nullable(),
-  created_at: momentSchema,
+  not_before: timestampSchema.nullable(),
+  not_after: timestampSchema.nullable(),
+  revoked_at: timestampSchema.nullable(),
+  created_at: timestampSchema,
 };
 
-/** `GET /v1/devices/{id}`, with an `ETag` */
+/** Response of `GET /v1/devices/{id}`, sent with an `ETag`. */
 export const deviceSchema = listedDeviceSchema.extend({
   altitude_m: z.number().nullable(),
   site: z.string().nullable(),
   owner: z.string().nullable(),
-  created_at: momentSchema,
-  retired_at: momentSchema.nullable(),
+  created_at: timestampSchema,
+  retired_at: timestampSchema.nullable(),
   keys: z.array(z.object({ id: z.string(), thumbprint: z.string(), ...validity })),
   api_keys: z.array(z.object({ id: z.string(), ...validity })),
   metrics: z.array(
     z.object({
       name: z.string(),
       unit: z.string().nullable(),
-      /** Its newest reading. */
-      at: momentSchema.nullable(),
+      /** Time of the metric's latest reading. */
+      at: timestampSchema.nullable(),
       value: z.union([z.number(), z.string(), z.boolean()]).nullable(),
       per_s: z.number().nullable(),
     }),
   ),
-  /** Rules that look at it. */
+  /** Rules that apply to the device. */
   rules: z.array(z.object({ id: z.string(), headline: z.string() })),
-  /** Share of the last 30 days, or of its life, in which it was heard. */
+  /** Uptime from 0 to 1 over the last 30 days, or since the device was added. */
   availability: z.number().min(0).max(1).nullable(),
   /** Set by an operator; null when it is learned. The device is offline after three intervals. */
   report_interval_s: z.number().nullable().optional(),
   learned_interval_s: z.number().nullable().optional(),
-  /** Left out before its first message. */
+  /** Sensor health; omitted before the device's first message. */
   health: sensorHealthSchema.optional(),
 });
 export type Device = z.infer<typeof deviceSchema>;
 
-/** `GET /v1/devices/{id}/readings`: at most 5,000 points a page, raw ones or those of rollups by the length asked for. */
+/**
+ * Query of `GET /v1/devices/{id}/readings`. Returns up to 5,000 points per page: raw readings or rollups, depending on
+ * the range.
+ */
 export const readingsQuerySchema = z.object({
-  from: momentSchema,
-  to: momentSchema,
-  /** All of its numbers unless told. */
-  metric: severalOf(z.string().max(64), 16).optional(),
+  from: timestampSchema,
+  to: timestampSchema,
+  /** Metric names; defaults to all numeric metrics. */
+  metric: repeatedParam(z.string().max(64), 16).optional(),
   after: z.string().max(500).optional(),
 });
 export const readingsSchema = z.object({
-  from: momentSchema,
-  to: momentSchema,
-  /** `step`: raw readings, the smallest and the largest of each `step_s`. */
+  from: timestampSchema,
+  to: timestampSchema,
+  /** `step` aggregates raw readings into buckets of `step_s` seconds. */
   resolution: z.enum(['raw', 'step', 'minute', 'hour']),
   step_s: z.number().nullable(),
   series: z.array(
     z.object({
       metric: z.string(),
       unit: z.string().nullable(),
-      /** Milliseconds after `from`, growing. */
+      /** Milliseconds after `from`, ascending. */
       at_ms: z.array(z.number()),
       min: z.array(z.number().nullable()),
       max: z.array(z.number().nullable()),
@@ -167,70 +183,70 @@ export const readingsSchema = z.object({
 export type Readings = z.infer<typeof readingsSchema>;
 
 /** `GET /v1/devices/{id}/clock` */
-export const clockSchema = z.object({
-  /** Null when nobody knows. */
+export const deviceClockSchema = z.object({
+  /** How far the device clock is behind the server; null if unknown. */
   behind_ms: z.number().nullable(),
-  /** The newest samples, oldest first; each has up to a second and the way of the network in it. */
-  samples: z.array(z.object({ behind_ms: z.number(), at: momentSchema.nullable() })),
-  updated_at: momentSchema.nullable(),
-  /** What quorums that the device votes in allow for; null when there is none. */
+  /** Recent offset samples, oldest first. Each includes network latency and up to one second of error. */
+  samples: z.array(z.object({ behind_ms: z.number(), at: timestampSchema.nullable() })),
+  updated_at: timestampSchema.nullable(),
+  /** Tightest clock tolerance of the quorum rules that use the device; null if there are none. */
   tolerance_ms: z.number().nullable(),
 });
-export type Clock = z.infer<typeof clockSchema>;
+export type Clock = z.infer<typeof deviceClockSchema>;
 
-/** `GET /v1/devices/{id}/refusals`: the newest first, one for each code. */
-export const refusalsSchema = z.object({
+/** Response of `GET /v1/devices/{id}/refusals`: rejected messages grouped by error code, newest first. */
+export const deviceRejectionsSchema = z.object({
   items: z.array(
     z.object({
       code: z.string(),
-      /** Of the last one. */
+      /** Error detail of the latest rejection. */
       detail: z.string(),
       count: z.int(),
-      first_at: momentSchema,
-      last_at: momentSchema,
+      first_at: timestampSchema,
+      last_at: timestampSchema,
     }),
   ),
-  /** Envelopes that were accepted in all; null when nobody knows. */
+  /** Total number of accepted messages; null if unknown. */
   accepted: z.int().nullable(),
 });
-export type Refusals = z.infer<typeof refusalsSchema>;
+export type DeviceRejections = z.infer<typeof deviceRejectionsSchema>;
 
 const described = {
-  name: lineSchema(100).nullable().optional(),
+  name: singleLineSchema(100).nullable().optional(),
   status: capStatusSchema.optional(),
   tags: z.array(tagSchema).max(50).optional(),
 };
 
-/** `POST /v1/devices`: a device with a key of its own; `Idempotency-Key` may be given. */
+/** Body of `POST /v1/devices`. Supports `Idempotency-Key`. */
 export const addDeviceSchema = z.strictObject({
   id: deviceIdSchema,
   ...described,
   class: z.enum(['fixed', 'mobile']).default('fixed'),
   position: pointSchema.nullable().optional(),
-  site: lineSchema(100).nullable().optional(),
-  owner: lineSchema(100).nullable().optional(),
-  /** PEM, or the point as base64url. Without it the device can be enrolled by its token. */
+  site: singleLineSchema(100).nullable().optional(),
+  owner: singleLineSchema(100).nullable().optional(),
+  /** PEM or a base64url point. If omitted, the response contains an enrolment token. */
   public_key: z.string().max(1000).optional(),
   key_id: z
     .string()
     .regex(/^[A-Za-z0-9_-]{1,32}$/)
     .default('1'),
 });
-/** Secrets are shown only here. */
+/** Response of `POST /v1/devices`, the only one that contains these secrets. */
 export const addedDeviceSchema = z.object({
   device: deviceSchema,
   api_key: z.string().nullable(),
-  /** `te_<secret>`, of a device that was added without a key. */
+  /** `te_<secret>`, for a device that was added without a key. */
   enrolment_token: z.string().nullable(),
-  enrolment_expires_at: momentSchema.nullable(),
+  enrolment_expires_at: timestampSchema.nullable(),
 });
 
-/** `PATCH /v1/devices/{id}` with `If-Match`: what is left out stays as it is. */
+/** Body of `PATCH /v1/devices/{id}`, with `If-Match`. Omitted fields stay unchanged. */
 export const changeDeviceSchema = z.strictObject({
   ...described,
   report_interval_s: reportIntervalSchema.optional(),
   disabled: z.boolean().optional(),
-  /** Beside `disabled: false`: also one that was taken out of service for good. */
+  /** Together with `disabled: false`, re-enables a retired device. */
   retired: z.literal(false).optional(),
 });
 export type ChangeDevice = z.input<typeof changeDeviceSchema>;

@@ -1,53 +1,53 @@
 import { z } from 'zod';
 import { channelKindSchema } from './notifications.ts';
-import { momentSchema, namedSchema, pageOf } from './parts.ts';
+import { timestampSchema, namedRefSchema, pageOf } from './common.ts';
 
 /** `/v1/drills` */
 
 export const drillSchema = z.object({
   id: z.string(),
   name: z.string(),
-  /** Handle. */
+  /** Username of the operator who planned the drill. */
   by: z.string(),
   time_zone: z.string(),
-  starts_at: momentSchema,
-  ends_at: momentSchema,
+  starts_at: timestampSchema,
+  ends_at: timestampSchema,
   state: z.enum(['planned', 'running', 'over']),
-  /** Id of the real alert that ended it. */
+  /** Id of the real alert that interrupted the drill. */
   ended_by: z.string().nullable(),
   people: z.int(),
-  /** Names of the channels by which it asks them: the first one that works. */
+  /** Names of the drill's channels, in fallback order. */
   channels: z.array(z.string()),
   answered: z.int(),
-  /** Half of those who answered did so within this time. */
+  /** Median response time of the people who responded. */
   half_within_s: z.number().nullable(),
 });
 export type Drill = z.infer<typeof drillSchema>;
 export const drillsSchema = pageOf(drillSchema);
 
-export const participantSchema = z.object({
+export const drillParticipantSchema = z.object({
   person: z.object({ handle: z.string(), name: z.string() }),
-  zones: z.array(namedSchema).nullable(),
-  /** `reached` and did not answer; `unreached`: `reason` says why. */
+  zones: z.array(namedRefSchema).nullable(),
+  /** `reached`: notified, but has not responded. `unreached`: delivery failed; see `reason`. */
   state: z.enum(['answered', 'reached', 'unreached', 'waiting']),
-  channel: namedSchema.extend({ kind: channelKindSchema }).nullable(),
-  reached_at: momentSchema.nullable(),
-  /** From the beginning of the drill to the answer. */
+  channel: namedRefSchema.extend({ kind: channelKindSchema }).nullable(),
+  reached_at: timestampSchema.nullable(),
+  /** Seconds from the start of the drill to the response. */
   after_s: z.number().nullable(),
   reason: z.string().nullable(),
 });
-export type Participant = z.infer<typeof participantSchema>;
+export type DrillParticipant = z.infer<typeof drillParticipantSchema>;
 
 /** `GET /v1/drills/{id}` */
 export const drillReportSchema = drillSchema.extend({
-  participants: z.array(participantSchema),
-  /** Present when it is shared with zones that the caller does not hold. */
+  participants: z.array(drillParticipantSchema),
+  /** Present if the drill also covers zones outside the caller's. */
   read_only: z.literal(true).optional(),
-  /** The drill before this one that anybody has answered. */
-  previous: z.object({ id: z.string(), starts_at: momentSchema, half_within_s: z.number() }).nullable(),
+  /** The most recent earlier drill that had a response. */
+  previous: z.object({ id: z.string(), starts_at: timestampSchema, half_within_s: z.number() }).nullable(),
 });
 export type DrillReport = z.infer<typeof drillReportSchema>;
 
-/** `POST /v1/drills/answers`: what the button of a message says, without signing in. */
+/** Body of `POST /v1/drills/answers`: the receipt from a notification's button. Needs no sign-in. */
 export const answerDrillSchema = z.strictObject({ receipt: z.string().max(200) });
 export const answeredDrillSchema = z.object({ name: z.string(), person: z.string(), after_s: z.number() });

@@ -1,28 +1,28 @@
 import { z } from 'zod';
-import { momentSchema } from './parts.ts';
-import { troubleSchema } from './platform.ts';
+import { timestampSchema } from './common.ts';
+import { platformProblemSchema } from './platform.ts';
 
 /**
- * `problem`: an alert would be missed, late or lost. `unknown`: it cannot be checked. `setup`: a step that a new installation
- * has not taken yet. `warning`: alerts get through, with less coverage or reserve.
+ * `problem`: an alert would be missed, late or lost. `unknown`: the check could not run. `setup`: a pending setup step.
+ * `warning`: alerts are delivered, but with reduced coverage or redundancy.
  */
 const levelSchema = z.enum(['problem', 'unknown', 'setup', 'warning']);
-const answerSchema = z.enum(['yes', 'no', 'unknown']);
+const verdictSchema = z.enum(['yes', 'no', 'unknown']);
 
-export const healthQuerySchema = z.object({ language: z.enum(['en', 'es'], 'is en or es').default('en') });
+export const healthQuerySchema = z.object({ language: z.enum(['en', 'es'], 'must be en or es').default('en') });
 
 export const healthFindingSchema = z.object({
-  /** Such as `shared-votes`; docs/health.md lists them. Later releases add more. */
+  /** Finding code, such as `shared-votes`; see docs/health.md. Later releases add more. */
   code: z.string(),
   level: levelSchema,
-  /** Null if it concerns the whole installation. */
+  /** Null if the finding concerns the entire installation. */
   subject: z.object({ type: z.enum(['rule', 'route', 'channel', 'zone']), id: z.string() }).nullable(),
   title: z.string(),
   cause: z.string(),
   fix: z.string(),
-  since: momentSchema.nullable(),
-  /** The same finding as `GET /v1/troubles` has it, for the kinds that carry data. */
-  details: troubleSchema.optional(),
+  since: timestampSchema.nullable(),
+  /** The finding in the format of `GET /v1/troubles`, for the kinds that carry data. */
+  details: platformProblemSchema.optional(),
 });
 export type HealthFinding = z.infer<typeof healthFindingSchema>;
 
@@ -30,19 +30,19 @@ export type HealthFinding = z.infer<typeof healthFindingSchema>;
 export const healthSchema = z.object({
   /** The worst level among the findings. */
   status: z.enum(['ok', ...levelSchema.options]),
-  checked_at: momentSchema,
-  /** When a test reading last passed the whole pipeline; null for never. */
-  probed_at: momentSchema.nullable(),
-  /** The worst first, at most 100. */
+  checked_at: timestampSchema,
+  /** Time of the last successful end-to-end probe; null if there was none. */
+  probed_at: timestampSchema.nullable(),
+  /** Sorted by level, worst first; at most 100. */
   findings: z.array(healthFindingSchema),
   finding_count: z.int(),
-  /** Each enabled rule that raises alerts. */
+  /** Readiness of each enabled rule that raises alerts. */
   rules: z.array(
     z.object({
       id: z.string(),
-      can_fire: answerSchema,
+      can_fire: verdictSchema,
       /** `stream`: no route matches, and the installation is declared stream-only. */
-      notifies: z.enum([...answerSchema.options, 'stream']),
+      notifies: z.enum([...verdictSchema.options, 'stream']),
     }),
   ),
 });

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { emailSchema } from '../operations/account.ts';
-import { PRESETS } from '../operations/channel-types/webhook.ts';
+import { WEBHOOK_PRESETS } from '../operations/channel-types/webhook.ts';
 import { CHANNEL_TYPES, newChannelSchema } from '../operations/channels.ts';
 import { routeSchema } from '../operations/routes.ts';
 import { capStatusSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
-import { momentSchema, namedSchema, pageOf, pageQuerySchema } from './parts.ts';
+import { timestampSchema, namedRefSchema, pageOf, pageQuerySchema } from './common.ts';
 
 /** `/v1/channels`, `/v1/routes`, `/v1/deliveries` */
 
-/** In deliveries and drills, where every type that calls an HTTP API counts as `webhook`. */
+/** Channel kind in deliveries and drills, where every type that calls an HTTP API counts as `webhook`. */
 export const channelKindSchema = z.enum(['email', 'webhook', 'push']);
 
 export const channelSchema = z.object({
@@ -16,41 +16,43 @@ export const channelSchema = z.object({
   name: z.string(),
   kind: z.enum(CHANNEL_TYPES),
   version: z.int(),
-  /** Zones whose admins manage it; null for a shared channel, which global admins manage. */
+  /** Zones whose admins manage the channel; null for a shared channel, which global admins manage. */
   zones: z.array(z.string()).nullable(),
-  /** A zone admin chose its destination: it carries no sign-in links until a global admin sets `zones`. */
+  /**
+   * True if a zone admin chose the destination. The channel sends no sign-in links until a global admin sets `zones`.
+   */
   needs_review: z.boolean(),
-  /** Present when it is shared with zones that the caller does not hold. */
+  /** Present if the channel is shared with zones outside the caller's. */
   read_only: z.literal(true).optional(),
   /** Present when the receiver also reports success for messages that it drops, so a person must confirm a test. */
   unconfirmed: z.literal(true).optional(),
-  /** Host of the mail server or the receiver, for people; of push how many browsers and apps it reaches. */
+  /** Display text: the host of the SMTP server or receiver or, for push, the number of subscribed devices. */
   where: z.string(),
   disabled: z.boolean(),
-  /** `untried` until something was told by it. */
+  /** `untried` until the first delivery; `well` means healthy. */
   state: z.enum(['untried', 'well', 'failing', 'disabled']),
-  failing_since: momentSchema.nullable(),
-  /** Why nothing arrives, in words for people. */
+  failing_since: timestampSchema.nullable(),
+  /** Human-readable reason why deliveries fail. */
   failure: z.string().nullable(),
-  last: z.object({ at: momentSchema, failure: z.string().nullable() }).nullable(),
-  /** Whether each of the last 24 attempts went well, the oldest first. */
+  last: z.object({ at: timestampSchema, failure: z.string().nullable() }).nullable(),
+  /** Success of each of the last 24 attempts, oldest first. */
   recent: z.array(z.boolean()),
-  /** Half of what it told lately was handed over within this time, from the moment when it was due. */
+  /** Median delay of recent deliveries, from due time to hand-over. */
   half_within_s: z.number().nullable(),
-  /** What it is set to; of secrets and addresses whether there are any. */
+  /** Channel settings. Secrets and addresses are reported only as present or absent. */
   settings: z.object({
     host: z.string().optional(),
     port: z.int().optional(),
     security: z.enum(['tls', 'starttls', 'none']).optional(),
     user: z.string().nullable().optional(),
     from: z.string().optional(),
-    /** Addresses that it always writes to. */
+    /** Number of fixed recipients. */
     recipients: z.int().optional(),
-    preset: z.enum(PRESETS).optional(),
+    preset: z.enum(WEBHOOK_PRESETS).optional(),
     /** Fixed recipients; only for admins who manage the channel. */
     to: z.array(z.string()).optional(),
     contact: z.string().optional(),
-    /** Of web push, for `pushManager.subscribe`. */
+    /** VAPID public key of a push channel, for `pushManager.subscribe`. */
     public_key: z.string().optional(),
     has_password: z.boolean().optional(),
     has_token: z.boolean().optional(),
@@ -60,7 +62,7 @@ export const channelSchema = z.object({
     account_sid: z.string().optional(),
     retry_s: z.int().optional(),
     expire_s: z.int().optional(),
-    /** Absent while the default of its type applies. */
+    /** Absent if the channel type's default applies. */
     concurrency: z.int().optional(),
     rate_per_minute: z.int().optional(),
   }),
@@ -68,27 +70,29 @@ export const channelSchema = z.object({
 export type Channel = z.infer<typeof channelSchema>;
 export const channelsSchema = pageOf(channelSchema);
 
-/** `POST /v1/channels`, and `POST /v1/channels/{id}/secret`: what a webhook is signed with is told this once. */
+/**
+ * Response of `POST /v1/channels` and `POST /v1/channels/{id}/secret`. The webhook signing secret is shown only once.
+ */
 export const newChannelReplySchema = z.object({ channel: channelSchema, secret: z.string().nullable() });
 export const addChannelSchema = newChannelSchema;
 
-/** `POST /v1/channels/{id}/test`: `GET /v1/deliveries/{id}` says what became of it. */
-export const triedChannelSchema = z.object({ delivery: z.string() });
+/** Response of `POST /v1/channels/{id}/test`. Poll `GET /v1/deliveries/{id}` for the result. */
+export const channelTestSchema = z.object({ delivery: z.string() });
 
 /** `POST /v1/recoveries` */
 export const recoverySchema = z.strictObject({ email: emailSchema });
 
-/** `GET /v1/me/push`: keys to subscribe with, and the browsers and apps that are subscribed. */
+/** Response of `GET /v1/me/push`: the push channels' public keys and the user's subscribed devices. */
 export const ownPushSchema = z.object({
-  channels: z.array(namedSchema.extend({ public_key: z.string() })),
-  devices: z.array(z.object({ id: z.string(), label: z.string(), created_at: momentSchema })),
+  channels: z.array(namedRefSchema.extend({ public_key: z.string() })),
+  devices: z.array(z.object({ id: z.string(), label: z.string(), created_at: timestampSchema })),
 });
 export type OwnPush = z.infer<typeof ownPushSchema>;
 
 export const addedPushSchema = z.object({ id: z.string() });
 
 export const rotateSecretSchema = z.strictObject({
-  /** How long what is sent is signed with the old one too. */
+  /** How long requests are also signed with the old secret. */
   overlap_s: z.int().min(0).max(2_592_000).default(86_400),
 });
 
@@ -96,11 +100,11 @@ export const listedRouteSchema = routeSchema.extend({
   id: z.string(),
   version: z.int(),
   disabled: z.boolean(),
-  /** Alerts of the last 30 days that it has told, or would have. */
+  /** Number of alerts in the last 30 days that match the route. */
   alerts: z.int(),
-  /** Handles of those who have stopped its mails. */
+  /** Usernames of the people who unsubscribed from the route's emails. */
   without_mails: z.array(z.string()),
-  /** Present when it is shared with zones that the caller does not hold. */
+  /** Present if the route also covers zones outside the caller's. */
   read_only: z.literal(true).optional(),
 });
 /** Present if the route would reach nobody, or names a rule that does not exist. */
@@ -112,7 +116,7 @@ export const routesSchema = pageOf(listedRouteSchema);
 /** `PATCH /v1/routes/{id}` */
 export const changeRouteSchema = z.strictObject({ route: routeSchema.optional(), disabled: z.boolean().optional() });
 
-/** `POST /v1/routes/preview`: what a route would have told in the last 30 days. */
+/** Response of `POST /v1/routes/preview`: how many alerts the route would have matched in the last 30 days. */
 export const routePreviewSchema = z.object({ alerts: z.int(), days: z.int(), ...routeWarnings });
 
 export const deliveryStateSchema = z.enum(['waiting', 'delivered', 'failed', 'skipped']);
@@ -130,7 +134,7 @@ export const deliveryPurposeSchema = z.enum([
 export type DeliveryPurpose = z.infer<typeof deliveryPurposeSchema>;
 
 export const deliverySchema = z.object({
-  /** `webhook-id`, or the first part of a `Message-ID`. */
+  /** Equals the `webhook-id` header, or the first part of an email's `Message-ID`. */
   id: z.string(),
   purpose: deliveryPurposeSchema,
   alert: z
@@ -144,19 +148,19 @@ export const deliverySchema = z.object({
     })
     .nullable(),
   route: z.string().nullable(),
-  channel: namedSchema.extend({ kind: channelKindSchema }),
-  /** Name of somebody; null for a channel that has its own recipients. */
+  channel: namedRefSchema.extend({ kind: channelKindSchema }),
+  /** Null for a channel with fixed recipients. */
   recipient: z.object({ handle: z.string(), name: z.string() }).nullable(),
   /** Opaque; equal for all messages about one alert to one person, subscriber or channel with its own recipients. */
   recipient_key: z.string(),
   state: deliveryStateSchema,
-  /** Why it has not arrived so far, or was not sent. */
+  /** Why the delivery has not succeeded yet, or was skipped. */
   reason: z.string().nullable(),
-  attempts: z.array(z.object({ at: momentSchema, took_ms: z.int(), failure: z.string().nullable() })),
-  created_at: momentSchema,
-  /** Of the next attempt, while it waits. */
-  due_at: momentSchema.nullable(),
-  done_at: momentSchema.nullable(),
+  attempts: z.array(z.object({ at: timestampSchema, took_ms: z.int(), failure: z.string().nullable() })),
+  created_at: timestampSchema,
+  /** Time of the next attempt of a waiting delivery. */
+  due_at: timestampSchema.nullable(),
+  done_at: timestampSchema.nullable(),
 });
 export type Delivery = z.infer<typeof deliverySchema>;
 export const deliveriesSchema = pageOf(deliverySchema);

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 
 /**
- * `POST /v1/packs`: what a phone has signed that measures in the page of a browser, which can reach this origin alone. The envelope is a JWS
- * as in section 2a of docs/protocol.md.
+ * Body of `POST /v1/packs`: a signed message from a phone that measures in the browser, which can reach only this
+ * origin. The envelope is a JWS; see section 2a of docs/protocol.md.
  */
 export const sendPackSchema = z.strictObject({
   api_key: z.string().max(100),
@@ -12,9 +12,9 @@ export const sendPackSchema = z.strictObject({
     .regex(/^[\w-]+\.[\w-]+\.[\w-]+$/, 'must be a JWS in compact serialisation'),
 });
 
-/** What ingest has answered: readings that are in the log, or the problem. */
-export const sentPackSchema = z.object({
+/** Ingest's response: the number of accepted readings, or the rejection. */
+export const packResultSchema = z.object({
   accepted: z.int(),
   refused: z.object({ status: z.int(), code: z.string(), detail: z.string() }).nullable(),
 });
-export type SentPack = z.infer<typeof sentPackSchema>;
+export type PackResult = z.infer<typeof packResultSchema>;

@@ -1,26 +1,26 @@
 import { z } from 'zod';
 import { demoStateSchema } from './demo.ts';
-import { provedLinkSchema } from './proof.ts';
-import { momentSchema, namedSchema } from './parts.ts';
+import { pipelineStageSchema } from './probe.ts';
+import { timestampSchema, namedRefSchema } from './common.ts';
 
-/** `GET /v1/platform`: how all is, for the frame of each page and the first one. */
+/** Response of `GET /v1/platform`: the status shown in the console's header and overview. */
 export const platformSchema = z.object({
-  now: momentSchema,
+  now: timestampSchema,
   devices: z.object({
-    /** Those that are not retired. */
+    /** Number of devices, excluding retired ones. */
     total: z.int(),
     online: z.int(),
     late: z.int(),
     silent: z.int(),
     disabled: z.int(),
   }),
-  /** False while zones limit nobody, because subscribers need no token. */
+  /** False if the alert stream is unauthenticated, so that zone limits do not apply to it. */
   alerts_need_token: z.boolean(),
-  /** Simulated devices that this platform runs itself; null where there are none. */
+  /** The demo's simulated devices; null if the demo is not running. */
   demo: z
     .object({
       devices: z.int(),
-      next_quake_at: momentSchema.nullable(),
+      next_quake_at: timestampSchema.nullable(),
     })
     .nullable(),
   /** For global admins, who can remove the demo; absent if it was never installed. */
@@ -28,68 +28,68 @@ export const platformSchema = z.object({
 });
 export type Platform = z.infer<typeof platformSchema>;
 
-/** `POST /v1/demo/quakes` shakes the simulated devices now. */
-export const demoQuakeSchema = z.object({ begins_at: momentSchema });
+/** Response of `POST /v1/demo/quakes`, which starts a simulated earthquake. */
+export const demoQuakeSchema = z.object({ begins_at: timestampSchema });
 
-const trouble = { since: momentSchema.nullable() };
-/** What is broken and needs somebody. */
-export const troubleSchema = z.discriminatedUnion('kind', [
+const problemFields = { since: timestampSchema.nullable() };
+/** A health problem that needs an operator's attention. */
+export const platformProblemSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('silent-devices'),
-    ...trouble,
-    /** Null for devices that are in none. */
-    zone: namedSchema.nullable(),
-    /** Some of them. */
-    devices: z.array(namedSchema),
+    ...problemFields,
+    /** Null for devices outside all zones. */
+    zone: namedRefSchema.nullable(),
+    /** A sample of the offline devices. */
+    devices: z.array(namedRefSchema),
     silent: z.int(),
-    /** In the zone, those that are disabled left out. */
+    /** Number of enabled devices in the zone. */
     total: z.int(),
-    /** By how much later an earthquake there is noticed; null where nobody can tell. */
+    /** Additional detection delay for an earthquake in the zone; null if unknown. */
     delay_s: z.number().nullable(),
-    /** Too few devices are left there for any quorum: none is noticed. */
+    /** True if too few stations remain in the zone to detect an earthquake. */
     unnoticed: z.boolean(),
   }),
   z.object({
     kind: z.literal('clocks-off'),
-    ...trouble,
-    devices: z.array(namedSchema.extend({ behind_ms: z.number() })),
+    ...problemFields,
+    devices: z.array(namedRefSchema.extend({ behind_ms: z.number() })),
     total: z.int(),
-    /** What they send is refused. */
+    /** True if ingest rejects the devices' messages because of their clocks. */
     refused: z.boolean(),
   }),
   z.object({
-    /** Storing or detection is behind. */
+    /** Storage or detection is lagging. */
     kind: z.literal('behind'),
-    ...trouble,
+    ...problemFields,
     part: z.enum(['storing', 'detection']),
     by_s: z.number(),
   }),
   z.object({
-    /** Nobody is reached by it. */
+    /** A notification channel fails to deliver. */
     kind: z.literal('channel-fails'),
-    ...trouble,
-    channel: namedSchema,
-    /** Why, in words for people. */
+    ...problemFields,
+    channel: namedRefSchema,
+    /** Human-readable failure reason. */
     failure: z.string(),
   }),
   z.object({
-    /** A part of the way from a reading to a person does not work. */
+    /** A stage of the pipeline from reading to notification is down. */
     kind: z.literal('way-broken'),
-    ...trouble,
-    link: provedLinkSchema,
+    ...problemFields,
+    link: pipelineStageSchema,
     failure: z.string(),
   }),
   z.object({
     /** Any other problem of `GET /v1/health`. */
     kind: z.literal('other'),
-    ...trouble,
+    ...problemFields,
     code: z.string(),
     title: z.string(),
     cause: z.string(),
     fix: z.string(),
   }),
 ]);
-export type Trouble = z.infer<typeof troubleSchema>;
+export type PlatformProblem = z.infer<typeof platformProblemSchema>;
 
-/** `GET /v1/troubles`: the worst first. Clients pass over kinds that they do not know. */
-export const troublesSchema = z.object({ items: z.array(troubleSchema) });
+/** Response of `GET /v1/troubles`, worst first. Clients must ignore unknown kinds. */
+export const platformProblemsSchema = z.object({ items: z.array(platformProblemSchema) });

@@ -1,83 +1,83 @@
 import { z } from 'zod';
-import { momentSchema, pageOf, pageQuerySchema } from './parts.ts';
+import { timestampSchema, pageOf, pageQuerySchema } from './common.ts';
 
-/** `/v1/security`, `/v1/requests`, `/v1/security-events` and `/v1/blocks`: who comes, what they try, and whom the API refuses. */
+/** `/v1/security`, `/v1/requests`, `/v1/security-events` and `/v1/blocks`: API traffic, anomalies and blocks. */
 
-const countrySchema = z.string().regex(/^[A-Z]{2}$/, 'is no country in two letters, such as MX');
+const countrySchema = z.string().regex(/^[A-Z]{2}$/, 'must be a two-letter country code, such as MX');
 /** `operator:<handle>` or `token:<id>`. */
-const whoSchema = z.string().max(100);
+const principalSchema = z.string().max(100);
 
 /** `GET /v1/requests` */
 export const requestQuerySchema = pageQuerySchema.extend({
-  /** An address, or a network such as 192.0.2.0/24. */
+  /** An IP address, or a network such as 192.0.2.0/24. */
   address: z.string().max(50).optional(),
-  who: whoSchema.optional(),
-  /** A pattern such as `/v1/devices/:id`, or `none` for addresses that are none of ours. */
+  who: principalSchema.optional(),
+  /** A route pattern such as `/v1/devices/:id`, or `none` for requests that matched no route. */
   route: z.string().max(200).optional(),
   country: countrySchema.optional(),
-  /** Those alone that were refused, or where somebody could not sign in. */
-  only: z.enum(['refused', 'failed-sign-ins'], 'is refused or failed-sign-ins').optional(),
-  from: momentSchema.optional(),
-  to: momentSchema.optional(),
+  /** Only rejected requests, or only failed sign-ins. */
+  only: z.enum(['refused', 'failed-sign-ins'], 'must be refused or failed-sign-ins').optional(),
+  from: timestampSchema.optional(),
+  to: timestampSchema.optional(),
 });
 export const requestExportQuerySchema = requestQuerySchema.omit({ limit: true, after: true });
-export type RequestChoice = z.output<typeof requestExportQuerySchema>;
+export type RequestLogFilter = z.output<typeof requestExportQuerySchema>;
 
 export const loggedRequestSchema = z.object({
-  at: momentSchema,
+  at: timestampSchema,
   address: z.string().nullable(),
   country: z.string().nullable(),
   city: z.string().nullable(),
   who: z.string().nullable(),
   method: z.string(),
-  /** A pattern; null for an address that is none of ours. */
+  /** Route pattern; null if the request matched no route. */
   route: z.string().nullable(),
-  /** What somebody was looking for who tries weak spots of other programs. */
+  /** The well-known vulnerable path that a scanner requested. */
   probe: z.string().nullable(),
   status: z.int(),
-  /** How many were alike within a second. */
+  /** Number of identical requests within one second. */
   times: z.int(),
-  /** The account whose password or code was wrong; empty for one that there is not. */
+  /** The account of a failed sign-in; empty if the account does not exist. */
   tried: z.string().nullable(),
 });
 export type LoggedRequest = z.infer<typeof loggedRequestSchema>;
 export const loggedRequestsSchema = pageOf(loggedRequestSchema);
 
 /** `POST /v1/blocks` */
-export const newVisitorBlockSchema = z.strictObject({
-  /** An address, a network, or a country in two letters. */
+export const newClientBlockSchema = z.strictObject({
+  /** An IP address, a network, or a two-letter country code. */
   whom: z.string().min(2).max(50),
   reason: z
     .string()
-    .regex(/^\P{Cc}{0,200}$/u, 'is one line of at most 200 characters')
+    .regex(/^\P{Cc}{0,200}$/u, 'must be one line of at most 200 characters')
     .nullable()
     .default(null),
-  /** Seconds; null until it is ended. */
+  /** Duration in seconds; null blocks indefinitely. */
   for_s: z.number().positive('must be more than 0').max(3.2e9).nullable().default(null),
 });
-export type NewVisitorBlock = z.output<typeof newVisitorBlockSchema>;
+export type NewClientBlock = z.output<typeof newClientBlockSchema>;
 
-export const visitorBlockSchema = z.object({
+export const clientBlockSchema = z.object({
   id: z.uuid(),
   address: z.string().nullable(),
   country: z.string().nullable(),
-  /** The one account or token at the address that is refused; null for the whole of it. */
+  /** The account or token that is blocked at the address; null if the entire address is blocked. */
   who: z.string().nullable(),
-  /** A kind of anomaly, or what an operator has written. */
+  /** The anomaly kind, or the operator's text. */
   reason: z.string().nullable(),
   made_by: z.string(),
-  created_at: momentSchema,
-  /** Null for one without an end. */
-  expires_at: momentSchema.nullable(),
+  created_at: timestampSchema,
+  /** Null for an indefinite block. */
+  expires_at: timestampSchema.nullable(),
 });
-export type VisitorBlock = z.infer<typeof visitorBlockSchema>;
-export const visitorBlocksSchema = z.object({ items: z.array(visitorBlockSchema) });
+export type ClientBlock = z.infer<typeof clientBlockSchema>;
+export const clientBlocksSchema = z.object({ items: z.array(clientBlockSchema) });
 
 /** `GET /v1/security-events` */
 export const securityEventQuerySchema = pageQuerySchema.extend({
   kind: z
     .string()
-    .regex(/^[a-z-]{1,40}$/, 'is no kind of event')
+    .regex(/^[a-z-]{1,40}$/, 'is not an event kind')
     .optional(),
   address: z.string().max(50).optional(),
   device: z.string().max(128).optional(),
@@ -85,7 +85,7 @@ export const securityEventQuerySchema = pageQuerySchema.extend({
 export const listedEventSchema = z.object({
   id: z.uuid(),
   kind: z.string(),
-  at: momentSchema,
+  at: timestampSchema,
   device: z.string().nullable(),
   address: z.string().nullable(),
   who: z.string().nullable(),
@@ -103,15 +103,15 @@ export const openSessionSchema = z.object({
   address: z.string().nullable(),
   country: z.string().nullable(),
   city: z.string().nullable(),
-  created_at: momentSchema,
-  used_at: momentSchema,
+  created_at: timestampSchema,
+  used_at: timestampSchema,
 });
 export type OpenSession = z.infer<typeof openSessionSchema>;
 export const openSessionsSchema = z.object({ items: z.array(openSessionSchema) });
 /** `DELETE /v1/accounts/{handle}/sessions` */
 export const endedSessionsSchema = z.object({ ended: z.int() });
 
-/** Something that an admin may want to know of, of the last 24 hours. */
+/** Suspicious API activity of the last 24 hours. */
 export const anomalySchema = z.object({
   kind: z.enum([
     'new-country',
@@ -122,59 +122,59 @@ export const anomalySchema = z.object({
     'unknown-pages',
     'session-stolen',
   ]),
-  at: momentSchema,
+  at: timestampSchema,
   address: z.string().nullable(),
-  /** An account or a token that it is about. */
+  /** The account or API token concerned. */
   who: z.string().nullable(),
-  /** What people call the token. */
+  /** Name of the API token. */
   name: z.string().nullable(),
-  /** How many refused requests, wrong passwords or pages. */
+  /** Number of rejected requests, wrong passwords or unknown paths. */
   count: z.int().nullable(),
-  /** Of a sign-in from a new one, and where the account was used from before. */
+  /** For `new-country`: the new country. `before` lists the account's earlier countries. */
   country: z.string().nullable(),
   before: z.array(z.string()),
-  /** Accounts whose password was wrong; weak spots that were looked for. */
+  /** Accounts with failed sign-ins, or vulnerable paths that were scanned. */
   tried: z.array(z.string()),
-  /** Whether whoever it was is refused now, or was. */
+  /** Whether the client was blocked. */
   stopped: z.boolean(),
 });
 export type Anomaly = z.infer<typeof anomalySchema>;
 
-export const visitorSchema = z.object({
+export const clientTrafficSchema = z.object({
   address: z.string(),
   country: z.string().nullable(),
   city: z.string().nullable(),
-  /** Who has signed in there, at most five, and how many they are. */
+  /** Up to five users who signed in from the address; `people_count` has the total. */
   people: z.array(z.string()),
   people_count: z.int(),
-  /** Accounts whose password was wrong there, at most five. */
+  /** Up to five accounts with failed sign-ins from the address. */
   tried: z.array(z.string()),
   requests: z.int(),
   refused: z.int(),
-  block: visitorBlockSchema.nullable(),
+  block: clientBlockSchema.nullable(),
 });
-export type Visitor = z.infer<typeof visitorSchema>;
+export type ClientTraffic = z.infer<typeof clientTrafficSchema>;
 
-/** Whether the audit is whole, as of the last hour. */
-export const auditProofSchema = z.object({
+/** Result of the hourly integrity check of the audit log. */
+export const auditIntegritySchema = z.object({
   entries: z.int(),
-  proved_at: momentSchema,
-  /** The first entry that was altered, taken out or put in. */
+  proved_at: timestampSchema,
+  /** The first entry that was altered, removed or inserted. */
   broken: z.object({ seq: z.int(), reason: z.string() }).nullable(),
 });
-export type AuditProof = z.infer<typeof auditProofSchema>;
+export type AuditIntegrity = z.infer<typeof auditIntegritySchema>;
 
-/** `GET /v1/security`: the last 24 hours at a glance. */
-export const securitySchema = z.object({
-  now: momentSchema,
-  /** The newest first. */
+/** Response of `GET /v1/security`: a summary of the last 24 hours. */
+export const securitySummarySchema = z.object({
+  now: timestampSchema,
+  /** Newest first. */
   anomalies: z.array(anomalySchema),
-  hours: z.array(z.object({ from: momentSchema, answered: z.int(), refused: z.int() })),
-  /** Those who were refused most often, and then those who came most. */
-  visitors: z.array(visitorSchema),
-  /** Whether a file says where addresses are. */
+  hours: z.array(z.object({ from: timestampSchema, answered: z.int(), refused: z.int() })),
+  /** Client addresses, sorted by rejected requests and then by total requests. */
+  visitors: z.array(clientTrafficSchema),
+  /** Whether a GeoIP database is configured. */
   knows_countries: z.boolean(),
-  /** Null before it was looked at for the first time. */
-  audit: auditProofSchema.nullable(),
+  /** Null before the first integrity check. */
+  audit: auditIntegritySchema.nullable(),
 });
-export type Security = z.infer<typeof securitySchema>;
+export type SecuritySummary = z.infer<typeof securitySummarySchema>;

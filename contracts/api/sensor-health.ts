@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { MEASURED_PROBLEMS } from '../../core/sensor-health/sensor-problems.ts';
 import { SKIP_REASONS } from '../../core/sensor-health/skipped-readings.ts';
-import { momentSchema } from './parts.ts';
+import { timestampSchema } from './common.ts';
 
 const explained = { cause: z.string(), fix: z.string() };
 const skip = { rule: z.string(), reason: z.enum(SKIP_REASONS), metric: z.string() };
@@ -12,9 +12,9 @@ export const sensorProblemSchema = z.union([
     /** Seconds for `overdue`, `stuck` and `clock`, Hz for `low_rate`, percent for `gaps`, degrees for `tilt`, otherwise m/s². */
     value: z.number(),
     limit: z.number().optional(),
-    /** Of `overdue`. */
+    /** The metric of an `overdue` problem. */
     metric: z.string().optional(),
-    /** Of `overdue`: false if the sensor may be sending only changes. */
+    /** For `overdue`: false if the sensor may be sending only changes. */
     periodic: z.boolean().optional(),
     ...explained,
   }),
@@ -22,26 +22,26 @@ export const sensorProblemSchema = z.union([
 ]);
 export type SensorProblemView = z.infer<typeof sensorProblemSchema>;
 
-/** As of the last message of the device. */
+/** Sensor health as of the device's last message. */
 export const sensorHealthSchema = z.object({
-  measured_at: momentSchema,
+  measured_at: timestampSchema,
   /** Null unless the device sends `acc_x`, `acc_y` or `acc_z`. */
   accelerometer: z
     .object({
       /** RMS of the quietest 10 s in the last 10 to 20 minutes. */
       noise_m_s2: z.number(),
       sample_rate_hz: z.number(),
-      /** In the last 10 to 20 minutes. */
+      /** Number of sampling gaps in the last 10 to 20 minutes. */
       gaps: z.int(),
       /** Magnitude at rest: gravity, or about 0 where the firmware removes it. */
       at_rest_m_s2: z.number().nullable(),
-      /** Against its mounting; null without gravity. */
+      /** Tilt relative to the mounting orientation; null if the firmware removes gravity. */
       tilt_degrees: z.number().nullable(),
     })
     .nullable(),
-  /** Over the last three messages or 30 s, network delay included; negative when the clock is ahead. */
+  /** Clock offset over the last three messages or 30 s, including network latency; negative if the clock is ahead. */
   clock_behind_ms: z.number().nullable(),
   /** Readings that were stored but not evaluated, by rule and reason; the most recent first. */
-  skipped: z.array(z.object({ ...skip, count: z.int(), last_at: momentSchema, ...explained })),
+  skipped: z.array(z.object({ ...skip, count: z.int(), last_at: timestampSchema, ...explained })),
 });
 export type SensorHealth = z.infer<typeof sensorHealthSchema>;

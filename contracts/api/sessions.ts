@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { emailSchema, handleSchema } from '../operations/account.ts';
-import { lineSchema, momentSchema, namedSchema, pageOf } from './parts.ts';
+import { emailSchema, usernameSchema } from '../operations/account.ts';
+import { singleLineSchema, timestampSchema, namedRefSchema, pageOf } from './common.ts';
 
 /** `/v1/sessions`, `/v1/me` and `/v1/accounts`. */
 
@@ -10,17 +10,17 @@ export type Role = z.infer<typeof roleSchema>;
 const password = z.string().min(1).max(1000);
 
 /**
- * A browser gets its refresh token in a cookie that scripts cannot read, and beside it a `secret` for localStorage: browsers
- * send cookies of one port to all ports of a host, so that a cookie alone must not authorise anything.
+ * A browser gets its refresh token in an HttpOnly cookie, plus a `secret` for localStorage. Browsers send cookies to
+ * every port of a host, so the cookie alone must not authorise anything.
  */
 const clientKind = z.enum(['browser', 'script']).default('script');
 
 /** `POST /v1/sessions` */
 export const signInSchema = z.discriminatedUnion('method', [
   z.strictObject({ method: z.literal('password'), client: clientKind, email: z.string().min(1).max(320), password }),
-  /** The code of a link that works once, `/#welcome=<code>`. */
+  /** Sign-in with the code of a one-time link, `/#welcome=<code>`. */
   z.strictObject({ method: z.literal('link'), client: clientKind, code: z.string().min(1).max(200) }),
-  /** After `second-factor-needed`, with its `challenge`: a code of the authenticator, or a recovery code. */
+  /** Second step after `second-factor-needed`: its `challenge` and a TOTP or recovery code. */
   z.strictObject({
     method: z.literal('code'),
     client: clientKind,
@@ -30,55 +30,57 @@ export const signInSchema = z.discriminatedUnion('method', [
 ]);
 export type SignIn = z.input<typeof signInSchema>;
 
-/** `POST /v1/sessions/refresh`: from a browser with its cookie. */
+/** Body of `POST /v1/sessions/refresh`. A browser sends its `secret` along with the cookie. */
 export const refreshSchema = z.union([
   z.strictObject({ secret: z.string().min(1).max(200) }),
   z.strictObject({ refresh_token: z.string().min(1).max(200) }),
 ]);
 export type Refresh = z.input<typeof refreshSchema>;
 
-/** Answer to both. */
+/** Response of a sign-in or refresh. */
 export const sessionSchema = z.object({
   /** `Authorization: Bearer <token>` */
   access_token: z.string(),
-  /** Counts from the answer, because clocks of browsers may be wrong. */
+  /** Relative lifetime, because the client's clock may be wrong. */
   expires_in_s: z.number(),
-  /** Of a browser. */
+  /** Only for browser clients. */
   secret: z.string().optional(),
-  /** Of a script. */
+  /** Only for script clients. */
   refresh_token: z.string().optional(),
 });
 export type Session = z.infer<typeof sessionSchema>;
 
-/** `POST /v1/sessions/alerts-token`: good for a minute, as the subprotocol `bearer.<token>` of `/ws/alerts`. */
+/**
+ * Response of `POST /v1/sessions/alerts-token`. Valid for a minute as the subprotocol `bearer.<token>` of `/ws/alerts`.
+ */
 export const alertsTokenSchema = z.object({ token: z.string(), expires_in_s: z.number() });
 
-/** `GET /v1/accounts/{id}`; lists have these too. */
+/** Response of `GET /v1/accounts/{id}`, and an item of the account list. */
 export const accountSchema = z.object({
   id: z.string(),
-  /** What others see of them: alerts say `operator:<handle>`. */
+  /** Public username. Alerts refer to it as `operator:<handle>`. */
   handle: z.string(),
   name: z.string(),
-  /** Null for whoever asks and is neither an admin nor the account itself. */
+  /** Null unless the caller is an admin or the account's owner. */
   email: z.string().nullable(),
   /** Entered by the user and not yet confirmed; it receives only the confirmation link. */
   pending_email: z.string().nullable(),
   role: roleSchema,
-  /** Null for all; empty for none. */
-  zones: z.array(namedSchema).nullable(),
+  /** Null grants all zones; an empty list grants none. */
+  zones: z.array(namedRefSchema).nullable(),
   disabled: z.boolean(),
-  /** Whether signing in asks for a code too. */
+  /** Whether two-factor authentication is enabled. */
   has_second_factor: z.boolean(),
   /** Whether a single sign-on identity is linked. */
   has_sso: z.boolean(),
-  created_at: momentSchema,
-  last_seen_at: momentSchema.nullable(),
+  created_at: timestampSchema,
+  last_seen_at: timestampSchema.nullable(),
 });
 export type Account = z.infer<typeof accountSchema>;
 export const accountsSchema = pageOf(accountSchema);
 
-/** A code that signs in once, by `/#welcome=<code>` of the console or `POST /v1/sessions`. */
-export const signInLinkSchema = z.object({ handle: z.string(), code: z.string(), expires_at: momentSchema });
+/** A one-time sign-in code, for the console's `/#welcome=<code>` or `POST /v1/sessions`. */
+export const signInLinkSchema = z.object({ handle: z.string(), code: z.string(), expires_at: timestampSchema });
 
 /** `GET /v1/me` */
 export const meSchema = accountSchema.extend({
@@ -87,34 +89,34 @@ export const meSchema = accountSchema.extend({
   reauthentication: z.enum(['none', 'password', 'sign-in']),
   /** The session has just been opened by a password reset link, and no password has been set since. */
   is_resetting_password: z.boolean(),
-  /** Of the console; null for that of the browser. */
+  /** Console language; null follows the browser. */
   language: z.enum(['en', 'es']).nullable(),
 });
 export type Me = z.infer<typeof meSchema>;
 
-/** `PATCH /v1/me`: what is left out stays as it is. */
+/** Body of `PATCH /v1/me`. Omitted fields stay unchanged. */
 export const changeMeSchema = z.strictObject({
-  name: lineSchema(100).optional(),
+  name: singleLineSchema(100).optional(),
   language: meSchema.shape.language.optional(),
 });
 
-/** `POST /v1/me/second-factor`: for an authenticator; it counts after `PUT` with a first code. */
-export const factorSecretSchema = z.object({ secret: z.string(), uri: z.string() });
+/** Response of `POST /v1/me/second-factor`: the TOTP secret. It becomes active after `PUT` with a valid code. */
+export const totpSecretSchema = z.object({ secret: z.string(), uri: z.string() });
 /** `PUT` and `DELETE /v1/me/second-factor`, and `POST /v1/me/recovery-codes`. */
-export const codeSchema = z.strictObject({ code: z.string().min(1).max(50) });
-/** Each signs in once in place of a code; shown only here. */
+export const twoFactorCodeSchema = z.strictObject({ code: z.string().min(1).max(50) });
+/** Single-use replacements for a TOTP code. Shown only once. */
 export const recoveryCodesSchema = z.object({ recovery_codes: z.array(z.string()) });
 
-/** `GET /v1/sessions`: one's own, the one that was used last first. */
+/** Response of `GET /v1/sessions`: the caller's sessions, most recently used first. */
 export const sessionsSchema = z.object({
   items: z.array(
     z.object({
       id: z.string(),
       client: z.enum(['browser', 'script']),
       address: z.string().nullable(),
-      created_at: momentSchema,
-      used_at: momentSchema,
-      /** The one that asks. */
+      created_at: timestampSchema,
+      used_at: timestampSchema,
+      /** True for the session that made this request. */
       is_current: z.boolean(),
     }),
   ),
@@ -123,33 +125,33 @@ export const sessionsSchema = z.object({
 /** `POST /v1/invitations` */
 export const addInvitationSchema = z.strictObject({
   role: roleSchema.default('viewer'),
-  /** Null for everywhere, empty for nowhere. */
+  /** Null grants all zones; an empty list grants none. */
   zones: z.array(z.string()).max(1000).nullable().default([]),
 });
 export const invitationSchema = z.object({
   id: z.string(),
   role: roleSchema,
-  zones: z.array(namedSchema).nullable(),
-  /** Handle of who has invited. */
+  zones: z.array(namedRefSchema).nullable(),
+  /** Who created the invitation: a username or an API token. */
   by: z.string(),
-  created_at: momentSchema,
-  expires_at: momentSchema,
+  created_at: timestampSchema,
+  expires_at: timestampSchema,
 });
 export type Invitation = z.infer<typeof invitationSchema>;
 export const invitationsSchema = pageOf(invitationSchema);
-/** The code stands behind `#join=` in the address of the console; shown only here. */
+/** The code belongs after `#join=` in the console URL. Shown only once. */
 export const addedInvitationSchema = z.object({ invitation: invitationSchema, code: z.string() });
 
-/** `POST /v1/accounts/join`: whoever was invited, or anybody where everybody may sign up, makes an account and is signed in. */
+/** Body of `POST /v1/accounts/join`, which creates an account by invitation or open sign-up and signs in. */
 export const joinSchema = z.strictObject({
   client: clientKind,
-  /** Of an invitation; left out to sign up. */
+  /** Invitation code; omitted for open sign-up. */
   code: z.string().min(1).max(200).optional(),
-  handle: handleSchema,
-  name: lineSchema(100).optional(),
-  /** Pending until it is confirmed. */
+  handle: usernameSchema,
+  name: singleLineSchema(100).optional(),
+  /** The address stays pending until it is confirmed. */
   email: emailSchema.optional(),
-  password: z.string().min(12, '12 characters at least').max(1000),
+  password: z.string().min(12, 'must have at least 12 characters').max(1000),
 });
 
 /** `POST /v1/accounts/join/preview`: the code is in the body, so that it stays out of logs. */
@@ -164,13 +166,13 @@ export const ssoRedirectSchema = z.object({ url: z.string() });
 
 export type Join = z.input<typeof joinSchema>;
 
-/** `GET /v1/sessions/ways`, for whoever has not signed in. */
-export const signInWaysSchema = z.object({
-  /** Whether anybody may make an account. */
+/** Response of `GET /v1/sessions/ways`: the available sign-in methods. Unauthenticated. */
+export const signInOptionsSchema = z.object({
+  /** Whether open sign-up is enabled. */
   sign_up: z.boolean(),
   /** Whether there is an email channel for `POST /v1/recoveries`. */
   password_reset: z.boolean(),
-  /** A provider of OpenID Connect, at `/v1/sessions/provider`. */
+  /** The OpenID Connect provider; sign-in starts at `/v1/sessions/provider`. */
   provider: z.object({ name: z.string() }).nullable(),
 });
 
@@ -191,5 +193,5 @@ export const confirmEmailSchema = z.strictObject({ code: z.string().min(1).max(2
 
 /** `PUT /v1/me/password` */
 export const changePasswordSchema = reauthenticationSchema.extend({
-  password: z.string().min(12, '12 characters at least').max(1000),
+  password: z.string().min(12, 'must have at least 12 characters').max(1000),
 });

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { severitySchema } from '../../core/alerts/alert.ts';
-import { momentSchema, namedSchema } from './parts.ts';
+import { timestampSchema, namedRefSchema } from './common.ts';
 
 /** `GET /v1/statistics` */
 export const statisticsQuerySchema = z
   .object({
-    from: momentSchema,
-    to: momentSchema,
-    /** IANA name: days are those of this zone, and may have 23 or 25 hours. */
+    from: timestampSchema,
+    to: timestampSchema,
+    /** IANA time zone that defines the day boundaries. A day may have 23 or 25 hours. */
     time_zone: z.string().max(64).default('UTC'),
     zone: z.string().optional(),
     device: z.string().optional(),
@@ -17,8 +17,8 @@ export const statisticsQuerySchema = z
 const countsBySeverity = z.partialRecord(severitySchema, z.int());
 
 export const statisticsSchema = z.object({
-  from: momentSchema,
-  to: momentSchema,
+  from: timestampSchema,
+  to: timestampSchema,
   time_zone: z.string(),
   now: z.object({
     devices: z.int(),
@@ -27,33 +27,33 @@ export const statisticsSchema = z.object({
     packs_per_s: z.number(),
   }),
   /**
-   * Part of the area in which something is noticed that several devices have to agree on, and within 10 s: see `GET /v1/blind-spots`.
-   * Null while no rule asks several devices, and for a single zone or device.
+   * Share of the area with detection coverage, overall and within 10 s; see `GET /v1/blind-spots`. Null without a
+   * quorum rule, or when filtering by zone or device.
    */
   noticed: z.object({ share: z.number().min(0).max(1), soon_share: z.number().min(0).max(1) }).nullable(),
   totals: z.object({
     readings: z.int(),
     packs: z.int(),
     refused: z.int(),
-    /** `Actual` ones alone, as everywhere here. */
+    /** Only alerts with status `Actual` are counted, here and in all other fields. */
     alerts: countsBySeverity,
   }),
-  /** Share of the time in which devices were heard; null without devices. */
+  /** Device uptime from 0 to 1; null if there are no devices. */
   availability: z.number().min(0).max(1).nullable(),
-  /** How long it took until somebody was on an alert. */
+  /** Time to acknowledge an alert. */
   acknowledged: z.object({ alerts: z.int(), median_s: z.number().nullable(), slowest_s: z.number().nullable() }),
-  /** How long it took until half of the messages about an alert had arrived; `alerts` has the newest 500 that somebody was told of. */
+  /** Median notification delay per alert. `alerts` lists the newest 500 alerts that had notifications. */
   told: z.object({
     median_s: z.number().nullable(),
     slowest_s: z.number().nullable(),
-    alerts: z.array(z.object({ at: momentSchema, half_s: z.number() })),
+    alerts: z.array(z.object({ at: timestampSchema, half_s: z.number() })),
   }),
-  /** Hours up to a week, days beyond; each from its own time to that of the next one. */
+  /** Bucket size: hours for ranges up to a week, otherwise days. Each bucket ends where the next begins. */
   step: z.enum(['hour', 'day']),
   steps: z.array(
     z.object({
-      from: momentSchema,
-      /** Devices that were heard, on average. */
+      from: timestampSchema,
+      /** Average number of online devices. */
       devices: z.number(),
       readings: z.int(),
       packs: z.int(),
@@ -61,24 +61,24 @@ export const statisticsSchema = z.object({
       alerts: countsBySeverity,
     }),
   ),
-  /** Most frequent first. */
+  /** Rejected messages by error code, most frequent first. */
   refusals: z.array(z.object({ code: z.string(), count: z.int() })),
-  /** `zone` is null for devices that are in none. */
+  /** Totals per zone. `zone` is null for devices outside all zones. */
   zones: z.array(
     z.object({
-      zone: namedSchema.nullable(),
+      zone: namedRefSchema.nullable(),
       devices: z.int(),
       availability: z.number().min(0).max(1).nullable(),
       alerts: z.int(),
       refused: z.int(),
     }),
   ),
-  /** What stands out, with the step in which it does; null where nothing does. */
+  /** Notable peaks and the bucket in which each occurred; null if there is none. */
   notes: z.object({
-    /** Devices that were missing when most were, and the zone of most of them. */
-    silent: z.object({ from: momentSchema, devices: z.int(), zone: namedSchema.nullable() }).nullable(),
-    /** Why most was refused when most was, and how many known devices had sent that. */
-    refused: z.object({ from: momentSchema, code: z.string(), devices: z.int() }).nullable(),
+    /** The peak number of offline devices, and the zone with most of them. */
+    silent: z.object({ from: timestampSchema, devices: z.int(), zone: namedRefSchema.nullable() }).nullable(),
+    /** The most frequent error code at the peak of rejections, and the number of known devices affected. */
+    refused: z.object({ from: timestampSchema, code: z.string(), devices: z.int() }).nullable(),
   }),
 });
 export type Statistics = z.infer<typeof statisticsSchema>;

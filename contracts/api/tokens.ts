@@ -1,25 +1,25 @@
 import { z } from 'zod';
-import { momentSchema, namedSchema, pageOf } from './parts.ts';
+import { timestampSchema, namedRefSchema, pageOf } from './common.ts';
 
-/** `/v1/tokens`: for programs, which send `Authorization: Bearer ta_…`. */
+/** `/v1/tokens`: API tokens, sent as `Authorization: Bearer ta_…`. */
 
 export const tokenSchema = z.object({
-  /** The beginning of the token, behind `ta_`: by it people find out which one a program has. */
+  /** The public part of the token after `ta_`, which identifies it. */
   id: z.string(),
   name: z.string(),
   scopes: z.array(z.string()),
-  /** Null for all that its account sees. */
-  zones: z.array(namedSchema).nullable(),
-  /** Handle of the account whose rights are its limit. */
+  /** Null for all zones of the owning account. */
+  zones: z.array(namedRefSchema).nullable(),
+  /** Username of the owning account, whose permissions limit the token. */
   account: z.string(),
-  created_at: momentSchema,
-  /** Null for one that does not end by itself. */
-  expires_at: momentSchema.nullable(),
-  /** To the minute. */
-  used_at: momentSchema.nullable(),
+  created_at: timestampSchema,
+  /** Null if the token never expires. */
+  expires_at: timestampSchema.nullable(),
+  /** Last use, with one-minute precision. */
+  used_at: timestampSchema.nullable(),
 });
 export type Token = z.infer<typeof tokenSchema>;
 export const tokensSchema = pageOf(tokenSchema);
 
-/** Answer to `POST /v1/tokens`: nobody can read the secret again. */
+/** Response of `POST /v1/tokens`. The secret is shown only once. */
 export const addedTokenSchema = z.object({ token: tokenSchema, secret: z.string() });

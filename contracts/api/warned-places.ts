@@ -1,7 +1,7 @@
 import type { ChosenPlace } from '../../core/places/choose-places.ts';
 import type { WarnedPlace } from './alerts.ts';
 
-/** Length of an alert's `places`. */
+/** Maximum length of an alert's `places`. */
 export const MAX_WARNED_PLACES = 8;
 
 export function toWarnedPlace({ id, name, position, kind, intensity, arrivalUs }: ChosenPlace): WarnedPlace {
@@ -10,7 +10,7 @@ export function toWarnedPlace({ id, name, position, kind, intensity, arrivalUs }
     name,
     position: { type: 'Point', coordinates: [position.lon, position.lat] },
     named: kind !== 'town',
-    // Rounding up could raise the class.
+    // Round down: rounding up could move the place into a higher intensity class.
     intensity: Math.floor(intensity * 10) / 10,
     arrives_at: arrivalUs === undefined ? null : new Date(arrivalUs / 1000).toISOString(),
   };

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 
-/** What an operator has to say of an alert, for everybody to read. */
+/** An operator's note on an alert, visible to all subscribers. */
 export const alertNoteSchema = z.strictObject({
   note: z
     .string()
-    .regex(/^\P{Cc}*$/u, 'is one line of at most 200 characters')
-    .max(200, 'is one line of at most 200 characters')
+    .regex(/^\P{Cc}*$/u, 'must be one line of at most 200 characters')
+    .max(200, 'must be one line of at most 200 characters')
     .optional(),
 });
 export type AlertNote = z.output<typeof alertNoteSchema>;

@@ -1,18 +1,17 @@
 import { z } from 'zod';
 
-const forError = 'must be a duration of more than 0 seconds';
+const durationError = 'must be a duration of more than 0 seconds';
 
 export const newBlockSchema = z.strictObject({
-  /** An address or a network: judged by what reads it. */
+  /** An IP address or network; validated by `parseNetwork`. */
   network: z.string(),
-  /** For whoever reads it later. */
   reason: z
     .string()
-    .regex(/^\P{Cc}{0,200}$/u, 'is one line of at most 200 characters')
+    .regex(/^\P{Cc}{0,200}$/u, 'must be one line of at most 200 characters')
     .nullable()
     .default(null),
-  /** Seconds; null until it is unblocked. */
-  for_s: z.number(forError).positive(forError).nullable().default(null),
-  /** Also one that is so wide that it is more often a mistake. */
+  /** Duration in seconds; null blocks indefinitely. */
+  for_s: z.number(durationError).positive(durationError).nullable().default(null),
+  /** Allows a network so wide that it would otherwise be rejected as a likely mistake. */
   even_wide: z.boolean().default(false),
 });

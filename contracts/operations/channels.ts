@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { emailChannelSchema, emailPolicy } from './channel-types/email.ts';
-import { apiUrlSchema, caSchema, limitFields, line, type FieldPolicy } from './channel-types/fields.ts';
+import { apiUrlSchema, caSchema, limitFields, textLineSchema, type FieldPolicy } from './channel-types/fields.ts';
 import { pagerdutyChannelSchema, pagerdutyPolicy } from './channel-types/pagerduty.ts';
 import { pushChannelSchema, pushPolicy } from './channel-types/push.ts';
 import { pushoverChannelSchema, pushoverPolicy } from './channel-types/pushover.ts';
@@ -35,7 +35,7 @@ export const newChannelSchema = z
   .discriminatedUnion(
     'kind',
     [emailChannelSchema, webhookChannelSchema, pushChannelSchema, ...PROVIDER_SCHEMAS],
-    `is one of ${CHANNEL_TYPES.join(', ')}`,
+    `must be one of ${CHANNEL_TYPES.join(', ')}`,
   )
   .refine((channel) => channel.kind !== 'email' || !channel.oauth || channel.user !== null, {
     path: ['user'],
@@ -43,27 +43,27 @@ export const newChannelSchema = z
   });
 export type NewChannel = z.output<typeof newChannelSchema>;
 
-/** What a browser gives whoever may write to it: `PushSubscription.toJSON()`. */
+/** A browser's push subscription, as returned by `PushSubscription.toJSON()`. */
 export const pushTargetSchema = z.object({
-  endpoint: z.url({ protocol: /^https?$/, error: 'is an http:// or https:// URL' }).max(2000),
+  endpoint: z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' }).max(2000),
   keys: z.object({
-    p256dh: z.string().regex(/^[A-Za-z0-9_-]{87}=?$/, 'is a key of 65 bytes, base64url'),
-    auth: z.string().regex(/^[A-Za-z0-9_-]{22}(?:==)?$/, 'is a secret of 16 bytes, base64url'),
+    p256dh: z.string().regex(/^[A-Za-z0-9_-]{87}=?$/, 'must be a key of 65 bytes, base64url'),
+    auth: z.string().regex(/^[A-Za-z0-9_-]{22}(?:==)?$/, 'must be a secret of 16 bytes, base64url'),
   }),
 });
 export type PushTarget = z.output<typeof pushTargetSchema>;
 
-export const newPushTargetSchema = pushTargetSchema.extend({ label: line(100) });
+export const newPushTargetSchema = pushTargetSchema.extend({ label: textLineSchema(100) });
 export type NewPushTarget = z.output<typeof newPushTargetSchema>;
 
 /** Omitted fields keep their values. The result is validated against the schema of the channel's type. */
 export const channelChangeSchema = z
   .strictObject({
-    name: line(100),
+    name: textLineSchema(100),
     ...limitFields,
     disabled: z.boolean(),
     /** Zones whose admins manage it; null for a shared channel. Setting it also clears `needs_review`. */
-    zones: z.array(z.string().max(64)).min(1, 'names at least one zone, or is null').max(100).nullable(),
+    zones: z.array(z.string().max(64)).min(1, 'must name at least one zone, or be null').max(100).nullable(),
     host: emailChannelSchema.shape.host,
     port: emailChannelSchema.shape.port.unwrap(),
     security: emailChannelSchema.shape.security.unwrap(),
@@ -72,7 +72,7 @@ export const channelChangeSchema = z
     oauth: emailChannelSchema.shape.oauth,
     ca: caSchema,
     from: z.string().max(360),
-    to: z.array(z.string().max(254)).max(100, 'has at most 100 addresses'),
+    to: z.array(z.string().max(254)).max(100, 'must have at most 100 addresses'),
     url: webhookChannelSchema.shape.url,
     preset: webhookChannelSchema.shape.preset.unwrap(),
     token: webhookChannelSchema.shape.token.unwrap(),

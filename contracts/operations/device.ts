@@ -4,34 +4,34 @@ import {
   deviceClassSchema,
   deviceNameSchema,
   deviceSchema,
-  HALF_POSITION,
-  hasWholePosition,
-  positionMembers,
+  INCOMPLETE_POSITION_ERROR,
+  hasCompletePosition,
+  positionFields,
   statusSchema,
   tagsSchema,
-} from './members.ts';
+} from './fields.ts';
 
-/** What operators say of a device. What is left out stays as it is. */
+/** Editable device fields. Omitted fields stay unchanged. */
 const description = {
   class: deviceClassSchema.optional(),
-  /** What people call it; empty for none. */
+  /** Display name; an empty string removes it. */
   name: deviceNameSchema.nullable().optional(),
   site: z.string().nullable().optional(),
   owner: z.string().nullable().optional(),
-  /** What alerts about it are at most. */
+  /** Highest CAP status of alerts about this device. */
   status: statusSchema.optional(),
   tags: tagsSchema.optional(),
-  ...positionMembers,
+  ...positionFields,
 };
 
 export const newDeviceSchema = z
   .strictObject({
     device: deviceSchema,
     ...description,
-    /** Which it signs with. */
+    /** The device's signing keys. */
     keys: z.array(newKeySchema).default([]),
   })
-  .refine(hasWholePosition, HALF_POSITION);
+  .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);
 export type NewDevice = z.output<typeof newDeviceSchema>;
 
 const INTERVAL = 'must be whole seconds, from 1 to 2592000 (30 days)';
@@ -40,5 +40,5 @@ export const reportIntervalSchema = z.int(INTERVAL).min(1, INTERVAL).max(2_592_0
 
 export const deviceChangeSchema = z
   .strictObject({ ...description, report_interval_s: reportIntervalSchema.optional() })
-  .refine(hasWholePosition, HALF_POSITION);
+  .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);
 export type DeviceChange = z.output<typeof deviceChangeSchema>;

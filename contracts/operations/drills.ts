@@ -1,32 +1,32 @@
 import { z } from 'zod';
 import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
-import { channelsOfRoute, audienceSchema } from './routes.ts';
+import { routeChannelsSchema, audienceSchema } from './routes.ts';
 
-/** Dates go on into the next month where this one has no such day. */
+/** Detects dates such as 30 February, which `Date.parse` rolls over into the next month. */
 function isInCalendar(local: string): boolean {
   const ms = Date.parse(`${local}Z`);
   return !Number.isNaN(ms) && new Date(ms).toISOString().startsWith(local);
 }
 
-/** What operators say of a drill by any way. */
+/** Input for planning a drill, shared by the API and the CLI. */
 export const newDrillSchema = z.strictObject({
   name: z
     .string()
     .trim()
     .min(1, 'is missing')
     .max(100)
-    .regex(/^\P{Cc}*$/u, 'is one line, without control characters'),
+    .regex(/^\P{Cc}*$/u, 'must be one line, without control characters'),
   to: audienceSchema,
-  /** The first one that works. */
-  channels: channelsOfRoute,
+  /** Channels in fallback order. */
+  channels: routeChannelsSchema,
   time_zone: scheduleSchema.shape.time_zone,
-  /** On the clocks of the time zone; left out: now. */
+  /** Local start time in `time_zone`; defaults to now. */
   at: z
     .string()
-    .regex(/^\d{4}-\d{2}-\d{2}T([01]\d|2[0-3]):[0-5]\d$/, 'is a date and a time of day, such as 2026-03-02T11:00')
-    .refine(isInCalendar, 'is no day of the calendar')
+    .regex(/^\d{4}-\d{2}-\d{2}T([01]\d|2[0-3]):[0-5]\d$/, 'must be a date and time, such as 2026-03-02T11:00')
+    .refine(isInCalendar, 'is not a valid date')
     .optional(),
-  /** Whoever wakes people says so. */
+  /** Must be set to confirm a drill at night. */
   at_night: z.boolean().default(false),
   lasts_s: z.int().min(60).max(86_400).default(600),
 });

@@ -1,21 +1,27 @@
 import { z } from 'zod';
-import { deviceClassSchema, deviceSchema, HALF_POSITION, hasWholePosition, positionMembers } from './members.ts';
+import {
+  deviceClassSchema,
+  deviceSchema,
+  INCOMPLETE_POSITION_ERROR,
+  hasCompletePosition,
+  positionFields,
+} from './fields.ts';
 
-/** A token that is found later on must not let anybody in. */
-const LONGEST_S = 30 * 86_400;
+/** Limits how long a leaked token can be used. */
+const MAX_TTL_S = 30 * 86_400;
 const ttlError = 'must be more than 0s and at most 30d';
 
-/** What the device becomes that a token lets in. */
+/** An enrolment token's options and the attributes of the device that it enrols. */
 export const newEnrolmentTokenSchema = z
   .strictObject({
-    /** The only device that it lets in; left out for any. */
+    /** Restricts the token to this device id. */
     device: deviceSchema.optional(),
     class: deviceClassSchema.default('fixed'),
     site: z.string().nullable().default(null),
     owner: z.string().nullable().default(null),
-    ...positionMembers,
-    /** How long it can be used, seconds. */
-    ttl_s: z.number(ttlError).positive(ttlError).max(LONGEST_S, ttlError).default(3600),
+    ...positionFields,
+    /** Token lifetime in seconds. */
+    ttl_s: z.number(ttlError).positive(ttlError).max(MAX_TTL_S, ttlError).default(3600),
   })
-  .refine(hasWholePosition, HALF_POSITION);
+  .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);
 export type NewEnrolmentToken = z.output<typeof newEnrolmentTokenSchema>;

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 
-const overlapError = 'is a time from 0s on';
+const overlapError = 'must be a duration of at least 0s';
 
-/** How long what is replaced stays good, seconds. */
+/** Seconds for which the replaced key stays valid. */
 const overlap = z.number(overlapError).min(0, overlapError).default(3600);
 
-/** A key of a device: which it is and whether it is usable is judged by what reads it. */
+/** A device's signing key; validated by `parseKeyText`. */
 export const newKeySchema = z.strictObject({
   key_id: z.string(),
   /** PEM, OpenSSH, JWK, or the point in base64url. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { parseDeviceName } from '../../core/identity/device-name.ts';
-import { positionMembers } from './members.ts';
+import { positionFields } from './fields.ts';
 
 export const MAX_NAMED_PLACES = 100;
 
@@ -14,7 +14,7 @@ const nameSchema = z.string().transform((text, context): string => {
 /** `POST /v1/named-places`, `PUT /v1/named-places/{id}` */
 export const placeInputSchema = z.strictObject({
   name: nameSchema,
-  lat: positionMembers.lat.unwrap(),
-  lon: positionMembers.lon.unwrap(),
+  lat: positionFields.lat.unwrap(),
+  lon: positionFields.lon.unwrap(),
 });
 export type PlaceInput = z.output<typeof placeInputSchema>;

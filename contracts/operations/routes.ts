@@ -2,15 +2,15 @@ import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
 import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
-import { handleSchema } from './account.ts';
+import { usernameSchema } from './account.ts';
 import { slugSchema } from './channels.ts';
 
 const timeZone = scheduleSchema.shape.time_zone;
 
-/** People of the platform. Channels that know their own recipients need none. */
+/** The users to notify. May be empty for channels with fixed recipients. */
 export const audienceSchema = z.strictObject({
-  people: z.array(handleSchema).max(1000).default([]),
-  /** Everybody who has the role. */
+  people: z.array(usernameSchema).max(1000).default([]),
+  /** Notifies every user with one of these roles. */
   roles: z
     .array(z.enum(['viewer', 'operator', 'admin']))
     .max(3)
@@ -18,25 +18,27 @@ export const audienceSchema = z.strictObject({
 });
 export type Audience = z.output<typeof audienceSchema>;
 
-export const channelsOfRoute = z.array(slugSchema).min(1, 'names at least one channel').max(10);
+export const routeChannelsSchema = z.array(slugSchema).min(1, 'must name at least one channel').max(10);
 
-/** Who is told of which alerts, by which channels. */
+/** A notification route: which alerts are sent to whom, through which channels. */
 export const routeSchema = z.strictObject({
   name: z
     .string()
     .trim()
     .max(100)
-    .regex(/^\P{Cc}*$/u, 'is one line, without control characters')
+    .regex(/^\P{Cc}*$/u, 'must be one line, without control characters')
     .default(''),
-  /** This and above; left out for all. */
+  /** Lowest matching severity; omit to match all. */
   min_severity: severitySchema.optional(),
-  /** Of earthquakes: the lowest intensity expected in the route's and the recipient's zones. Other alerts ignore it. */
+  /**
+   * For earthquakes, the lowest intensity expected in the route's and the recipient's zones. Other alerts ignore it.
+   */
   min_intensity: minIntensitySchema.optional(),
-  /** In one of them; left out for everywhere. */
+  /** Matches alerts in any of these zones; omit to match all. */
   zones: z.array(z.string().max(64)).min(1).max(100).optional(),
-  /** By their ids; left out for all. */
+  /** Rule ids to match; omit to match all. */
   rules: z.array(z.string().max(64)).min(1).max(100).optional(),
-  /** Of rules, such as `quorum` for earthquakes; left out for all. */
+  /** Rule kinds to match, such as `quorum` for earthquakes; omit to match all. */
   kinds: z
     .array(z.enum(['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum']))
     .min(1)
@@ -45,35 +47,41 @@ export const routeSchema = z.strictObject({
     .array(capStatusSchema)
     .min(1)
     .default(() => ['Actual' as const]),
-  /** Hours in which it tells; left out for always. */
+  /** Hours during which the route notifies; omit for always. */
   schedule: scheduleSchema.optional(),
-  /** In which its messages say times, and in which `summary_at` is meant. */
+  /** Time zone for times in notifications and for `summary_at`. */
   time_zone: timeZone.default('UTC'),
   to: audienceSchema.default(() => ({ people: [], roles: [] })),
-  channels: channelsOfRoute,
-  /** False: by the first channel that works. True: by all of them. */
+  channels: routeChannelsSchema,
+  /** True sends through all channels; false uses the first that works. */
   every_channel: z.boolean().default(false),
-  /** Whether people are told when an alert ends. True for a new route; when a route is replaced without it, it is kept. */
+  /**
+   * Whether to notify when an alert is resolved. Defaults to true for a new route, and to the stored value on
+   * replacement.
+   */
   all_clear: z.boolean().optional(),
-  /** A time of day: everything of a day in one message, and not when it happens. */
+  /** Time of day for a daily digest, which replaces immediate notifications. */
   summary_at: z
     .string()
-    .regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'is a time of day, such as 08:00')
+    .regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'must be a time of day, such as 08:00')
     .optional(),
-  /** When more than `after` alerts come within the time, the others come in one message at its end. Programs are told each. */
+  /**
+   * Alerts beyond `after` within the window are grouped into one notification at its end. Machine receivers still get
+   * each alert.
+   */
   storm: z
     .strictObject({ after: z.int().min(1).max(1000), within_s: z.int().min(1).max(86_400) })
     .default({ after: 10, within_s: 60 }),
-  /** While it goes on and nobody looks after it. */
+  /** Reminder interval while the alert is active and unacknowledged. */
   remind_every_s: z.int().min(60).max(604_800).optional(),
-  /** Who is told when nobody looks after it within a time from its beginning. */
+  /** Whom to notify if the alert is still unacknowledged `after_s` seconds after it began. */
   escalation: z
     .array(
       z.strictObject({
         after_s: z.int().min(1).max(604_800),
         /** Defaults to nobody, for channels with a fixed destination. Always stored: release 38b2dba requires it. */
         to: audienceSchema.default(() => ({ people: [], roles: [] })),
-        channels: channelsOfRoute.optional(),
+        channels: routeChannelsSchema.optional(),
       }),
     )
     .max(10)

@@ -1,22 +1,22 @@
 import { z } from 'zod';
 import { explainDeviceName } from '../../core/detection/rules/rule-validation.ts';
 
-const forError = 'must be a duration of more than 0 seconds';
+const durationError = 'must be a duration of more than 0 seconds';
 
-/** Nobody is told of what a rule finds, for a time. */
+/** Temporarily suppresses a rule's alerts. */
 export const muteRequestSchema = z.strictObject({
-  /** How long, seconds. */
+  /** Duration in seconds. */
   for_s: z
     .number({
-      error: ({ input }) => (input === undefined ? 'is required: the duration of the mute in seconds' : forError),
+      error: ({ input }) => (input === undefined ? 'is required: the duration of the mute in seconds' : durationError),
     })
-    .positive(forError),
-  /** Of these devices alone; left out for all. */
+    .positive(durationError),
+  /** Mutes only these devices; omit for all. */
   devices: z
     .array(
       z.string().superRefine((device, context) => {
-        const mistake = explainDeviceName(device);
-        if (mistake !== undefined) context.addIssue(mistake);
+        const problem = explainDeviceName(device);
+        if (problem !== undefined) context.addIssue(problem);
       }),
     )
     .min(1)

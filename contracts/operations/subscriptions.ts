@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
 import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
-import { lineSchema, pointSchema } from '../api/parts.ts';
+import { singleLineSchema, pointSchema } from '../api/common.ts';
 import { emailSchema } from './account.ts';
 
-/** Somebody who wants to hear of earthquakes around a place. */
+/** A public email subscription to earthquakes around a location. */
 export const newSubscriptionSchema = z.strictObject({
   email: emailSchema,
-  place: lineSchema(100).optional().describe('Ignored: the server names the place from its position'),
+  place: singleLineSchema(100).optional().describe('Ignored: the server names the place from its position'),
   position: pointSchema,
   radius_km: z.number().min(1).max(500),
   min_intensity: minIntensitySchema

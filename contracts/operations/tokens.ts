@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { momentSchema } from '../api/parts.ts';
+import { timestampSchema } from '../api/common.ts';
 
-/** What a program may do, each more than the one before it, and never more than its account. */
+/** API token scopes, each including the previous one. A token never has more permissions than its account. */
 export const TOKEN_SCOPES = ['read', 'operate', 'administer'] as const;
 
 export const newTokenSchema = z.strictObject({
@@ -9,18 +9,18 @@ export const newTokenSchema = z.strictObject({
     .string()
     .trim()
     .min(1, 'is missing')
-    .max(100, 'has at most 100 characters')
-    .regex(/^\P{Cc}*$/u, 'is one line, without control characters'),
+    .max(100, 'must have at most 100 characters')
+    .regex(/^\P{Cc}*$/u, 'must be one line, without control characters'),
   scopes: z
-    .array(z.enum(TOKEN_SCOPES, 'is one of read, operate and administer'))
-    .min(1, 'is one of read, operate and administer')
+    .array(z.enum(TOKEN_SCOPES, 'must be one of read, operate and administer'))
+    .min(1, 'must be one of read, operate and administer')
     .max(3)
     .default(['read']),
-  /** Null for all that its account sees. */
+  /** Null for all zones of the owning account. */
   zones: z.array(z.string()).max(1000).nullable().default(null),
-  /** Null for one that does not end by itself. */
-  expires_at: momentSchema.nullable().default(null),
-  /** Handle; left out for one's own. Those of others are for admins to give. */
+  /** Null if the token never expires. */
+  expires_at: timestampSchema.nullable().default(null),
+  /** Username of the owner; defaults to the caller. Only admins can create tokens for others. */
   account: z.string().max(64).optional(),
 });
 export type NewToken = z.output<typeof newTokenSchema>;

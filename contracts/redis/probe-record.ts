@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { provedLinkSchema } from '../api/proof.ts';
+import { pipelineStageSchema } from '../api/probe.ts';
 
 /** The latest result of the end-to-end probe, JSON in `redisKeys.probe`. Times are Unix milliseconds by the clock of Redis. */
 const probeRecordSchema = z.object({
   checked_ms: z.number(),
   links: z.array(
-    z.object({ link: provedLinkSchema, passed_ms: z.number().nullable(), failure: z.string().nullable() }),
+    z.object({ link: pipelineStageSchema, passed_ms: z.number().nullable(), failure: z.string().nullable() }),
   ),
   /** Why PostgreSQL refused to store the result. */
   write_failure: z.string().nullable(),

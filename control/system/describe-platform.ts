@@ -1,5 +1,5 @@
 import type { Platform } from '../../contracts/api/platform.ts';
-import { isSeenBy, type Actor } from '../actor.ts';
+import { deviceVisibleSql, type Actor } from '../actor.ts';
 import { RANKED_STATES, stateRankSql, type DeviceStores } from '../fleet/devices/presence.ts';
 
 /** How many devices there are in each state, of those that an actor sees. */
@@ -7,7 +7,7 @@ export async function countDevices({ database, contacts }: DeviceStores, actor: 
   const fleet = await contacts.read();
   const { rows } = await database.query<{ rank: number; devices: number }>(
     `SELECT ${stateRankSql('$2', '$3')} AS rank, count(*)::int AS devices FROM devices d
-     WHERE d.retired_at IS NULL AND ${isSeenBy('$1')} GROUP BY 1`,
+     WHERE d.retired_at IS NULL AND ${deviceVisibleSql('$1')} GROUP BY 1`,
     [actor.zones, fleet.online, fleet.late],
   );
   const counts = { total: 0, online: 0, late: 0, silent: 0, disabled: 0 };

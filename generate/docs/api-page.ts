@@ -1,4 +1,4 @@
-import { OPERATOR_REFUSALS, type OperatorRefusalCode } from '../../contracts/operations/operator-refusal.ts';
+import { OPERATION_ERROR_STATUS, type OperationErrorCode } from '../../contracts/operations/error-codes.ts';
 import { createApiDocument } from './api-document.ts';
 
 const HEAD = `# API
@@ -37,7 +37,7 @@ A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rig
 `;
 
 /** Explanations for the error codes that are not self-explanatory. */
-const MEANINGS: Partial<Record<OperatorRefusalCode, string>> = {
+const MEANINGS: Partial<Record<OperationErrorCode, string>> = {
   forbidden: 'your role or zones do not allow it',
   'not-found': 'it does not exist, or lies outside your zones',
   'schema-invalid': '`errors` says which field is invalid and why',
@@ -75,8 +75,8 @@ const MEANINGS: Partial<Record<OperatorRefusalCode, string>> = {
 };
 
 function describeCodes(): readonly string[] {
-  const rows = Object.entries(OPERATOR_REFUSALS).map(([code, status]) => {
-    const meaning = MEANINGS[code as OperatorRefusalCode] ?? code.replaceAll('-', ' ');
+  const rows = Object.entries(OPERATION_ERROR_STATUS).map(([code, status]) => {
+    const meaning = MEANINGS[code as OperationErrorCode] ?? code.replaceAll('-', ' ');
     return `| \`${code}\` | ${status} | ${meaning} |`;
   });
   return ['## Error codes', '', '| code | status | meaning |', '| --- | --- | --- |', ...rows, ''];

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import pg from 'pg';
 import type { AlertMessage } from '../../contracts/alerts/alert-stream.ts';
-import type { ProvedLink } from '../../contracts/api/proof.ts';
+import type { PipelineStage } from '../../contracts/api/probe.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { AlertListener } from '../../runtime/terminal/alert-listener.ts';
 import { openTemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
@@ -24,7 +24,7 @@ import { assertStoredOnce } from '../support/stored-once.ts';
 const DATABASE = 'telltale';
 /** The notifier gives services that start together some time before it says that one is broken. */
 const PROVED_WITHIN_MS = 40_000;
-const LINKS: readonly ProvedLink[] = ['broadcaster', 'channels', 'ingest', 'notifier', 'worker'];
+const LINKS: readonly PipelineStage[] = ['broadcaster', 'channels', 'ingest', 'notifier', 'worker'];
 
 const programsIn = (folder: string, ...names: readonly string[]): readonly string[] =>
   names

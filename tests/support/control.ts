@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createLocalOperator, type Actor } from '../../control/actor.ts';
-import type { Written } from '../../control/change-registry.ts';
-import type { Outcome, Refusal } from '../../control/outcome.ts';
+import type { RegistryWrite } from '../../control/change-registry.ts';
+import type { Outcome, OperationError } from '../../control/outcome.ts';
 
 export const ADMIN = createLocalOperator('ana', 'test');
 
@@ -11,7 +11,7 @@ export function actorWith(rights: Pick<Actor, 'role' | 'zones'>): Actor {
 }
 
 /** What a change has answered; fails when it was refused. */
-export function resultOf<T>(outcome: Outcome<Written<T>>): T {
+export function resultOf<T>(outcome: Outcome<RegistryWrite<T>>): T {
   return valueOf(outcome).result;
 }
 
@@ -20,7 +20,7 @@ export function valueOf<T>(outcome: Outcome<T>): T {
   return outcome.value;
 }
 
-export function refusalOf(outcome: Outcome<unknown>): Refusal {
+export function refusalOf(outcome: Outcome<unknown>): OperationError {
   if (outcome.ok) assert.fail('it was not refused');
   return outcome.error;
 }

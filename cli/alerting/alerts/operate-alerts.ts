@@ -1,4 +1,4 @@
-import { addCommentSchema, explainAlertSchema } from '../../../contracts/api/alerts.ts';
+import { addCommentSchema, alertCauseSchema } from '../../../contracts/api/alerts.ts';
 import { alertNoteSchema } from '../../../contracts/operations/alerts.ts';
 import * as control from '../../../control/alerting/alerts/operate-alerts.ts';
 import type { Actor } from '../../../control/actor.ts';
@@ -45,7 +45,7 @@ export async function commentAlert(alertId: string, text: string, options: Actio
 }
 
 export async function explainAlert(alertId: string, text: string, options: ActionOptions): Promise<void> {
-  const said = takeOutcome(parseInput(explainAlertSchema, { text: text === '' ? null : text }), { text: 'the text' });
+  const said = takeOutcome(parseInput(alertCauseSchema, { text: text === '' ? null : text }), { text: 'the text' });
   await withBothStores((stores) => explain(stores, operatorOf(options), alertId, said.text));
   const line = said.text === null ? `nobody knows what ${alertId} was` : `${alertId} was: ${said.text}`;
   tellDone(options, { alert_id: alertId, cause: said.text }, line);

@@ -1,6 +1,6 @@
 import { deviceChangeSchema } from '../../../contracts/operations/device.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
-import { parseInput, refuse } from '../../../control/outcome.ts';
+import { parseInput, rejectWith } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
@@ -44,7 +44,7 @@ export async function describeDevice(deviceId: string, options: DescribeOptions)
   } = await applyChange(async (stores) => {
     const outcome = await updateDevice(stores, localOperator(), deviceId, described);
     if (outcome.ok || outcome.error.code !== 'not-found') return outcome;
-    return refuse('not-found', `no device has the id ${deviceId}`);
+    return rejectWith('not-found', `no device has the id ${deviceId}`);
   });
   tellDone(
     options,

@@ -1,4 +1,4 @@
-import type { Written } from '../../../control/change-registry.ts';
+import type { RegistryWrite } from '../../../control/change-registry.ts';
 import * as control from '../../../control/fleet/devices/set-device-status.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
@@ -23,7 +23,7 @@ interface Switch {
   /** Fields of the JSON result. */
   readonly result: object;
   readonly note?: string;
-  readonly write: (stores: DatabaseStore, id: string) => Promise<Outcome<Written<unknown>>>;
+  readonly write: (stores: DatabaseStore, id: string) => Promise<Outcome<RegistryWrite<unknown>>>;
 }
 
 export function disableDevices(ids: readonly string[], options: SwitchOptions): Promise<void> {

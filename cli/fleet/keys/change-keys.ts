@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import * as control from '../../../control/fleet/credentials/change-keys.ts';
-import type { Written } from '../../../control/change-registry.ts';
+import type { RegistryWrite } from '../../../control/change-registry.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { readKeyOption, type KeyFileOptions } from '../devices/key-file.ts';
@@ -48,7 +48,7 @@ async function withNewKey<T>(
   write: (
     stores: DatabaseStore,
     key: { readonly key_id: string; readonly public_key: string },
-  ) => Promise<Outcome<Written<T>>>,
+  ) => Promise<Outcome<RegistryWrite<T>>>,
 ): Promise<void> {
   const key = { key_id: options.keyId, public_key: Buffer.from(readKeyOption(options)).toString('base64url') };
   try {

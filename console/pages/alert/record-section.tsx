@@ -1,4 +1,4 @@
-import type { AlertDetails, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
+import type { AlertDetails, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
@@ -119,7 +119,7 @@ function ticksOf(endS: number, isSmall: boolean): readonly number[] {
 }
 
 /** Describes a station's trigger order, or why it did not count towards the quorum. */
-function reasonOf({ vote, no_vote: noVote }: Witness, raisedMs: number, t: Texts): string {
+function reasonOf({ vote, no_vote: noVote }: StationEvidence, raisedMs: number, t: Texts): string {
   if (vote !== null) return t.one.vote(vote.order);
   if (noVote === null) return '';
   const { reason, since, behind_ms: behindMs } = noVote;

@@ -1,9 +1,9 @@
-import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
+import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { arrivalMs, positionOf } from '../../components/arrivals.ts';
 
 /** One device's row in the record section. Times are seconds after the origin time. */
 export interface StationRow {
-  readonly witness: Witness;
+  readonly witness: StationEvidence;
   readonly whole: Waveform['whole'];
   readonly unit: string | null;
   readonly shakingS: number | undefined;
@@ -43,6 +43,6 @@ export function buildStationRows(alert: AlertDetails, waveforms: Waveforms | und
 }
 
 /** A single-device alert has no station evidence, so build an entry for the device itself. */
-function toStationEvidence({ id, name }: { readonly id: string; readonly name: string }): Witness {
+function toStationEvidence({ id, name }: { readonly id: string; readonly name: string }): StationEvidence {
   return { id, name, position: null, distance_m: null, vote: null, no_vote: null };
 }

@@ -1,4 +1,4 @@
-import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
+import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { formatKm, formatStrength, signOf } from '../../format/measures.ts';
 import { formatClock } from '../../format/times.ts';
 import { votesOf } from '../../map/scene-of-alert.ts';
@@ -71,7 +71,7 @@ const LEFT = 12;
 const TOP = 40;
 const LANE = 32;
 
-function Traces({ witness, near }: { readonly witness: Witness; readonly near: Near }) {
+function Traces({ witness, near }: { readonly witness: StationEvidence; readonly near: Near }) {
   const t = texts.value.one;
   const read = reader.value;
   const { traces, step_ms: stepMs } = near;

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { deliverySchema, triedChannelSchema, type Channel } from '../../../contracts/api/notifications.ts';
+import { deliverySchema, channelTestSchema, type Channel } from '../../../contracts/api/notifications.ts';
 import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
@@ -134,7 +134,7 @@ function SendTestButton({ channel, reload }: { readonly channel: Channel; readon
     setBusy(true);
     try {
       const path = `/v1/channels/${encodeURIComponent(channel.id)}/test`;
-      const { delivery } = await ask(triedChannelSchema, path, { method: 'POST' });
+      const { delivery } = await ask(channelTestSchema, path, { method: 'POST' });
       tell(t.trying);
       tell(await waitForOutcome(delivery, channel));
     } catch (error) {

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { blindSpotsSchema, type BlindSpots } from '../../../contracts/api/blind-spots.ts';
+import { coverageReportSchema, type CoverageReport } from '../../../contracts/api/coverage.ts';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
 import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -23,7 +23,7 @@ const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 /** Where an event would be detected, how much warning named places get, and which repair helps most. */
 export function CoveragePage() {
   const t = texts.value.coverage;
-  const report = useResource('spots', (signal) => ask(blindSpotsSchema, '/v1/blind-spots', { signal }), EVERY_MS);
+  const report = useResource('spots', (signal) => ask(coverageReportSchema, '/v1/blind-spots', { signal }), EVERY_MS);
   const devices = useResource('map', async (signal) => {
     return (await ask(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
   });
@@ -61,8 +61,8 @@ function Summary({
   spots: report,
   rule,
 }: {
-  readonly spots: BlindSpots;
-  readonly rule: NonNullable<BlindSpots['rule']>;
+  readonly spots: CoverageReport;
+  readonly rule: NonNullable<CoverageReport['rule']>;
 }) {
   const t = texts.value.coverage;
   const { locale } = reader.value;
@@ -138,7 +138,7 @@ function CoverageMap({
   spots: report,
   devices,
 }: {
-  readonly spots: BlindSpots;
+  readonly spots: CoverageReport;
   readonly devices: readonly MapDevice[];
 }) {
   const t = texts.value.coverage;
@@ -172,7 +172,7 @@ function CoverageMap({
 }
 
 /** What the map must show: the area of interest, all coverage and the named places. */
-function cornersOf({ cells, cell: [width, height], coverage, places }: BlindSpots) {
+function cornersOf({ cells, cell: [width, height], coverage, places }: CoverageReport) {
   const corners = [...cells, ...coverage.cells.filter(isCovered)].flatMap(({ lon, lat }) =>
     [-0.5, 0.5].map((side) => {
       return { type: 'Point' as const, coordinates: [lon + side * width, lat + side * height] as [number, number] };

@@ -1,5 +1,5 @@
 import type { Feature, FeatureCollection } from 'geojson';
-import type { BlindSpots, CoverageGrid } from '../../../contracts/api/blind-spots.ts';
+import type { CoverageReport, CoverageGrid } from '../../../contracts/api/coverage.ts';
 
 type Cell = CoverageGrid['cells'][number];
 
@@ -15,7 +15,7 @@ export function coverageFeatures({
   cell,
   in_zones: inZones,
   soon_s: soonS,
-}: BlindSpots): FeatureCollection {
+}: CoverageReport): FeatureCollection {
   const covered = coverage.cells.filter(isCovered);
   const missed = inZones ? cells.filter((each) => !isCovered(each)) : [];
   return {

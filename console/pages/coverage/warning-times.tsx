@@ -1,9 +1,9 @@
-import type { BlindSpots } from '../../../contracts/api/blind-spots.ts';
+import type { CoverageReport } from '../../../contracts/api/coverage.ts';
 import { ASSUMED_LATENCY_S, type WarningBand } from '../../../core/places/warning-times.ts';
 import { texts } from '../../i18n/texts.ts';
 
 /** How much warning each named place would get. */
-export function WarningTimes({ places }: { readonly places: NonNullable<BlindSpots['places']> }) {
+export function WarningTimes({ places }: { readonly places: NonNullable<CoverageReport['places']> }) {
   const { coverage: t, alert } = texts.value;
   const timeOf = ({ min_s: minS, max_s: maxS }: WarningBand): string => {
     if (maxS === 0) return t.noWarning;

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { madeApiKeySchema } from '../../../contracts/api/credentials.ts';
+import { issuedApiKeySchema } from '../../../contracts/api/credentials.ts';
 import { ask } from '../../api/api.ts';
 import { tellFailure } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
@@ -19,7 +19,7 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
     const path = `/v1/devices/${encodeURIComponent(device.id)}/api-keys`;
     const body = { overlap_s: Number(textOf(given, 'overlap')) };
     try {
-      setNewKey((await ask(madeApiKeySchema, path, { method: 'POST', body })).api_key);
+      setNewKey((await ask(issuedApiKeySchema, path, { method: 'POST', body })).api_key);
       setRotating(false);
     } catch (error) {
       tellFailure(error);

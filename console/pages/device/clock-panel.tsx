@@ -1,4 +1,4 @@
-import { clockSchema, type Clock } from '../../../contracts/api/devices.ts';
+import { deviceClockSchema, type Clock } from '../../../contracts/api/devices.ts';
 import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
@@ -19,7 +19,7 @@ export function ClockPanel({ id }: { readonly id: string }) {
   const t = texts.value;
   const { locale } = reader.value;
   const path = `/v1/devices/${encodeURIComponent(id)}/clock`;
-  const loaded = useResource(id, (signal) => ask(clockSchema, path, { signal }), EVERY_MS);
+  const loaded = useResource(id, (signal) => ask(deviceClockSchema, path, { signal }), EVERY_MS);
   const clock = loaded.data.value;
   if (clock === undefined) return null;
   const { behind_ms: behindMs, samples, tolerance_ms: toleranceMs } = clock;

@@ -1,4 +1,4 @@
-import { refusalsSchema, type Refusals } from '../../../contracts/api/devices.ts';
+import { deviceRejectionsSchema, type DeviceRejections } from '../../../contracts/api/devices.ts';
 import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -16,7 +16,7 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
   const t = texts.value.device;
   const { locale } = reader.value;
   const path = `/v1/devices/${encodeURIComponent(id)}/refusals`;
-  const loaded = useResource(id, (signal) => ask(refusalsSchema, path, { signal }), EVERY_MS);
+  const loaded = useResource(id, (signal) => ask(deviceRejectionsSchema, path, { signal }), EVERY_MS);
   const rejections = loaded.data.value;
   const rejected = rejections?.items.reduce((sum, { count }) => sum + count, 0) ?? 0;
   const packs = typeof rejections?.accepted === 'number' ? rejections.accepted + rejected : undefined;
@@ -44,7 +44,7 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
 function RejectionRow({
   refusal: { code, count, detail, last_at: at },
 }: {
-  readonly refusal: Refusals['items'][number];
+  readonly refusal: DeviceRejections['items'][number];
 }) {
   const t = texts.value;
   const read = reader.value;

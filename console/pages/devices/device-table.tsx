@@ -1,4 +1,4 @@
-import { activitySchema, type Activity, type DeviceOverview } from '../../../contracts/api/devices.ts';
+import { activitySchema, type DeviceActivity, type DeviceOverview } from '../../../contracts/api/devices.ts';
 import { ask, withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -52,7 +52,7 @@ export function DeviceTable({ devices }: { readonly devices: readonly DeviceOver
 
 interface DeviceRowProps {
   readonly device: DeviceOverview;
-  readonly activity: Activity | undefined;
+  readonly activity: DeviceActivity | undefined;
 }
 
 function DeviceRow({ device, activity }: DeviceRowProps) {

@@ -1,4 +1,4 @@
-import type { Activity, DeviceOverview } from '../../../contracts/api/devices.ts';
+import type { DeviceActivity, DeviceOverview } from '../../../contracts/api/devices.ts';
 import { now } from '../../api/clock.ts';
 import { formatMeasure, formatReading } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
@@ -7,7 +7,7 @@ import { reader, texts } from '../../i18n/texts.ts';
 
 interface LatestValueProps {
   readonly latest: DeviceOverview['latest'];
-  readonly activity: Activity | undefined;
+  readonly activity: DeviceActivity | undefined;
 }
 
 /**

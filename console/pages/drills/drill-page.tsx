@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { z } from 'zod';
-import { drillReportSchema, type DrillReport, type Participant } from '../../../contracts/api/drills.ts';
+import { drillReportSchema, type DrillReport, type DrillParticipant } from '../../../contracts/api/drills.ts';
 import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -169,7 +169,7 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
 }
 
 interface UnansweredRowProps {
-  readonly participant: Participant;
+  readonly participant: DrillParticipant;
   readonly isPlanned: boolean;
 }
 
@@ -193,7 +193,7 @@ function UnansweredRow({ participant, isPlanned }: UnansweredRowProps) {
   );
 }
 
-function Responses({ participants }: { readonly participants: readonly Participant[] }) {
+function Responses({ participants }: { readonly participants: readonly DrillParticipant[] }) {
   const t = texts.value;
   if (participants.length === 0) return null;
   return (

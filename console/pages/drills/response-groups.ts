@@ -1,4 +1,4 @@
-import type { Participant } from '../../../contracts/api/drills.ts';
+import type { DrillParticipant } from '../../../contracts/api/drills.ts';
 
 /** Drill response statistics for one channel or zone. */
 export interface ResponseGroup {
@@ -11,10 +11,10 @@ export interface ResponseGroup {
 
 /** Groups participants, counting each in every group that `namesOf` returns. Sorted by lowest response rate. */
 export function groupResponses(
-  participants: readonly Participant[],
-  namesOf: (participant: Participant) => readonly string[],
+  participants: readonly DrillParticipant[],
+  namesOf: (participant: DrillParticipant) => readonly string[],
 ): readonly ResponseGroup[] {
-  const groups = new Map<string, Participant[]>();
+  const groups = new Map<string, DrillParticipant[]>();
   for (const participant of participants) {
     for (const name of namesOf(participant)) groups.set(name, [...(groups.get(name) ?? []), participant]);
   }

@@ -1,11 +1,11 @@
-import type { Participant } from '../../../contracts/api/drills.ts';
+import type { DrillParticipant } from '../../../contracts/api/drills.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { spanOf } from '../../format/times.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 import { groupResponses, type ResponseGroup } from './response-groups.ts';
 
 /** Response rates and median response times by channel and by zone. */
-export function ResponseTables({ participants }: { readonly participants: readonly Participant[] }) {
+export function ResponseTables({ participants }: { readonly participants: readonly DrillParticipant[] }) {
   const t = texts.value.drills;
   const channels = groupResponses(participants, ({ channel }) => (channel === null ? [] : [channel.name]));
   // Participants with access to all zones are not counted in any zone.

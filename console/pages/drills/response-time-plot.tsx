@@ -1,4 +1,4 @@
-import type { DrillReport, Participant } from '../../../contracts/api/drills.ts';
+import type { DrillReport, DrillParticipant } from '../../../contracts/api/drills.ts';
 import { spanOf } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -21,7 +21,7 @@ const NARROW_PX = 600;
 export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
   const t = texts.value.drills;
   const { participants, half_within_s: medianS, previous, starts_at: startsAt, ends_at: endsAt } = drill;
-  const lanes = new Map<string, Participant[]>();
+  const lanes = new Map<string, DrillParticipant[]>();
   for (const participant of participants) {
     const name = participant.channel?.name ?? t.noChannel;
     lanes.set(name, [...(lanes.get(name) ?? []), participant]);
@@ -78,7 +78,7 @@ export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
 
 interface LaneProps {
   readonly name: string;
-  readonly people: readonly Participant[];
+  readonly people: readonly DrillParticipant[];
   readonly x: (s: number) => number;
   readonly left: number;
   /** The x position of participants who did not respond. */

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { factorSecretSchema, recoveryCodesSchema } from '../../../contracts/api/sessions.ts';
+import { totpSecretSchema, recoveryCodesSchema } from '../../../contracts/api/sessions.ts';
 import { ask } from '../../api/api.ts';
 import { me } from '../../api/session.ts';
 import { tellFailure } from '../../app/toast.tsx';
@@ -11,7 +11,7 @@ import { texts } from '../../i18n/texts.ts';
 
 const PATH = '/v1/me/second-factor';
 
-type Secret = z.output<typeof factorSecretSchema>;
+type Secret = z.output<typeof totpSecretSchema>;
 /** The action that is waiting for a one-time code. */
 type PendingAction = { readonly what: 'enable'; readonly secret: Secret } | { readonly what: 'renew' | 'remove' };
 
@@ -22,7 +22,7 @@ export function TwoFactorPanel() {
   const isEnabled = me.value?.has_second_factor === true;
   const begin = async (): Promise<void> => {
     try {
-      setPending({ what: 'enable', secret: await ask(factorSecretSchema, PATH, { method: 'POST' }) });
+      setPending({ what: 'enable', secret: await ask(totpSecretSchema, PATH, { method: 'POST' }) });
     } catch (error) {
       tellFailure(error);
     }

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { confirmedSchema } from '../../../contracts/api/public.ts';
+import { confirmedSubscriptionSchema } from '../../../contracts/api/public.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
@@ -46,7 +46,7 @@ export function ConfirmSubscriptionPage({ token }: { readonly token: string }) {
   const t = texts.value.open;
   const path = '/v1/public/subscriptions/confirmation';
   const act = async (): Promise<string> => {
-    const { data } = await request(confirmedSchema, path, { method: 'POST', body: { token } });
+    const { data } = await request(confirmedSubscriptionSchema, path, { method: 'POST', body: { token } });
     const { place, radius_km: radiusKm, min_intensity: minimum } = data;
     if (minimum === undefined) return t.confirmed(place, radiusKm);
     const { levels, other } = texts.value.routes.minIntensity;

@@ -1,4 +1,4 @@
-import type { BacktestPeriod, BacktestResult, ToldAlert } from '../../../contracts/api/jobs.ts';
+import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
 import { now } from '../../api/clock.ts';
 import { explain } from '../../app/toast.tsx';
 import { formatMeasure } from '../../format/measures.ts';
@@ -115,7 +115,7 @@ function ChangedAlerts({ result }: { readonly result: BacktestResult }) {
   );
 }
 
-function BacktestAlertTable({ title, alerts }: { readonly title: string; readonly alerts: readonly ToldAlert[] }) {
+function BacktestAlertTable({ title, alerts }: { readonly title: string; readonly alerts: readonly BacktestAlert[] }) {
   const t = texts.value.rule;
   const read = reader.value;
   if (alerts.length === 0) return null;

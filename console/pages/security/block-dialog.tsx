@@ -1,4 +1,4 @@
-import { visitorBlockSchema } from '../../../contracts/api/security.ts';
+import { clientBlockSchema } from '../../../contracts/api/security.ts';
 import { ask } from '../../api/api.ts';
 import { tell } from '../../app/toast.tsx';
 import { textOf } from '../../format/text-of.ts';
@@ -19,7 +19,7 @@ export function BlockClientDialog({ reload, closed }: BlockDialogProps) {
     const [whom = '', reason = ''] = ['whom', 'reason'].map((name) => textOf(given, name).trim());
     const forS = Number(textOf(given, 'for_s'));
     const body = { whom, reason: reason === '' ? null : reason, for_s: forS === 0 ? null : forS };
-    await ask(visitorBlockSchema, '/v1/blocks', { method: 'POST', body });
+    await ask(clientBlockSchema, '/v1/blocks', { method: 'POST', body });
     tell(t.blocked(whom));
     reload();
   };

@@ -1,4 +1,4 @@
-import type { Security } from '../../../contracts/api/security.ts';
+import type { SecuritySummary } from '../../../contracts/api/security.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatClock } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
@@ -14,7 +14,7 @@ const MIN_LABELLED_COUNT = 100;
 const LABEL_SPACING = 90;
 
 /** Requests per hour: allowed ones as light bars, rejected ones as dark bars in front. */
-export function HourlyRequestsPlot({ hours }: Pick<Security, 'hours'>) {
+export function HourlyRequestsPlot({ hours }: Pick<SecuritySummary, 'hours'>) {
   const t = texts.value.security;
   const read = reader.value;
   const answers = hours.map(({ answered }) => answered).sort((a, b) => a - b);

@@ -1,5 +1,5 @@
 import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
-import type { AuditProof } from '../../../contracts/api/security.ts';
+import type { AuditIntegrity } from '../../../contracts/api/security.ts';
 import { ask, withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -15,7 +15,7 @@ const MAX_ROWS = 10;
 const MAX_FIELDS = 4;
 
 /** The most recent configuration changes, with a link to the full audit log. */
-export function RecentChangesPanel({ proof }: { readonly proof: AuditProof | null }) {
+export function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }) {
   const t = texts.value.security;
   const path = withQuery('/v1/audit', { limit: FETCH_LIMIT });
   const entries = useResource('changes', (signal) => ask(auditSchema, path, { signal })).data.value;
@@ -70,7 +70,7 @@ function Change({ entry }: { readonly entry: AuditEntry }) {
 const hasValue = (value: unknown): boolean => value !== undefined && value !== null;
 
 /** The result of verifying the audit log's hash chain, which detects altered, removed and inserted entries. */
-function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }: { readonly proof: AuditProof }) {
+function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }: { readonly proof: AuditIntegrity }) {
   const t = texts.value.security;
   const at = formatMoment(Date.parse(verifiedAt), reader.value, now.value);
   const count = formatNumber(entries, reader.value.locale);

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { securitySchema, type Anomaly, type Security } from '../../../contracts/api/security.ts';
+import { securitySummarySchema, type Anomaly, type SecuritySummary } from '../../../contracts/api/security.ts';
 import { ask } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { tellFailure } from '../../app/toast.tsx';
@@ -18,7 +18,7 @@ const EVERY_MS = 15_000;
 export function SecurityPage() {
   const t = texts.value.security;
   const [isBlocking, setBlocking] = useState(false);
-  const loaded = useResource('security', (signal) => ask(securitySchema, '/v1/security', { signal }), EVERY_MS);
+  const loaded = useResource('security', (signal) => ask(securitySummarySchema, '/v1/security', { signal }), EVERY_MS);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
@@ -47,7 +47,7 @@ export function SecurityPage() {
   );
 }
 
-function Overview({ security, reload }: { readonly security: Security; readonly reload: () => void }) {
+function Overview({ security, reload }: { readonly security: SecuritySummary; readonly reload: () => void }) {
   const t = texts.value;
   const [stopped, open] = [security.anomalies.filter(isHandled), security.anomalies.filter((each) => !isHandled(each))];
   return (

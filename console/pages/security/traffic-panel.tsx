@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Security, Visitor, VisitorBlock } from '../../../contracts/api/security.ts';
+import type { SecuritySummary, ClientTraffic, ClientBlock } from '../../../contracts/api/security.ts';
 import { ask } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { tell, tellFailure } from '../../app/toast.tsx';
@@ -11,7 +11,7 @@ import { formatCountry } from './describe-anomaly.ts';
 import { HourlyRequestsPlot } from './hourly-requests-plot.tsx';
 
 interface Props {
-  readonly security: Security;
+  readonly security: SecuritySummary;
   readonly reload: () => void;
 }
 
@@ -45,7 +45,7 @@ export function TrafficPanel({ security: { hours, visitors }, reload }: Props) {
   );
 }
 
-function ClientRow({ visitor, reload }: { readonly visitor: Visitor; readonly reload: () => void }) {
+function ClientRow({ visitor, reload }: { readonly visitor: ClientTraffic; readonly reload: () => void }) {
   const t = texts.value;
   const { locale } = reader.value;
   const { address, refused, requests, block } = visitor;
@@ -77,7 +77,7 @@ function ClientRow({ visitor, reload }: { readonly visitor: Visitor; readonly re
   );
 }
 
-export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly block: VisitorBlock }) {
+export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly block: ClientBlock }) {
   const t = texts.value.security;
   return (
     <span class="blocked">
@@ -89,7 +89,7 @@ export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly bl
   );
 }
 
-export async function unblock({ id, address, country }: VisitorBlock): Promise<void> {
+export async function unblock({ id, address, country }: ClientBlock): Promise<void> {
   try {
     await ask(z.unknown(), `/v1/blocks/${id}`, { method: 'DELETE' });
     tell(texts.value.security.unblocked(address ?? country ?? ''));
@@ -98,13 +98,13 @@ export async function unblock({ id, address, country }: VisitorBlock): Promise<v
   }
 }
 
-function placeOf({ address, country, city }: Visitor, { security: t }: Texts, locale: string): string {
+function placeOf({ address, country, city }: ClientTraffic, { security: t }: Texts, locale: string): string {
   if (address === '127.0.0.1' || address === '::/64') return t.here;
   if (country === null) return t.unknownPlace;
   return [city, formatCountry(country, locale)].filter((part) => part !== null).join(', ');
 }
 
-function describeUsers({ people, people_count: count, tried }: Visitor, { security: t, and }: Texts): string {
+function describeUsers({ people, people_count: count, tried }: ClientTraffic, { security: t, and }: Texts): string {
   if (people.length > 0)
     return count === people.length ? and(people) : t.people(people.join(', '), count - people.length);
   return tried.length > 0 ? t.triedNames(and(tried)) : t.nobodyKnown;

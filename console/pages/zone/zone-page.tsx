@@ -4,7 +4,7 @@ import type { Map as MapLibre } from 'maplibre-gl';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
 import {
   deletedZoneSchema,
-  drawnZoneSchema,
+  savedZoneSchema,
   zoneWithAreaSchema,
   type ZoneWithArea,
 } from '../../../contracts/api/zones-and-rules.ts';
@@ -72,7 +72,7 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
     const precondition = known === undefined ? { 'if-none-match': '*' } : { 'if-match': known.etag ?? '*' };
     const body = { name: name.trim(), area };
     try {
-      const saved = await askTagged(drawnZoneSchema, `/v1/zones/${id}`, { method: 'PUT', body, headers: precondition });
+      const saved = await askTagged(savedZoneSchema, `/v1/zones/${id}`, { method: 'PUT', body, headers: precondition });
       go('/settings/zones');
       tell([t.saved(saved.data.name), ...saved.data.changes].join(' '));
     } catch (error) {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { emailSchema } from '../account.ts';
-import { caSchema, commonFields, line, publicUrlSchema, type FieldPolicy } from './fields.ts';
+import { caSchema, commonChannelFields, textLineSchema, publicUrlSchema, type FieldPolicy } from './fields.ts';
 
 /** Splits `Civil Protection <alerts@example.org>`. A bare address has no name. */
 export function parseMailbox(text: string): { readonly name: string | undefined; readonly address: string } {
@@ -14,10 +14,10 @@ export const formatMailbox = (name: string | undefined, address: string): string
 const mailboxSchema = z
   .string()
   .trim()
-  .max(360, 'has at most 360 characters')
+  .max(360, 'must have at most 360 characters')
   .refine(
     (text) => emailSchema.safeParse(parseMailbox(text).address).success,
-    'is not an e-mail address, such as alerts@example.org or Civil Protection <alerts@example.org>',
+    'is not an email address, such as alerts@example.org or Civil Protection <alerts@example.org>',
   )
   .transform((text) => {
     const { name, address } = parseMailbox(text);
@@ -27,30 +27,30 @@ const mailboxSchema = z
 /** XOAUTH2. Uses the refresh token grant if there is a refresh token, else the client credentials grant. */
 export const oauthSchema = z.strictObject({
   token_url: publicUrlSchema,
-  client_id: line(500),
-  client_secret: line(1000),
-  refresh_token: line(4000).optional(),
-  scope: line(500).optional(),
+  client_id: textLineSchema(500),
+  client_secret: textLineSchema(1000),
+  refresh_token: textLineSchema(4000).optional(),
+  scope: textLineSchema(500).optional(),
 });
 
-/** Any SMTP server. */
+/** A channel that sends email through any SMTP server. */
 export const emailChannelSchema = z.strictObject({
   kind: z.literal('email'),
-  ...commonFields,
+  ...commonChannelFields,
   host: z
     .string()
-    .regex(/^[A-Za-z0-9.:_-]{1,253}$/, 'is the name or address of a mail server, such as smtp.example.org'),
-  port: z.int('is a port, such as 587').min(1).max(65_535).default(587),
+    .regex(/^[A-Za-z0-9.:_-]{1,253}$/, 'must be the host name or address of an SMTP server, such as smtp.example.org'),
+  port: z.int('must be a port, such as 587').min(1).max(65_535).default(587),
   /** `tls`: implicit TLS, usually on port 465. `starttls` is mandatory, never opportunistic. */
-  security: z.enum(['tls', 'starttls', 'none'], 'is tls, starttls or none').default('starttls'),
+  security: z.enum(['tls', 'starttls', 'none'], 'must be tls, starttls or none').default('starttls'),
   ca: caSchema,
-  user: line(254).nullable().default(null),
+  user: textLineSchema(254).nullable().default(null),
   password: z.string().min(1).max(1000).nullable().default(null),
   /** Used instead of `password`. */
   oauth: oauthSchema.nullish(),
   from: mailboxSchema,
   /** Fixed recipients of alerts. Empty: the people that a route names. */
-  to: z.array(emailSchema).max(100, 'has at most 100 addresses').default([]),
+  to: z.array(emailSchema).max(100, 'must have at most 100 addresses').default([]),
 });
 
 export const emailPolicy: FieldPolicy = {

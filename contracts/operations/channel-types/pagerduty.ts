@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { apiUrlSchema, commonFields, type FieldPolicy } from './fields.ts';
+import { apiUrlSchema, commonChannelFields, type FieldPolicy } from './fields.ts';
 
 export const pagerdutyChannelSchema = z.strictObject({
   kind: z.literal('pagerduty'),
-  ...commonFields,
+  ...commonChannelFields,
   /** The integration key of an Events API v2 integration. */
-  routing_key: z.string().regex(/^[A-Za-z0-9]{32}$/, 'has 32 letters and digits'),
+  routing_key: z.string().regex(/^[A-Za-z0-9]{32}$/, 'must be 32 letters or digits'),
   api_url: apiUrlSchema,
 });
 

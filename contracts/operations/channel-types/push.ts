@@ -1,17 +1,17 @@
 import { z } from 'zod';
-import { commonFields, type FieldPolicy } from './fields.ts';
+import { commonChannelFields, type FieldPolicy } from './fields.ts';
 
 const LOCAL_HOST = /^(?:mailto:[^@]+@|https:\/\/)(?:[^/:]*\.)?localhost(?:$|[:/])/i;
 
 /** Web push to the browsers and installed apps that people have subscribed. */
 export const pushChannelSchema = z.strictObject({
   kind: z.literal('push'),
-  ...commonFields,
+  ...commonChannelFields,
   /** The VAPID subject, at which push services can reach the operator. */
   contact: z
     .string()
     .max(254)
-    .regex(/^(?:https:\/\/[^\s]+|mailto:[^\s@]+@[^\s@]+)$/, 'is an address such as mailto:you@example.org')
+    .regex(/^(?:https:\/\/[^\s]+|mailto:[^\s@]+@[^\s@]+)$/, 'must be an address such as mailto:you@example.org')
     .refine((contact) => !LOCAL_HOST.test(contact), "needs a public domain: Apple's push service rejects localhost"),
 });
 

@@ -1,18 +1,18 @@
 import { z } from 'zod';
-import { apiUrlSchema, commonFields, type FieldPolicy } from './fields.ts';
+import { apiUrlSchema, commonChannelFields, type FieldPolicy } from './fields.ts';
 
-const keySchema = z.string().regex(/^[A-Za-z0-9]{30}$/, 'has 30 letters and digits');
+const keySchema = z.string().regex(/^[A-Za-z0-9]{30}$/, 'must be 30 letters or digits');
 
 export const pushoverChannelSchema = z.strictObject({
   kind: z.literal('pushover'),
-  ...commonFields,
+  ...commonChannelFields,
   /** The application's API token. */
   token: keySchema,
-  /** Of a user or a delivery group. */
+  /** Key of a Pushover user or delivery group. */
   user_key: keySchema,
   /** An emergency message rings again at this interval until it is acknowledged or expires. */
-  retry_s: z.int('is a number of seconds').min(30).max(10_800).default(60),
-  expire_s: z.int('is a number of seconds').min(30).max(10_800).default(1800),
+  retry_s: z.int('must be a number of seconds').min(30).max(10_800).default(60),
+  expire_s: z.int('must be a number of seconds').min(30).max(10_800).default(1800),
   api_url: apiUrlSchema,
 });
 

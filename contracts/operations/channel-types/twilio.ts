@@ -1,19 +1,21 @@
 import { z } from 'zod';
-import { apiUrlSchema, commonFields, recipientsOf, tokenSchema, type FieldPolicy } from './fields.ts';
+import { apiUrlSchema, commonChannelFields, recipientListOf, accessTokenSchema, type FieldPolicy } from './fields.ts';
 
 export const twilioChannelSchema = z.strictObject({
   kind: z.literal('twilio'),
-  ...commonFields,
-  account_sid: z.string().regex(/^AC[0-9a-fA-F]{32}$/, 'is AC and 32 hexadecimal digits'),
+  ...commonChannelFields,
+  account_sid: z.string().regex(/^AC[0-9a-fA-F]{32}$/, 'must be AC and 32 hexadecimal digits'),
   /** The account's auth token. */
-  token: tokenSchema,
+  token: accessTokenSchema,
   from: z
     .string()
     .regex(
       /^(?:\+[1-9]\d{6,14}|MG[0-9a-fA-F]{32}|[A-Za-z0-9 ]{1,11})$/,
-      'is a phone number such as +15005550006, a sender id, or a messaging service SID',
+      'must be a phone number such as +15005550006, a sender id, or a messaging service SID',
     ),
-  to: recipientsOf(z.string().regex(/^\+[1-9]\d{6,14}$/, 'is a phone number in E.164 format, such as +525512345678')),
+  to: recipientListOf(
+    z.string().regex(/^\+[1-9]\d{6,14}$/, 'must be a phone number in E.164 format, such as +525512345678'),
+  ),
   api_url: apiUrlSchema,
 });
 

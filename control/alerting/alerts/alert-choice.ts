@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
 import type { alertsQuerySchema } from '../../../contracts/api/alerts.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { findTitlePlace } from '../places/alert-places.ts';
 import { findNearestTown } from '../places/gazetteer.ts';
 import { listNamedPlaces } from '../places/named-places.ts';
@@ -23,7 +23,7 @@ const FITS_MEMBERS = `(${isAlertSeenBy('$1')}
   AND ($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED} = $3)
   AND ($4::text[] IS NULL OR a.status = ANY($4)) AND ($5::text[] IS NULL OR a.severity = ANY($5))
   AND ($6::text IS NULL OR ${isInZone('$6')}) AND ($7::text IS NULL OR a.rule_id = $7)
-  AND ($8::text IS NULL OR (${IS_ABOUT} AND EXISTS (SELECT FROM devices d WHERE d.id = $8 AND ${isSeenBy('$1')})))
+  AND ($8::text IS NULL OR (${IS_ABOUT} AND EXISTS (SELECT FROM devices d WHERE d.id = $8 AND ${deviceVisibleSql('$1')})))
   AND ($9::timestamptz IS NULL OR a.raised_at >= $9) AND ($10::timestamptz IS NULL OR a.raised_at < $10)`;
 
 const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
@@ -31,7 +31,7 @@ const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
 /** SQL that holds for alerts `a` that the actor may see and that fit the choice. Its parameters are `valuesOf`, $1 to $13. */
 export const FITS = `${FITS_MEMBERS}
   AND ($11::text IS NULL OR ${has('a.headline')} OR ${has('a.rule_id')} OR (${has('a.cause')} AND ${isAlertSeenBy('$1')})
-    OR EXISTS (SELECT FROM devices d WHERE d.id = a.subject AND ${isSeenBy('$1')} AND (${has('d.id')} OR ${has('d.name')}))
+    OR EXISTS (SELECT FROM devices d WHERE d.id = a.subject AND ${deviceVisibleSql('$1')} AND (${has('d.id')} OR ${has('d.name')}))
     OR (ST_Y(a.position::geometry), ST_X(a.position::geometry)) IN (SELECT * FROM unnest($12::float8[], $13::float8[])))`;
 
 /** Devices raise alerts where they stand, again and again: there are few places. */

@@ -3,7 +3,7 @@ import type { Severity } from '../../../core/alerts/alert.ts';
 import { accept } from '../../../core/result.ts';
 import { openTimeZone } from '../../../core/time/local-steps.ts';
 import type { Actor } from '../../actor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { FITS, valuesOf, type AlertChoice } from './alert-choice.ts';
 import { untilAlertsStored } from './until-stored.ts';
@@ -24,7 +24,7 @@ export async function countAlertDays(
 ): Promise<Outcome<AlertDays>> {
   if (openTimeZone(timeZone) === undefined) {
     const detail = 'is not the name of a time zone, such as Europe/Budapest';
-    return refuse('schema-invalid', `time_zone ${detail}`, [{ pointer: '/time_zone', detail }]);
+    return rejectWith('schema-invalid', `time_zone ${detail}`, [{ pointer: '/time_zone', detail }]);
   }
   await untilAlertsStored(stores);
   const { database } = stores;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
+import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { FITS, valuesOf, type AlertChoice } from './alert-choice.ts';
@@ -18,9 +18,9 @@ const placeSchema = z.tuple([z.string().regex(/^-?\d{1,18}$/), z.uuid()]);
 export async function listAlerts(
   stores: Stores,
   actor: Actor,
-  { limit, after, ...choice }: AlertChoice & PageChoice,
+  { limit, after, ...choice }: AlertChoice & PageQuery,
 ): Promise<Outcome<{ items: Alert[]; next: string | null }>> {
-  const place = parsePlace(placeSchema, after);
+  const place = decodePageCursor(placeSchema, after);
   if (!place.ok) return place;
   await untilAlertsStored(stores);
   const { database } = stores;
@@ -33,7 +33,7 @@ export async function listAlerts(
   );
   const page = pageOfRows(rows, limit, {
     map: toReadable,
-    place: ({ began_us: beganUs, id }) => [beganUs, id],
+    sortKey: ({ began_us: beganUs, id }) => [beganUs, id],
   });
   return accept({ items: [...(await describeAlerts(database, actor, page.items))], next: page.next });
 }

@@ -4,7 +4,7 @@ import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { writeAlertCap, type CapSender } from './alert-cap.ts';
 import { noSuchAlert, type StoredAlert } from './stored-alert.ts';
@@ -30,7 +30,7 @@ export async function loadCap(stores: Stores, actor: Actor, id: string, sender: 
   const { database } = stores;
   const alert = await findReadableAlert(database, actor, id);
   if (alert === undefined) return noSuchAlert(id);
-  if (alert.past === true) return refuse('not-found', `${id} is a past alert, which has no CAP message`);
+  if (alert.past === true) return rejectWith('not-found', `${id} is a past alert, which has no CAP message`);
   const transitions = await loadTransitions(database, alert);
   const last = transitions.at(-1);
   if (last === undefined) return noSuchAlert(id);

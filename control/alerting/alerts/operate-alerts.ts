@@ -3,8 +3,8 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { AlertNote } from '../../../contracts/operations/alerts.ts';
 import { accept } from '../../../core/result.ts';
 import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { checkRole, type Actor } from '../../actor.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { activeAmong, loadAlertRecords } from './alert-records.ts';
 import { findStoredAlert, handleOf, noSuchAlert } from './stored-alert.ts';
@@ -36,7 +36,7 @@ export async function acknowledgeAlert(
   const untilMs = Date.parse(until);
   if (untilMs <= Date.now()) {
     const detail = 'lies in the past: choose a later time';
-    return refuse('schema-invalid', `until ${detail}`, [{ pointer: '/until', detail }]);
+    return rejectWith('schema-invalid', `until ${detail}`, [{ pointer: '/until', detail }]);
   }
   return await act(stores, actor, alertId, { kind: 'updated', note, until: untilMs * 1000 }, seen);
 }
@@ -70,27 +70,27 @@ async function act(
   action: Pick<OperatorAction, 'kind' | 'note' | 'until'>,
   seen: number | undefined,
 ): Promise<Outcome<Transition>> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const found = await findRecord(stores, actor, alertId);
   if (!found.ok) return found;
   const [field, record] = found.value;
   if (action.kind === 'cancelled' && !(await mayCancel(stores, actor, record.transition))) {
-    return refuse(
+    return rejectWith(
       'forbidden',
       'this alert also concerns other zones: only an operator who has all of them can cancel it',
     );
   }
   const { version } = record.transition;
   if (seen !== undefined && seen !== version) {
-    return refuse('version-mismatch', `${alertId} has changed: version ${seen} was seen, and it is ${version}`);
+    return rejectWith('version-mismatch', `${alertId} has changed: version ${seen} was seen, and it is ${version}`);
   }
   const { via, from, role } = actor;
   const name = handleOf(actor);
   if (action.until === 'released' && !hasAlertEnded(record)) {
     const { acknowledged_by: by } = record.transition;
     if (by === undefined) return accept(record.transition);
-    if (by !== name) return refuse('forbidden', `${by} has acknowledged it, not ${name}`);
+    if (by !== name) return rejectWith('forbidden', `${by} has acknowledged it, not ${name}`);
   }
   const asked = { via, from, role };
   const transition = await new AlertLog(stores.redis).appendByOperator({ ...action, field, alertId, name, asked });
@@ -105,7 +105,7 @@ async function mayCancel({ database }: AlertStores, actor: Actor, transition: Tr
   return alert !== undefined && !(await spansOtherZones(database, actor, alert));
 }
 
-const isOverAlready = (alertId: string) => refuse('alert-over', `${alertId} has already ended`);
+const isOverAlready = (alertId: string) => rejectWith('alert-over', `${alertId} has already ended`);
 
 async function findRecord(
   { redis, database }: AlertStores,

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { StoredAlert } from './stored-alert.ts';
 
 /**
@@ -10,7 +10,7 @@ export async function spansOtherZones(database: Pool, { zones }: Actor, alert: S
   if (zones === null || alert.rule_kind !== 'quorum') return false;
   const { readings, origin } = alert.evidence;
   const { rows } = await database.query<{ spans: boolean }>(
-    `SELECT EXISTS (SELECT FROM devices d WHERE d.id = ANY($3) AND NOT ${isSeenBy('$1')})
+    `SELECT EXISTS (SELECT FROM devices d WHERE d.id = ANY($3) AND NOT ${deviceVisibleSql('$1')})
        -- Evidence lists only the first votes; the alert's zones cover all of them.
        OR EXISTS (SELECT FROM zones z WHERE z.id = ANY(a.zones) AND z.id <> ALL($1)
          AND NOT EXISTS (SELECT FROM devices d WHERE d.id = ANY($3) AND ST_Covers(z.area, d.position::geometry)))

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import type { Named } from '../../../contracts/api/parts.ts';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
-import { refuse, type Refusal } from '../../outcome.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { rejectWith, type OperationError } from '../../outcome.ts';
 import { RULE_OF_ALERT } from '../rules/whole-rules.ts';
 
 /** Times are Unix milliseconds. */
@@ -20,7 +20,7 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly is_coarse: boolean;
   /** The alert is in none of the actor's zones. */
   readonly is_outside?: boolean;
-  readonly zones: readonly Named[];
+  readonly zones: readonly NamedRef[];
   readonly began_ms: number;
   /** The same in microseconds, for the order of lists. */
   readonly began_us: string;
@@ -60,7 +60,7 @@ export const IS_ACKNOWLEDGED = `(a.acknowledged_by IS NOT NULL
   AND (a.state <> 'active' OR a.acknowledged_until IS NULL OR a.acknowledged_until > now()))`;
 
 /** A quorum without an estimated origin has the position of its first voter. */
-const IS_COARSE = `((a.rule_kind = 'quorum' AND first.evidence->'origin' IS NULL AND NOT ${isSeenBy('$1', 'a')}) IS TRUE)`;
+const IS_COARSE = `((a.rule_kind = 'quorum' AND first.evidence->'origin' IS NULL AND NOT ${deviceVisibleSql('$1', 'a')}) IS TRUE)`;
 
 const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
   `CASE WHEN ${IS_COARSE} THEN round(${axis}(a.position::geometry)::numeric, 1)::float8 ELSE ${axis}(a.position::geometry) END`;
@@ -107,8 +107,8 @@ export async function findStoredAlert(
   return rows[0];
 }
 
-export const noSuchAlert = (id: string): { readonly ok: false; readonly error: Refusal } =>
-  refuse('not-found', `no alert has the id ${id}`);
+export const noSuchAlert = (id: string): { readonly ok: false; readonly error: OperationError } =>
+  rejectWith('not-found', `no alert has the id ${id}`);
 
 /** As subscribers and colleagues know the actor. */
 export const handleOf = ({ name }: Pick<Actor, 'name'>): string => name.replace(/^operator:/, '');

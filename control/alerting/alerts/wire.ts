@@ -1,4 +1,4 @@
-import type { Point } from '../../../contracts/api/parts.ts';
+import type { Point } from '../../../contracts/api/common.ts';
 import type { Position } from '../../../core/geo/position.ts';
 
 /** How the API writes what alerts are made of. */

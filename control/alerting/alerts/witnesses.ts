@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { AlertDetails, Waveform, Waveforms, Witness } from '../../../contracts/api/alerts.ts';
+import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -14,14 +14,14 @@ interface StoredWitness {
   readonly lat: number | null;
   readonly lon: number | null;
   readonly distance_m: number | null;
-  readonly no_vote: Witness['no_vote'];
+  readonly no_vote: StationEvidence['no_vote'];
 }
 
 /**
  * Devices around a quorum: its voters at once, and the others once the worker has stored them. Visible devices come first, nearest
  * first, and then the redacted ones.
  */
-export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredAlert): Promise<Witness[]> {
+export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredAlert): Promise<StationEvidence[]> {
   if (alert.rule_kind !== 'quorum') return [];
   const { readings, unit } = alert.evidence;
   const votes = new Map(
@@ -43,7 +43,7 @@ export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredA
     actor,
     witnesses.map(({ device }) => device),
   );
-  const described = witnesses.map(({ device: id, lat, lon, distance_m, no_vote }): Witness => {
+  const described = witnesses.map(({ device: id, lat, lon, distance_m, no_vote }): StationEvidence => {
     const device = seen.get(id);
     const voted = votes.get(id);
     return {
@@ -72,7 +72,7 @@ export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredA
  * The allow-list for a device in another zone. A distance, trigger time or peak each put it on a circle around the epicentre, and
  * three alerts would locate it. The schema requires `at` and `peak`, so they get placeholders that do not depend on the device.
  */
-function redact({ vote, no_vote: noVote }: Witness, alert: StoredAlert): Witness {
+function redact({ vote, no_vote: noVote }: StationEvidence, alert: StoredAlert): StationEvidence {
   return {
     id: null,
     name: null,
@@ -84,8 +84,8 @@ function redact({ vote, no_vote: noVote }: Witness, alert: StoredAlert): Witness
 }
 
 /** Sorts by redacted fields only: an order by distance or id would leak them. */
-function byVoteThenReason(a: Witness, b: Witness): number {
-  const rank = ({ vote }: Witness): number => vote?.order ?? Number.MAX_SAFE_INTEGER;
+function byVoteThenReason(a: StationEvidence, b: StationEvidence): number {
+  const rank = ({ vote }: StationEvidence): number => vote?.order ?? Number.MAX_SAFE_INTEGER;
   return rank(a) - rank(b) || (a.no_vote?.reason ?? '').localeCompare(b.no_vote?.reason ?? '');
 }
 

@@ -1,11 +1,11 @@
-import type { ToldAlert } from '../../../contracts/api/jobs.ts';
+import type { BacktestAlert } from '../../../contracts/api/jobs.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import type { BacktestTransition } from './describe-transition.ts';
 
 /** Alerts of two rule versions count as the same alert if they overlap within this tolerance. */
 const MATCH_TOLERANCE_MS = 60_000;
 
-type MutableAlert = { -readonly [Name in keyof ToldAlert]: ToldAlert[Name] };
+type MutableAlert = { -readonly [Name in keyof BacktestAlert]: BacktestAlert[Name] };
 
 /**
  * Folds transitions into one summary per alert, sorted by start time.
@@ -14,7 +14,7 @@ type MutableAlert = { -readonly [Name in keyof ToldAlert]: ToldAlert[Name] };
 export function summariseAlerts(
   transitions: readonly BacktestTransition[],
   rules: ReadonlySet<string>,
-): readonly Omit<ToldAlert, 'told_in_force'>[] {
+): readonly Omit<BacktestAlert, 'told_in_force'>[] {
   const alerts: MutableAlert[] = [];
   const active = new Map<string, MutableAlert>();
   for (const transition of transitions) {
@@ -57,13 +57,13 @@ export function summariseAlerts(
 
 /** Marks each alert with whether `others` contains a matching alert. */
 export function compareAlerts(
-  alerts: readonly Omit<ToldAlert, 'told_in_force'>[],
-  others: readonly Omit<ToldAlert, 'told_in_force'>[],
-): readonly ToldAlert[] {
+  alerts: readonly Omit<BacktestAlert, 'told_in_force'>[],
+  others: readonly Omit<BacktestAlert, 'told_in_force'>[],
+): readonly BacktestAlert[] {
   return alerts.map((alert) => ({ ...alert, told_in_force: others.some((other) => isSame(alert, other)) }));
 }
 
-type Spanned = Pick<ToldAlert, 'at' | 'ended_at' | 'device'>;
+type Spanned = Pick<BacktestAlert, 'at' | 'ended_at' | 'device'>;
 
 function isSame(a: Spanned, b: Spanned): boolean {
   if (a.device !== b.device) return false;
@@ -81,7 +81,7 @@ function strongestOf(values: readonly (number | undefined)[]): number | undefine
   }, undefined);
 }
 
-function worseOf(a: ToldAlert['severity'], b: ToldAlert['severity']): ToldAlert['severity'] {
+function worseOf(a: BacktestAlert['severity'], b: BacktestAlert['severity']): BacktestAlert['severity'] {
   const order = severitySchema.options;
   return order.indexOf(a) <= order.indexOf(b) ? a : b;
 }

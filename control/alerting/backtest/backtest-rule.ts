@@ -1,9 +1,9 @@
-import type { BacktestPeriod, BacktestResult, ToldAlert } from '../../../contracts/api/jobs.ts';
+import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
 import type { RunDevice, RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { isInScope } from '../../../core/detection/engine/rule-index.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import type { JobWork } from '../../system/jobs/job-work.ts';
 import type { Outcome } from '../../outcome.ts';
 import { loadRulesInForce } from '../rules/rules-in-force.ts';
@@ -38,7 +38,7 @@ export async function backtestRule(
   { rule, period }: BacktestRequest,
   { signal, pace, tell }: JobWork,
 ): Promise<Outcome<BacktestResult> | undefined> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const all = await loadRulesInForce(stores.database);
   const isVisible = (await findSeenRule(stores, actor, rule.id)).ok;
@@ -92,7 +92,7 @@ export async function backtestRule(
 const DERIVED_VALUE_KINDS: ReadonlySet<Rule['kind']> = new Set(['rate', 'deviation']);
 
 /** Returns the peak derived value of each alert, oldest first. */
-function derivedPeaksOf(rule: Rule, alerts: readonly ToldAlert[]): BacktestResult['peaks'] {
+function derivedPeaksOf(rule: Rule, alerts: readonly BacktestAlert[]): BacktestResult['peaks'] {
   const isEitherWay = 'when' in rule && rule.when === 'beyond';
   return alerts
     .flatMap(({ at, strongest }) =>
@@ -183,6 +183,6 @@ async function replay(
   return readings;
 }
 
-const newestOf = (alerts: readonly ToldAlert[]): ToldAlert[] => alerts.slice(-MAX_LISTED_ALERTS).reverse();
+const newestOf = (alerts: readonly BacktestAlert[]): BacktestAlert[] => alerts.slice(-MAX_LISTED_ALERTS).reverse();
 
 const isoTime = (unixUs: number): string => new Date(Math.floor(unixUs / 1000)).toISOString();

@@ -1,4 +1,4 @@
-import type { ToldAlert } from '../../../contracts/api/jobs.ts';
+import type { BacktestAlert } from '../../../contracts/api/jobs.ts';
 import type { Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
@@ -22,7 +22,7 @@ export async function loadCauses(
   { zones }: Actor,
   rules: ReadonlySet<string>,
   { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
-): Promise<(alert: ToldAlert) => ToldAlert> {
+): Promise<(alert: BacktestAlert) => BacktestAlert> {
   const { rows } = await database.query<CauseRow>(
     `SELECT subject, rule_kind, cause, extract(epoch FROM raised_at)::float8 * 1000 AS from_ms,
             extract(epoch FROM ended_at)::float8 * 1000 AS to_ms

@@ -1,6 +1,6 @@
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { DELAYED_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { HISTORY_COLUMNS, packsOf, type HistoryRow } from './history-packs.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
@@ -27,7 +27,7 @@ const WINDOW = `
          AND (NOT late OR $7)
     ) r
    WHERE (m.name = ANY($5) OR ($6 AND m.unit IN ('lat', 'lon')))
-     AND ($8::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${isSeenBy('$8')}))`;
+     AND ($8::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${deviceVisibleSql('$8')}))`;
 
 /** Like `readHistory`, but in small statements with pauses, for the embedded database's shared session. */
 export async function* readHistoryThrottled(

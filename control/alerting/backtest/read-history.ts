@@ -5,7 +5,7 @@ import { parseZoneAreas } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { DELAYED_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { HISTORY_COLUMNS, packsOf, type HistoryRow } from './history-packs.ts';
 
@@ -43,7 +43,7 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
     `SELECT id, site, owner, status, tags, class = 'mobile' AS "isMobile",
              ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon,
              ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry) ORDER BY z.id) AS zones
-      FROM devices d WHERE ${isSeenBy('$1')}`,
+      FROM devices d WHERE ${deviceVisibleSql('$1')}`,
     [own],
   );
   const zones = await database.query<{ id: string; area: unknown }>(
@@ -75,7 +75,7 @@ const WINDOW = `
          AND (NOT late OR $6)
     ) r
    WHERE (m.name = ANY($3) OR ($4 AND m.unit IN ('lat', 'lon')))
-     AND ($7::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${isSeenBy('$7')}))
+     AND ($7::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${deviceVisibleSql('$7')}))
    ORDER BY received_us, device_id, time_us, name`;
 
 /** Selects the readings that a set of rules needs. */

@@ -4,11 +4,11 @@ import { MAX_NAMED_PLACES, type PlaceInput } from '../../../contracts/operations
 import { makeZoneId } from '../../../core/geo/zone-name.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
 import { accept, reject } from '../../../core/result.ts';
-import { refuseZoneLimited, type Actor } from '../../actor.ts';
+import { checkGlobalAccess, type Actor } from '../../actor.ts';
 import { compareMembers } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import type { Change } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import type { AuditedChange } from '../../change-with-audit.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { describeNamedPlace, listNamedPlaces, noSuchPlace } from './named-places.ts';
 
@@ -19,11 +19,11 @@ export async function addPlace(
   stores: DatabaseStore,
   actor: Actor,
   input: PlaceInput,
-): Promise<Outcome<Written<Place>>> {
+): Promise<Outcome<RegistryWrite<Place>>> {
   return await changePlaces(stores, actor, async (client, places, version) => {
     if (places.some(({ name }) => isSameName(name, input.name))) return nameTaken(input.name);
     if (places.length >= MAX_NAMED_PLACES) {
-      return refuse('too-many-places', `there are already ${MAX_NAMED_PLACES} named places: delete one first`);
+      return rejectWith('too-many-places', `there are already ${MAX_NAMED_PLACES} named places: delete one first`);
     }
     const id = freeId(input.name, places);
     await client.query(
@@ -43,7 +43,7 @@ export async function changePlace(
   actor: Actor,
   id: string,
   input: PlaceInput,
-): Promise<Outcome<Written<Place>>> {
+): Promise<Outcome<RegistryWrite<Place>>> {
   return await changePlaces(stores, actor, async (client, places, version) => {
     const place = places.find((each) => each.id === id);
     if (place === undefined) return noSuchPlace(id);
@@ -60,7 +60,11 @@ export async function changePlace(
   });
 }
 
-export async function deletePlace(stores: DatabaseStore, actor: Actor, id: string): Promise<Outcome<Written<Place>>> {
+export async function deletePlace(
+  stores: DatabaseStore,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<RegistryWrite<Place>>> {
   return await changePlaces(stores, actor, async (client, places) => {
     const place = places.find((each) => each.id === id);
     if (place === undefined) return noSuchPlace(id);
@@ -76,9 +80,13 @@ export async function deletePlace(stores: DatabaseStore, actor: Actor, id: strin
 async function changePlaces(
   stores: DatabaseStore,
   actor: Actor,
-  change: (client: PoolClient, places: readonly NamedPlace[], version: string) => Promise<Outcome<Change<Place>>>,
-): Promise<Outcome<Written<Place>>> {
-  const forbidden = refuseZoneLimited(actor);
+  change: (
+    client: PoolClient,
+    places: readonly NamedPlace[],
+    version: string,
+  ) => Promise<Outcome<AuditedChange<Place>>>,
+): Promise<Outcome<RegistryWrite<Place>>> {
+  const forbidden = checkGlobalAccess(actor);
   if (forbidden !== undefined) return reject(forbidden);
   return await changeRegistry(
     stores,
@@ -99,4 +107,4 @@ function freeId(name: string, places: readonly NamedPlace[]): string {
 const toInput = ({ name, position: { lat, lon } }: NamedPlace): PlaceInput => ({ name, lat, lon });
 const isSameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
 const nameTaken = (name: string) =>
-  refuse('place-exists', `a place named ${name} already exists: choose another name, or change that place`);
+  rejectWith('place-exists', `a place named ${name} already exists: choose another name, or change that place`);

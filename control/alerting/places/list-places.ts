@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import type { PageOf } from '../../../contracts/api/parts.ts';
+import type { PageOf } from '../../../contracts/api/common.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { toPoint } from '../alerts/wire.ts';
-import { formatPlace, parsePlace, type PageChoice } from '../../cursor.ts';
+import { encodePageCursor, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
-import { Recent } from '../../recent.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findTownsAround, type Town } from './gazetteer.ts';
 import { describeNamedPlace, listNamedPlaces } from './named-places.ts';
@@ -21,16 +21,16 @@ const GOOD_FOR_MS = 60_000;
 
 /** The named places that the actor may see, then the towns around the actor's devices by population. */
 export class Places {
-  readonly #recent = new Recent<readonly Town[]>(GOOD_FOR_MS);
+  readonly #recent = new TtlCache<readonly Town[]>(GOOD_FOR_MS);
 
-  async list({ database }: DatabaseStore, actor: Actor, { limit, after }: PageChoice): Promise<Outcome<PageOf<Place>>> {
-    const place = parsePlace(z.tuple([z.string()]), after);
+  async list({ database }: DatabaseStore, actor: Actor, { limit, after }: PageQuery): Promise<Outcome<PageOf<Place>>> {
+    const place = decodePageCursor(z.tuple([z.string()]), after);
     if (!place.ok) return place;
-    const towns = await this.#recent.find(JSON.stringify(actor.zones), async () => {
+    const towns = await this.#recent.get(JSON.stringify(actor.zones), async () => {
       const { rows } = await database.query<Position>(
         `SELECT DISTINCT round(ST_Y(d.position::geometry) / ${CELL_DEGREES}) * ${CELL_DEGREES} AS lat,
            round(ST_X(d.position::geometry) / ${CELL_DEGREES}) * ${CELL_DEGREES} AS lon
-         FROM devices d WHERE d.retired_at IS NULL AND d.position IS NOT NULL AND ${isSeenBy('$1')} LIMIT ${MOST_CELLS}`,
+         FROM devices d WHERE d.retired_at IS NULL AND d.position IS NOT NULL AND ${deviceVisibleSql('$1')} LIMIT ${MOST_CELLS}`,
         [actor.zones],
       );
       return findTownsAround(rows, AROUND_M);
@@ -45,6 +45,9 @@ export class Places {
     const begin = place.value === undefined ? 0 : places.findIndex(({ id }) => id === place.value?.[0]) + 1;
     const items = places.slice(begin, begin + limit);
     const last = items.at(-1);
-    return accept({ items, next: begin + limit < places.length && last !== undefined ? formatPlace([last.id]) : null });
+    return accept({
+      items,
+      next: begin + limit < places.length && last !== undefined ? encodePageCursor([last.id]) : null,
+    });
   }
 }

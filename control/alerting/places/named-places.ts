@@ -3,7 +3,7 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { visiblePlaces, type NamedPlace } from '../../../core/places/place.ts';
 import type { Actor } from '../../actor.ts';
 import { toPoint } from '../alerts/wire.ts';
-import { refuse } from '../../outcome.ts';
+import { rejectWith } from '../../outcome.ts';
 
 export const SELECT_NAMED_PLACES = `
   SELECT p.id, p.name, p.rank, json_build_object('lat', ST_Y(p.position::geometry), 'lon', ST_X(p.position::geometry)) AS position,
@@ -18,7 +18,7 @@ export async function listNamedPlaces(
   return visiblePlaces((await database.query<NamedPlace>(SELECT_NAMED_PLACES)).rows, zones);
 }
 
-export const noSuchPlace = (id: string) => refuse('not-found', `no named place has the id ${id}`);
+export const noSuchPlace = (id: string) => rejectWith('not-found', `no named place has the id ${id}`);
 
 export function describeNamedPlace({ id, name, position }: Omit<NamedPlace, 'zones'>): Place {
   return { id, name, position: toPoint(position), named: true };

@@ -1,10 +1,10 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { checkRole, type Actor } from '../../actor.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { warnAboutRules } from '../../system/health/save-warnings.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkScope } from './check-scope.ts';
 import { lookAtRules } from './look-at-rules.ts';
@@ -27,13 +27,13 @@ export async function applyRules(
   actor: Actor,
   rules: readonly Rule[],
   seen?: SeenVersions,
-): Promise<Outcome<Written<AppliedRules>>> {
-  const forbidden = refuseBelow('operator', actor);
+): Promise<Outcome<RegistryWrite<AppliedRules>>> {
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const found = [...(await lookAtRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.misfits.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
   if (misfits.length > 0) {
-    return refuse(
+    return rejectWith(
       'schema-invalid',
       misfits.map(({ pointer, detail }) => `${pointer.slice(1)}: ${detail}`).join('; '),
       misfits,

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
-import { refuse, type Refusal } from '../../outcome.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { rejectWith, type OperationError } from '../../outcome.ts';
 import { refuseBeyondZones } from './stored-rule.ts';
 
 export const DEVICES_POINTER = '/scope/devices';
@@ -14,16 +14,16 @@ export async function checkScope(
   database: Pick<PoolClient, 'query'>,
   { zones: held }: Actor,
   rule: Rule,
-): Promise<Refusal | undefined> {
+): Promise<OperationError | undefined> {
   if (held === null || rule.kind === 'quorum') return undefined;
   const { devices = [], zones = [] } = rule.scope;
   if (zones.some((zone) => !held.includes(zone))) return refuseBeyondZones(rule);
   const { rows } = await database.query<{ id: string }>(
     `SELECT DISTINCT id FROM unnest($1::text[]) AS given (id)
-     WHERE NOT EXISTS (SELECT FROM devices d WHERE d.id = given.id AND ${isSeenBy('$2')}) ORDER BY id`,
+     WHERE NOT EXISTS (SELECT FROM devices d WHERE d.id = given.id AND ${deviceVisibleSql('$2')}) ORDER BY id`,
     [devices, held],
   );
   if (rows.length === 0) return undefined;
   const detail = `no such device in your zones: ${rows.map(({ id }) => id).join(', ')}`;
-  return refuse('schema-invalid', `rule ${rule.id}: ${detail}`, [{ pointer: DEVICES_POINTER, detail }]).error;
+  return rejectWith('schema-invalid', `rule ${rule.id}: ${detail}`, [{ pointer: DEVICES_POINTER, detail }]).error;
 }

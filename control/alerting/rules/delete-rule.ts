@@ -4,9 +4,9 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { activeAmong, loadAlertRecords } from '../alerts/alert-records.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
-import { untilProjected } from '../../projection.ts';
+import { waitForProjection } from '../../projection.ts';
 import type { Stores } from '../../stores.ts';
 import { findRule } from './stored-rule.ts';
 import { switchRule } from './switch-rule.ts';
@@ -35,7 +35,7 @@ export async function deleteRule(
   actor: Actor,
   id: string,
   seen?: number,
-): Promise<Outcome<Written<DeletedRule>>> {
+): Promise<Outcome<RegistryWrite<DeletedRule>>> {
   const before = await countRaised(stores.redis, id);
   const switchedOff = await switchRule(stores, actor, id, { enabled: false, seen });
   if (!switchedOff.ok) return switchedOff;
@@ -58,7 +58,7 @@ export async function countRaised(redis: Redis, id: string): Promise<number> {
 }
 
 async function cancelRaised(redis: Redis, id: string, registryVersion: string): Promise<void> {
-  const hasWorker = await untilProjected(redis, registryVersion, PROJECTED_WITHIN_MS);
+  const hasWorker = await waitForProjection(redis, registryVersion, PROJECTED_WITHIN_MS);
   const deadlineMs = Date.now() + (hasWorker ? CANCELLED_WITHIN_MS : 0);
   let left = await findRaised(redis, id);
   while (left.length > 0 && Date.now() < deadlineMs) {

@@ -4,9 +4,9 @@ import type { MuteRequest } from '../../../contracts/operations/rules.ts';
 import { muteSchema, type Mute } from '../../../core/detection/rules/active-hours.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findRule } from './stored-rule.ts';
 import { writeRules } from './write-rules.ts';
@@ -27,14 +27,14 @@ export async function muteRule(
   actor: Actor,
   id: string,
   { for_s: forS, devices }: MuteRequest,
-): Promise<Outcome<Written<MutedRule>>> {
+): Promise<Outcome<RegistryWrite<MutedRule>>> {
   const now = Date.now();
   const until = new Date(now + forS * 1000).toISOString();
   const mute: Mute = { from: new Date(now).toISOString(), until, ...(devices !== undefined && { devices }) };
   return await changeMutes(stores, actor, id, async (client, mutes) => {
     const { rows } = await client.query<{ id: string }>(
       `SELECT DISTINCT id FROM unnest($1::text[]) AS given (id)
-       WHERE NOT EXISTS (SELECT FROM devices d WHERE d.id = given.id AND ${isSeenBy('$2')})`,
+       WHERE NOT EXISTS (SELECT FROM devices d WHERE d.id = given.id AND ${deviceVisibleSql('$2')})`,
       [devices ?? [], actor.zones],
     );
     return {
@@ -49,7 +49,7 @@ export async function unmuteRule(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<Written<MutedRule>>> {
+): Promise<Outcome<RegistryWrite<MutedRule>>> {
   const result = { rule: id, devices: null, muted_until: null, unknown_devices: [] };
   return await changeMutes(stores, actor, id, () => Promise.resolve({ mutes: [], result }));
 }
@@ -63,7 +63,7 @@ async function changeMutes(
     client: PoolClient,
     mutes: readonly Mute[],
   ) => Promise<{ readonly mutes: readonly Mute[]; readonly result: MutedRule }>,
-): Promise<Outcome<Written<MutedRule>>> {
+): Promise<Outcome<RegistryWrite<MutedRule>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findRule(client, actor, id);
     if (!rule.ok) return rule;
@@ -72,7 +72,7 @@ async function changeMutes(
     const { mutes, result } = await change(client, before);
     const changed = ruleSchema.safeParse({ ...definition, version, enabled, mutes });
     if (!changed.success) {
-      return refuse('schema-invalid', `the rule ${id} cannot be changed so: ${z.prettifyError(changed.error)}`);
+      return rejectWith('schema-invalid', `the rule ${id} cannot be changed so: ${z.prettifyError(changed.error)}`);
     }
     const facts = await writeRules(client, actor, [changed.data], registryVersion);
     return facts.ok ? accept({ result, facts: facts.value }) : facts;

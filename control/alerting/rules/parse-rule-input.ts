@@ -2,20 +2,20 @@ import { explainRuleIssue } from '../../../core/detection/rules/explain-rule-iss
 import { mistakesOf } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
-import { refuse, type MemberError, type Outcome } from '../../outcome.ts';
+import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
 
 /** One rule as a form or a program gives it, with each mistake at its member. @param at where it stands in the input */
 export function parseRuleInput(input: Readonly<Record<string, unknown>>, at = ''): Outcome<Rule> {
   const given = { ...input, version: 1 };
   const parsed = ruleSchema.safeParse(given);
-  const errors: readonly MemberError[] = parsed.success
+  const errors: readonly FieldError[] = parsed.success
     ? mistakesOf(parsed.data).map(({ member, detail }) => ({ pointer: `${at}${pointerTo(member)}`, detail }))
     : parsed.error.issues.map((issue) => ({
         pointer: `${at}${issue.path.map((part) => `/${String(part)}`).join('')}`,
         detail: explainRuleIssue(issue, given),
       }));
   if (parsed.success && errors.length === 0) return accept(parsed.data);
-  return refuse('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
+  return rejectWith('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
 }
 
 /** @param member such as `scope.devices` or `mutes[0].devices` */

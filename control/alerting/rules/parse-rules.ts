@@ -3,7 +3,7 @@ import { explainRuleIssue } from '../../../core/detection/rules/explain-rule-iss
 import { mistakesOf } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 
 /** What `listRules` answers of each. */
 const listedSchema = z.looseObject({ definition: z.looseObject({}), enabled: z.boolean().optional() });
@@ -42,7 +42,7 @@ export function describeMistakes(rule: Rule): readonly string[] {
 
 function refuseRules(problems: readonly string[]): Outcome<never> {
   const errors = problems.map((detail) => ({ pointer: '', detail }));
-  return refuse('schema-invalid', problems.join('; '), errors);
+  return rejectWith('schema-invalid', problems.join('; '), errors);
 }
 
 function definitionOf(input: unknown): unknown {

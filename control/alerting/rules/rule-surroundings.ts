@@ -1,14 +1,14 @@
 import type { Pool } from 'pg';
 import type { KnownNames, MetricInScope } from '../../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { isSeenBy } from '../../actor.ts';
+import { deviceVisibleSql } from '../../actor.ts';
 import type { Zones } from '../../zone-scope.ts';
 import { isRuleSeenBy } from './stored-rule.ts';
 
 /** Names that a rule can refer to, within the held zones. */
 export async function readKnownNames(database: Pool, held: Zones): Promise<Omit<KnownNames, 'sentUnits'>> {
   const { rows } = await database.query<{ what: string; name: string; emits: boolean }>(
-    `WITH seen AS (SELECT id, tags FROM devices d WHERE ${isSeenBy('$1')})
+    `WITH seen AS (SELECT id, tags FROM devices d WHERE ${deviceVisibleSql('$1')})
      SELECT 'device' AS what, id AS name, false AS emits FROM seen
      UNION ALL SELECT 'zone', id, false FROM zones WHERE $1::text[] IS NULL OR id = ANY($1)
      UNION ALL SELECT DISTINCT 'tag', unnest(tags), false FROM seen
@@ -36,7 +36,7 @@ export async function readMetricsInScope(database: Pool, rule: Rule, held: Zones
     `SELECT m.name AS metric, m.unit, count(*)::int AS devices, min(d.id) AS example
      FROM metrics m JOIN devices d ON d.id = m.device_id
      WHERE m.name = ANY($1) AND ($2::text[] IS NULL OR d.id = ANY($2)) AND ($3::text[] IS NULL OR d.tags && $3)
-       AND ${isSeenBy('$5')} AND ($4::text[] IS NULL
+       AND ${deviceVisibleSql('$5')} AND ($4::text[] IS NULL
             OR EXISTS (SELECT 1 FROM zones z WHERE z.id = ANY($4) AND ST_Covers(z.area, d.position::geometry)))
      GROUP BY m.name, m.unit ORDER BY m.name, m.unit`,
     [metrics, devices ?? null, tags ?? null, zones ?? null, held],

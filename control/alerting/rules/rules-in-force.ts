@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import { RuleIndex, type RuleTarget } from '../../../core/detection/engine/rule-index.ts';
-import { Recent } from '../../recent.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 import { WHOLE_RULES } from './whole-rules.ts';
 
 const GOOD_FOR_MS = 5000;
@@ -20,7 +20,7 @@ export interface VotedQuorum {
 /** The newest version of each rule that is enabled, a few seconds old at most. */
 export class RulesInForce {
   readonly #database: Pool;
-  readonly #recent = new Recent<RuleIndex>(GOOD_FOR_MS);
+  readonly #recent = new TtlCache<RuleIndex>(GOOD_FOR_MS);
 
   constructor(database: Pool) {
     this.#database = database;
@@ -47,7 +47,7 @@ export class RulesInForce {
   }
 
   async #read(): Promise<RuleIndex> {
-    return await this.#recent.find('', async () => new RuleIndex(await loadRulesInForce(this.#database)));
+    return await this.#recent.get('', async () => new RuleIndex(await loadRulesInForce(this.#database)));
   }
 }
 

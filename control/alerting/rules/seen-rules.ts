@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import type { PageOf } from '../../../contracts/api/parts.ts';
+import type { PageOf } from '../../../contracts/api/common.ts';
 import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
-import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { isRuleWithin } from './stored-rule.ts';
 import { WHOLE_RULES } from './whole-rules.ts';
@@ -24,7 +24,7 @@ const SEEN_MUTES = `CASE WHEN jsonb_typeof(r.definition->'mutes') = 'array' THEN
   SELECT coalesce(jsonb_agg(mute || jsonb_build_object('devices', muted.devices) ORDER BY place), '[]')
   FROM jsonb_array_elements(r.definition->'mutes') WITH ORDINALITY AS mutes (mute, place) CROSS JOIN LATERAL (
     SELECT jsonb_agg(device) AS devices FROM jsonb_array_elements_text(mute->'devices') device LEFT JOIN devices d ON d.id = device
-    WHERE ${isSeenBy('$1')} OR (d.id IS NULL AND ${isRuleWithin('$1')})) muted
+    WHERE ${deviceVisibleSql('$1')} OR (d.id IS NULL AND ${isRuleWithin('$1')})) muted
   WHERE mute->'devices' IS NULL OR muted.devices IS NOT NULL) END`;
 
 /**
@@ -40,7 +40,7 @@ const seenAmong = (rules: string): string => `
     SELECT
       (SELECT jsonb_agg(zone) FROM jsonb_array_elements_text(r.definition->'scope'->'zones') zone WHERE zone = ANY($1)) AS zones,
       (SELECT jsonb_agg(d.id) FROM jsonb_array_elements_text(r.definition->'scope'->'devices') device
-       JOIN devices d ON d.id = device WHERE ${isSeenBy('$1')}) AS devices) named
+       JOIN devices d ON d.id = device WHERE ${deviceVisibleSql('$1')}) AS devices) named
   WHERE $1::text[] IS NULL
     OR (cardinality($1) > 0 AND (r.definition->'scope'->'zones' IS NULL OR named.zones IS NOT NULL)
       AND (r.definition->'scope'->'devices' IS NULL OR named.devices IS NOT NULL)
@@ -52,15 +52,15 @@ const SEEN = seenAmong(`SELECT DISTINCT ON (id) * FROM ${WHOLE_RULES} ORDER BY i
 export async function listSeenRules(
   { database }: DatabaseStore,
   actor: Actor,
-  { limit, after }: PageChoice,
+  { limit, after }: PageQuery,
 ): Promise<Outcome<PageOf<RuleResource>>> {
-  const place = parsePlace(idPlaceSchema, after);
+  const place = decodePageCursor(idCursorSchema, after);
   if (!place.ok) return place;
   const { rows } = await database.query<RuleRow>(
     `SELECT * FROM (${SEEN}) seen WHERE $2::text IS NULL OR id > $2 ORDER BY id LIMIT $3`,
     [actor.zones, place.value?.[0] ?? null, limit + 1],
   );
-  return accept(pageOfRows(rows, limit, { map: toResource, place: ({ id }) => [id] }));
+  return accept(pageOfRows(rows, limit, { map: toResource, sortKey: ({ id }) => [id] }));
 }
 
 export async function findSeenRule(
@@ -70,7 +70,7 @@ export async function findSeenRule(
 ): Promise<Outcome<RuleResource>> {
   const { rows } = await database.query<RuleRow>(`SELECT * FROM (${SEEN}) seen WHERE id = $2`, [actor.zones, id]);
   const [rule] = rows;
-  return rule === undefined ? refuse('not-found', `there is no rule ${id}`) : accept(toResource(rule));
+  return rule === undefined ? rejectWith('not-found', `there is no rule ${id}`) : accept(toResource(rule));
 }
 
 /** The newest first. */
@@ -78,17 +78,17 @@ export async function listSeenVersions(
   { database }: DatabaseStore,
   actor: Actor,
   id: string,
-  { limit, after }: PageChoice,
+  { limit, after }: PageQuery,
 ): Promise<Outcome<PageOf<RuleResource>>> {
-  const place = parsePlace(versionPlaceSchema, after);
+  const place = decodePageCursor(versionPlaceSchema, after);
   if (!place.ok) return place;
   const { rows } = await database.query<RuleRow>(
     `SELECT * FROM (${seenAmong(`SELECT * FROM ${WHOLE_RULES} WHERE id = $2`)}) seen WHERE $3::int IS NULL OR version < $3
      ORDER BY version DESC LIMIT $4`,
     [actor.zones, id, place.value?.[0] ?? null, limit + 1],
   );
-  if (rows.length === 0 && after === undefined) return refuse('not-found', `there is no rule ${id}`);
-  return accept(pageOfRows(rows, limit, { map: toResource, place: ({ version }) => [version] }));
+  if (rows.length === 0 && after === undefined) return rejectWith('not-found', `there is no rule ${id}`);
+  return accept(pageOfRows(rows, limit, { map: toResource, sortKey: ({ version }) => [version] }));
 }
 
 const versionPlaceSchema = z.tuple([z.int()]);

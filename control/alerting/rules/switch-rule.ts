@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { AuditFact } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findRule } from './stored-rule.ts';
@@ -20,7 +20,7 @@ export async function switchRule(
   actor: Actor,
   id: string,
   { enabled, seen }: RuleSwitch,
-): Promise<Outcome<Written<object>>> {
+): Promise<Outcome<RegistryWrite<object>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findRule(client, actor, id, seen);
     if (!rule.ok) return rule;

@@ -1,5 +1,5 @@
 import { setImmediate as letOthers } from 'node:timers/promises';
-import { SOON_S, type BlindSpots } from '../../../contracts/api/blind-spots.ts';
+import { TIMELY_DETECTION_S, type CoverageReport } from '../../../contracts/api/coverage.ts';
 import { NoticeMap, type Cell } from '../../../core/detection/quorum/blind-spots.ts';
 import type { PossibleVoter } from '../../../core/detection/quorum/notice-time.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
@@ -9,7 +9,7 @@ import { warningBands } from '../../../core/places/warning-times.ts';
 import type { Actor } from '../../actor.ts';
 import type { DeviceStores } from '../devices/presence.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
-import { Recent } from '../../recent.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 import type { RulesInForce } from '../../alerting/rules/rules-in-force.ts';
 import { gridAroundStations, loadCoverageGrid, type CellGrid } from './load-cells.ts';
 import { loadCoverageStations, type KnownVoter } from './load-stations.ts';
@@ -26,17 +26,17 @@ const MAX_CANDIDATE_LOCATIONS = 60;
 /** Computes where the online devices would detect an event late or never under the active quorum rule. */
 export class CoverageService {
   readonly #stores: CoverageStores;
-  readonly #cache = new Recent<BlindSpots>(CACHE_TTL_MS);
+  readonly #cache = new TtlCache<CoverageReport>(CACHE_TTL_MS);
 
   constructor(stores: CoverageStores) {
     this.#stores = stores;
   }
 
-  async find(actor: Pick<Actor, 'zones'>): Promise<BlindSpots> {
+  async find(actor: Pick<Actor, 'zones'>): Promise<CoverageReport> {
     const places = await listNamedPlaces(this.#stores.database, actor);
     // The places are part of the cache key so that a newly added place appears immediately.
     const key = JSON.stringify([actor.zones, places]);
-    return await this.#cache.find(key, async () => await computeCoverage(this.#stores, actor, places));
+    return await this.#cache.get(key, async () => await computeCoverage(this.#stores, actor, places));
   }
 }
 
@@ -44,7 +44,7 @@ async function computeCoverage(
   stores: CoverageStores,
   { zones }: Pick<Actor, 'zones'>,
   places: readonly Place[],
-): Promise<BlindSpots> {
+): Promise<CoverageReport> {
   const quorums = await stores.rules.quorums();
   // Prefer a live rule: an exercise rule warns nobody and is only a fallback.
   const found = quorums.find(({ quorum }) => quorum.status === 'Actual') ?? quorums[0];
@@ -54,7 +54,7 @@ async function computeCoverage(
   const healthy = voters.filter(({ state }) => state === 'online');
   const grid = await loadCoverageGrid(stores, zones, rule.within_m);
   await letOthers();
-  const map = new NoticeMap(rule, grid.cells, healthy, SOON_S);
+  const map = new NoticeMap(rule, grid.cells, healthy, TIMELY_DETECTION_S);
   await letOthers();
   // Coverage outside a zone-limited caller's zones would show where other zones have stations.
   const reach =
@@ -64,18 +64,18 @@ async function computeCoverage(
           rule.within_m,
         )
       : grid;
-  const reachMap = reach === grid ? map : new NoticeMap(rule, reach.cells, healthy, SOON_S);
+  const reachMap = reach === grid ? map : new NoticeMap(rule, reach.cells, healthy, TIMELY_DETECTION_S);
   const { soon, late } = reachMap.areas;
   const placesMap = new NoticeMap(
     rule,
     places.map(({ position }) => ({ position, km2: 0 })),
     healthy,
-    SOON_S,
+    TIMELY_DETECTION_S,
   );
   return {
     rule: { id: rule.id, headline: rule.headline, k: rule.k, within_m: rule.within_m },
     online: healthy.length,
-    soon_s: SOON_S,
+    soon_s: TIMELY_DETECTION_S,
     in_zones: grid.inZones === true,
     area_km2: map.areas,
     ...describeCells(grid, map),
@@ -86,7 +86,7 @@ async function computeCoverage(
   };
 }
 
-function describeCells({ size }: CellGrid, map: NoticeMap): Pick<BlindSpots, 'cell' | 'cells'> {
+function describeCells({ size }: CellGrid, map: NoticeMap): Pick<CoverageReport, 'cell' | 'cells'> {
   const cells = map.sources.map(({ position: { lat, lon }, detectedS }) => {
     return { lon, lat, s: detectedS === Infinity ? null : Math.round(detectedS * 10) / 10 };
   });
@@ -97,7 +97,7 @@ function describeWarnings(
   rule: QuorumRule,
   places: readonly Place[],
   sources: NoticeMap['sources'],
-): BlindSpots['places'] {
+): CoverageReport['places'] {
   if (rule.wave === undefined || !isEarthquakeRule(rule)) return null;
   const wave = { slowMS: rule.wave.slow_m_s, depthM: rule.wave.depths_m[0] ?? 0 };
   return places.map(({ id, name, position }) => {
@@ -105,8 +105,15 @@ function describeWarnings(
   });
 }
 
-const EMPTY_COVERAGE: BlindSpots = {
-  ...{ rule: null, online: 0, soon_s: SOON_S, area_km2: { soon: 0, late: 0, never: 0 }, cell: [0, 0], cells: [] },
+const EMPTY_COVERAGE: CoverageReport = {
+  ...{
+    rule: null,
+    online: 0,
+    soon_s: TIMELY_DETECTION_S,
+    area_km2: { soon: 0, late: 0, never: 0 },
+    cell: [0, 0],
+    cells: [],
+  },
   ...{ repairs: [], new_device: null, in_zones: false, places: null },
   coverage: { area_km2: { soon: 0, late: 0 }, cell: [0, 0], cells: [] },
 };
@@ -117,8 +124,8 @@ const pointOf = ({ lat, lon }: { readonly lat: number; readonly lon: number }) =
   return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
 };
 
-async function findRepairs(map: NoticeMap, voters: readonly KnownVoter[]): Promise<BlindSpots['repairs']> {
-  const repairs: BlindSpots['repairs'] = [];
+async function findRepairs(map: NoticeMap, voters: readonly KnownVoter[]): Promise<CoverageReport['repairs']> {
+  const repairs: CoverageReport['repairs'] = [];
   for (const voter of voters) {
     // Do not reveal devices outside the caller's zones.
     if (voter.state === 'online' || !voter.isSeen) continue;
@@ -135,8 +142,8 @@ async function suggestDeviceLocation(
   map: NoticeMap,
   cells: readonly Cell[],
   rule: QuorumRule,
-): Promise<BlindSpots['new_device']> {
-  let best: BlindSpots['new_device'] = null;
+): Promise<CoverageReport['new_device']> {
+  let best: CoverageReport['new_device'] = null;
   const stride = Math.max(1, Math.ceil(cells.length / MAX_CANDIDATE_LOCATIONS));
   for (let index = Math.floor(stride / 2); index < cells.length; index += stride) {
     const position = cells[index]?.position;

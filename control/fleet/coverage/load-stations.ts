@@ -1,7 +1,7 @@
 import type { DeviceState } from '../../../contracts/api/devices.ts';
 import type { PossibleVoter } from '../../../core/detection/quorum/notice-time.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
-import { isSeenBy } from '../../actor.ts';
+import { deviceVisibleSql } from '../../actor.ts';
 import type { DeviceStores } from '../devices/presence.ts';
 
 export interface KnownVoter extends PossibleVoter {
@@ -34,7 +34,7 @@ export async function loadCoverageStations(
   const fleet = await contacts.read();
   const { rows } = await database.query<StationRow>(
     `SELECT d.id, d.name, d.site, d.owner, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
-            ${isSeenBy('$2')} AS is_seen
+            ${deviceVisibleSql('$2')} AS is_seen
      FROM devices d WHERE d.retired_at IS NULL AND d.position IS NOT NULL
        AND EXISTS (SELECT 1 FROM metrics m WHERE m.device_id = d.id AND m.name = ANY($1))`,
     [metrics, zones],

@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { createApiKey, parseApiKey } from '../../../core/identity/api-key.ts';
 import { accept } from '../../../core/result.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 
 export interface ApiKeyRegistration {
   readonly id: string;
@@ -16,7 +16,7 @@ export interface ApiKeyRegistration {
 export function parseApiKeyText(text: string): Outcome<ApiKeyRegistration> {
   const apiKey = parseApiKey(text);
   if (apiKey === undefined) {
-    return refuse('key-invalid', 'an API key has the form tt_<id>_<secret> with its checksum');
+    return rejectWith('key-invalid', 'an API key has the form tt_<id>_<secret> with its checksum');
   }
   return accept(registrationOf(apiKey));
 }

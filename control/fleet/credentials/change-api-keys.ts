@@ -1,11 +1,11 @@
 import type { ApiKeyRotation } from '../../../contracts/operations/keys.ts';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { findDeviceForUpdate } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { generateApiKey } from './api-key-registration.ts';
 import { writeApiKeys } from './write-api-keys.ts';
@@ -24,9 +24,9 @@ export async function rotateApiKey(
   actor: Actor,
   device: string,
   { overlap_s: overlapS }: ApiKeyRotation,
-): Promise<Outcome<Written<IssuedApiKey>>> {
+): Promise<Outcome<RegistryWrite<IssuedApiKey>>> {
   const { text, registration } = generateApiKey();
-  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const known = await findDeviceForUpdate(client, actor, device);
     if (!known.ok) return known;
     if (known.value.is_retired) return rejectRetiredDevice(device);
@@ -49,18 +49,18 @@ export async function revokeApiKey(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<Written<{ readonly api_key_id: string; readonly device: string }>>> {
-  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+): Promise<Outcome<RegistryWrite<{ readonly api_key_id: string; readonly device: string }>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const { rows } = await client.query<{ device: string; was_revoked: boolean }>(
       `WITH before AS (
          SELECT k.device_id, coalesce(k.revoked_at <= now(), false) AS was_revoked
-         FROM api_keys k JOIN devices d ON d.id = k.device_id WHERE k.id = $1 AND ${isSeenBy('$2')})
+         FROM api_keys k JOIN devices d ON d.id = k.device_id WHERE k.id = $1 AND ${deviceVisibleSql('$2')})
        UPDATE api_keys SET revoked_at = least(revoked_at, now()), registry_version = $3 FROM before WHERE id = $1
        RETURNING before.device_id AS device, before.was_revoked`,
       [id, actor.zones, version],
     );
     const [key] = rows;
-    if (key === undefined) return refuse('not-found', `there is no API key with the id ${id}`);
+    if (key === undefined) return rejectWith('not-found', `there is no API key with the id ${id}`);
     const subject = subjectOfDevice(key.device);
     const fact = { action: 'api-key.revoke', subject, before: { id }, after: null } as const;
     return accept({ result: { api_key_id: id, device: key.device }, facts: key.was_revoked ? [] : [fact] });

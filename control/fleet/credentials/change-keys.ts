@@ -3,12 +3,12 @@ import type { KeyRotation, NewKey } from '../../../contracts/operations/keys.ts'
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import type { Change } from '../../change-with-audit.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import type { AuditedChange } from '../../change-with-audit.ts';
 import { findDeviceForUpdate } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { touchDevices } from '../devices/write-devices.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkActiveKeyLimit } from './active-keys.ts';
 import { parseKeyText, type DeviceKeyRegistration } from './key-registration.ts';
@@ -25,7 +25,7 @@ export async function addKey(
   actor: Actor,
   device: string,
   { key_id: keyId, public_key: publicKey }: NewKey,
-): Promise<Outcome<Written<DeviceKeyRef>>> {
+): Promise<Outcome<RegistryWrite<DeviceKeyRef>>> {
   const key = parseKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) =>
@@ -39,10 +39,10 @@ export async function rotateKey(
   actor: Actor,
   device: string,
   { key_id: keyId, public_key: publicKey, overlap_s: overlapS }: KeyRotation,
-): Promise<Outcome<Written<DeviceKeyRef>>> {
+): Promise<Outcome<RegistryWrite<DeviceKeyRef>>> {
   const key = parseKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
-  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     await client.query(
       `UPDATE device_keys SET not_after = least(not_after, now() + $2 * interval '1 second') WHERE device_id = $1`,
       [device, overlapS],
@@ -57,8 +57,8 @@ export async function revokeKey(
   actor: Actor,
   device: string,
   keyId: string,
-): Promise<Outcome<Written<DeviceKeyRef>>> {
-  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+): Promise<Outcome<RegistryWrite<DeviceKeyRef>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const known = await findDeviceForUpdate(client, actor, device);
     if (!known.ok) return known;
     const { rows } = await client.query<{ was_revoked: boolean }>(
@@ -68,7 +68,7 @@ export async function revokeKey(
       [device, keyId],
     );
     const [key] = rows;
-    if (key === undefined) return refuse('not-found', `${device} has no key ${keyId}`);
+    if (key === undefined) return rejectWith('not-found', `${device} has no key ${keyId}`);
     await touchDevices(client, [device], version);
     const fact = {
       action: 'key.revoke',
@@ -88,14 +88,14 @@ async function writeKey(
   registryVersion: string,
   action: AuditFact['action'],
   auditDetails: object = {},
-): Promise<Outcome<Change<DeviceKeyRef>>> {
+): Promise<Outcome<AuditedChange<DeviceKeyRef>>> {
   const known = await findDeviceForUpdate(client, actor, device);
   if (!known.ok) return known;
   if (known.value.is_retired) return rejectRetiredDevice(device);
   const [status] = await findKeyStatuses(client, [{ device, key }]);
   if (status !== 'new') {
     const detail = `${device}/${key.id} already exists, or the same key is registered under another name`;
-    return refuse('key-exists', `${detail}: use another key id or key`);
+    return rejectWith('key-exists', `${detail}: use another key id or key`);
   }
   await insertKeys(client, [{ device, key }]);
   const tooMany = await checkActiveKeyLimit(client, device);

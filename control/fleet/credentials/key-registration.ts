@@ -2,7 +2,7 @@ import { parseDeviceKeyId } from '../../../core/identity/ids.ts';
 import { accept } from '../../../core/result.ts';
 import { parsePublicKey } from '../../../platform/crypto/p256-key.ts';
 import { readPublicKey } from '../../../platform/crypto/read-key.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 
 export interface DeviceKeyRegistration {
   readonly id: string;
@@ -20,16 +20,16 @@ export function parseKeyText(deviceId: string, keyId: string, text: string): Out
   const key = readPublicKey(Buffer.from(text), 'key.pem');
   return key.ok
     ? parseKeyBytes(deviceId, keyId, key.value)
-    : refuse('key-invalid', `the public key of ${deviceId}/${keyId} ${key.error}`);
+    : rejectWith('key-invalid', `the public key of ${deviceId}/${keyId} ${key.error}`);
 }
 
 /** @param bytes SEC 1 point or SubjectPublicKeyInfo, DER */
 export function parseKeyBytes(deviceId: string, keyId: string, bytes: Uint8Array): Outcome<DeviceKeyRegistration> {
   const id = parseDeviceKeyId(keyId);
   if (id === undefined) {
-    return refuse('key-invalid', `${keyId} is not a key id: letters, digits and _ -, at most 32`);
+    return rejectWith('key-invalid', `${keyId} is not a key id: letters, digits and _ -, at most 32`);
   }
   const key = parsePublicKey(bytes);
-  if (!key.ok) return refuse('key-invalid', `${deviceId}/${keyId}: ${key.error}`);
+  if (!key.ok) return rejectWith('key-invalid', `${deviceId}/${keyId}: ${key.error}`);
   return accept({ id, publicKey: key.value.bytes, thumbprint: key.value.thumbprint });
 }

@@ -3,7 +3,7 @@ import { accept } from '../../../core/result.ts';
 import type { ApiKeyRegistration } from './api-key-registration.ts';
 import { writeApiKeys } from './write-api-keys.ts';
 import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
-import { refuse, type Outcome, type Refusal } from '../../outcome.ts';
+import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
 import type { DeviceKeyRegistration } from './key-registration.ts';
 import { findKeyStatuses, insertKeys, type KeyWithDevice, type KeyRegistrationStatus } from './write-keys.ts';
 
@@ -30,7 +30,7 @@ export async function registerKeys(
     devices.flatMap((device) => device.apiKeys.map((apiKey) => ({ device: device.id, apiKey }))),
     registryVersion,
   );
-  if ('taken' in apiKeys) return refuse('key-exists', `the API key ${apiKeys.taken} already exists`);
+  if ('taken' in apiKeys) return rejectWith('key-exists', `the API key ${apiKeys.taken} already exists`);
   return accept([
     ...added.map(({ device, key }): AuditFact => {
       const after = { key: key.id, thumbprint: key.thumbprint };
@@ -45,11 +45,11 @@ export async function registerKeys(
 function checkKeyConflict(
   { device, key }: KeyWithDevice,
   status: KeyRegistrationStatus | undefined,
-): Refusal | undefined {
+): OperationError | undefined {
   const name = `${device}/${key.id}`;
   if (status === 'name-taken') {
-    return refuse('key-exists', `the key ${name} already exists; choose another key id`).error;
+    return rejectWith('key-exists', `the key ${name} already exists; choose another key id`).error;
   }
   if (status !== 'elsewhere') return undefined;
-  return refuse('key-exists', `the key ${name} is registered for another device or under another key id`).error;
+  return rejectWith('key-exists', `the key ${name} is registered for another device or under another key id`).error;
 }

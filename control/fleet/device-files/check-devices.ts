@@ -1,5 +1,5 @@
-import type { ImportMistake } from '../../../contracts/api/device-files.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import type { ImportRowError } from '../../../contracts/api/device-files.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { DeviceImportRow } from './device-table.ts';
@@ -7,7 +7,7 @@ import type { DeviceImportRow } from './device-table.ts';
 export interface ImportCheckResult {
   /** Device ids that are not registered yet. */
   readonly unknown: ReadonlySet<string>;
-  readonly errors: readonly ImportMistake[];
+  readonly errors: readonly ImportRowError[];
 }
 
 interface CheckedRow {
@@ -28,12 +28,12 @@ export async function checkImportRows(
   pace: DatabaseBudget,
 ): Promise<ImportCheckResult> {
   const unknown = new Set<string>();
-  const errors: ImportMistake[] = [];
+  const errors: ImportRowError[] = [];
   for (let from = 0; from < rows.length; from += BATCH_SIZE) {
     const batch = rows.slice(from, from + BATCH_SIZE);
     const { rows: checked } = await runThrottled(pace, async () =>
       database.query<CheckedRow>(
-        `SELECT given.id, d.id IS NOT NULL AS is_known, d.retired_at IS NOT NULL AS is_retired, ${isSeenBy('$2')} AS is_seen,
+        `SELECT given.id, d.id IS NOT NULL AS is_known, d.retired_at IS NOT NULL AS is_retired, ${deviceVisibleSql('$2')} AS is_seen,
                 $2::text[] IS NULL OR (given.lat IS NULL AND d.id IS NOT NULL) OR EXISTS (
                   SELECT 1 FROM zones z WHERE z.id = ANY($2)
                     AND ST_Covers(z.area, ST_SetSRID(ST_MakePoint(given.lon, given.lat), 4326))) AS is_inside

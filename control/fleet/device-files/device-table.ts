@@ -1,4 +1,4 @@
-import { DEVICE_COLUMNS, type DeviceColumn, type ImportMistake } from '../../../contracts/api/device-files.ts';
+import { DEVICE_COLUMNS, type DeviceColumn, type ImportRowError } from '../../../contracts/api/device-files.ts';
 import { newDeviceSchema, type NewDevice } from '../../../contracts/operations/device.ts';
 import { explainCoordinate } from '../../../core/geo/coordinate-text.ts';
 import { closestWord } from '../../../core/text/closest-word.ts';
@@ -14,7 +14,7 @@ export interface DeviceImportRow {
 
 export interface DeviceTable {
   readonly rows: readonly DeviceImportRow[];
-  readonly mistakes: readonly ImportMistake[];
+  readonly mistakes: readonly ImportRowError[];
   readonly ignored: readonly string[];
 }
 
@@ -80,7 +80,7 @@ function columnOf(head: string): DeviceColumn | undefined {
 
 function readHeader({ line, cells }: TableRow) {
   const columns = new Map<DeviceColumn, Column>();
-  const errors: ImportMistake[] = [];
+  const errors: ImportRowError[] = [];
   const ignored: string[] = [];
   for (const [index, head] of cells.entries()) {
     const column = columnOf(head);
@@ -96,7 +96,7 @@ function readHeader({ line, cells }: TableRow) {
 }
 
 function readRow({ line, cells }: TableRow, columns: Columns, comma: TableNumberParser) {
-  const errors: ImportMistake[] = [];
+  const errors: ImportRowError[] = [];
   const addError = (name: DeviceColumn | undefined, detail: string): void => {
     errors.push({ line, column: name === undefined ? null : (columns.get(name)?.head ?? name), detail });
   };
@@ -154,7 +154,7 @@ function readNumber(
   return undefined;
 }
 
-function findDuplicateIds(rows: readonly TableRow[], id: Column | undefined): readonly ImportMistake[] {
+function findDuplicateIds(rows: readonly TableRow[], id: Column | undefined): readonly ImportRowError[] {
   const lines = new Map<string, number>();
   return rows.flatMap(({ line, cells }) => {
     const device = cells[id?.index ?? -1] ?? '';

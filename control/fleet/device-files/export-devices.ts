@@ -1,7 +1,7 @@
 import { DEVICE_COLUMNS, type ExportFormat } from '../../../contracts/api/device-files.ts';
 import { accept } from '../../../core/result.ts';
 import { formatCsvLine } from '../../../core/text/format-csv.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -45,7 +45,7 @@ export async function* exportDevices(
     const { rows } = await database.query<ExportedDevice>(
       `SELECT d.id, d.name, d.class, d.status, d.site, d.owner, d.tags, ST_Y(d.position::geometry) AS lat,
               ST_X(d.position::geometry) AS lon, d.altitude_m
-       FROM devices d WHERE d.retired_at IS NULL AND d.id > $2 AND ${isSeenBy('$1')} ORDER BY d.id LIMIT $3`,
+       FROM devices d WHERE d.retired_at IS NULL AND d.id > $2 AND ${deviceVisibleSql('$1')} ORDER BY d.id LIMIT $3`,
       [zones, after, BATCH_SIZE],
     );
     yield rows.map((row) => (format === 'csv' ? `${formatRow(row)}\r\n` : `${JSON.stringify(row)}\n`)).join('');

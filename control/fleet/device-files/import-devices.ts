@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import type { ImportMistake, ImportResult } from '../../../contracts/api/device-files.ts';
+import type { ImportRowError, ImportResult } from '../../../contracts/api/device-files.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import { accept } from '../../../core/result.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 import type { JobWork } from '../../system/jobs/job-work.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkImportRows } from './check-devices.ts';
 import { parseDeviceTable, type DeviceImportRow } from './device-table.ts';
@@ -45,13 +45,13 @@ export async function importDevices(
   content: Uint8Array,
   { signal, ending, pace, tell, savePlan, savedPlan }: ImportJobContext,
 ): Promise<Outcome<ImportResult> | undefined> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const text = decodeText(content);
-  if (!text.ok) return refuse('schema-invalid', `the file is ${text.error}`);
+  if (!text.ok) return rejectWith('schema-invalid', `the file is ${text.error}`);
   const { rows, mistakes: parseErrors, ignored } = parseDeviceTable(text.value);
   if (rows.length > MAX_DEVICES) {
-    return refuse('schema-invalid', `the file has ${rows.length} devices, more than ${MAX_DEVICES}: split it`);
+    return rejectWith('schema-invalid', `the file has ${rows.length} devices, more than ${MAX_DEVICES}: split it`);
   }
   let plan = savedPlan;
   if (plan === undefined) {
@@ -91,7 +91,7 @@ function planOf(unknown: ReadonlySet<string>): ImportPlan {
 
 function emptyResult(
   rows: readonly DeviceImportRow[],
-  mistakes: readonly ImportMistake[],
+  mistakes: readonly ImportRowError[],
   ignored: readonly string[],
 ): ImportResult {
   return {

@@ -3,7 +3,7 @@ import type { NewDevice } from '../../../contracts/operations/device.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { writeDeviceRegistrations, type DeviceRegistration } from '../devices/register-devices.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -20,7 +20,7 @@ export async function writeImportBatch(
   actor: Actor,
   devices: readonly NewDevice[],
   { tokens, expiresAt }: Tokens,
-): Promise<Outcome<Written<{ readonly changed: number }>>> {
+): Promise<Outcome<RegistryWrite<{ readonly changed: number }>>> {
   const pending = devices.flatMap(({ device }) => {
     const token = tokens[device];
     return token === undefined ? [] : [{ device, hash: createHash('sha256').update(token).digest('hex') }];

@@ -2,7 +2,7 @@ import type { NewDevice } from '../../../contracts/operations/device.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { generateApiKey } from '../credentials/api-key-registration.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { parseKeyText, type DeviceKeyRegistration } from '../credentials/key-registration.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -21,7 +21,7 @@ export async function addDevice(
   stores: DatabaseStore,
   actor: Actor,
   device: NewDevice,
-): Promise<Outcome<Written<AddedDevice>>> {
+): Promise<Outcome<RegistryWrite<AddedDevice>>> {
   return await register(stores, actor, device, 'new');
 }
 
@@ -30,7 +30,7 @@ export async function reregisterDevice(
   stores: DatabaseStore,
   actor: Actor,
   device: NewDevice,
-): Promise<Outcome<Written<AddedDevice>>> {
+): Promise<Outcome<RegistryWrite<AddedDevice>>> {
   return await register(stores, actor, device, 'known');
 }
 
@@ -39,12 +39,12 @@ async function register(
   actor: Actor,
   device: NewDevice,
   expected: ExpectedExistence,
-): Promise<Outcome<Written<AddedDevice>>> {
+): Promise<Outcome<RegistryWrite<AddedDevice>>> {
   const keys = parseKeys(device);
   if (!keys.ok) return keys;
   const apiKey = generateApiKey();
   const registration = { ...describe(device), keys: keys.value, apiKeys: [apiKey.registration] };
-  const written = await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, (client, version) =>
+  const written = await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, (client, version) =>
     writeDeviceRegistrations(client, actor, [registration], version, expected),
   );
   if (!written.ok) return written;

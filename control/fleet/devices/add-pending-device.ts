@@ -4,7 +4,7 @@ import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts'
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { writeDeviceRegistrations } from './register-devices.ts';
@@ -23,7 +23,7 @@ export async function addPendingDevice(
   stores: DatabaseStore,
   actor: Actor,
   { device: id, keys: _none, lat, lon, alt_m: altM, ...description }: NewDevice,
-): Promise<Outcome<Written<PendingDevice>>> {
+): Promise<Outcome<RegistryWrite<PendingDevice>>> {
   const token = createEnrolmentToken(randomBytes);
   const position = lat === undefined || lon === undefined ? null : { lat, lon, altM };
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {

@@ -3,8 +3,8 @@ import type { DeviceChange } from '../../../contracts/operations/device.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { compareMembers, subjectOfDevice } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
   pickDeviceAttributes,
@@ -32,14 +32,14 @@ export async function updateDevice(
   id: string,
   change: DeviceChange,
   expectedVersion?: number,
-): Promise<Outcome<Written<UpdatedDevice>>> {
+): Promise<Outcome<RegistryWrite<UpdatedDevice>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const before = await findDeviceForUpdate(client, actor, id, expectedVersion);
     if (!before.ok) return before;
     const { reports_position: reports, class: kind } = before.value;
     if (change.lat !== undefined && reports && (change.class ?? kind) === 'mobile') {
       const detail = `${id} reports its own position`;
-      return refuse('schema-invalid', detail, [{ pointer: '/lat', detail: `cannot be given: ${detail}` }]);
+      return rejectWith('schema-invalid', detail, [{ pointer: '/lat', detail: `cannot be given: ${detail}` }]);
     }
     const known = { ...pickDeviceAttributes(before.value), report_interval_s: before.value.report_interval_s };
     const after = { ...known, ...withoutUndefined(change) };
@@ -64,7 +64,7 @@ export async function findDeviceForUpdate(
   const device = (await loadStoredDevices(client, actor, [id])).get(id);
   if (device?.is_seen !== true) return deviceNotFound(id);
   if (expectedVersion === undefined || expectedVersion === device.version) return accept(device);
-  return refuse(
+  return rejectWith(
     'version-mismatch',
     `${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${device.version}`,
   );

@@ -6,8 +6,8 @@ import { accept } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceForUpdate } from './change-device.ts';
 import { touchDevices } from './write-devices.ts';
@@ -35,8 +35,8 @@ export async function correctMetricUnit(
   device: string,
   metric: string,
   unit: string | null,
-): Promise<Outcome<Written<CorrectedUnit>>> {
-  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, async (client, version) => {
+): Promise<Outcome<RegistryWrite<CorrectedUnit>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const known = await findDeviceForUpdate(client, actor, device);
     if (!known.ok) return known;
     const { rows } = await client.query<{ metric_id: number; name: string; unit: string | null }>(
@@ -44,14 +44,14 @@ export async function correctMetricUnit(
       [device],
     );
     const current = rows.find(({ name }) => name === metric);
-    if (current === undefined) return refuse('metric-unknown', `${device} has no metric ${metric}`);
-    if (current.unit === unit) return refuse('unit-unchanged', `${metric} of ${device} already has this unit`);
+    if (current === undefined) return rejectWith('metric-unknown', `${device} has no metric ${metric}`);
+    if (current.unit === unit) return rejectWith('unit-unchanged', `${metric} of ${device} already has this unit`);
     const names = new Set(rows.map(({ name }) => name));
     const earlier = rows.find((row) => row.unit === unit && archivedMetricName.originalOf(row.name) === metric);
     const lastId = rows.at(-1)?.metric_id ?? 0;
     if (earlier === undefined && lastId >= MAX_METRICS_PER_DEVICE) {
       const detail = `${device} has reached its metric limit, and its earlier readings need a separate metric name`;
-      return refuse('too-many-metrics', detail);
+      return rejectWith('too-many-metrics', detail);
     }
     const archiveName = archivedMetricName.next(metric, names);
     const rename = 'UPDATE metrics SET name = $3 WHERE device_id = $1 AND metric_id = $2';

@@ -1,4 +1,4 @@
-import type { Refusals } from '../../../contracts/api/devices.ts';
+import type { DeviceRejections } from '../../../contracts/api/devices.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -10,7 +10,7 @@ export async function countDeviceRejections(
   stores: DeviceStores,
   actor: Actor,
   id: string,
-): Promise<Outcome<Refusals>> {
+): Promise<Outcome<DeviceRejections>> {
   const rejections = await listDeviceRejections(stores, actor, id);
   if (!rejections.ok) return rejections;
   const contact = (await stores.contacts.read()).find(id);

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../contracts/api/devices.ts';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DeviceDetailStores } from './describe-device.ts';
 import { deviceNotFound } from './stored-device.ts';
@@ -24,7 +24,7 @@ export async function describeDeviceClock(
     `SELECT c.offset_ms, c.samples_ms, c.updated_at, d.tags,
        ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones,
        ARRAY(SELECT name FROM metrics m WHERE m.device_id = d.id) AS metrics
-     FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $1 AND ${isSeenBy('$2')}`,
+     FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`,
     [id, actor.zones],
   );
   const [clock] = rows;

@@ -1,5 +1,5 @@
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { deviceNotFound } from './stored-device.ts';
@@ -85,7 +85,7 @@ export async function listDevices(
   const { zone, tag, text, disabled, retired = false, silentSinceMs, after, limit } = filter;
   const { rows: devices } = await database.query<DeviceListEntry>(
     `SELECT ${DEVICE} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
-     WHERE ${isSeenBy('$1')}
+     WHERE ${deviceVisibleSql('$1')}
        AND ($2::text IS NULL OR EXISTS (SELECT 1 FROM zones z WHERE z.id = $2 AND ST_Covers(z.area, d.position::geometry)))
        AND ($3::text IS NULL OR $3 = ANY(d.tags)) AND ($4::boolean IS NULL OR d.disabled = $4)
        AND ($5::text IS NULL OR d.id > $5) AND (d.retired_at IS NOT NULL) = $6
@@ -98,7 +98,7 @@ export async function listDevices(
     ],
   );
   const { rows } = await database.query<{ total: number }>(
-    `SELECT count(*)::int AS total FROM devices d WHERE retired_at IS NULL AND ${isSeenBy('$1')}`,
+    `SELECT count(*)::int AS total FROM devices d WHERE retired_at IS NULL AND ${deviceVisibleSql('$1')}`,
     [actor.zones],
   );
   return { total: rows[0]?.total ?? 0, devices };
@@ -112,7 +112,7 @@ export async function findDeviceRecord(
 ): Promise<Outcome<DeviceRecord>> {
   const devices = await database.query<Omit<DeviceRecord, 'keys' | 'api_keys' | 'metrics'>>(
     `SELECT ${DEVICE}, d.report_interval_s
-     FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2 AND ${isSeenBy('$1')}`,
+     FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2 AND ${deviceVisibleSql('$1')}`,
     [actor.zones, id],
   );
   const [device] = devices.rows;

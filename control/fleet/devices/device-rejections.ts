@@ -1,7 +1,7 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { deviceNotFound } from './stored-device.ts';
@@ -21,7 +21,7 @@ export async function listDeviceRejections(
   actor: Actor,
   id: string,
 ): Promise<Outcome<readonly DeviceRejectionSummary[]>> {
-  const { rowCount } = await database.query(`SELECT FROM devices d WHERE d.id = $1 AND ${isSeenBy('$2')}`, [
+  const { rowCount } = await database.query(`SELECT FROM devices d WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`, [
     id,
     actor.zones,
   ]);

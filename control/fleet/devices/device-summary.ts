@@ -1,5 +1,5 @@
 import type { ListedDevice, MapDevice } from '../../../contracts/api/devices.ts';
-import type { Named, Point } from '../../../contracts/api/parts.ts';
+import type { NamedRef, Point } from '../../../contracts/api/common.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
@@ -45,7 +45,7 @@ export interface DeviceListRow extends DeviceSummaryRow {
   readonly class: 'fixed' | 'mobile';
   readonly status: CapStatus;
   readonly tags: readonly string[];
-  readonly zones: readonly Named[];
+  readonly zones: readonly NamedRef[];
   readonly offset_ms: number | null;
 }
 

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { deviceNameSchema, tagSchema } from '../../../contracts/operations/members.ts';
+import { deviceNameSchema, tagSchema } from '../../../contracts/operations/fields.ts';
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { accept } from '../../../core/result.ts';
 import { parseApiKeyText } from '../credentials/api-key-registration.ts';
 import { parseKeyText, type DeviceKeyRegistration } from '../credentials/key-registration.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { formatManifestErrors } from './explain-manifest.ts';
 import type { DeviceRegistration } from './register-devices.ts';
 
@@ -34,7 +34,7 @@ export type ManifestDevice = z.infer<typeof manifestSchema>['devices'][number];
 export function parseManifestDevices(input: unknown): Outcome<readonly ManifestDevice[]> {
   const parsed = manifestSchema.safeParse(input);
   if (!parsed.success) {
-    return refuse(
+    return rejectWith(
       'schema-invalid',
       `this is not a valid manifest:\n${formatManifestErrors(parsed.error.issues, input).join('\n')}`,
     );
@@ -42,7 +42,7 @@ export function parseManifestDevices(input: unknown): Outcome<readonly ManifestD
   const { devices } = parsed.data;
   const seen = new Set<string>();
   for (const { id } of devices) {
-    if (seen.has(id)) return refuse('schema-invalid', `the manifest has the device "${id}" twice: keep one`);
+    if (seen.has(id)) return rejectWith('schema-invalid', `the manifest has the device "${id}" twice: keep one`);
     seen.add(id);
   }
   return accept(devices);
@@ -51,7 +51,7 @@ export function parseManifestDevices(input: unknown): Outcome<readonly ManifestD
 /** Converts a manifest entry to the input of `registerDevices`. */
 export function createRegistration(device: ManifestDevice): Outcome<DeviceRegistration> {
   const id = parseDeviceId(device.id);
-  if (id === undefined) return refuse('schema-invalid', `${device.id} is not a device id`);
+  if (id === undefined) return rejectWith('schema-invalid', `${device.id} is not a device id`);
   const keys: DeviceKeyRegistration[] = [];
   for (const { id: keyId, public_key: publicKey } of device.keys) {
     const key = parseKeyText(id, keyId, publicKey);

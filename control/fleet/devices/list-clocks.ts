@@ -1,4 +1,4 @@
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 /** How far a device clock is behind the server, in milliseconds; negative if ahead. */
@@ -22,7 +22,7 @@ export async function listClockOffsets(
     `SELECT offset_ms, lowest_ms, highest_ms, envelopes::float8 AS envelopes,
             to_char(updated_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS updated_at, device_id AS device
      FROM device_clocks LEFT JOIN devices d ON d.id = device_id
-     WHERE ${isSeenBy('$2')} ORDER BY abs(offset_ms) DESC, device_id LIMIT $1`,
+     WHERE ${deviceVisibleSql('$2')} ORDER BY abs(offset_ms) DESC, device_id LIMIT $1`,
     [limit, actor.zones],
   );
   return rows;

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import type { Activity } from '../../../contracts/api/devices.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import type { DeviceActivity } from '../../../contracts/api/devices.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DeviceStores } from './presence.ts';
 
 /** Maximum readings scanned per query, across all devices. More would block the embedded database for too long. */
@@ -31,7 +31,7 @@ interface Source {
 /** Selects the numeric metrics to plot for the devices in $1: the three acceleration axes, or else the first metric. */
 const METRICS = `
   SELECT m.device_id, m.metric_id, m.name, m.unit FROM metrics m JOIN devices d ON d.id = m.device_id
-  WHERE d.id = ANY($1) AND ${isSeenBy('$2')} AND m.is_number IS NOT false
+  WHERE d.id = ANY($1) AND ${deviceVisibleSql('$2')} AND m.is_number IS NOT false
     AND (m.unit = 'm/s2' AND m.name ~ '_[xyz]$' OR m.metric_id = (
       SELECT min(f.metric_id) FROM metrics f WHERE f.device_id = m.device_id AND f.is_number IS NOT false))`;
 
@@ -63,7 +63,7 @@ export async function loadDeviceActivity(
   { database, contacts }: DeviceStores,
   actor: Actor,
   devices: readonly string[],
-): Promise<readonly Activity[]> {
+): Promise<readonly DeviceActivity[]> {
   const fleet = await contacts.read();
   const perMinute = devices.reduce((sum, device) => {
     const { readings = 0, packs = 1, periodUs = 60e6 } = fleet.find(device) ?? {};

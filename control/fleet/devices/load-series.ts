@@ -2,9 +2,9 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { Readings } from '../../../contracts/api/devices.ts';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
-import { formatPlace, parsePlace } from '../../cursor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
   chooseResolution,
@@ -59,7 +59,7 @@ export async function loadSeries(
   const span = { device, fromMs: Date.parse(from), toMs: Date.parse(to) };
   if (!(span.fromMs < span.toMs)) return rejectField('to', 'must be later than from');
   if (span.toMs - span.fromMs > MAX_RANGE_MS) return rejectField('from', 'is more than ten years before to');
-  const cursor = parsePlace(cursorSchema, after);
+  const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
   const metrics = await findMetrics(database, actor, device, names);
   if (metrics === undefined) return deviceNotFound(device);
@@ -89,12 +89,12 @@ export async function loadSeries(
         mean: points.map(({ mean }) => mean),
       };
     }),
-    next: Number.isFinite(nextMs) ? formatPlace([resolution, nextMs]) : null,
+    next: Number.isFinite(nextMs) ? encodePageCursor([resolution, nextMs]) : null,
   });
 }
 
 const rejectField = (field: string, detail: string) =>
-  refuse('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
+  rejectWith('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
 
 /** Returns undefined if the device is missing or hidden. Non-numeric metrics are included only if requested by name. */
 async function findMetrics(
@@ -106,7 +106,7 @@ async function findMetrics(
   const { rows } = await database.query<{ metrics: readonly SelectedMetric[] }>(
     `SELECT (SELECT coalesce(jsonb_agg(jsonb_build_object('id', m.metric_id, 'name', m.name, 'unit', m.unit) ORDER BY m.metric_id), '[]')
              FROM metrics m WHERE m.device_id = d.id AND (m.name = ANY($3) OR ($3::text[] IS NULL AND m.is_number IS NOT false))) AS metrics
-     FROM devices d WHERE d.id = $1 AND ${isSeenBy('$2')}`,
+     FROM devices d WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`,
     [device, actor.zones, names ?? null],
   );
   return rows[0]?.metrics;

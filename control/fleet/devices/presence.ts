@@ -4,7 +4,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { connectionStatusOf, type LastSeen, type ExpectedReporting } from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readExpectations } from '../../../platform/redis/read-expectations.ts';
-import { Recent } from '../../recent.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 import type { Stores } from '../../stores.ts';
 
 const CACHE_TTL_MS = 1000;
@@ -17,14 +17,14 @@ export interface DeviceStores extends Stores {
 /** Reads each device's last-seen time as written to Redis by the workers. Cached for one second. */
 export class PresenceReader {
   readonly #redis: Redis;
-  readonly #cache = new Recent<FleetPresence>(CACHE_TTL_MS);
+  readonly #cache = new TtlCache<FleetPresence>(CACHE_TTL_MS);
 
   constructor(redis: Redis) {
     this.#redis = redis;
   }
 
   async read(): Promise<FleetPresence> {
-    return await this.#cache.find('', async () => {
+    return await this.#cache.get('', async () => {
       const shards = Number((await this.#redis.get(redisKeys.shardCount)) ?? 0);
       const hashes = await Promise.all(
         Array.from({ length: shards }, (_, shard) => this.#redis.hgetall(redisKeys.contacts(shard))),

@@ -5,11 +5,11 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { ApiKeyRegistration } from '../credentials/api-key-registration.ts';
 import { compareMembers, subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import type { Change } from '../../change-with-audit.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import type { AuditedChange } from '../../change-with-audit.ts';
 import type { DeviceKeyRegistration } from '../credentials/key-registration.ts';
 import { registerKeys } from '../credentials/register-keys.ts';
-import { refuse, type Outcome, type Refusal } from '../../outcome.ts';
+import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
   pickDeviceAttributes,
@@ -67,8 +67,8 @@ export async function registerDevices(
   stores: DatabaseStore,
   actor: Actor,
   devices: readonly DeviceRegistration[],
-): Promise<Outcome<Written<RegisteredDevices>>> {
-  return await changeRegistry(stores, actor, { needs: 'operator', takesAway: true }, (client, version) =>
+): Promise<Outcome<RegistryWrite<RegisteredDevices>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, (client, version) =>
     writeDeviceRegistrations(client, actor, devices, version),
   );
 }
@@ -80,9 +80,9 @@ export async function writeDeviceRegistrations(
   devices: readonly DeviceRegistration[],
   registryVersion: string,
   expected?: ExpectedExistence,
-): Promise<Outcome<Change<RegisteredDevices>>> {
+): Promise<Outcome<AuditedChange<RegisteredDevices>>> {
   const ids = devices.map(({ id }) => id);
-  if (new Set(ids).size < ids.length) return refuse('schema-invalid', 'a device appears twice: keep one');
+  if (new Set(ids).size < ids.length) return rejectWith('schema-invalid', 'a device appears twice: keep one');
   const known = await loadStoredDevices(client, actor, ids);
   const refusal = devices.map((device) => checkRegistration(device, known.get(device.id), expected)).find(Boolean);
   if (refusal !== undefined) return { ok: false, error: refusal };
@@ -133,14 +133,14 @@ function checkRegistration(
   { id, position }: DeviceRegistration,
   known: StoredDevice | undefined,
   expected: ExpectedExistence,
-): Refusal | undefined {
+): OperationError | undefined {
   // PostGIS would wrap out-of-range coordinates and silently put the device somewhere else.
   if (position !== null && !(Math.abs(position.lat) <= 90 && Math.abs(position.lon) <= 180)) {
-    return refuse('schema-invalid', `${id} cannot be located at lat ${position.lat}, lon ${position.lon}`).error;
+    return rejectWith('schema-invalid', `${id} cannot be located at lat ${position.lat}, lon ${position.lon}`).error;
   }
   if (expected === 'known' && known?.is_seen !== true) return deviceNotFound(id).error;
   if (known !== undefined && (expected === 'new' || !known.is_seen)) {
-    return refuse('device-exists', `the device ${id} already exists`).error;
+    return rejectWith('device-exists', `the device ${id} already exists`).error;
   }
   // Reject the id of a retired device, so that a new device does not inherit its history by accident.
   return known?.is_retired === true ? rejectRetiredDevice(id).error : undefined;

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { DeviceState, Devices, MapDevice } from '../../../contracts/api/devices.ts';
-import type { PageOf } from '../../../contracts/api/parts.ts';
+import type { PageOf } from '../../../contracts/api/common.ts';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
-import { pageOfRows, parsePlace } from '../../cursor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { pageOfRows, decodePageCursor } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import { RANKED_STATES, stateRankSql, type DeviceStores } from './presence.ts';
 import { loadDeviceOverviews } from './device-overview.ts';
@@ -42,7 +42,7 @@ export async function searchDevices(
   actor: Actor,
   { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false }: DeviceSearch,
 ): Promise<Outcome<Devices>> {
-  const cursor = parsePlace(cursorSchema, after);
+  const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
   const fleet = await contacts.read();
   const [rank, sorted, id] = cursor.value ?? [null, null, null];
@@ -50,7 +50,7 @@ export async function searchDevices(
     `WITH chosen AS MATERIALIZED (
        SELECT d.id, ${stateRankSql('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key
        FROM devices d
-       WHERE ${isSeenBy('$1')} AND (d.retired_at IS NOT NULL) = $4
+       WHERE ${deviceVisibleSql('$1')} AND (d.retired_at IS NOT NULL) = $4
          AND ($5::text IS NULL OR EXISTS (
            SELECT 1 FROM zones z WHERE z.id = $5 AND ST_Covers(z.area, d.position::geometry) AND ($1::text[] IS NULL OR z.id = ANY($1))))
          AND ($6::text IS NULL OR $6 = ANY(d.tags))
@@ -75,7 +75,7 @@ export async function searchDevices(
     ],
   );
   const found = rows.filter((row): row is FoundRow & CountedRow => row.id !== null);
-  const page = pageOfRows(found, limit, { map: (row) => row, place: (row) => [row.rank, row.sorted, row.id] });
+  const page = pageOfRows(found, limit, { map: (row) => row, sortKey: (row) => [row.rank, row.sorted, row.id] });
   const counts = rows[0]?.counts ?? {};
   const count = (counted: DeviceState): number => counts[RANKED_STATES.indexOf(counted)] ?? 0;
   return accept({
@@ -91,13 +91,13 @@ export async function listMapDevices(
   actor: Actor,
   { limit, after }: { readonly limit: number; readonly after?: string | undefined },
 ): Promise<Outcome<PageOf<MapDevice>>> {
-  const cursor = parsePlace(z.tuple([z.string()]), after);
+  const cursor = decodePageCursor(z.tuple([z.string()]), after);
   if (!cursor.ok) return cursor;
   const { rows } = await database.query<DeviceSummaryRow>(
     `SELECT ${DEVICE_SUMMARY_COLUMNS} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
-     WHERE ${isSeenBy('$1')} AND d.retired_at IS NULL AND ($2::text IS NULL OR d.id > $2) ORDER BY d.id LIMIT $3`,
+     WHERE ${deviceVisibleSql('$1')} AND d.retired_at IS NULL AND ($2::text IS NULL OR d.id > $2) ORDER BY d.id LIMIT $3`,
     [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );
   const fleet = await contacts.read();
-  return accept(pageOfRows(rows, limit, { map: (row) => toMapDevice(row, fleet), place: ({ id }) => [id] }));
+  return accept(pageOfRows(rows, limit, { map: (row) => toMapDevice(row, fleet), sortKey: ({ id }) => [id] }));
 }

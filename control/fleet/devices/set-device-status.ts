@@ -1,7 +1,7 @@
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { subjectOfDevice, type AuditAction } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceForUpdate } from './change-device.ts';
@@ -25,7 +25,7 @@ export async function disableDevice(
   actor: Actor,
   id: string,
   expectedVersion?: number,
-): Promise<Outcome<Written<DeviceServiceStatus>>> {
+): Promise<Outcome<RegistryWrite<DeviceServiceStatus>>> {
   return await setDeviceStatus(stores, actor, { id, expectedVersion }, 'device.disable', ({ retired }) => ({
     disabled: true,
     retired,
@@ -37,7 +37,7 @@ export async function retireDevice(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<Written<DeviceServiceStatus>>> {
+): Promise<Outcome<RegistryWrite<DeviceServiceStatus>>> {
   return await setDeviceStatus(stores, actor, { id }, 'device.retire', () => ({ disabled: true, retired: true }));
 }
 
@@ -51,7 +51,7 @@ export async function enableDevice(
   id: string,
   includeRetired = false,
   expectedVersion?: number,
-): Promise<Outcome<Written<DeviceServiceStatus>>> {
+): Promise<Outcome<RegistryWrite<DeviceServiceStatus>>> {
   return await setDeviceStatus(stores, actor, { id, expectedVersion }, 'device.enable', ({ retired }) =>
     retired && !includeRetired ? undefined : { disabled: false, retired: false },
   );
@@ -64,7 +64,7 @@ async function setDeviceStatus(
   { id, expectedVersion }: { readonly id: string; readonly expectedVersion?: number | undefined },
   action: AuditAction,
   transition: (before: StatusFlags) => StatusFlags | undefined,
-): Promise<Outcome<Written<DeviceServiceStatus>>> {
+): Promise<Outcome<RegistryWrite<DeviceServiceStatus>>> {
   const rights = { needs: 'operator', takesAway: action !== 'device.enable' } as const;
   return await changeRegistry(stores, actor, rights, async (client, registryVersion) => {
     const device = await findDeviceForUpdate(client, actor, id, expectedVersion);

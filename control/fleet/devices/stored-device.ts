@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { reject } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
-import { refuse, type Refusal } from '../../outcome.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { rejectWith, type OperationError } from '../../outcome.ts';
 
 /** The device fields that operators can edit, with their API names. */
 export interface DeviceAttributes {
@@ -37,7 +37,7 @@ export async function loadStoredDevices(
   const { rows } = await client.query<StoredDevice>(
     `SELECT d.id AS device, d.version, d.class, d.name, d.site, d.owner, d.status, d.tags, ST_Y(d.position::geometry) AS lat,
             ST_X(d.position::geometry) AS lon, d.altitude_m AS alt_m, d.disabled, d.retired_at IS NOT NULL AS is_retired,
-            d.position_at IS NOT NULL AS reports_position, d.report_interval_s, ${isSeenBy('$2')} AS is_seen
+            d.position_at IS NOT NULL AS reports_position, d.report_interval_s, ${deviceVisibleSql('$2')} AS is_seen
      FROM devices d WHERE d.id = ANY($1)`,
     [ids, actor.zones],
   );
@@ -49,10 +49,10 @@ export function pickDeviceAttributes(device: DeviceAttributes): DeviceAttributes
   return { class: kind, name, site, owner, status, tags, lat, lon, alt_m };
 }
 
-export const deviceNotFound = (id: string): { readonly ok: false; readonly error: Refusal } =>
-  refuse('not-found', `there is no device ${id}`);
+export const deviceNotFound = (id: string): { readonly ok: false; readonly error: OperationError } =>
+  rejectWith('not-found', `there is no device ${id}`);
 
-export function rejectRetiredDevice(id: string): { readonly ok: false; readonly error: Refusal } {
+export function rejectRetiredDevice(id: string): { readonly ok: false; readonly error: OperationError } {
   const detail = `${id} is retired: give the new device another id, or re-enable the retired one`;
   return reject({ code: 'device-retired', detail, about: id });
 }

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
-import { isSeenBy, type Actor } from '../../actor.ts';
-import { refuse, type Refusal } from '../../outcome.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { rejectWith, type OperationError } from '../../outcome.ts';
 import type { DeviceAttributes } from './stored-device.ts';
 
 export interface DeviceWithAttributes extends DeviceAttributes {
@@ -50,13 +50,13 @@ export async function checkDevicesInZones(
   client: PoolClient,
   actor: Actor,
   ids: readonly string[],
-): Promise<Refusal | undefined> {
+): Promise<OperationError | undefined> {
   if (actor.zones === null) return undefined;
   const { rows } = await client.query<{ id: string }>(
-    `SELECT d.id FROM devices d WHERE d.id = ANY($1) AND NOT ${isSeenBy('$2')} ORDER BY d.id LIMIT 1`,
+    `SELECT d.id FROM devices d WHERE d.id = ANY($1) AND NOT ${deviceVisibleSql('$2')} ORDER BY d.id LIMIT 1`,
     [ids, actor.zones],
   );
   const [outside] = rows;
   if (outside === undefined) return undefined;
-  return refuse('forbidden', `${outside.id} would be outside the zones of ${actor.name}`).error;
+  return rejectWith('forbidden', `${outside.id} would be outside the zones of ${actor.name}`).error;
 }

@@ -4,8 +4,8 @@ import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts'
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 export interface IssuedEnrolmentToken {
@@ -20,13 +20,13 @@ export async function issueEnrolmentToken(
   stores: DatabaseStore,
   actor: Actor,
   { device: only, lat, lon, ttl_s: ttlS, ...described }: NewEnrolmentToken,
-): Promise<Outcome<Written<IssuedEnrolmentToken>>> {
+): Promise<Outcome<RegistryWrite<IssuedEnrolmentToken>>> {
   const device = only ?? null;
   const token = createEnrolmentToken(randomBytes);
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const known = await client.query('SELECT FROM devices WHERE id = $1', [device]);
     if (device !== null && known.rowCount !== 0) {
-      return refuse('device-exists', `the device ${device} already exists: a token cannot enrol it again`);
+      return rejectWith('device-exists', `the device ${device} already exists: a token cannot enrol it again`);
     }
     const { class: deviceClass, site, owner } = described;
     const { rows } = await client.query<{ expires_at: Date; is_seen: boolean }>(
@@ -43,7 +43,7 @@ export async function issueEnrolmentToken(
     );
     const [inserted] = rows;
     if (inserted?.is_seen !== true) {
-      return refuse('forbidden', `the device would be outside the zones of ${actor.name}`);
+      return rejectWith('forbidden', `the device would be outside the zones of ${actor.name}`);
     }
     const expiresAt = inserted.expires_at.toISOString();
     const after = { device, ...described, lat: lat ?? null, lon: lon ?? null, expires_at: expiresAt };

@@ -1,7 +1,7 @@
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../devices/stored-device.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 /** A reading as returned by the API and printed by the CLI. */
@@ -40,14 +40,14 @@ export async function listReadings(
   const { device, metrics, fromUs, toUs, limit } = query;
   const known = await database.query<{ names: readonly string[] }>(
     `SELECT ARRAY(SELECT name FROM metrics WHERE device_id = d.id ORDER BY metric_id) AS names
-     FROM devices d WHERE id = $1 AND ${isSeenBy('$2')}`,
+     FROM devices d WHERE id = $1 AND ${deviceVisibleSql('$2')}`,
     [device, actor.zones],
   );
   const names = known.rows[0]?.names;
   if (names === undefined) return deviceNotFound(device);
   const unknown = metrics?.find((metric) => !names.includes(metric));
   if (unknown !== undefined) {
-    return refuse('metric-unknown', `${device} has no metric ${unknown}: it has ${names.join(', ') || 'none yet'}`);
+    return rejectWith('metric-unknown', `${device} has no metric ${unknown}: it has ${names.join(', ') || 'none yet'}`);
   }
   // One index scan per metric: a single scan would have to sort all rows.
   const { rows } = await database.query<StoredReading>(

@@ -1,7 +1,7 @@
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { zoneNotFound } from './visible-zones.ts';
 
@@ -14,7 +14,7 @@ export async function deleteZone(
   actor: Actor,
   id: string,
   expectedVersion?: number,
-): Promise<Outcome<Written<{ readonly zone: string }>>> {
+): Promise<Outcome<RegistryWrite<{ readonly zone: string }>>> {
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client) => {
     const { rows } = await client.query<{ version: number; name: string }>(
       'DELETE FROM zones WHERE id = $1 AND ($2::text[] IS NULL OR id = ANY($2)) RETURNING version, name',
@@ -24,7 +24,7 @@ export async function deleteZone(
     if (zone === undefined) return zoneNotFound(id);
     if (expectedVersion !== undefined && expectedVersion !== zone.version) {
       const detail = `the zone ${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${zone.version}`;
-      return refuse('version-mismatch', detail);
+      return rejectWith('version-mismatch', detail);
     }
     const { rows: rules } = await client.query<{ id: string }>(
       `SELECT id FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
@@ -32,7 +32,10 @@ export async function deleteZone(
       [id],
     );
     if (rules.length > 0) {
-      return refuse('zone-in-use', `rules use the zone ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`);
+      return rejectWith(
+        'zone-in-use',
+        `rules use the zone ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`,
+      );
     }
     return accept({
       result: { zone: id },

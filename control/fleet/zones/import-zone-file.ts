@@ -3,8 +3,8 @@ import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-key
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import type { Actor } from '../../actor.ts';
-import type { Written } from '../../change-registry.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import type { RegistryWrite } from '../../change-registry.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { importZones, type ImportedZones } from './import-zones.ts';
 
@@ -20,7 +20,7 @@ export async function importZoneFile(
   stores: DatabaseStore,
   actor: Actor,
   { name, content, idProperty }: ZoneFile,
-): Promise<Outcome<Written<ImportedZones>>> {
+): Promise<Outcome<RegistryWrite<ImportedZones>>> {
   const text = decodeText(content);
   if (!text.ok) return rejectFile([`the file is ${text.error}`]);
   const json = parseJsonText(text.value);
@@ -34,7 +34,7 @@ export async function importZoneFile(
 }
 
 const rejectFile = (problems: readonly string[]) =>
-  refuse(
+  rejectWith(
     'schema-invalid',
     problems.join('; '),
     problems.map((detail) => ({ pointer: '/content', detail })),

@@ -3,8 +3,8 @@ import type { ParsedZone } from '../../../core/geo/zone-collection.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { compareMembers, type AuditFact } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import { refuse, type MemberError, type Outcome } from '../../outcome.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 export interface ImportedZones {
@@ -62,9 +62,10 @@ export async function importZones(
   actor: Actor,
   zones: readonly ParsedZone[],
   expectedVersions?: ReadonlyMap<string, number>,
-): Promise<Outcome<Written<ImportedZones>>> {
+): Promise<Outcome<RegistryWrite<ImportedZones>>> {
   const foreign = actor.zones === null ? undefined : zones.find(({ id }) => actor.zones?.includes(id) !== true);
-  if (foreign !== undefined) return refuse('forbidden', `the zone ${foreign.id} is not one of those of ${actor.name}`);
+  if (foreign !== undefined)
+    return rejectWith('forbidden', `the zone ${foreign.id} is not one of those of ${actor.name}`);
   const drawn = [
     zones.map(({ id }) => id),
     zones.map(({ name }) => name),
@@ -79,10 +80,11 @@ export async function importZones(
       drawn,
     );
     const crossed = rows.filter((row) => row.reason !== null && !isHarmless(row)).map(explain);
-    if (crossed.length > 0) return refuse('schema-invalid', crossed.map(({ detail }) => detail).join('; '), crossed);
+    if (crossed.length > 0)
+      return rejectWith('schema-invalid', crossed.map(({ detail }) => detail).join('; '), crossed);
     const enlarged = await findEnlarged(client, actor, drawn);
     if (enlarged !== undefined) {
-      return refuse(
+      return rejectWith(
         'forbidden',
         `the zone ${enlarged} would extend beyond the zones of ${actor.name}: ask a global admin`,
       );
@@ -98,7 +100,7 @@ export async function importZones(
       const [version, expected] = [before.get(id)?.version ?? 0, expectedVersions?.get(id)];
       if (expected === undefined || expected === version) continue;
       const detail = `the zone ${id} was changed by somebody else: version ${expected} was seen, and it is ${version}`;
-      return refuse('version-mismatch', detail);
+      return rejectWith('version-mismatch', detail);
     }
     await client.query(
       `INSERT INTO zones (id, name, area, registry_version)
@@ -186,7 +188,7 @@ function describeMove({ id, before, now }: MovedZone): string {
   return `"${id}" was "${before}" and is "${now}" now, elsewhere: to keep both, give them distinct ids, or select a unique property with --id-property`;
 }
 
-function explain(border: BoundaryCheck): MemberError {
+function explain(border: BoundaryCheck): FieldError {
   const detail = `"${border.id}": ${border.reason ?? ''}${formatLocation(border)}; redraw the border there so that it does not cross itself`;
   return { pointer: `/${border.id}`, detail };
 }

@@ -1,30 +1,30 @@
 import type { Zone, ZoneWithArea } from '../../../contracts/api/zones-and-rules.ts';
-import type { PageOf } from '../../../contracts/api/parts.ts';
+import type { PageOf } from '../../../contracts/api/common.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 const ZONE = `z.id, z.name, (SELECT count(*)::int FROM devices d
   WHERE d.retired_at IS NULL AND ST_Covers(z.area, d.position::geometry)) AS devices`;
 
-export const zoneNotFound = (id: string): Outcome<never> => refuse('not-found', `there is no zone ${id}`);
+export const zoneNotFound = (id: string): Outcome<never> => rejectWith('not-found', `there is no zone ${id}`);
 
 /** Lists one page of the zones visible to the actor, ordered by id. */
 export async function listVisibleZones(
   { database }: DatabaseStore,
   actor: Actor,
-  { limit, after }: PageChoice,
+  { limit, after }: PageQuery,
 ): Promise<Outcome<PageOf<Zone>>> {
-  const cursor = parsePlace(idPlaceSchema, after);
+  const cursor = decodePageCursor(idCursorSchema, after);
   if (!cursor.ok) return cursor;
   const { rows } = await database.query<Zone>(
     `SELECT ${ZONE} FROM zones z WHERE ($1::text[] IS NULL OR z.id = ANY($1)) AND ($2::text IS NULL OR z.id > $2)
      ORDER BY z.id LIMIT $3`,
     [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );
-  return accept(pageOfRows(rows, limit, { map: (zone) => zone, place: ({ id }) => [id] }));
+  return accept(pageOfRows(rows, limit, { map: (zone) => zone, sortKey: ({ id }) => [id] }));
 }
 
 export async function findVisibleZone(

@@ -1,19 +1,19 @@
 import type { Pool } from 'pg';
-import { Recent } from '../../recent.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 
 const CACHE_TTL_MS = 30_000;
 
 /** Maps each non-retired device to its zones. Cached, because the query is slow for a large fleet. */
 export class ZoneMembershipCache {
   readonly #database: Pool;
-  readonly #cache = new Recent<ReadonlyMap<string, readonly string[]>>(CACHE_TTL_MS);
+  readonly #cache = new TtlCache<ReadonlyMap<string, readonly string[]>>(CACHE_TTL_MS);
 
   constructor(database: Pool) {
     this.#database = database;
   }
 
   async read(): Promise<ReadonlyMap<string, readonly string[]>> {
-    return await this.#cache.find('', async () => {
+    return await this.#cache.get('', async () => {
       const { rows } = await this.#database.query<{ id: string; zones: readonly string[] }>(
         `SELECT d.id, ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones
          FROM devices d WHERE d.retired_at IS NULL`,

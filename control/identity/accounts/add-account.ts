@@ -3,7 +3,7 @@ import type { NewAccount } from '../../../contracts/operations/account.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { refuseUnknownZones } from './change-accounts.ts';
 import { refuseWider } from './refuse-wider.ts';
 import { findAccountBy, sealEmail, subjectOfAccount, type AccountStores, type KnownAccount } from './stored-account.ts';
@@ -27,7 +27,7 @@ export async function addAccount(
       [id, handle, name, sealed, hash, role, zones],
     );
     if (rowCount === 0)
-      return refuse('account-exists', `an account with the handle ${handle} or this e-mail address already exists`);
+      return rejectWith('account-exists', `an account with the handle ${handle} or this e-mail address already exists`);
     const result = await findAccountBy(client, keyRing, 'id', id);
     if (result === undefined) throw new Error('an account that was written is there');
     const after = { name, email, role, zones };

@@ -1,10 +1,10 @@
 import type { AccountChange } from '../../../contracts/operations/account.ts';
 import { accept } from '../../../core/result.ts';
-import { mayDo, type Actor } from '../../actor.ts';
+import { hasRole, type Actor } from '../../actor.ts';
 import { compareMembers } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { withdrawExcessInvitations } from '../invitations/change-invitations.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
 import { removeIdentities } from '../sso/stored-identity.ts';
 import { refuseUnknownZones, refuseWithoutAdmin, rightsOf } from './change-accounts.ts';
@@ -45,7 +45,7 @@ export async function changeAccount(
     if (before === undefined) return noSuchAccount(handle);
     if (seen !== undefined && seen !== before.version) {
       const detail = `${handle} was changed by somebody else: version ${seen} was seen, and it is ${before.version}`;
-      return refuse('version-mismatch', detail);
+      return rejectWith('version-mismatch', detail);
     }
     const { zones: wanted = [] } = change;
     const wider = refuseWider(actor, wanted);
@@ -75,7 +75,7 @@ export async function changeAccount(
     );
     if (before.has_sso && !after.sso) await removeIdentities(client, before.id);
     if (hasFactor && !after.second_factor) await removeSecondFactor(client, before.id);
-    const admin = mayDo(before, 'admin') ? await refuseWithoutAdmin(client) : accept(undefined);
+    const admin = hasRole(before, 'admin') ? await refuseWithoutAdmin(client) : accept(undefined);
     if (!admin.ok) return admin;
     if (after.disabled && !before.disabled) {
       await client.query(
@@ -87,7 +87,7 @@ export async function changeAccount(
     if (result === undefined) throw new Error('an account that was changed is there');
     const areRightsChanged = compareMembers(rightsOf(before), rightsOf(result)) !== undefined;
     const withdrawn =
-      areRightsChanged && mayDo(before, 'admin') ? await withdrawExcessInvitations(client, before.id) : [];
+      areRightsChanged && hasRole(before, 'admin') ? await withdrawExcessInvitations(client, before.id) : [];
     return accept({
       result,
       facts: [{ action: 'account.change', subject: subjectOfAccount(handle), ...compared }, ...withdrawn],

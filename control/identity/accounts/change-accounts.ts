@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { KnownAccount } from './stored-account.ts';
 
 /** Columns that say what an account may do. */
@@ -21,7 +21,7 @@ export async function refuseWithoutAdmin(client: PoolClient): Promise<Outcome<un
     `SELECT FROM accounts WHERE role = 'admin' AND zones IS NULL AND NOT disabled LIMIT 1`,
   );
   if (rowCount !== 0) return { ok: true, value: undefined };
-  return refuse('last-admin', 'at least one admin has to remain: make another account an admin first');
+  return rejectWith('last-admin', 'at least one admin has to remain: make another account an admin first');
 }
 
 export async function refuseUnknownZones(
@@ -34,5 +34,5 @@ export async function refuseUnknownZones(
   );
   if (rows.length === 0) return { ok: true, value: undefined };
   const detail = `there is no zone ${rows.map(({ id }) => id).join(', ')}`;
-  return refuse('schema-invalid', detail, [{ pointer: '/zones', detail }]);
+  return rejectWith('schema-invalid', detail, [{ pointer: '/zones', detail }]);
 }

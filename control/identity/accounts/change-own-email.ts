@@ -3,7 +3,7 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { AuditFact } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { reauthenticate, type Reauthentication } from '../sessions/reauthentication.ts';
 import { isEmailCode } from '../sessions/session-secrets.ts';
 import { planAccountMail } from './mail-sign-in-link.ts';
@@ -37,7 +37,7 @@ export async function changeOwnEmail(
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const account = await lockAccount(client, keyRing, own.value.id);
     if (account.version !== own.value.version)
-      return refuse('version-mismatch', 'the account has just changed: try again');
+      return rejectWith('version-mismatch', 'the account has just changed: try again');
     if (email === null || email === account.email) {
       const written = await writeEmail(client, keyRing, account, email);
       if (!written.ok) return written;
@@ -45,7 +45,7 @@ export async function changeOwnEmail(
     }
     const mail = await writePendingEmail(client, keyRing, account, email);
     if (mail === 'rate-limited') {
-      return refuse(
+      return rejectWith(
         'quota-exceeded',
         'too many confirmation emails: try again in an hour, or ask an admin to set the address',
       );
@@ -76,7 +76,7 @@ export async function confirmOwnEmail(
     const email = account.pending_email;
     if (email === null || !isEmailCode(keyRing, account.id, email, code, nowMs)) {
       const detail = 'this link was used, has expired or is for another account: request a new one in your profile';
-      return refuse('schema-invalid', detail, [{ pointer: '/code', detail }]);
+      return rejectWith('schema-invalid', detail, [{ pointer: '/code', detail }]);
     }
     const written = await writeEmail(client, keyRing, account, email);
     return written.ok ? accept({ result: null, facts: await recordChange(client, account, 'email') }) : written;

@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { SignInMethod } from '../sessions/open-session.ts';
 import { findAccountInScope, noSuchAccount, subjectOfAccount, type AccountStores } from './stored-account.ts';
 
@@ -33,7 +33,7 @@ export async function createSignInLink(
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const account = await findAccountInScope(client, keyRing, actor, handle);
     if (account === undefined) return noSuchAccount(handle);
-    if (account.disabled) return refuse('account-disabled', `${handle} is disabled: enable the account first`);
+    if (account.disabled) return rejectWith('account-disabled', `${handle} is disabled: enable the account first`);
     const { code, expiresAt } = await makeLink(client, account.id, { method, goodForS });
     const after = { expires_at: expiresAt };
     return accept({

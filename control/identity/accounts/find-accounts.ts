@@ -1,5 +1,5 @@
 import { accept } from '../../../core/result.ts';
-import { mayDo, refuseBelow, type Actor } from '../../actor.ts';
+import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import {
   findAccountBy,
@@ -16,7 +16,7 @@ export async function listAccounts(
   actor: Actor,
   { after, limit }: { readonly after?: string | undefined; readonly limit: number },
 ): Promise<Outcome<readonly KnownAccount[]>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   return accept(await listAccountsAfter(database, keyRing, { zones: actor.zones, after, limit }));
 }
@@ -28,7 +28,7 @@ export async function findAccount(
   handle: string,
 ): Promise<Outcome<KnownAccount>> {
   const isOwn = actor.name === `operator:${handle}`;
-  if (!isOwn && !mayDo(actor, 'admin')) return noSuchAccount(handle);
+  if (!isOwn && !hasRole(actor, 'admin')) return noSuchAccount(handle);
   const account = await (isOwn
     ? findAccountBy(database, keyRing, 'handle', handle)
     : findAccountInScope(database, keyRing, actor, handle));

@@ -1,7 +1,7 @@
 import { explainWeakPassword } from '../../../core/access/password-rules.ts';
 import { accept } from '../../../core/result.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { accountActor, openSession, type OpenedSession, type SignInSource } from '../sessions/open-session.ts';
 import { registerAccount } from './register-account.ts';
 import type { PasswordStores } from './password-stores.ts';
@@ -23,7 +23,7 @@ export async function joinPlatform(
   source: SignInSource,
 ): Promise<Outcome<OpenedSession>> {
   const weak = explainWeakPassword(password, [handle, name, email ?? '']);
-  if (weak !== undefined) return refuse('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
+  if (weak !== undefined) return rejectWith('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
   const hash = await passwords.hash(password);
   const actor = accountActor({ handle, role: 'viewer', zones: [] }, source.address);
   return await changeWithAudit(database, actor, 'viewer', async (client) => {

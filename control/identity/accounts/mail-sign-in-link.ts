@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
-import { PLATFORM, type Actor } from '../../actor.ts';
+import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import {
   findAccountBy,
   findAccountInScope,
@@ -35,11 +35,11 @@ export async function inviteByMail(
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const account = await findAccountInScope(client, keyRing, actor, handle);
     if (account === undefined) return noSuchAccount(handle);
-    if (account.disabled) return refuse('account-disabled', `${handle} is disabled: enable the account first`);
-    if (account.email === null) return refuse('no-mail', `${handle} has no e-mail address`);
+    if (account.disabled) return rejectWith('account-disabled', `${handle} is disabled: enable the account first`);
+    if (account.email === null) return rejectWith('no-mail', `${handle} has no e-mail address`);
     const delivery = await planAccountMail(client, account.id, { mail: 'invitation' });
     if (delivery === undefined)
-      return refuse(
+      return rejectWith(
         'no-mail',
         'there is no shared email channel for sign-in links: a global admin has to add or confirm one',
       );
@@ -49,7 +49,7 @@ export async function inviteByMail(
 
 /** The same for who has forgotten the password. Whether there is such an account is told to nobody. */
 export async function recoverByMail({ database, keyRing }: AccountStores, email: string): Promise<void> {
-  await changeWithAudit(database, PLATFORM, 'admin', async (client) => {
+  await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
     const account = await findAccountBy(client, keyRing, 'email_hash', hashEmail(keyRing, email));
     const delivery =
       account === undefined || account.disabled

@@ -3,8 +3,8 @@ import type { PoolClient } from 'pg';
 import type { InvitationPreview } from '../../../contracts/api/sessions.ts';
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import type { Change } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import type { AuditedChange } from '../../change-with-audit.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { hashOfCode } from './create-sign-in-link.ts';
 import { lockAccount, subjectOfAccount, type KnownAccount } from './stored-account.ts';
@@ -27,8 +27,9 @@ const SIGNED_UP: Grant = { role: 'viewer', zones: [], invitation: null };
 const VALID_INVITATION = 'FROM invitations WHERE code_hash = $1 AND expires_at > now()';
 
 const refuseInvitation = () =>
-  refuse('unauthorized', 'this invitation was used or withdrawn, or has expired: ask for another one');
-const refuseHandle = (handle: string) => refuse('account-exists', `the username ${handle} is taken: choose another`);
+  rejectWith('unauthorized', 'this invitation was used or withdrawn, or has expired: ask for another one');
+const refuseHandle = (handle: string) =>
+  rejectWith('account-exists', `the username ${handle} is taken: choose another`);
 
 /** What an invitation grants, without using it up. */
 export async function previewInvitation(
@@ -64,7 +65,7 @@ export async function registerAccount(
   keyRing: KeyRing,
   { handle, name = handle, code }: Registration,
   passwordHash: string | null,
-): Promise<Outcome<Change<KnownAccount>>> {
+): Promise<Outcome<AuditedChange<KnownAccount>>> {
   const grant = code === undefined ? SIGNED_UP : await redeemInvitation(client, code);
   if (grant === undefined) return refuseInvitation();
   const id = randomUUID();

@@ -2,7 +2,7 @@ import { explainWeakPassword } from '../../../core/access/password-rules.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { reauthenticate } from '../sessions/reauthentication.ts';
 import { revokeLinks } from './create-sign-in-link.ts';
 import type { PasswordStores } from './password-stores.ts';
@@ -30,7 +30,7 @@ export async function setOwnPassword(
   if (!own.ok) return own;
   const account = own.value;
   const weak = explainWeakPassword(password, [account.handle, account.name, account.email ?? '']);
-  if (weak !== undefined) return refuse('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
+  if (weak !== undefined) return rejectWith('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
   const before = await reauthenticate(stores, account, { session, current });
   if (!before.ok) return before;
   const hash = await passwords.hash(password);
@@ -41,7 +41,7 @@ export async function setOwnPassword(
        WHERE id = $1 AND password_hash IS NOT DISTINCT FROM $3`,
       [account.id, hash, before.value],
     );
-    if (rowCount === 0) return refuse('version-mismatch', 'the password was changed in the meantime');
+    if (rowCount === 0) return rejectWith('version-mismatch', 'the password was changed in the meantime');
     await revokeLinks(client, account.id);
     // A link replaces the current password only once.
     await client.query(`UPDATE sessions SET method = 'password' WHERE id = $1 AND method IN ('link', 'reset')`, [

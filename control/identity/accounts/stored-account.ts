@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor, Role } from '../../actor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { coversZones, coversZonesSql, type Zones } from '../../zone-scope.ts';
 
@@ -76,7 +76,7 @@ export async function findOwnAccount(
   { database, keyRing }: AccountStores,
   actor: Actor,
 ): Promise<Outcome<KnownAccount>> {
-  if (!actor.name.startsWith('operator:')) return refuse('forbidden', 'this needs an account, not a machine token');
+  if (!actor.name.startsWith('operator:')) return rejectWith('forbidden', 'this needs an account, not a machine token');
   const handle = actor.name.slice('operator:'.length);
   const account = await findAccountBy(database, keyRing, 'handle', handle);
   return account === undefined ? noSuchAccount(handle) : { ok: true, value: account };
@@ -147,4 +147,5 @@ export const hashEmail = (keyRing: KeyRing, email: string): Buffer => keyRing.ha
 
 export const subjectOfAccount = (handle: string): string => `account:${handle}`;
 
-export const noSuchAccount = (handle: string): Outcome<never> => refuse('not-found', `there is no account ${handle}`);
+export const noSuchAccount = (handle: string): Outcome<never> =>
+  rejectWith('not-found', `there is no account ${handle}`);

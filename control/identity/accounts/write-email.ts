@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { revokeLinks } from './create-sign-in-link.ts';
 import { planAccountMail } from './mail-sign-in-link.ts';
 import { placeOfPendingEmail, sealEmail, type KnownAccount } from './stored-account.ts';
@@ -23,7 +23,7 @@ export async function writeEmail(
     hash,
     account.id,
   ]);
-  if (rowCount !== 0) return refuse('account-exists', 'another account has this e-mail address');
+  if (rowCount !== 0) return rejectWith('account-exists', 'another account has this e-mail address');
   await client.query(
     `UPDATE accounts SET email_sealed = $2, email_hash = $3, pending_email_sealed = NULL,
        email_changed_at = CASE WHEN email_hash IS DISTINCT FROM $3 THEN now() ELSE email_changed_at END WHERE id = $1`,

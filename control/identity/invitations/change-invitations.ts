@@ -8,7 +8,7 @@ import { refuseWider } from '../accounts/refuse-wider.ts';
 import type { Actor, Role } from '../../actor.ts';
 import type { AuditFact } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { selectInvitations } from './find-invitations.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
@@ -61,7 +61,7 @@ export async function withdrawInvitation(
       [id, actor.zones],
     );
     const [before] = rows;
-    if (before === undefined) return refuse('not-found', `there is no invitation ${id}`);
+    if (before === undefined) return rejectWith('not-found', `there is no invitation ${id}`);
     return accept({
       result: undefined,
       facts: [{ action: 'invitation.withdraw', subject: subjectOf(id), before, after: null }],

@@ -1,8 +1,8 @@
 import type { PoolClient } from 'pg';
 import type { Invitation } from '../../../contracts/api/sessions.ts';
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
-import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
+import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
@@ -38,12 +38,12 @@ export async function selectInvitations(
 export async function listInvitations(
   { database }: DatabaseStore,
   actor: Actor,
-  { limit, after }: PageChoice,
+  { limit, after }: PageQuery,
 ): Promise<Outcome<{ readonly items: Invitation[]; readonly next: string | null }>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = parsePlace(idPlaceSchema, after);
+  const place = decodePageCursor(idCursorSchema, after);
   if (!place.ok) return place;
   const rows = await selectInvitations(database, actor, { after: place.value?.[0], limit: limit + 1 });
-  return accept(pageOfRows(rows, limit, { map: (row) => row, place: ({ id }) => [id] }));
+  return accept(pageOfRows(rows, limit, { map: (row) => row, sortKey: ({ id }) => [id] }));
 }

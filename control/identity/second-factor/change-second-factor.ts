@@ -11,7 +11,7 @@ import {
   type KnownAccount,
 } from '../accounts/stored-account.ts';
 import type { Actor } from '../../actor.ts';
-import { changeWithAudit, type Change } from '../../change-with-audit.ts';
+import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import { findRecentSignIn, refuseOldSession } from '../sessions/reauthentication.ts';
 import { checkCode, hashOfRecoveryCode, placeOfSecret, refuseCode } from './check-code.ts';
@@ -114,7 +114,7 @@ async function changeOwn<T>(
   change: (client: PoolClient, account: KnownAccount) => Promise<Outcome<T>>,
 ): Promise<Outcome<T>> {
   const handle = actor.name.replace(/^operator:/, '');
-  return await changeWithAudit(database, actor, 'viewer', async (client): Promise<Outcome<Change<T>>> => {
+  return await changeWithAudit(database, actor, 'viewer', async (client): Promise<Outcome<AuditedChange<T>>> => {
     const account = await findAccountBy(client, keyRing, 'handle', handle);
     if (account === undefined) return noSuchAccount(handle);
     const changed = await change(client, account);

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { findTotpStep } from '../../../core/access/totp.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 
 const ONE_TIME = /^\d{6}$/;
 
@@ -43,7 +43,7 @@ export async function checkCode(
 
 /** Whose clock is wrong sees it. */
 export const refuseCode = (nowMs: number): Outcome<never> =>
-  refuse(
+  rejectWith(
     'code-wrong',
     `this code is wrong, or was used: wait for the next one. It is ${new Date(nowMs).toISOString()} here; is the clock of your phone right?`,
   );

@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import { ROLES } from '../../../core/roles.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Actor, Role } from '../../actor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { intersectZones } from '../../zone-scope.ts';
 
@@ -23,7 +23,7 @@ interface SessionRow {
   readonly has_password: boolean;
 }
 
-const refuseEnded = () => refuse('unauthorized', 'this session has ended: sign in again');
+const refuseEnded = () => rejectWith('unauthorized', 'this session has ended: sign in again');
 
 /** The rights of a session's account as they are now; none when either has ended. */
 export async function findSessionRights({ database }: DatabaseStore, session: string): Promise<Outcome<Rights>> {
@@ -52,7 +52,7 @@ export async function findLaterRights({ database }: DatabaseStore, name: Actor['
   );
   const [row] = rows;
   return row === undefined
-    ? refuse('unauthorized', `${name} has no rights any more`)
+    ? rejectWith('unauthorized', `${name} has no rights any more`)
     : { ok: true, value: { name, ...rightsOf(row) } };
 }
 
@@ -79,7 +79,7 @@ export async function findTokenRights(
   );
   const [row] = rows;
   if (row === undefined || !timingSafeEqual(row.secret_hash, createHash('sha256').update(secret).digest())) {
-    return refuse('unauthorized', 'this token is unknown, has expired or was revoked');
+    return rejectWith('unauthorized', 'this token is unknown, has expired or was revoked');
   }
   await noteUse(database, id);
   return { ok: true, value: { name: `token:${id}`, ...rightsOf(row) } };

@@ -3,7 +3,7 @@ import type { Me } from '../../../contracts/api/sessions.ts';
 import { accept } from '../../../core/result.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import type { KnownAccount } from '../accounts/stored-account.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { SignInMethod } from './open-session.ts';
 
 const RECENT_MINUTES = 15;
@@ -39,7 +39,7 @@ export function decideReauthentication(
 }
 
 export const refuseOldSession = (): Outcome<never> =>
-  refuse('reauthentication-needed', `sign in again, then repeat this change within ${RECENT_MINUTES} minutes`);
+  rejectWith('reauthentication-needed', `sign in again, then repeat this change within ${RECENT_MINUTES} minutes`);
 
 /** Returns the password hash in force, so that the caller can detect a concurrent change. */
 export async function reauthenticate(
@@ -63,5 +63,5 @@ export async function reauthenticate(
     current === undefined
       ? 'enter your current password, or request a new password reset link'
       : 'the current password is wrong';
-  return refuse('schema-invalid', detail, [{ pointer: '/current', detail }]);
+  return rejectWith('schema-invalid', detail, [{ pointer: '/current', detail }]);
 }

@@ -6,7 +6,7 @@ import { insertSecurityEvents } from '../../../platform/postgres/security-event-
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import { findAccountBy, subjectOfAccount, type AccountStores } from '../accounts/stored-account.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { accountActor, SESSION_DAYS, type ClientKind, type OpenedSession, type SignInSource } from './open-session.ts';
 import type { RefreshClaim } from './session-secrets.ts';
 
@@ -17,7 +17,7 @@ interface SessionRow {
   readonly replaced_at_ms: readonly number[];
 }
 
-const refuseRefresh = () => refuse('unauthorized', 'this session has ended: sign in again');
+const refuseRefresh = () => rejectWith('unauthorized', 'this session has ended: sign in again');
 
 /**
  * Replaces the newest refresh token of a session. A token that was replaced long ago is in the wrong hands: the session ends.
@@ -45,7 +45,7 @@ export async function refreshSession(
       await appendAudit(client, accountActor(account, address), [
         { action: 'session.end', subject, before: { session }, after },
       ]);
-      return refuse('session-stolen', 'an old refresh token was used again: the session has ended, sign in again');
+      return rejectWith('session-stolen', 'an old refresh token was used again: the session has ended, sign in again');
     }
     if (decision.kind === 'rotated') {
       await client.query(

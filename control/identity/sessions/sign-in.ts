@@ -9,8 +9,8 @@ import {
   type AccountStores,
   type KnownAccount,
 } from '../accounts/stored-account.ts';
-import { changeWithAudit, type Change } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { checkCode } from '../second-factor/check-code.ts';
 import {
   accountActor,
@@ -32,7 +32,7 @@ const HAS_SECOND_FACTOR = 'totp_sealed IS NOT NULL AS has_second_factor';
 
 /** One answer for an unknown account, a wrong password and an account without one: nobody learns who has an account. */
 const refuseSignIn = (account?: KnownAccount): Outcome<never> => {
-  const { error } = refuse('unauthorized', 'the name or the password is wrong');
+  const { error } = rejectWith('unauthorized', 'the name or the password is wrong');
   return { ok: false, error: { ...error, ...(account !== undefined && { about: account.handle }) } };
 };
 
@@ -99,7 +99,7 @@ async function proceed(
   source: SignInSource,
   by: HalfSession['by'],
   { has_second_factor: hasSecondFactor }: FactorRow,
-): Promise<Change<SignedIn>> {
+): Promise<AuditedChange<SignedIn>> {
   if (!hasSecondFactor) {
     const { result, facts } = await openSession(client, account, source, by);
     return { result: { opened: result }, facts };
@@ -131,7 +131,7 @@ export async function signInByCode(
 }
 
 const refuseLink = () =>
-  refuse(
+  rejectWith(
     'unauthorized',
     'this link was used already or has expired; "Forgot password?" or "telltale accounts link <username>" makes another one',
   );

@@ -3,7 +3,7 @@ import type { PasswordStores } from '../accounts/password-stores.ts';
 import { findOwnAccount, subjectOfAccount, type AccountStores } from '../accounts/stored-account.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { reauthenticate, type Reauthentication } from '../sessions/reauthentication.ts';
 import { addIdentity, removeIdentities, type Identity } from './stored-identity.ts';
 
@@ -28,7 +28,8 @@ export async function unlinkOwnIdentity(
   const proved = await reauthenticate(stores, account, proof);
   if (!proved.ok) return proved;
   if (!account.has_sso) return accept(null);
-  if (!account.has_password) return refuse('last-sign-in-method', 'set a password before you unlink single sign-on');
+  if (!account.has_password)
+    return rejectWith('last-sign-in-method', 'set a password before you unlink single sign-on');
   return await changeWithAudit(stores.database, actor, 'viewer', async (client) => {
     await removeIdentities(client, account.id, proof.session);
     const change = { before: { sso: true }, after: { sso: false } };

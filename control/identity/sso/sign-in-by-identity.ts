@@ -13,8 +13,8 @@ import {
   type KnownAccount,
 } from '../accounts/stored-account.ts';
 import { writeEmail, writePendingEmail } from '../accounts/write-email.ts';
-import { changeWithAudit, type Change } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { accountActor } from '../sessions/open-session.ts';
 import { addIdentity, findLinkedAccountId, type Identity } from './stored-identity.ts';
 
@@ -29,7 +29,7 @@ export interface IdentitySignIn {
   readonly registration?: Registration | undefined;
 }
 
-type Resolved = Outcome<Change<KnownAccount>>;
+type Resolved = Outcome<AuditedChange<KnownAccount>>;
 
 /** Returns a one-time sign-in code for the identity's account. Redeeming it still asks for the second factor. */
 export async function signInByIdentity(
@@ -44,7 +44,7 @@ export async function signInByIdentity(
       : register(client, keyRing, identity, registration));
     if (!resolved.ok) return resolved;
     const { result: account, facts } = resolved.value;
-    if (account.disabled) return refuse('account-disabled', `${account.handle} is disabled`);
+    if (account.disabled) return rejectWith('account-disabled', `${account.handle} is disabled`);
     const linked = await addIdentity(client, account, identity);
     if (!linked.ok) return linked;
     const { code } = await makeLink(client, account.id, { method: 'provider', goodForS: LINK_GOOD_FOR_S });
@@ -70,7 +70,7 @@ async function resolveAccount(
     if (maySignUp) return await register(client, keyRing, identity, { handle: `new-${randomUUID().slice(0, 8)}` });
     const reason =
       email?.isVerified === true ? 'no account has its email address' : 'the provider sent no verified email address';
-    return refuse(
+    return rejectWith(
       'not-found',
       `the identity is not linked, and ${reason}: link it in the profile, or use an invitation`,
     );
@@ -81,7 +81,7 @@ async function resolveAccount(
     issuer,
   ]);
   if (rowCount === 0) return accept({ result: match, facts: [] });
-  return refuse(
+  return rejectWith(
     'not-found',
     `${match.handle} has this address but another identity: "telltale accounts set ${match.handle} --no-sso" unlinks it`,
   );

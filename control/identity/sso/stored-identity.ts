@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import { subjectOfAccount, type KnownAccount } from '../accounts/stored-account.ts';
 import type { AuditFact } from '../../security/audit/audit-entry.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 
 /** A user of an OpenID Connect provider. Only issuer and subject identify them. */
 export interface Identity {
@@ -37,7 +37,7 @@ export async function addIdentity(
   );
   if (rowCount === 0) {
     const isOwn = (await findLinkedAccountId(client, identity)) === account.id;
-    return isOwn ? accept([]) : refuse('identity-in-use', 'this identity is linked to another account');
+    return isOwn ? accept([]) : rejectWith('identity-in-use', 'this identity is linked to another account');
   }
   const change = { before: { sso: account.has_sso }, after: { sso: true, issuer } };
   return accept([{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }]);

@@ -3,10 +3,10 @@ import type { Token } from '../../../contracts/api/tokens.ts';
 import type { NewToken } from '../../../contracts/operations/tokens.ts';
 import { randomBase62 } from '../../../core/identity/random-base62.ts';
 import { accept } from '../../../core/result.ts';
-import { mayDo, refuseBelow, type Actor, type Role } from '../../actor.ts';
+import { hasRole, checkRole, type Actor, type Role } from '../../actor.ts';
 import { noSuchAccount } from '../accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { roleOfScopes } from '../sessions/find-rights.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { tokensSeenBy } from './find-tokens.ts';
@@ -33,7 +33,8 @@ export async function addToken(
   actor: Actor,
   { name, scopes, zones: requested, expires_at: expiresAt, account = actor.name.replace(/^operator:/, '') }: NewToken,
 ): Promise<Outcome<AddedToken>> {
-  if (!actor.name.startsWith('operator:')) return refuse('forbidden', 'a machine token cannot make others: sign in');
+  if (!actor.name.startsWith('operator:'))
+    return rejectWith('forbidden', 'a machine token cannot make others: sign in');
   if (expiresAt !== null && Date.parse(expiresAt) <= Date.now()) {
     return refuseMember('expires_at', 'lies in the past: choose a later time');
   }
@@ -45,10 +46,10 @@ export async function addToken(
     );
     const [owner] = rows;
     if (owner === undefined) return noSuchAccount(account);
-    if (!isOwn && !(mayDo(actor, 'admin') && coversZones(actor.zones, owner.zones))) return noSuchAccount(account);
+    if (!isOwn && !(hasRole(actor, 'admin') && coversZones(actor.zones, owner.zones))) return noSuchAccount(account);
     // A zone admin knows the secret, so the token must not grow when its account gets more zones.
     const zones = requested ?? (isOwn || actor.zones === null ? null : owner.zones);
-    const forbidden = refuseBelow(roleOfScopes(scopes), { ...actor, name: `operator:${account}`, role: owner.role });
+    const forbidden = checkRole(roleOfScopes(scopes), { ...actor, name: `operator:${account}`, role: owner.role });
     if (forbidden !== undefined) return { ok: false, error: forbidden };
     const unknown = await client.query<{ id: string }>(
       `SELECT id FROM unnest($1::text[]) AS given (id)
@@ -79,7 +80,7 @@ export async function addToken(
 export async function revokeToken({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<undefined>> {
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const [token] = await selectTokens(client, { id, ...tokensSeenBy(actor), limit: 1 });
-    if (token === undefined) return refuse('not-found', `there is no token ${id}`);
+    if (token === undefined) return rejectWith('not-found', `there is no token ${id}`);
     await client.query('UPDATE machine_tokens SET revoked_at = now() WHERE id = $1', [id]);
     const { name, account } = token;
     return accept({
@@ -92,5 +93,5 @@ export async function revokeToken({ database }: DatabaseStore, actor: Actor, id:
 const subjectOfToken = (id: string): string => `machine-token:${id}`;
 
 function refuseMember(member: string, detail: string): Outcome<never> {
-  return refuse('schema-invalid', `${member} ${detail}`, [{ pointer: `/${member}`, detail }]);
+  return rejectWith('schema-invalid', `${member} ${detail}`, [{ pointer: `/${member}`, detail }]);
 }

@@ -6,7 +6,7 @@ import { idFromName } from '../../../core/text/id-from-name.ts';
 import type { Actor } from '../../actor.ts';
 import { compareMembers, type AuditedMembers } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { parseInput, refuse, type Outcome } from '../../outcome.ts';
+import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
 import {
   loadChannels,
   noSuchChannel,
@@ -44,7 +44,7 @@ export async function addChannel(
       `INSERT INTO channels (id, kind, name, settings, sealed, zones) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING`,
       [id, kind, name, settings, sealed, zones],
     );
-    if (rowCount === 0) return refuse('channel-exists', `the channel ${id} already exists: choose another id`);
+    if (rowCount === 0) return rejectWith('channel-exists', `the channel ${id} already exists: choose another id`);
     const after = { name, zones, ...auditedFields(configuration) };
     return accept({
       result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
@@ -85,7 +85,7 @@ export async function changeChannel(
     const before = locked.value;
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
       const detail = `${id} was changed by somebody else: expected version ${expectedVersion}, found ${before.version}`;
-      return refuse('version-mismatch', detail);
+      return rejectWith('version-mismatch', detail);
     }
     const { configuration: old } = before;
     const merged = applyChange(before, change);
@@ -152,7 +152,7 @@ export async function rotateWebhookSecret(
     const channel = locked.value;
     const { configuration } = channel;
     if (configuration.kind !== 'webhook')
-      return refuse('schema-invalid', `${id} has no secret: only webhooks have one`);
+      return rejectWith('schema-invalid', `${id} has no secret: only webhooks have one`);
     const fresh = newSecret();
     const nowMs = Date.now();
     const older = configuration.secrets.map(({ secret, until_ms: untilMs }) => ({
@@ -187,7 +187,10 @@ export async function removeChannel(
       [id],
     );
     if (rows.length > 0) {
-      return refuse('channel-used', `the channel is used by these routes: ${rows.map((route) => route.id).join(', ')}`);
+      return rejectWith(
+        'channel-used',
+        `the channel is used by these routes: ${rows.map((route) => route.id).join(', ')}`,
+      );
     }
     await client.query('DELETE FROM channels WHERE id = $1', [id]);
     const before = { name: channel.name, ...auditedFields(channel.configuration) };

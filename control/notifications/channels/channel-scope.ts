@@ -3,7 +3,7 @@ import { accept } from '../../../core/result.ts';
 import { refuseUnknownZones } from '../../identity/accounts/change-accounts.ts';
 import { refuseWider } from '../../identity/accounts/refuse-wider.ts';
 import type { Actor } from '../../actor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { channelsUsedBy, routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';
 import { loadRoutes } from '../routes/stored-route.ts';
 import { coversZones, type Zones } from '../../zone-scope.ts';
@@ -50,7 +50,7 @@ export async function authorizeChannel(client: PoolClient, actor: Actor, id: str
   const [channel] = rows;
   if (channel === undefined) return noSuchChannel(id);
   if (coversZones(actor.zones, channel.zones)) return accept(undefined);
-  return refuse('forbidden', `the channel ${id} is shared with other zones: ask a global admin`);
+  return rejectWith('forbidden', `the channel ${id} is shared with other zones: ask a global admin`);
 }
 
 /** Whether the actor may assign a channel to these zones. `id` is undefined for a new channel. */
@@ -62,13 +62,13 @@ export async function authorizeChannelZones(
   const wider = refuseWider(actor, zones);
   if (wider !== undefined) return { ok: false, error: wider };
   if (zones === null) return accept(undefined);
-  if (zones.length === 0) return refuse('forbidden', `${actor.name} has no zone: ask a global admin for one`);
-  if (kind === 'push') return refuse('forbidden', 'web push is shared by all zones: only global admins manage it');
+  if (zones.length === 0) return rejectWith('forbidden', `${actor.name} has no zone: ask a global admin for one`);
+  if (kind === 'push') return rejectWith('forbidden', 'web push is shared by all zones: only global admins manage it');
   const route = (await loadRoutes(client, { zones: actor.zones })).find(
     (each) => id !== undefined && channelsUsedBy(each.route).includes(id) && !coversZones(zones, zonesOfRoute(each)),
   );
   if (route !== undefined) {
-    return refuse('channel-used', `the route ${route.id} uses ${id} for other zones: change the route first`);
+    return rejectWith('channel-used', `the route ${route.id} uses ${id} for other zones: change the route first`);
   }
   return actor.zones === null ? await refuseUnknownZones(client, zones) : accept(undefined);
 }

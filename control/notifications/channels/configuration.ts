@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { formatMailbox, oauthSchema, parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
 import { limitFields } from '../../../contracts/operations/channel-types/fields.ts';
-import { PRESETS } from '../../../contracts/operations/channel-types/webhook.ts';
+import { WEBHOOK_PRESETS } from '../../../contracts/operations/channel-types/webhook.ts';
 import { FIELD_POLICIES, PROVIDER_SCHEMAS, type ChannelType } from '../../../contracts/operations/channels.ts';
 
 const webhookSecretSchema = z.object({
@@ -31,7 +31,7 @@ const protocolSchema = z.discriminatedUnion('kind', [
     kind: z.literal('webhook'),
     ...limitFields,
     url: z.string(),
-    preset: z.enum(PRESETS),
+    preset: z.enum(WEBHOOK_PRESETS),
     token: z.string().nullable(),
     ca: z.string().nullish(),
     /** Signing secrets, newest first. */

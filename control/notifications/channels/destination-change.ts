@@ -1,5 +1,5 @@
 import { FIELD_POLICIES, type ChannelChange } from '../../../contracts/operations/channels.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { ChannelConfiguration } from './configuration.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -18,5 +18,5 @@ export function rejectDestinationChange(
   const missing = credentials.find((field) => (stored[field] ?? null) !== null && given[field] === undefined);
   if (changed === undefined || missing === undefined) return undefined;
   const detail = `is required when ${changed} changes: enter it again`;
-  return refuse('schema-invalid', `${missing} ${detail}`, [{ pointer: `/${missing}`, detail }]);
+  return rejectWith('schema-invalid', `${missing} ${detail}`, [{ pointer: `/${missing}`, detail }]);
 }

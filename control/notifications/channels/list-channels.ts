@@ -1,7 +1,7 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import { accept } from '../../../core/result.ts';
-import { mayDo, refuseBelow, type Actor } from '../../actor.ts';
-import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
+import { hasRole, checkRole, type Actor } from '../../actor.ts';
+import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import { loadChannels, noSuchChannel, type ChannelStores, type StoredChannel } from './stored-channel.ts';
 import { coversZones, intersectZones } from '../../zone-scope.ts';
@@ -22,22 +22,22 @@ interface DeliveryStatsRow {
 export async function listChannels(
   stores: ChannelStores,
   actor: Actor,
-  { limit, after }: PageChoice,
+  { limit, after }: PageQuery,
 ): Promise<Outcome<{ items: Channel[]; next: string | null }>> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const cursor = parsePlace(idPlaceSchema, after);
+  const cursor = decodePageCursor(idCursorSchema, after);
   if (!cursor.ok) return cursor;
   const { rows } = await stores.database.query<{ id: string }>(
     `SELECT id FROM channels c WHERE ($1::text IS NULL OR id > $1) AND ${channelVisibleSql('$3')} ORDER BY id LIMIT $2`,
     [cursor.value?.[0] ?? null, limit + 1, actor.zones],
   );
-  const page = pageOfRows(rows, limit, { map: ({ id }) => id, place: ({ id }) => [id] });
+  const page = pageOfRows(rows, limit, { map: ({ id }) => id, sortKey: ({ id }) => [id] });
   return accept({ items: await describeChannels(stores, actor, page.items), next: page.next });
 }
 
 export async function findChannel(stores: ChannelStores, actor: Actor, id: string): Promise<Outcome<Channel>> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const [channel] = await describeChannels(stores, actor, [id]);
   return channel === undefined ? noSuchChannel(id) : accept(channel);
@@ -85,6 +85,6 @@ function describe(
     last: last === undefined ? null : { at: new Date(last.at).toISOString(), failure: last.failure },
     recent: recent.map(({ failure }) => failure === null).reverse(),
     half_within_s: stats?.half_within_s ?? null,
-    ...describeConfiguration(configuration, mayDo(actor, 'admin') && coversZones(actor.zones, channel.zones)),
+    ...describeConfiguration(configuration, hasRole(actor, 'admin') && coversZones(actor.zones, channel.zones)),
   };
 }

@@ -6,7 +6,7 @@ import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { ChannelStores } from './stored-channel.ts';
 
@@ -65,7 +65,7 @@ export async function addPushTarget(
        ON CONFLICT (id) DO UPDATE SET account_id = excluded.account_id, sealed = excluded.sealed, label = excluded.label`,
       [actor.name, id, keyRing.seal(JSON.stringify(target), sealContextOf(id)), label],
     );
-    if (rowCount === 0) return refuse('forbidden', 'this requires a user account, not an API token');
+    if (rowCount === 0) return rejectWith('forbidden', 'this requires a user account, not an API token');
     return accept({
       result: { id },
       facts: [{ action: 'push.add', subject: `push:${id}`, before: null, after: { label } }],
@@ -80,7 +80,7 @@ export async function removePushTarget({ database }: DatabaseStore, actor: Actor
       [actor.name, id],
     );
     const [removed] = rows;
-    if (removed === undefined) return refuse('not-found', `you have no browser with the id ${id}`);
+    if (removed === undefined) return rejectWith('not-found', `you have no browser with the id ${id}`);
     return accept({
       result: null,
       facts: [{ action: 'push.remove', subject: `push:${id}`, before: { ...removed }, after: null }],

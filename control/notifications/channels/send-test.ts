@@ -3,7 +3,7 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { handleOf } from '../../alerting/alerts/stored-alert.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { noSuchChannel, subjectOfChannel } from './stored-channel.ts';
 import { authorizeChannel } from './channel-scope.ts';
@@ -30,8 +30,8 @@ export async function sendTestNotification(
     );
     const [channel] = rows;
     if (channel === undefined) return noSuchChannel(id);
-    if (channel.disabled) return refuse('channel-disabled', `${id} is disabled`);
-    if (channel.recipient === null) return refuse('not-found', `there is no account ${to} to send the test to`);
+    if (channel.disabled) return rejectWith('channel-disabled', `${id} is disabled`);
+    if (channel.recipient === null) return rejectWith('not-found', `there is no account ${to} to send the test to`);
     const delivery = randomUUID();
     await client.query(`INSERT INTO deliveries (id, purpose, channel_id, recipient) VALUES ($1, 'test', $2, $3)`, [
       ...[delivery, id, channel.recipient],

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { fromChannelColumns, toChannelColumns, type ChannelConfiguration } from './configuration.ts';
 
@@ -61,4 +61,4 @@ export function sealConfiguration(
 
 export const subjectOfChannel = (id: string): string => `channel:${id}`;
 
-export const noSuchChannel = (id: string): Outcome<never> => refuse('not-found', `there is no channel ${id}`);
+export const noSuchChannel = (id: string): Outcome<never> => rejectWith('not-found', `there is no channel ${id}`);

@@ -5,8 +5,8 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { isAlertSeenBy } from '../../alerting/alerts/stored-alert.ts';
 import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
-import { pageOfRows, parsePlace } from '../../cursor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { pageOfRows, decodePageCursor } from '../../cursor.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
 import { routeVisibleSql } from '../routes/route-scope.ts';
@@ -33,12 +33,12 @@ export async function listDeliveries(
   actor: Actor,
   query: DeliveryQuery,
 ): Promise<Outcome<{ items: Delivery[]; next: string | null }>> {
-  const place = parsePlace(cursorSchema, query.after);
+  const place = decodePageCursor(cursorSchema, query.after);
   if (!place.ok) return place;
   const rows = await loadDeliveries(database, actor, { ...query, limit: query.limit + 1, before: place.value });
   const page = pageOfRows(rows, query.limit, {
     map: describeDelivery,
-    place: ({ created_us: createdUs, id }) => [createdUs, id],
+    sortKey: ({ created_us: createdUs, id }) => [createdUs, id],
   });
   return accept(page);
 }
@@ -48,7 +48,7 @@ export async function findDelivery({ database }: DatabaseStore, actor: Actor, id
   return row === undefined ? noSuchDelivery(id) : accept(describeDelivery(row));
 }
 
-export const noSuchDelivery = (id: string): Outcome<never> => refuse('not-found', `no message has the id ${id}`);
+export const noSuchDelivery = (id: string): Outcome<never> => rejectWith('not-found', `no message has the id ${id}`);
 
 /**
  * SQL condition: the delivery is visible to the actor ($1 zones, $2 name). An alert may span zones, so route, channel

@@ -2,7 +2,7 @@ import type { Delivery } from '../../../contracts/api/notifications.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDelivery } from './list-deliveries.ts';
 import { spansOtherZones } from '../../alerting/alerts/spans-other-zones.ts';
@@ -16,7 +16,7 @@ export async function resendDelivery(stores: DatabaseStore, actor: Actor, id: st
   const found = await findDelivery(stores, actor, id);
   if (!found.ok) return found;
   if (await reachesOtherZones(stores, actor, found.value)) {
-    return refuse('forbidden', 'this message also reaches other zones: ask an operator who has all of them');
+    return rejectWith('forbidden', 'this message also reaches other zones: ask an operator who has all of them');
   }
   return await changeWithAudit(stores.database, actor, 'operator', async (client) => {
     const { rowCount } = await client.query(
@@ -24,7 +24,7 @@ export async function resendDelivery(stores: DatabaseStore, actor: Actor, id: st
        WHERE id = $1 AND state <> 'waiting'`,
       [id],
     );
-    if (rowCount === 0) return refuse('delivery-waits', 'the message is already queued');
+    if (rowCount === 0) return rejectWith('delivery-waits', 'the message is already queued');
     return accept({
       result: null,
       facts: [

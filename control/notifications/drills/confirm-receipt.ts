@@ -2,7 +2,7 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { verifyDrillReceipt } from './receipts.ts';
 import { subjectOfDrill } from './start-drill.ts';
 
@@ -41,11 +41,11 @@ export async function confirmDrillReceipt(
     [verifyDrillReceipt(keyRing, receipt) ?? ''],
   );
   const [participant] = rows;
-  if (participant === undefined) return refuse('not-found', 'this is not a valid drill link');
+  if (participant === undefined) return rejectWith('not-found', 'this is not a valid drill link');
   const { name, person, after_s: afterS } = participant;
   const confirmation = { name, person, after_s: afterS };
   if (participant.is_answered) return accept(confirmation);
-  if (participant.is_over) return refuse('drill-over', 'the drill has already ended');
+  if (participant.is_over) return rejectWith('drill-over', 'the drill has already ended');
   const actor: Actor = { name: `operator:${participant.handle}`, via: 'api', from, role: 'viewer', zones: [] };
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     await client.query(

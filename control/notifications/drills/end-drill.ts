@@ -1,7 +1,7 @@
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDrill } from './find-drills.ts';
 import { noSuchDrill, subjectOfDrill } from './start-drill.ts';
@@ -11,7 +11,7 @@ export async function endDrill(stores: DatabaseStore, actor: Actor, id: string):
   const found = await findDrill(stores, actor, id);
   if (!found.ok) return found;
   if (found.value.read_only === true) {
-    return refuse('forbidden', 'this drill includes people of other zones: ask an operator who has all of them');
+    return rejectWith('forbidden', 'this drill includes people of other zones: ask an operator who has all of them');
   }
   return await changeWithAudit(stores.database, actor, 'operator', async (client) => {
     const { rows } = await client.query<{ ends_at: Date; is_over: boolean }>(
@@ -20,7 +20,7 @@ export async function endDrill(stores: DatabaseStore, actor: Actor, id: string):
     );
     const [drill] = rows;
     if (drill === undefined) return noSuchDrill(id);
-    if (drill.is_over) return refuse('drill-over', 'the drill has already ended');
+    if (drill.is_over) return rejectWith('drill-over', 'the drill has already ended');
     await client.query('UPDATE drills SET ends_at = now(), starts_at = least(starts_at, now()) WHERE id::text = $1', [
       id,
     ]);

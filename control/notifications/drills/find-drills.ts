@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
-import type { Drill, DrillReport, Participant } from '../../../contracts/api/drills.ts';
+import type { Drill, DrillReport, DrillParticipant } from '../../../contracts/api/drills.ts';
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
-import { pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
+import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { noSuchDrill } from './start-drill.ts';
@@ -17,20 +17,20 @@ const cursorSchema = z.tuple([z.number(), z.uuid()]);
 export async function listDrills(
   { database }: DatabaseStore,
   actor: Actor,
-  { limit, after }: PageChoice,
+  { limit, after }: PageQuery,
 ): Promise<Outcome<{ items: Drill[]; next: string | null }>> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = parsePlace(cursorSchema, after);
+  const place = decodePageCursor(cursorSchema, after);
   if (!place.ok) return place;
   const [beforeMs, beforeId] = place.value ?? [null, null];
   const rows = await loadDrills(database, actor, { beforeMs, beforeId, limit: limit + 1 });
-  return accept(pageOfRows(rows, limit, { map: describe, place: ({ starts_at: at, id }) => [at.getTime(), id] }));
+  return accept(pageOfRows(rows, limit, { map: describe, sortKey: ({ starts_at: at, id }) => [at.getTime(), id] }));
 }
 
 /** The drill's report: who was reached, how quickly and through which channel. */
 export async function findDrill({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<DrillReport>> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const [drill] = z.uuid().safeParse(id).success ? await loadDrills(database, actor, { id, limit: 1 }) : [];
   if (drill === undefined) return noSuchDrill(id);
@@ -95,13 +95,13 @@ const describe = (row: DrillRow): Drill => ({
   ends_at: row.ends_at.toISOString(),
 });
 
-type ParticipantRow = Omit<Participant, 'reached_at'> & { readonly reached_at: Date | null };
+type ParticipantRow = Omit<DrillParticipant, 'reached_at'> & { readonly reached_at: Date | null };
 
 /**
  * Loads participants, unreached ones first. If several channels were tried, shows the one that was confirmed or
  * delivered.
  */
-async function loadParticipants(database: Pool, { zones }: Actor, id: string): Promise<Participant[]> {
+async function loadParticipants(database: Pool, { zones }: Actor, id: string): Promise<DrillParticipant[]> {
   const { rows } = await database.query<ParticipantRow>(
     `SELECT json_build_object('handle', a.handle, 'name', a.name) AS person,
        CASE WHEN a.zones IS NOT NULL THEN (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name) ORDER BY z.id), '[]')

@@ -5,7 +5,7 @@ import { idFromName } from '../../../core/text/id-from-name.ts';
 import type { Actor } from '../../actor.ts';
 import { compareMembers, type AuditedMembers } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type MemberError, type Outcome } from '../../outcome.ts';
+import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { serialiseRouteDefinition, loadRoutes, noSuchRoute, subjectOfRoute, type StoredRoute } from './stored-route.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
@@ -20,14 +20,15 @@ export async function addRoute(
   const route = { ...fields, all_clear: fields.all_clear ?? true };
   const id = given ?? idFromName(route.name);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    if (actor.zones?.length === 0) return refuse('forbidden', `${actor.name} has no zone: ask a global admin for one`);
+    if (actor.zones?.length === 0)
+      return rejectWith('forbidden', `${actor.name} has no zone: ask a global admin for one`);
     const validated = await validateReferences(client, actor, route);
     if (!validated.ok) return validated;
     const { rowCount } = await client.query(
       'INSERT INTO routes (id, definition, reach, all_clear, min_intensity) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING',
       [id, serialiseRouteDefinition(route), actor.zones, route.all_clear, route.min_intensity ?? null],
     );
-    if (rowCount === 0) return refuse('route-exists', `the route ${id} already exists: choose another id`);
+    if (rowCount === 0) return rejectWith('route-exists', `the route ${id} already exists: choose another id`);
     return accept({
       result: { id, route, reach: actor.zones, disabled: false, version: 1 },
       facts: [{ action: 'route.add', subject: subjectOfRoute(id), before: null, after: { ...route } }],
@@ -56,7 +57,7 @@ export async function changeRoute(
     if (!coversZones(actor.zones, zonesOfRoute(before))) return rejectSharedRoute(id);
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
       const detail = `${id} was changed by somebody else: expected version ${expectedVersion}, found ${before.version}`;
-      return refuse('version-mismatch', detail);
+      return rejectWith('version-mismatch', detail);
     }
     const { route: fields = before.route, disabled = before.disabled } = change;
     const route = { ...fields, all_clear: fields.all_clear ?? before.route.all_clear };
@@ -99,7 +100,7 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
 }
 
 const rejectSharedRoute = (id: string): Outcome<never> =>
-  refuse('forbidden', `the route ${id} also serves other zones: ask a global admin`);
+  rejectWith('forbidden', `the route ${id} also serves other zones: ask a global admin`);
 
 /** Sets removed fields to null, so that the audit log shows their removal. */
 function withRemovedAsNull(before: AuditedMembers, after: Route): AuditedMembers {
@@ -110,7 +111,7 @@ function withRemovedAsNull(before: AuditedMembers, after: Route): AuditedMembers
 async function validateReferences(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
   if (route.min_intensity !== undefined && route.kinds?.includes('quorum') === false) {
     const detail = 'applies only to earthquakes: add quorum to kinds, or remove it';
-    return refuse('schema-invalid', `min_intensity ${detail}`, [{ pointer: '/min_intensity', detail }]);
+    return rejectWith('schema-invalid', `min_intensity ${detail}`, [{ pointer: '/min_intensity', detail }]);
   }
   const people = [...route.to.people, ...route.escalation.flatMap(({ to }) => to.people)];
   const { rows } = await client.query<{ kind: string; id: string }>(
@@ -123,11 +124,11 @@ async function validateReferences(client: PoolClient, actor: Actor, route: Route
     [channelsUsedBy(route), people, route.zones ?? [], actor.zones],
   );
   if (rows.length === 0) return await validateChannelZones(client, actor, route);
-  const errors = rows.map(({ kind, id }): MemberError => ({
+  const errors = rows.map(({ kind, id }): FieldError => ({
     pointer: { channel: '/channels', account: '/to/people', zone: '/zones' }[kind] ?? '',
     detail: `there is no ${kind} ${id}`,
   }));
-  return refuse('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
+  return rejectWith('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
 }
 
 /** A zone's channel delivers only that zone's alerts, so a wider route would silently drop the others. */
@@ -139,5 +140,5 @@ async function validateChannelZones(client: PoolClient, actor: Actor, route: Rou
   const narrow = rows.find(({ zones }) => !coversZones(zones, zonesOfRoute({ route, reach: actor.zones })));
   if (narrow === undefined) return accept(undefined);
   const detail = `the channel ${narrow.id} does not serve all zones of this route: limit the route to the channel's zones, or use a shared channel`;
-  return refuse('schema-invalid', detail, [{ pointer: '/channels', detail }]);
+  return rejectWith('schema-invalid', detail, [{ pointer: '/channels', detail }]);
 }

@@ -4,7 +4,7 @@ import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { subjectOfRoute } from './stored-route.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 
@@ -36,7 +36,7 @@ export async function setRouteEmailsEnabled(
   const [route = '', account = ''] = id.split(SEPARATOR);
   const { rows } = await database.query<{ handle: string }>('SELECT handle FROM accounts WHERE id = $1', [account]);
   const handle = id === '' ? undefined : rows[0]?.handle;
-  if (handle === undefined) return refuse('not-found', 'this link has expired');
+  if (handle === undefined) return rejectWith('not-found', 'this link has expired');
   const actor: Actor = { name: `operator:${handle}`, via: 'api', from, role: 'viewer', zones: null };
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const isChanged = await (isEnabled ? optIn : optOut)(client, route, account);

@@ -4,10 +4,10 @@ import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
 import { isRouted, type RoutedAlert } from '../../../core/notifications/route-match.ts';
 import { accept } from '../../../core/result.ts';
 import type { Shaking } from '../../../core/seismology/shaking.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import { msOf } from '../../alerting/alerts/stored-alert.ts';
 import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
-import { idPlaceSchema, pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
+import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { loadRoutes, loadEmailOptOuts, noSuchRoute, type StoredRoute } from './stored-route.ts';
@@ -26,19 +26,19 @@ interface PastAlert extends RoutedAlert {
 export async function listRoutes(
   { database }: DatabaseStore,
   actor: Actor,
-  { limit, after }: PageChoice,
+  { limit, after }: PageQuery,
 ): Promise<Outcome<{ items: ListedRoute[]; next: string | null }>> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = parsePlace(idPlaceSchema, after);
+  const place = decodePageCursor(idCursorSchema, after);
   if (!place.ok) return place;
   const rows = await loadRoutes(database, { zones: actor.zones, after: place.value?.[0], limit: limit + 1 });
   if (rows.length === 0) return accept({ items: [], next: null });
-  return accept(pageOfRows(rows, limit, { map: await loadDescriber(database, actor), place: ({ id }) => [id] }));
+  return accept(pageOfRows(rows, limit, { map: await loadDescriber(database, actor), sortKey: ({ id }) => [id] }));
 }
 
 export async function findRoute({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<ListedRoute>> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const [row] = await loadRoutes(database, { zones: actor.zones, id });
   if (row === undefined) return noSuchRoute(id);

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { routeSchema, type Route } from '../../../contracts/operations/routes.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { routeVisibleSql } from './route-scope.ts';
 
 export interface StoredRoute {
@@ -74,4 +74,4 @@ export async function loadEmailOptOuts(database: Pick<Pool, 'query'>): Promise<r
 
 export const subjectOfRoute = (id: string): string => `route:${id}`;
 
-export const noSuchRoute = (id: string): Outcome<never> => refuse('not-found', `there is no route ${id}`);
+export const noSuchRoute = (id: string): Outcome<never> => rejectWith('not-found', `there is no route ${id}`);

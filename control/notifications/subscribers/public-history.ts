@@ -1,6 +1,6 @@
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
-import { PLATFORM } from '../../actor.ts';
+import { SYSTEM_ACTOR } from '../../actor.ts';
 import { Places } from '../../alerting/places/list-places.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listEarthquakes } from './stored-earthquakes.ts';
@@ -48,7 +48,7 @@ export class PublicHistory {
         new Date(Date.now() - PUBLIC_HISTORY_MS),
         MAX_PUBLIC_ALERTS,
       );
-      const listed = await this.#places.list(this.#stores, PLATFORM, { limit: MAX_PUBLIC_PLACES });
+      const listed = await this.#places.list(this.#stores, SYSTEM_ACTOR, { limit: MAX_PUBLIC_PLACES });
       const places = listed.ok ? [...listed.value.items] : [];
       // Do not cache an empty list: the first devices of a new installation should show up at once.
       if (places.every(({ named }) => named === true)) this.#places = new Places();

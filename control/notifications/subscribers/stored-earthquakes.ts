@@ -3,7 +3,7 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../../core/alerts/earthquake.ts';
 import { RULE_OF_ALERT } from '../../alerting/rules/whole-rules.ts';
-import { PLATFORM } from '../../actor.ts';
+import { SYSTEM_ACTOR } from '../../actor.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
 import { toPublicAlert } from './public-alert.ts';
 
@@ -37,7 +37,7 @@ export async function listEarthquakes(database: Pool, since: Date, limit: number
      ORDER BY a.state = 'active' DESC, a.raised_at DESC LIMIT $3`,
     [NON_SEISMIC_CATEGORIES, since, limit],
   );
-  const named = await listNamedPlaces(database, PLATFORM);
+  const named = await listNamedPlaces(database, SYSTEM_ACTOR);
   return rows.map(({ note, definition, ...transition }) =>
     toPublicAlert({ ...transition, note: note ?? undefined }, definition, named),
   );

@@ -4,10 +4,10 @@ import type { NewSubscription } from '../../../contracts/operations/subscription
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { hashEmail } from '../../identity/accounts/stored-account.ts';
-import { PLATFORM, type Actor } from '../../actor.ts';
+import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
 import { nameSubscriptionArea } from './name-place.ts';
@@ -23,7 +23,7 @@ const PURPOSE = 'subscription';
 export const subscriberSealContext = (id: string) => ({ table: 'subscribers', column: 'email_sealed', row: id });
 const subjectOf = (id: string): string => `subscriber:${id}`;
 /** Subscribers have no account, so the audit log records the platform and the client's IP address. */
-const actorFrom = (from: string | null): Actor => ({ ...PLATFORM, via: 'api', from });
+const actorFrom = (from: string | null): Actor => ({ ...SYSTEM_ACTOR, via: 'api', from });
 
 /** Token for the confirm and unsubscribe links in a subscriber's emails. */
 export const createSubscriberToken = (keyRing: KeyRing, id: string): string => signLinkToken(keyRing, PURPOSE, id);
@@ -44,7 +44,7 @@ export async function subscribe(
       `DELETE FROM subscribers WHERE confirmed_at IS NULL AND created_at < now() - interval '${CONFIRM_WITHIN}'`,
     );
     const channels = await findEmailChannels(client);
-    if (channels.length === 0) return refuse('no-mail', 'no email channel is configured');
+    if (channels.length === 0) return rejectWith('no-mail', 'no email channel is configured');
     const { rows } = await client.query<{ own: number; all: number }>(
       `SELECT count(*) FILTER (WHERE email_hash = $1)::int AS own, count(*) FILTER (WHERE created_at > now() - interval '1 hour')::int AS all
        FROM subscribers WHERE confirmed_at IS NULL`,
@@ -64,7 +64,7 @@ export async function subscribe(
       };
     }
     const [lon, lat] = position.coordinates;
-    const place = nameSubscriptionArea({ lat, lon }, await listNamedPlaces(client, PLATFORM), language);
+    const place = nameSubscriptionArea({ lat, lon }, await listNamedPlaces(client, SYSTEM_ACTOR), language);
     const about = { place, radius_km: radiusKm, min_intensity: minIntensity };
     await client.query(
       `INSERT INTO subscribers (id, email_sealed, email_hash, place, position, radius_m, language, time_zone, min_intensity)
@@ -142,7 +142,7 @@ export async function endSubscription(
   });
 }
 
-const noSuchSubscription = () => refuse('not-found', 'this link has expired: subscribe again');
+const noSuchSubscription = () => rejectWith('not-found', 'this link has expired: subscribe again');
 
 /** Shared mail servers, the failing ones last. Those with fixed recipients are used only if there is no other. */
 async function findEmailChannels(client: PoolClient): Promise<readonly string[]> {

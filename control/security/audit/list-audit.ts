@@ -1,5 +1,5 @@
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor, type Role } from '../../actor.ts';
+import { checkRole, type Actor, type Role } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { AuditAction, AuditedMembers } from './audit-entry.ts';
@@ -34,7 +34,7 @@ export async function listAudit(
   actor: Actor,
   { actor: by, action, subject, before, limit }: AuditChoice,
 ): Promise<Outcome<readonly ListedEntry[]>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const { rows } = await database.query<{ entry: string }>(
     `SELECT entry FROM audit_entries

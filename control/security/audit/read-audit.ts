@@ -1,7 +1,7 @@
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listAudit, type AuditChoice, type ListedEntry } from './list-audit.ts';
 
@@ -11,7 +11,7 @@ export async function readAudit(
   actor: Actor,
   choice: AuditChoice,
 ): Promise<Outcome<readonly ListedEntry[]>> {
-  if (actor.zones !== null) return refuse('forbidden', 'the audit log covers all zones, and your account does not');
+  if (actor.zones !== null) return rejectWith('forbidden', 'the audit log covers all zones, and your account does not');
   const found = await listAudit(stores, actor, choice);
   if (!found.ok) return found;
   const noted = await changeWithAudit(stores.database, actor, 'admin', () => {

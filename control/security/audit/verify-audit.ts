@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { chainHash } from './audit-entry.ts';
@@ -47,7 +47,7 @@ export async function verifyAudit(
   { database, redis }: Pick<Stores, 'database'> & Partial<Stores>,
   actor: Actor,
 ): Promise<Outcome<AuditCheck>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   for (;;) {
     const ends = await loadEnds(database);

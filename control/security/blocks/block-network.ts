@@ -5,9 +5,9 @@ import { accept } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SourceBlocks } from '../../../platform/redis/source-blocks.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
-import { parseInput, refuse, type Outcome } from '../../outcome.ts';
+import { checkRole, type Actor } from '../../actor.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listBlockedNetworks } from './list-blocks.ts';
 import { contains, isWide, parseNetwork, type Network } from './network.ts';
@@ -42,13 +42,13 @@ export function parseNewBlock(input: unknown): Outcome<ParsedBlock> {
   const network = parseBlockedNetwork(text);
   if (!network.ok) return network;
   if (evenWide || !isWide(network.value)) return accept({ network: network.value, reason, forS });
-  return refuse('network-too-wide', `${network.value.text} is very wide and may shut out your own devices`);
+  return rejectWith('network-too-wide', `${network.value.text} is very wide and may shut out your own devices`);
 }
 
 export function parseBlockedNetwork(text: string): Outcome<Network> {
   const network = parseNetwork(text);
   if (network.ok) return network;
-  return refuse('schema-invalid', network.error, [{ pointer: '/network', detail: network.error }]);
+  return rejectWith('schema-invalid', network.error, [{ pointer: '/network', detail: network.error }]);
 }
 
 const subjectOf = (network: string): string => `network:${network}`;
@@ -58,7 +58,7 @@ export async function blockNetwork(
   stores: DatabaseStore,
   actor: Actor,
   { network, reason, forS }: ParsedBlock,
-): Promise<Outcome<Written<BlockedNetwork>>> {
+): Promise<Outcome<RegistryWrite<BlockedNetwork>>> {
   const { text: name } = network;
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
     const { rows } = await client.query<{ expires_at: Date | null }>(
@@ -88,8 +88,8 @@ export async function unblockNetwork(
   stores: DatabaseStore & { readonly redis?: Redis | undefined },
   actor: Actor,
   network: Network,
-): Promise<Outcome<Written<UnblockedNetwork>>> {
-  const forbidden = refuseBelow('admin', actor);
+): Promise<Outcome<RegistryWrite<UnblockedNetwork>>> {
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const { text: name } = network;
   const ended = stores.redis === undefined ? [] : await endSourcesIn(stores.redis, network);
@@ -98,7 +98,7 @@ export async function unblockNetwork(
       'UPDATE ip_blocks SET ended_at = now(), registry_version = $2 WHERE network = $1 AND ended_at IS NULL',
       [name, registryVersion],
     );
-    if (rowCount === 0 && ended.length === 0) return refuse('not-found', await explainNothing(client, network));
+    if (rowCount === 0 && ended.length === 0) return rejectWith('not-found', await explainNothing(client, network));
     const events = ended.map(({ address, claimant }) =>
       operatorEvent('operator-unblocked', address, deviceOf(claimant)),
     );

@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SourceBlocks } from '../../../platform/redis/source-blocks.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
@@ -30,7 +30,7 @@ export async function listBlocks(
   stores: DatabaseStore & { readonly redis?: Redis | undefined },
   actor: Actor,
 ): Promise<Outcome<{ readonly networks: readonly ListedNetwork[]; readonly sources: readonly ListedSource[] }>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const sources = stores.redis === undefined ? [] : await new SourceBlocks(stores.redis).load();
   return accept({

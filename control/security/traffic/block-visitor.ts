@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
-import type { NewVisitorBlock, VisitorBlock } from '../../../contracts/api/security.ts';
+import type { NewClientBlock, ClientBlock } from '../../../contracts/api/security.ts';
 import { accept } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import { parseBlockedNetwork } from '../blocks/block-network.ts';
 import { contains, isWide, type Network } from '../blocks/network.ts';
 import { operatorEvent } from '../blocks/operator-events.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 type Whom = { readonly network: Network } | { readonly country: string };
@@ -16,9 +16,9 @@ type Whom = { readonly network: Network } | { readonly country: string };
 export async function blockVisitor(
   { database }: DatabaseStore,
   actor: Actor,
-  { whom, reason, for_s: forS }: NewVisitorBlock,
-): Promise<Outcome<VisitorBlock>> {
-  const forbidden = refuseBelow('admin', actor);
+  { whom, reason, for_s: forS }: NewClientBlock,
+): Promise<Outcome<ClientBlock>> {
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const parsed = parseWhom(whom, actor);
   if (!parsed.ok) return parsed;
@@ -57,7 +57,7 @@ export async function unblockVisitor({ database }: DatabaseStore, actor: Actor, 
       [id],
     );
     const [ended] = rows;
-    if (ended === undefined) return refuse('not-found', `there is no block ${id}`);
+    if (ended === undefined) return rejectWith('not-found', `there is no block ${id}`);
     const { address, country, reason } = ended;
     if (address !== null) await insertSecurityEvents(client, [operatorEvent('operator-unblocked', address)]);
     const subject = `visitor:${address ?? country ?? ''}`;
@@ -86,11 +86,12 @@ export async function pardonVisitor(
 }
 
 function parseWhom(whom: string, { from }: Actor): Outcome<Whom> {
-  const wrong = (detail: string) => refuse('schema-invalid', detail, [{ pointer: '/whom', detail }]);
+  const wrong = (detail: string) => rejectWith('schema-invalid', detail, [{ pointer: '/whom', detail }]);
   if (/^[A-Za-z]{2}$/.test(whom)) return accept({ country: whom.toUpperCase() });
   const network = parseBlockedNetwork(whom);
   if (!network.ok) return wrong(network.error.detail);
-  if (isWide(network.value)) return refuse('network-too-wide', `${whom} is very wide and may shut out your own people`);
+  if (isWide(network.value))
+    return rejectWith('network-too-wide', `${whom} is very wide and may shut out your own people`);
   if (from !== null && contains(network.value, from)) return wrong(`${whom} is where you are yourself`);
   return accept({ network: network.value });
 }

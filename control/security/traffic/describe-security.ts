@@ -1,7 +1,7 @@
-import type { Anomaly, Security, Visitor, VisitorBlock } from '../../../contracts/api/security.ts';
+import type { Anomaly, SecuritySummary, ClientTraffic, ClientBlock } from '../../../contracts/api/security.ts';
 import { ANOMALIES } from '../../../core/access/client-anomalies.ts';
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { loadVisitorBlocks, WRITTEN_ADDRESS } from './list-blocks.ts';
@@ -16,8 +16,8 @@ const MOST_NAMES = 5;
 export async function describeSecurity(
   { database }: DatabaseStore,
   actor: Actor,
-): Promise<Outcome<Omit<Security, 'knows_countries' | 'audit'>>> {
-  const forbidden = refuseBelow('admin', actor);
+): Promise<Outcome<Omit<SecuritySummary, 'knows_countries' | 'audit'>>> {
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const nowMs = Date.now();
   const firstHourMs = Math.floor(nowMs / HOUR_MS) * HOUR_MS - (HOURS - 1) * HOUR_MS;
@@ -50,13 +50,13 @@ async function loadHours({ database }: DatabaseStore, since: Date): Promise<Read
   return new Map(rows.map((row) => [row.at.getTime(), row]));
 }
 
-type VisitorRow = Omit<Visitor, 'block'>;
+type VisitorRow = Omit<ClientTraffic, 'block'>;
 
 async function loadVisitors(
   { database }: DatabaseStore,
   since: Date,
-  blocks: readonly VisitorBlock[],
-): Promise<readonly Visitor[]> {
+  blocks: readonly ClientBlock[],
+): Promise<readonly ClientTraffic[]> {
   const { rows } = await database.query<VisitorRow>(
     `WITH came AS (
        SELECT address, max(country) AS country, max(city) AS city, sum(answered + refused)::float8 AS requests, sum(refused)::float8 AS refused,

@@ -1,4 +1,4 @@
-import type { LoggedRequest, RequestChoice } from '../../../contracts/api/security.ts';
+import type { LoggedRequest, RequestLogFilter } from '../../../contracts/api/security.ts';
 import { accept } from '../../../core/result.ts';
 import { formatCsvLine } from '../../../core/text/format-csv.ts';
 import type { Actor } from '../../actor.ts';
@@ -27,7 +27,7 @@ const COLUMNS = [
 export async function exportRequests(
   stores: DatabaseStore,
   actor: Actor,
-  choice: RequestChoice,
+  choice: RequestLogFilter,
 ): Promise<Outcome<AsyncGenerator<string>>> {
   const parsed = parseChoice(choice);
   if (!parsed.ok) return parsed;
@@ -39,7 +39,7 @@ export async function exportRequests(
   return noted.ok ? accept(writeCsv(stores, parsed.value)) : noted;
 }
 
-async function* writeCsv(stores: DatabaseStore, choice: RequestChoice): AsyncGenerator<string> {
+async function* writeCsv(stores: DatabaseStore, choice: RequestLogFilter): AsyncGenerator<string> {
   yield `${formatCsvLine(COLUMNS)}\r\n`;
   let place: Place | undefined;
   for (let written = 0; written < MOST_EXPORTED; written += EXPORTED_AT_ONCE) {

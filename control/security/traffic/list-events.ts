@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { listedEventSchema, securityEventQuerySchema } from '../../../contracts/api/security.ts';
-import type { PageOf } from '../../../contracts/api/parts.ts';
+import type { PageOf } from '../../../contracts/api/common.ts';
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import { parseBlockedNetwork } from '../blocks/block-network.ts';
-import { pageOfRows, parsePlace } from '../../cursor.ts';
+import { pageOfRows, decodePageCursor } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
@@ -19,9 +19,9 @@ export async function listSecurityEvents(
   actor: Actor,
   { limit, after, kind, address, device }: z.output<typeof securityEventQuerySchema>,
 ): Promise<Outcome<PageOf<ListedEvent>>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = parsePlace(placeSchema, after);
+  const place = decodePageCursor(placeSchema, after);
   if (!place.ok) return place;
   const network = address === undefined ? undefined : parseBlockedNetwork(address);
   if (network?.ok === false) return network;
@@ -43,7 +43,7 @@ export async function listSecurityEvents(
   return accept(
     pageOfRows(rows, limit, {
       map: ({ at_ms: atMs, ...event }) => ({ at: new Date(atMs).toISOString(), ...event }),
-      place: ({ at_ms: atMs, id }) => [atMs, id],
+      sortKey: ({ at_ms: atMs, id }) => [atMs, id],
     }),
   );
 }

@@ -1,6 +1,6 @@
 import type { OpenSession } from '../../../contracts/api/security.ts';
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
@@ -16,7 +16,7 @@ export async function listOpenSessions(
   { database }: DatabaseStore,
   actor: Actor,
 ): Promise<Outcome<readonly Omit<OpenSession, 'country' | 'city'>[]>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const { rows } = await database.query<Row>(
     `SELECT s.id, a.handle, s.client, s.address, s.created_at, s.refreshed_at AS used_at

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import type { LoggedRequest, RequestChoice } from '../../../contracts/api/security.ts';
-import type { PageOf } from '../../../contracts/api/parts.ts';
+import type { LoggedRequest, RequestLogFilter } from '../../../contracts/api/security.ts';
+import type { PageOf } from '../../../contracts/api/common.ts';
 import { accept } from '../../../core/result.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import { parseBlockedNetwork } from '../blocks/block-network.ts';
-import { pageOfRows, parsePlace, type PageChoice } from '../../cursor.ts';
+import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { WRITTEN_ADDRESS } from './list-blocks.ts';
@@ -19,20 +19,20 @@ export type Place = z.output<typeof placeSchema>;
 export async function listRequests(
   stores: DatabaseStore,
   actor: Actor,
-  { limit, after, ...choice }: RequestChoice & PageChoice,
+  { limit, after, ...choice }: RequestLogFilter & PageQuery,
 ): Promise<Outcome<PageOf<LoggedRequest>>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = parsePlace(placeSchema, after);
+  const place = decodePageCursor(placeSchema, after);
   if (!place.ok) return place;
   const parsed = parseChoice(choice);
   if (!parsed.ok) return parsed;
   const rows = await loadRequests(stores, parsed.value, place.value, limit + 1);
-  return accept(pageOfRows(rows, limit, { map: toRequest, place: ({ at_ms: atMs, id }) => [atMs, id] }));
+  return accept(pageOfRows(rows, limit, { map: toRequest, sortKey: ({ at_ms: atMs, id }) => [atMs, id] }));
 }
 
 /** Addresses as the database reads them. */
-export function parseChoice(choice: RequestChoice): Outcome<RequestChoice> {
+export function parseChoice(choice: RequestLogFilter): Outcome<RequestLogFilter> {
   if (choice.address === undefined) return accept(choice);
   const network = parseBlockedNetwork(choice.address);
   if (network.ok) return accept({ ...choice, address: network.value.text });
@@ -43,7 +43,7 @@ export function parseChoice(choice: RequestChoice): Outcome<RequestChoice> {
 /** By the index of what was asked for. */
 export async function loadRequests(
   { database }: DatabaseStore,
-  { address, who, route, country, only, from, to }: RequestChoice,
+  { address, who, route, country, only, from, to }: RequestLogFilter,
   place: Place | undefined,
   limit: number,
 ): Promise<readonly Row[]> {

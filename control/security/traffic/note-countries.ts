@@ -1,5 +1,5 @@
 import { accept } from '../../../core/result.ts';
-import { PLATFORM } from '../../actor.ts';
+import { SYSTEM_ACTOR } from '../../actor.ts';
 import { planAccountMail } from '../../identity/accounts/mail-sign-in-link.ts';
 import { subjectOfAccount } from '../../identity/accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -8,7 +8,7 @@ import type { DatabaseStore } from '../../stores.ts';
 
 /** Remembers where accounts are used from, and mails whoever is used from a new country. Answers who that was. */
 export async function noteCountries({ database }: DatabaseStore, nowMs: number): Promise<Outcome<readonly string[]>> {
-  return await changeWithAudit(database, PLATFORM, 'admin', async (client) => {
+  return await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
     const { rows } = await client.query<{ id: string; handle: string; country: string; is_other: boolean }>(
       `WITH used AS (
          SELECT a.id, a.handle, v.country, bool_or(k.account_id IS NOT NULL) AS is_other

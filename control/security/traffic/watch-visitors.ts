@@ -11,7 +11,7 @@ import { nextBlockTerm, type BlockPolicy, type BlockTerm } from '../../../core/l
 import { accept } from '../../../core/result.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
-import { PLATFORM } from '../../actor.ts';
+import { SYSTEM_ACTOR } from '../../actor.ts';
 import type { AuditFact } from '../audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -41,7 +41,7 @@ export async function watchVisitors(
   { limits, terms }: WatchOptions,
   nowMs: number,
 ): Promise<Outcome<number>> {
-  return await changeWithAudit(database, PLATFORM, 'admin', async (client) => {
+  return await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
     const facts: AuditFact[] = [];
     for (const suspect of await findSuspects(client, limits, nowMs)) {
       const anomaly = findAnomaly(suspect, limits);

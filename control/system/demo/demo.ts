@@ -10,8 +10,8 @@ import {
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { accept } from '../../../core/result.ts';
 import { channelIn } from '../../../platform/redis/channel-in.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { checkRole, type Actor } from '../../actor.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 
 const STOP_TIMEOUT_MS = 8000;
@@ -34,9 +34,9 @@ export const nextDemoQuakeMs = nextQuakeMs;
 
 /** Lets a simulated earthquake begin now. Nothing that is stored changes. @returns when it begins, Unix milliseconds */
 export async function shakeDemo({ redis }: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
-  const forbidden = refuseBelow('operator', actor);
+  const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const listeners = await redis.publish(channelIn(redis, redisChannels.demo), SHAKE_NOW);
-  if (listeners === 0) return refuse('not-found', 'the demo is not running: start it with "npm start -- --demo"');
+  if (listeners === 0) return rejectWith('not-found', 'the demo is not running: start it with "npm start -- --demo"');
   return accept(Date.now() + MAX_QUAKE_START_DELAY_MS);
 }

@@ -3,9 +3,9 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { AuditFact } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type Written } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { writeDeviceRegistrations, type DeviceRegistration } from '../../fleet/devices/register-devices.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { WHOLE_RULES, withExtensions } from '../../alerting/rules/whole-rules.ts';
 import { writeRules } from '../../alerting/rules/write-rules.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -23,13 +23,13 @@ export async function installDemo(
   stores: DatabaseStore,
   actor: Actor,
   manifest: DemoManifest,
-): Promise<Outcome<Written<object>>> {
+): Promise<Outcome<RegistryWrite<object>>> {
   const adopted = await adoptDemo(stores, actor, manifest);
   if (!adopted.ok) return adopted;
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
     const record = await loadDemoRecord(client);
     if (record?.state === 'removing')
-      return refuse('too-late', 'the demo is still being removed: try again when that is done');
+      return rejectWith('too-late', 'the demo is still being removed: try again when that is done');
     const known = new Set(record?.devices);
     // Known devices are listed again only for their keys, which change if the simulator's folder was lost.
     const { rows: active } = await client.query<{ id: string }>(
@@ -64,7 +64,7 @@ export async function adoptDemo(
   stores: DatabaseStore,
   actor: Actor,
   manifest: DemoManifest,
-): Promise<Outcome<Written<object>>> {
+): Promise<Outcome<RegistryWrite<object>>> {
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
     // A device is the demo's only if it was created with the demo's key. One that merely shares its id was there before.
     const adopted = await client.query(

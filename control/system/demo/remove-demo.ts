@@ -2,7 +2,7 @@ import type { DemoRemoval } from '../../../contracts/api/demo.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry } from '../../change-registry.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
 import {
   INVOLVES_DEMO_DEVICE,
@@ -16,9 +16,9 @@ import { stopDemoFleet } from './demo.ts';
 /** What removing the demo would delete and keep. */
 export async function previewDemoRemoval({ database }: DatabaseStore, actor: Actor): Promise<Outcome<DemoRemoval>> {
   if (actor.role !== 'admin' || actor.zones !== null)
-    return refuse('forbidden', 'only a global admin can remove the demo');
+    return rejectWith('forbidden', 'only a global admin can remove the demo');
   const record = await loadDemoRecord(database);
-  if (record === undefined) return refuse('not-found', 'this installation has no demo');
+  if (record === undefined) return rejectWith('not-found', 'this installation has no demo');
   const rules = await listDemoRules(database);
   const { rows } = await database.query<{ simulated: number; involved: number }>(
     `SELECT count(*) FILTER (WHERE ${IS_SIMULATED_ALERT})::int AS simulated, count(*)::int AS involved
@@ -49,7 +49,7 @@ export async function removeDemo(stores: Stores, actor: Actor): Promise<Outcome<
   const requested = await changeRegistry(
     stores,
     actor,
-    { needs: 'admin', takesAway: true },
+    { needs: 'admin', revokesAccess: true },
     async (client, version) => {
       await setDemoState(client, 'removing');
       await client.query(

@@ -1,5 +1,5 @@
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { PLATFORM } from '../../actor.ts';
+import { SYSTEM_ACTOR } from '../../actor.ts';
 import { writeReport, type HealthReport, type Viewer } from './report.ts';
 import { SnapshotReader, type HealthStores, type Snapshot } from './snapshot.ts';
 
@@ -26,7 +26,7 @@ export class HealthMonitor {
   }
 
   /** From a recent snapshot, which all callers share. Never rejects. */
-  async report(viewer: Viewer = PLATFORM): Promise<HealthReport> {
+  async report(viewer: Viewer = SYSTEM_ACTOR): Promise<HealthReport> {
     const { snapshot, reports } = this.#current();
     const key = JSON.stringify([viewer.role, viewer.zones]);
     const report = reports.get(key) ?? snapshot.then((read) => writeReport(this.#stores, read, viewer));

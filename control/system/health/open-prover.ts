@@ -5,7 +5,7 @@ import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { PackSigner } from '../../../platform/crypto/sign-pack.ts';
 import type { AccountStores } from '../../identity/accounts/stored-account.ts';
-import { PLATFORM } from '../../actor.ts';
+import { SYSTEM_ACTOR } from '../../actor.ts';
 import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
 import { changeRegistry } from '../../change-registry.ts';
 import { generateApiKey } from '../../fleet/credentials/api-key-registration.ts';
@@ -62,7 +62,7 @@ async function makeProver(stores: AccountStores, unreadable: StoredProver | unde
   const { text, registration } = generateApiKey();
   const secrets = { api_key: text, private_key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) };
   const { publicKey, thumbprint } = key.value;
-  await changeRegistry(stores, PLATFORM, { needs: 'admin' }, async (client, version) => {
+  await changeRegistry(stores, SYSTEM_ACTOR, { needs: 'admin' }, async (client, version) => {
     const { rowCount } = await client.query(
       `INSERT INTO prover (id, public_key, thumbprint, api_key_id, api_key_hash, secrets_sealed, registry_version)
        VALUES ($1, $2, $3, $4, $5, $6, $7)

@@ -1,7 +1,7 @@
 /** A health report in the shapes of the API. */
 import type { Health } from '../../../contracts/api/health.ts';
-import type { Trouble } from '../../../contracts/api/platform.ts';
-import type { Proof, ProvedLink } from '../../../contracts/api/proof.ts';
+import type { PlatformProblem } from '../../../contracts/api/platform.ts';
+import type { ProbeStatus, PipelineStage } from '../../../contracts/api/probe.ts';
 import { describeFinding, type HealthLanguage } from '../../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../../core/health/finding.ts';
 import type { HealthReport } from './report.ts';
@@ -29,8 +29,8 @@ export function toHealth({ status, findings, rules, snapshot }: HealthReport, la
 /** `way-broken` and `behind` already say these. */
 const LEASE_CODES: ReadonlySet<FindingCode> = new Set(['no-worker', 'shards-unowned']);
 
-export function toTroubles({ withSymptoms: findings }: HealthReport): Trouble[] {
-  return findings.slice(0, MAX_FINDINGS).flatMap((finding): Trouble[] => {
+export function toTroubles({ withSymptoms: findings }: HealthReport): PlatformProblem[] {
+  return findings.slice(0, MAX_FINDINGS).flatMap((finding): PlatformProblem[] => {
     const released = toReleasedTrouble(finding);
     if (released !== undefined) return [released];
     if (finding.level !== 'problem' || LEASE_CODES.has(finding.code)) return [];
@@ -38,7 +38,7 @@ export function toTroubles({ withSymptoms: findings }: HealthReport): Trouble[] 
   });
 }
 
-function toReleasedTrouble(finding: Finding): Trouble | undefined {
+function toReleasedTrouble(finding: Finding): PlatformProblem | undefined {
   const since = toMoment(finding.sinceMs);
   if (finding.code === 'link-broken') return { kind: 'way-broken', since, ...finding.facts };
   if (finding.code === 'detection-behind')
@@ -63,7 +63,7 @@ function toReleasedTrouble(finding: Finding): Trouble | undefined {
   };
 }
 
-const LINK_OF: Partial<Record<FindingCode, ProvedLink>> = {
+const LINK_OF: Partial<Record<FindingCode, PipelineStage>> = {
   'redis-down': 'ingest',
   'broker-down': 'ingest',
   'notifier-behind': 'notifier',
@@ -76,13 +76,13 @@ const LINK_OF: Partial<Record<FindingCode, ProvedLink>> = {
 };
 
 /** The worst problem as the link that it breaks. Both fields are null until a notifier has probed. */
-export function toProof({ withSymptoms: findings, snapshot: { probe, pipeline } }: HealthReport): Proof {
+export function toProof({ withSymptoms: findings, snapshot: { probe, pipeline } }: HealthReport): ProbeStatus {
   const worst =
     probe === undefined && pipeline !== undefined ? undefined : findings.find(({ level }) => level === 'problem');
   return { proved_at: toMoment(probe?.passedMs), broken: worst === undefined ? null : toBrokenLink(worst) };
 }
 
-function toBrokenLink(finding: Finding): NonNullable<Proof['broken']> {
+function toBrokenLink(finding: Finding): NonNullable<ProbeStatus['broken']> {
   if (finding.code === 'link-broken') return finding.facts;
   if (finding.code === 'channel-failing')
     return { link: 'channels', failure: `${finding.facts.name}: ${finding.facts.failure}` };

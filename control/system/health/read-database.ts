@@ -1,12 +1,12 @@
 import type { Pool } from 'pg';
-import type { ProvedLink } from '../../../contracts/api/proof.ts';
+import type { PipelineStage } from '../../../contracts/api/probe.ts';
 import { loadRoutingRows, type RoutingRows } from './read-routing.ts';
 
 /** A notifier takes what is due within a second. */
 const TAKEN_WITHIN_S = 60;
 
 export interface StoredProbeLink {
-  readonly link: ProvedLink;
+  readonly link: PipelineStage;
   readonly passed_ms: number | null;
   readonly failure: string | null;
   readonly age_ms: number;

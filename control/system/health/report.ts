@@ -6,7 +6,7 @@ import {
 } from '../../../core/health/assess.ts';
 import type { Finding, FindingLevel } from '../../../core/health/finding.ts';
 import { findOfflineZones } from '../../../core/health/offline-zones.ts';
-import { mayDo, type Actor } from '../../actor.ts';
+import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
 import { coversZones, type Zones } from '../../zone-scope.ts';
@@ -43,10 +43,10 @@ export async function writeReport(stores: HealthStores, snapshot: Snapshot, view
       facts: {},
     })),
     ...rules.flatMap((rule) => rule.findings),
-    ...(mayDo(viewer, 'operator')
+    ...(hasRole(viewer, 'operator')
       ? [...(await checkChannels(stores, snapshot, zones)), ...checkRoutes(snapshot, zones)]
       : []),
-    ...(zones === null && mayDo(viewer, 'admin') ? checkAddresses(snapshot) : []),
+    ...(zones === null && hasRole(viewer, 'admin') ? checkAddresses(snapshot) : []),
     ...(await checkDevices(stores, snapshot, zones)),
   ]);
   const findings = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));

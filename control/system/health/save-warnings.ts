@@ -8,7 +8,7 @@ import type { RoutingRoute } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
-import { untilProjected } from '../../projection.ts';
+import { waitForProjection } from '../../projection.ts';
 import { loadRulesInForce } from '../../alerting/rules/rules-in-force.ts';
 import { isRuleSeenBy } from '../../alerting/rules/stored-rule.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -85,7 +85,8 @@ export async function warnAboutFleet({ database, redis }: KnownStores, { zones }
   const { rows } = await database.query<{ version: string }>(
     `SELECT version::text FROM registry_state WHERE EXISTS (SELECT FROM rules WHERE kind = 'quorum')`,
   );
-  const isProjected = rows[0] && (await untilProjected(redis, rows[0].version, PROJECTED_WITHIN_MS).catch(() => false));
+  const isProjected =
+    rows[0] && (await waitForProjection(redis, rows[0].version, PROJECTED_WITHIN_MS).catch(() => false));
   if (isProjected !== true) return [];
   const snapshot = await healthOf({ database, redis }).invalidate().snapshot();
   // New devices have not sent anything yet, so only the configuration is checked.

@@ -8,8 +8,8 @@ import {
 } from '../../../contracts/api/jobs.ts';
 import { accept } from '../../../core/result.ts';
 import type { Job as QueuedJob, JobsOptions, Queue } from '../../../platform/jobs/job-queues.ts';
-import { mayDo, type Actor } from '../../actor.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
+import { hasRole, type Actor } from '../../actor.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
 import { jobDataSchema, type JobData } from './job-data.ts';
 import type { JobPapers } from './job-papers.ts';
 
@@ -48,9 +48,10 @@ export class JobDesk {
     const waiting = await this.#queue.getJobs(['active', 'waiting', 'delayed'], 0, MOST_WAITING);
     const own = waiting.filter(({ data }) => data.by === actor.name && !data.stopped);
     if (own.length >= MOST_OF_ONE) {
-      return refuse('quota-exceeded', `you already have ${MOST_OF_ONE} unfinished jobs: wait for one, or stop it`);
+      return rejectWith('quota-exceeded', `you already have ${MOST_OF_ONE} unfinished jobs: wait for one, or stop it`);
     }
-    if (waiting.length >= MOST_WAITING) return refuse('quota-exceeded', 'too many jobs wait: try again in a minute');
+    if (waiting.length >= MOST_WAITING)
+      return rejectWith('quota-exceeded', 'too many jobs wait: try again in a minute');
     const by = jobDataSchema.shape.by.parse(actor.name);
     const id = randomUUID();
     await this.#papers.write('input', id, input);
@@ -88,7 +89,7 @@ export class JobDesk {
     const state = stateOf(await job.value.getState());
     if (state === 'waiting' || state === 'running') {
       if ((await this.#papers.read('plan', id)) !== undefined) {
-        return refuse('too-late', 'the import is already being written, and cannot be stopped halfway');
+        return rejectWith('too-late', 'the import is already being written, and cannot be stopped halfway');
       }
       await job.value.updateData({ ...job.value.data, stopped: true });
     }
@@ -104,12 +105,12 @@ export class JobDesk {
 
   async #find(actor: Actor, id: string): Promise<Outcome<QueuedJob<JobData>>> {
     const job = await this.#queue.getJob(id);
-    return job !== undefined && isSeen(job, actor) ? accept(job) : refuse('not-found', `there is no job ${id}`);
+    return job !== undefined && isSeen(job, actor) ? accept(job) : rejectWith('not-found', `there is no job ${id}`);
   }
 }
 
 const isSeen = ({ data }: QueuedJob<JobData>, actor: Actor): boolean =>
-  data.by === actor.name || (mayDo(actor, 'admin') && actor.zones === null);
+  data.by === actor.name || (hasRole(actor, 'admin') && actor.zones === null);
 
 function stateOf(state: string): JobState {
   if (state === 'active') return 'running';

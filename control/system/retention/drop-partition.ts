@@ -6,7 +6,7 @@ import {
   type PartitionedTable,
 } from '../../../platform/postgres/partitioned-tables.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
-import { refuseBelow, type Actor } from '../../actor.ts';
+import { checkRole, type Actor } from '../../actor.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -38,7 +38,7 @@ export async function dropPartition(
   actor: Actor,
   { name, table, bytes }: OldPartition,
 ): Promise<Outcome<{ readonly dropped: string }>> {
-  const forbidden = refuseBelow('admin', actor);
+  const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   await inTransaction(database, async (client) => {
     await client.query(`SET LOCAL lock_timeout = ${LOCK_TIMEOUT_MS}`);

@@ -1,5 +1,5 @@
 import type { Statistics } from '../../../contracts/api/statistics.ts';
-import { isSeenBy } from '../../actor.ts';
+import { deviceVisibleSql } from '../../actor.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import type { StatisticsScope } from './statistics-scope.ts';
 
@@ -13,7 +13,7 @@ export async function loadCurrentFigures(
   const fleet = await contacts.read();
   const { rows } = await database.query<{ devices: number; online: readonly string[] }>(
     `SELECT count(*)::int AS devices, coalesce(array_agg(d.id) FILTER (WHERE NOT d.disabled AND d.id = ANY($3::text[])), '{}') AS online
-     FROM devices d WHERE d.retired_at IS NULL AND ($2::text IS NULL OR d.id = $2) AND ${isSeenBy('$1')}`,
+     FROM devices d WHERE d.retired_at IS NULL AND ($2::text IS NULL OR d.id = $2) AND ${deviceVisibleSql('$1')}`,
     [zones, device ?? null, [...fleet.online, ...fleet.late]],
   );
   const { devices, online } = rows[0] ?? { devices: 0, online: [] };

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
-import type { Named } from '../../../contracts/api/parts.ts';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
-import { isSeenBy } from '../../actor.ts';
+import { deviceVisibleSql } from '../../actor.ts';
 import type { IntakeStep } from './intake-figures.ts';
 import type { RefusedStep } from './refusal-figures.ts';
 import type { StatisticsScope } from './statistics-scope.ts';
@@ -9,7 +9,7 @@ import type { StatisticsScope } from './statistics-scope.ts';
 interface Counted {
   readonly intake: readonly IntakeStep[];
   readonly refused: readonly RefusedStep[];
-  readonly zones: readonly (Named | null)[];
+  readonly zones: readonly (NamedRef | null)[];
 }
 
 /** What stands out of the figures, for words beside it on a plot. */
@@ -30,7 +30,7 @@ const momentOf = (seconds = 0): string => new Date(seconds * 1000).toISOString()
 export function findSilence(
   { stepsS }: Pick<StatisticsScope, 'stepsS'>,
   intake: readonly IntakeStep[],
-  zones: readonly (Named | null)[],
+  zones: readonly (NamedRef | null)[],
 ): Statistics['notes']['silent'] {
   const missing = stepsS.map((_, index) => missingIn(intake.filter(({ step }) => step === index + 1)));
   const most = Math.max(0, ...missing);
@@ -38,7 +38,7 @@ export function findSilence(
   if (most < usual + 1) return null;
   const at = missing.indexOf(most);
   const own = intake.filter(({ step }) => step === at + 1);
-  const there = (zone: Named | null): number =>
+  const there = (zone: NamedRef | null): number =>
     zone === null ? 0 : missingIn(own.filter((each) => each.zones.includes(zone.id)));
   const zone = [...zones].sort((a, b) => there(b) - there(a))[0] ?? null;
   // Named only where it explains the most part.
@@ -73,7 +73,7 @@ async function explainRefused(
     `SELECT count(DISTINCT r.device_id)::int AS devices FROM refused_quarters r
      WHERE r.time >= to_timestamp($1::float8) AND r.time < to_timestamp($2::float8) AND r.code = $3 AND r.device_id <> ''
        AND ($4::text IS NULL OR r.device_id = $4)
-       AND ($5::text[] IS NULL OR r.device_id IN (SELECT d.id FROM devices d WHERE ${isSeenBy('$5')}))`,
+       AND ($5::text[] IS NULL OR r.device_id IN (SELECT d.id FROM devices d WHERE ${deviceVisibleSql('$5')}))`,
     [stepsS[at], stepsS[at + 1] ?? toS, worst.code, device ?? null, zones],
   );
   return { from: momentOf(stepsS[at]), code: worst.code, devices: rows[0]?.devices ?? 0 };

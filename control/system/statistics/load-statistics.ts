@@ -1,4 +1,4 @@
-import type { BlindSpots } from '../../../contracts/api/blind-spots.ts';
+import type { CoverageReport } from '../../../contracts/api/coverage.ts';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { QUARTER_HOUR_S } from '../../../contracts/redis/ingest-counts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
@@ -7,8 +7,8 @@ import { openTimeZone, bucketSizeForRange, type LocalTime } from '../../../core/
 import type { Actor } from '../../actor.ts';
 import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
-import { refuse, type Outcome } from '../../outcome.ts';
-import { Recent } from '../../recent.ts';
+import { rejectWith, type Outcome } from '../../outcome.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
 import { countAlerts, type AlertStep } from './alert-figures.ts';
 import { loadCurrentFigures } from './current-figures.ts';
@@ -41,8 +41,8 @@ const SHORT_MS = 8 * 86_400_000;
 /** What has come, who was heard and what was told in a range of time, which is widened to whole quarters of an hour. */
 export class StatisticsDesk {
   readonly #stores: StatisticsStores;
-  readonly #short = new Recent<Omit<Statistics, 'noticed'>>(1000);
-  readonly #long = new Recent<Omit<Statistics, 'noticed'>>(60_000);
+  readonly #short = new TtlCache<Omit<Statistics, 'noticed'>>(1000);
+  readonly #long = new TtlCache<Omit<Statistics, 'noticed'>>(60_000);
 
   constructor(stores: StatisticsStores) {
     this.#stores = stores;
@@ -64,7 +64,7 @@ export class StatisticsDesk {
     const key = JSON.stringify([fromMs, toMs, timeZone, scope.value.zones, scope.value.device ?? null]);
     const recent = toMs - fromMs > SHORT_MS ? this.#long : this.#short;
     const range = { fromMs, toMs, timeZone, localTime };
-    const figures = await recent.find(key, async () => await sumUp(this.#stores, scope.value, range));
+    const figures = await recent.get(key, async () => await sumUp(this.#stores, scope.value, range));
     const isWhole = narrowed.zone === undefined && narrowed.device === undefined;
     return accept({ ...figures, noticed: isWhole ? sharesOf(await this.#stores.blindSpots.find(actor)) : null });
   }
@@ -117,13 +117,13 @@ async function sumUp(
   };
 }
 
-function sharesOf({ area_km2: { soon, late, never } }: BlindSpots): Statistics['noticed'] {
+function sharesOf({ area_km2: { soon, late, never } }: CoverageReport): Statistics['noticed'] {
   const all = soon + late + never;
   return all === 0 ? null : { share: (soon + late) / all, soon_share: soon / all };
 }
 
 const refuseMember = (member: string, detail: string) =>
-  refuse('schema-invalid', `${member} ${detail}`, [{ pointer: `/${member}`, detail }]);
+  rejectWith('schema-invalid', `${member} ${detail}`, [{ pointer: `/${member}`, detail }]);
 
 interface Counted {
   readonly intake: readonly IntakeStep[];

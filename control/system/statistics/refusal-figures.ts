@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { isSeenBy } from '../../actor.ts';
+import { deviceVisibleSql } from '../../actor.ts';
 import { inRange, stepOf, type StatisticsScope } from './statistics-scope.ts';
 
 export interface RefusedStep {
@@ -14,7 +14,7 @@ export async function countRefused(database: Pool, scope: StatisticsScope): Prom
   const whose =
     zones === null && device === undefined
       ? `r.device_id = '' AND $3::text[] IS NULL AND $4::text IS NULL`
-      : `r.device_id IN (SELECT d.id FROM devices d WHERE ($4::text IS NULL OR d.id = $4) AND ${isSeenBy('$3')})`;
+      : `r.device_id IN (SELECT d.id FROM devices d WHERE ($4::text IS NULL OR d.id = $4) AND ${deviceVisibleSql('$3')})`;
   const { rows } = await database.query<RefusedStep>(
     `SELECT ${stepOf('r.time')} AS step, r.code, sum(r.refused)::float8 AS refused FROM refused_quarters r
      WHERE ${inRange('r.time')} AND ${whose} GROUP BY 1, 2`,

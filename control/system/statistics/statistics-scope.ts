@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { accept } from '../../../core/result.ts';
-import { isSeenBy, type Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
 import type { Outcome } from '../../outcome.ts';
 import { zoneNotFound } from '../../fleet/zones/visible-zones.ts';
@@ -27,7 +27,7 @@ export async function findScope(
   }
   const zones = zone === undefined ? actor.zones : [zone];
   if (device !== undefined) {
-    const { rowCount } = await database.query(`SELECT FROM devices d WHERE d.id = $1 AND ${isSeenBy('$2')}`, [
+    const { rowCount } = await database.query(`SELECT FROM devices d WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`, [
       device,
       zones,
     ]);

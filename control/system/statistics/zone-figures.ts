@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Named } from '../../../contracts/api/parts.ts';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
 import { countAlertsByZone } from './alert-figures.ts';
@@ -19,7 +19,7 @@ export async function loadZoneFigures(
   intake: readonly IntakeStep[],
 ): Promise<readonly ZoneFigures[]> {
   if (scope.device !== undefined) return [];
-  const { rows: zones } = await database.query<Named>(
+  const { rows: zones } = await database.query<NamedRef>(
     `SELECT id, name FROM zones WHERE $1::text[] IS NULL OR id = ANY($1) ORDER BY name, id LIMIT ${MOST_ZONES}`,
     [scope.zones],
   );
@@ -32,7 +32,7 @@ export async function loadZoneFigures(
       devices.set(zone, { count: known.count + 1, refused: known.refused + (refused.get(device) ?? 0) });
     }
   }
-  const shown: readonly (Named | null)[] = scope.zones === null && devices.has(null) ? [...zones, null] : zones;
+  const shown: readonly (NamedRef | null)[] = scope.zones === null && devices.has(null) ? [...zones, null] : zones;
   return shown.map((zone) => {
     const id = zone?.id ?? null;
     const { count = 0, refused: refusedThere = 0 } = devices.get(id) ?? {};

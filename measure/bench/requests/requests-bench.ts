@@ -1,6 +1,6 @@
 import type { Histogram } from 'hdr-histogram-js';
 import type { Pool } from 'pg';
-import type { RequestChoice } from '../../../contracts/api/security.ts';
+import type { RequestLogFilter } from '../../../contracts/api/security.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { describeSecurity } from '../../../control/security/traffic/describe-security.ts';
@@ -22,7 +22,7 @@ const PAGE = 100;
 const ACTOR = createLocalOperator('bench', 'localhost');
 
 /** The request log's filters, with common, rare and absent values. */
-const SEARCHES: Readonly<Record<string, RequestChoice>> = {
+const SEARCHES: Readonly<Record<string, RequestLogFilter>> = {
   newest: {},
   refused: { only: 'refused' },
   'failed sign-ins': { only: 'failed-sign-ins' },

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { refuse, type Outcome } from '../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
@@ -55,7 +55,7 @@ export class Attempts {
       this.#own.count(key, perMinute, performance.now());
     if (waitMs > 0) {
       const retryAfterS = Math.ceil(waitMs / 1000);
-      const refusal = refuse('quota-exceeded', `too many attempts: try again in ${retryAfterS} s`);
+      const refusal = rejectWith('quota-exceeded', `too many attempts: try again in ${retryAfterS} s`);
       return { ok: false, error: { ...refusal.error, retryAfterS } };
     }
     const outcome = await attempt();

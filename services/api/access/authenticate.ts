@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify';
-import { refuse, type Outcome } from '../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import { findSessionRights, findTokenRights, type Rights } from '../../../control/identity/sessions/find-rights.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Authenticate, Caller } from '../http/operation.ts';
@@ -24,7 +24,8 @@ export function createAuthentication(options: AuthenticationOptions): Authentica
   const { stores, tokens, rights, addressOf } = options;
   return async (request): Promise<Outcome<Caller>> => {
     const [, token] = BEARER.exec(request.headers.authorization ?? '') ?? [];
-    if (token === undefined) return refuse('unauthorized', 'sign in first, or send Authorization: Bearer with a token');
+    if (token === undefined)
+      return rejectWith('unauthorized', 'sign in first, or send Authorization: Bearer with a token');
     const [, id, secret] = MACHINE_TOKEN.exec(token) ?? [];
     if (id !== undefined && secret !== undefined) {
       const found = await rights.find(token, async () => await findTokenRights(stores, { id, secret }));
@@ -53,7 +54,7 @@ async function admitSession(
     const { hasPassword, hasSecondFactor, name } = found.value;
     if (hasPassword === false && !isFromHere(request.raw)) return refusePasswordless(name);
     if (adminsNeedTwoFactors && hasSecondFactor === false) {
-      return refuse(
+      return rejectWith(
         'second-factor-missing',
         'admins need two factors here: add an authenticator to your account first',
       );
@@ -70,7 +71,7 @@ const callerOf = (
 
 /** A link alone would be all that lies between an admin's rights and everybody who reaches the platform. */
 const refusePasswordless = (name: Rights['name']) =>
-  refuse(
+  rejectWith(
     'password-missing',
     `admins who come from other machines need a password: set yours, by a new link of "telltale accounts link ${name.replace(/^operator:/, '')}" if need be`,
   );

@@ -11,7 +11,7 @@ import {
   alertsSchema,
   cancelAlertSchema,
   commentSchema,
-  explainAlertSchema,
+  alertCauseSchema,
   waveformsSchema,
   type Alert,
   type AlertDetails,
@@ -155,7 +155,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     needs: 'operator',
     scope: 'zone',
     params,
-    body: explainAlertSchema,
+    body: alertCauseSchema,
     reply: alertSchema,
     handle: async ({ actor }, { params: { id }, body: { text }, reply }) => {
       const explained = await explainAlert(stores, actor, id, text);

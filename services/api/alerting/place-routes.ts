@@ -1,4 +1,4 @@
-import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { placeSchema, placesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';

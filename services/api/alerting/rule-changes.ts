@@ -6,12 +6,12 @@ import {
   ruleDefinitionSchema,
   ruleResourceSchema,
   savedRuleSchema,
-  switchRuleSchema,
+  ruleEnabledSchema,
   type SavedRule,
 } from '../../../contracts/api/zones-and-rules.ts';
 import { muteRequestSchema } from '../../../contracts/operations/rules.ts';
 import type { Actor } from '../../../control/actor.ts';
-import { refuse, type Outcome } from '../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rule-input.ts';
@@ -66,7 +66,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
       if (!known.ok) return known;
       if ((body['id'] ?? id) !== id) {
         const detail = `is ${id}: a rule keeps its id`;
-        return refuse('schema-invalid', `id ${detail}`, [{ pointer: '/id', detail }]);
+        return rejectWith('schema-invalid', `id ${detail}`, [{ pointer: '/id', detail }]);
       }
       const saved = await save(stores, actor, { ...body, id }, readVersion(request));
       if (saved.ok) tellVersion(reply, saved.value.version);
@@ -82,7 +82,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     needs: 'operator',
     scope: 'zone',
     params: namedParams,
-    body: switchRuleSchema,
+    body: ruleEnabledSchema,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, body: { enabled }, request, reply }) => {
       const switched = await switchRule(stores, actor, id, { enabled, seen: readVersion(request) });

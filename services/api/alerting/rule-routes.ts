@@ -1,4 +1,4 @@
-import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { ruleResourceSchema, rulesSchema, ruleTemplatesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { findSeenRule, listSeenRules, listSeenVersions } from '../../../control/alerting/rules/seen-rules.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';

@@ -1,4 +1,4 @@
-import { blindSpotsSchema } from '../../../contracts/api/blind-spots.ts';
+import { coverageReportSchema } from '../../../contracts/api/coverage.ts';
 import type { CoverageService } from '../../../control/fleet/coverage/coverage-service.ts';
 import type { Operations } from '../http/operation.ts';
 
@@ -10,7 +10,7 @@ export function addBlindSpotRoutes(operations: Operations, desk: CoverageService
     tag: 'Devices',
     needs: 'viewer',
     scope: 'zone',
-    reply: blindSpotsSchema,
+    reply: coverageReportSchema,
     handle: async ({ actor }) => ({ ok: true, value: await desk.find(actor) }),
   });
 }

@@ -5,21 +5,21 @@ import {
   correctedUnitSchema,
   correctUnitSchema,
   keySchema,
-  madeApiKeySchema,
-  madeEnrolmentTokenSchema,
+  issuedApiKeySchema,
+  issuedEnrolmentTokenSchema,
   renewApiKeySchema,
 } from '../../../contracts/api/credentials.ts';
 import { deviceSchema } from '../../../contracts/api/devices.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
-import type { Written } from '../../../control/change-registry.ts';
+import type { RegistryWrite } from '../../../control/change-registry.ts';
 import { correctMetricUnit, clearFirstSeenUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { describeDevice } from '../../../control/fleet/devices/describe-device.ts';
 import { retireDevice } from '../../../control/fleet/devices/set-device-status.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
-import { untilProjected } from '../../../control/projection.ts';
+import { waitForProjection } from '../../../control/projection.ts';
 import type { Operations } from '../http/operation.ts';
 import { PROJECTED_WITHIN_MS, type ChangeStores } from './device-changes.ts';
 import { deviceParams, withVersion } from './device-routes.ts';
@@ -31,12 +31,12 @@ export function addCredentialRoutes(operations: Operations, stores: ChangeStores
   const { replays } = stores;
 
   /** Answers once the services know the change. */
-  const known = async <T>(changed: Outcome<Written<T>>): Promise<Outcome<T>> => {
+  const known = async <T>(changed: Outcome<RegistryWrite<T>>): Promise<Outcome<T>> => {
     if (!changed.ok) return changed;
-    await untilProjected(stores.redis, changed.value.registryVersion, PROJECTED_WITHIN_MS);
+    await waitForProjection(stores.redis, changed.value.registryVersion, PROJECTED_WITHIN_MS);
     return { ok: true, value: changed.value.result };
   };
-  const done = async (changed: Outcome<Written<unknown>>): Promise<Outcome<null>> => {
+  const done = async (changed: Outcome<RegistryWrite<unknown>>): Promise<Outcome<null>> => {
     const answered = await known(changed);
     return answered.ok ? { ok: true, value: null } : answered;
   };
@@ -78,7 +78,7 @@ export function addCredentialRoutes(operations: Operations, stores: ChangeStores
     summary: 'Make a new API key for a device; the old ones expire after the overlap',
     params: deviceParams,
     body: renewApiKeySchema,
-    reply: madeApiKeySchema,
+    reply: issuedApiKeySchema,
     status: 201,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       void reply.header('cache-control', 'no-store');
@@ -103,7 +103,7 @@ export function addCredentialRoutes(operations: Operations, stores: ChangeStores
     path: '/v1/enrolment-tokens',
     summary: 'Make a token with which one device can enrol itself, once',
     body: addEnrolmentTokenSchema,
-    reply: madeEnrolmentTokenSchema,
+    reply: issuedEnrolmentTokenSchema,
     status: 201,
     handle: async ({ actor }, { body: { position, ...described }, request, reply }) => {
       void reply.header('cache-control', 'no-store');

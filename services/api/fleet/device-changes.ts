@@ -6,14 +6,14 @@ import {
 } from '../../../contracts/api/devices.ts';
 import { newDeviceSchema, deviceChangeSchema } from '../../../contracts/operations/device.ts';
 import type { Actor } from '../../../control/actor.ts';
-import type { Written } from '../../../control/change-registry.ts';
+import type { RegistryWrite } from '../../../control/change-registry.ts';
 import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
 import { addDevice } from '../../../control/fleet/devices/add-device.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { describeDevice, type DeviceDetailStores } from '../../../control/fleet/devices/describe-device.ts';
 import { disableDevice, enableDevice } from '../../../control/fleet/devices/set-device-status.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
-import { untilProjected } from '../../../control/projection.ts';
+import { waitForProjection } from '../../../control/projection.ts';
 import type { Operations } from '../http/operation.ts';
 import { readVersion } from '../http/versions.ts';
 import type { Replays } from '../http/replays.ts';
@@ -62,7 +62,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStor
               return { api_key, enrolment_token: null, enrolment_expires_at: null };
             }));
         if (!added.ok) return added;
-        await untilProjected(stores.redis, added.value.registryVersion, PROJECTED_WITHIN_MS);
+        await waitForProjection(stores.redis, added.value.registryVersion, PROJECTED_WITHIN_MS);
         const device = withVersion(reply, await describeDevice(stores, actor, id));
         if (!device.ok) return device;
         void reply.header('cache-control', 'no-store').header('location', `/v1/devices/${encodeURIComponent(id)}`);
@@ -105,9 +105,9 @@ async function switchTo(
 }
 
 async function secretsOf<T>(
-  adding: Promise<Outcome<Written<T>>>,
+  adding: Promise<Outcome<RegistryWrite<T>>>,
   map: (added: T) => Secrets,
-): Promise<Outcome<Written<Secrets>>> {
+): Promise<Outcome<RegistryWrite<Secrets>>> {
   const added = await adding;
   return added.ok ? { ok: true, value: { ...added.value, result: map(added.value.result) } } : added;
 }

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { z } from 'zod';
-import { exportQuerySchema, LARGEST_IMPORT_BYTES, startImportSchema } from '../../../contracts/api/device-files.ts';
+import { exportQuerySchema, MAX_IMPORT_BODY_BYTES, startImportSchema } from '../../../contracts/api/device-files.ts';
 import { jobSchema } from '../../../contracts/api/jobs.ts';
 import { exportDevices, auditDeviceExport } from '../../../control/fleet/device-files/export-devices.ts';
 import type { JobDesk } from '../../../control/system/jobs/job-desk.ts';
@@ -18,7 +18,7 @@ export function addDeviceFileRoutes(operations: Operations, stores: DatabaseStor
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    largestBodyBytes: LARGEST_IMPORT_BYTES,
+    largestBodyBytes: MAX_IMPORT_BODY_BYTES,
     body: startImportSchema,
     reply: jobSchema,
     status: 202,

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import {
   activityQuerySchema,
   activitySchema,
-  clockSchema,
+  deviceClockSchema,
   deviceIdSchema,
   deviceSchema,
   devicesQuerySchema,
@@ -13,7 +13,7 @@ import {
   mapDevicesSchema,
   readingsQuerySchema,
   readingsSchema,
-  refusalsSchema,
+  deviceRejectionsSchema,
   type Device,
   type MapDevice,
 } from '../../../contracts/api/devices.ts';
@@ -95,7 +95,7 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
     path: '/v1/devices/:id/clock',
     summary: 'Get the clock offset of a device',
     params: deviceParams,
-    reply: clockSchema,
+    reply: deviceClockSchema,
     handle: async ({ actor }, { params: { id } }) => await describeDeviceClock(stores, actor, id),
   });
 
@@ -104,7 +104,7 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
     path: '/v1/devices/:id/refusals',
     summary: 'Find out why a device was refused',
     params: deviceParams,
-    reply: refusalsSchema,
+    reply: deviceRejectionsSchema,
     handle: async ({ actor }, { params: { id } }) => await countDeviceRejections(stores, actor, id),
   });
 }

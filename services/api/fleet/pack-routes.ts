@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { sendPackSchema, sentPackSchema, type SentPack } from '../../../contracts/api/packs.ts';
+import { sendPackSchema, packResultSchema, type PackResult } from '../../../contracts/api/packs.ts';
 import { TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
 import type { Operations } from '../http/operation.ts';
@@ -27,7 +27,7 @@ export function addPackRoutes(operations: Operations, { ingest, addressOf }: Pac
     needs: 'operator',
     scope: 'zone',
     body: sendPackSchema,
-    reply: sentPackSchema,
+    reply: packResultSchema,
     handle: async (_caller, { body: { api_key: apiKey, envelope }, request }) => {
       if (url === undefined) return { ok: true, value: away('set TELLTALE_API_INGEST_URL to the address of ingest') };
       const headers = {
@@ -40,7 +40,7 @@ export function addPackRoutes(operations: Operations, { ingest, addressOf }: Pac
   });
 }
 
-async function post(url: URL, headers: Readonly<Record<string, string>>, body: string): Promise<SentPack> {
+async function post(url: URL, headers: Readonly<Record<string, string>>, body: string): Promise<PackResult> {
   try {
     const signal = AbortSignal.timeout(ANSWER_WITHIN_MS);
     const response = await fetch(url, { method: 'POST', headers, body, signal, redirect: 'error' });
@@ -53,6 +53,6 @@ async function post(url: URL, headers: Readonly<Record<string, string>>, body: s
 }
 
 /** The device keeps its pack and sends it again. */
-const away = (detail: string): SentPack => {
+const away = (detail: string): PackResult => {
   return { accepted: 0, refused: { status: 503, code: 'temporary-reduced-capacity', detail } };
 };

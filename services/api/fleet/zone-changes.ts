@@ -1,11 +1,11 @@
 import {
   deletedZoneSchema,
-  drawnZoneSchema,
-  drawZoneSchema,
+  savedZoneSchema,
+  saveZoneSchema,
   importedZonesSchema,
   importZonesSchema,
 } from '../../../contracts/api/zones-and-rules.ts';
-import { refuse, type Outcome } from '../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import { importZoneFile } from '../../../control/fleet/zones/import-zone-file.ts';
@@ -31,13 +31,13 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
     scope: 'zone',
     largestBodyBytes: LARGEST_FILE_BYTES,
     params: namedParams,
-    body: drawZoneSchema,
-    reply: drawnZoneSchema,
+    body: saveZoneSchema,
+    reply: savedZoneSchema,
     handle: async ({ actor }, { params: { id }, body: { name, area }, request, reply }) => {
       const drawn = parseZoneCollection({ type: 'Feature', id, properties: { name }, geometry: area });
       if (!drawn.ok) {
         const errors = drawn.error.map((detail) => ({ pointer: '/area', detail }));
-        return refuse('schema-invalid', drawn.error.join('; '), errors);
+        return rejectWith('schema-invalid', drawn.error.join('; '), errors);
       }
       const seen = request.headers['if-none-match'] === '*' ? 0 : readVersion(request);
       const written = await importZones(
@@ -94,7 +94,7 @@ function inOwnWords<T>(outcome: Outcome<T>): Outcome<T> {
   if (outcome.ok) return outcome;
   const { detail, errors, ...refusal } = outcome.error;
   const told = (text: string): string => text.replaceAll('--id-property', 'id_property');
-  return refuse(
+  return rejectWith(
     refusal.code,
     told(detail),
     errors?.map((error) => ({ ...error, detail: told(error.detail) })),

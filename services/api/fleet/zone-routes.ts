@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { zonesSchema, zoneWithAreaSchema } from '../../../contracts/api/zones-and-rules.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { findVisibleZone, listVisibleZones } from '../../../control/fleet/zones/visible-zones.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { refuseBelow, refuseZoneLimited, type Actor, type Role } from '../../../control/actor.ts';
-import type { Refusal } from '../../../control/outcome.ts';
+import { checkRole, checkGlobalAccess, type Actor, type Role } from '../../../control/actor.ts';
+import type { OperationError } from '../../../control/outcome.ts';
 import { problemOf, sendProblem } from './problem-reply.ts';
 
 const SCOPES = {
@@ -49,8 +49,8 @@ export async function registerWithAccess(
 export function refuseAccess(
   { needs, scope }: Access,
   actor: Pick<Actor, 'name' | 'role' | 'zones'>,
-): Refusal | undefined {
-  return refuseBelow(needs, actor) ?? (scope === 'global' ? refuseZoneLimited(actor) : undefined);
+): OperationError | undefined {
+  return checkRole(needs, actor) ?? (scope === 'global' ? checkGlobalAccess(actor) : undefined);
 }
 
 /** The declaration as fields of an OpenAPI operation. */

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify';
-import { OPERATOR_REFUSALS } from '../../../contracts/operations/operator-refusal.ts';
+import { OPERATION_ERROR_STATUS } from '../../../contracts/operations/error-codes.ts';
 import type { ApiProblem } from '../../../contracts/api/problems.ts';
-import type { Refusal } from '../../../control/outcome.ts';
+import type { OperationError } from '../../../control/outcome.ts';
 
 /** Titles are the same for each code; what has happened is in `detail`. */
 const titleOf = (code: string): string => `${code.charAt(0).toUpperCase()}${code.slice(1).replaceAll('-', ' ')}`;
@@ -25,11 +25,11 @@ export async function sendProblem(reply: FastifyReply, problem: ApiProblem): Pro
     .send(problem);
 }
 
-export async function sendRefusal(reply: FastifyReply, refusal: Refusal): Promise<FastifyReply> {
+export async function sendRefusal(reply: FastifyReply, refusal: OperationError): Promise<FastifyReply> {
   const { code, detail, errors, challenge, retryAfterS } = refusal;
   return await sendProblem(
     reply,
-    problemOf(OPERATOR_REFUSALS[code], code, {
+    problemOf(OPERATION_ERROR_STATUS[code], code, {
       detail,
       ...(errors !== undefined && { errors: [...errors] }),
       ...(challenge !== undefined && { challenge }),

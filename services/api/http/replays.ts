@@ -3,7 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Actor } from '../../../control/actor.ts';
-import { refuse, type Outcome } from '../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -43,7 +43,7 @@ export class Replays {
     const given = request.headers['idempotency-key'];
     if (given === undefined) return await create();
     if (typeof given !== 'string' || !KEY.test(given)) {
-      return refuse('schema-invalid', 'Idempotency-Key is one word of at most 200 characters');
+      return rejectWith('schema-invalid', 'Idempotency-Key is one word of at most 200 characters');
     }
     const asked = digest(`${request.method} ${request.url}\n${JSON.stringify(request.body)}`);
     const row = digest(`${name}\n${given}`);
@@ -70,10 +70,10 @@ export class Replays {
   #replay(json: string | null, asked: string, row: string, reply: FastifyReply): Outcome<unknown> {
     const record = json === null ? undefined : recordSchema.parse(JSON.parse(json));
     if (record !== undefined && record.asked !== asked) {
-      return refuse('idempotency-key-used', 'this Idempotency-Key was used for another request: choose a new one');
+      return rejectWith('idempotency-key-used', 'this Idempotency-Key was used for another request: choose a new one');
     }
     if (record === undefined || record.answer === null) {
-      return refuse(
+      return rejectWith(
         'idempotency-key-used',
         'the first request with this Idempotency-Key is still being done: ask again in a moment',
       );

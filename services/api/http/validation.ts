@@ -1,13 +1,13 @@
 import type { FastifySchemaCompiler } from 'fastify';
 import type { z } from 'zod';
-import { parseInput, refuse, type Refusal } from '../../../control/outcome.ts';
+import { parseInput, rejectWith, type OperationError } from '../../../control/outcome.ts';
 
 /** What does not fit its schema; the error handler answers it. */
 export class InvalidInput extends Error {
-  readonly refusal: Refusal;
+  readonly refusal: OperationError;
   readonly part: string;
 
-  constructor(refusal: Refusal, part: string) {
+  constructor(refusal: OperationError, part: string) {
     super(refusal.detail);
     this.refusal = refusal;
     this.part = part;
@@ -32,7 +32,7 @@ export const validateByZod: FastifySchemaCompiler<z.ZodType> =
     const pointer = findZero(input);
     if (pointer !== undefined) {
       const detail = 'has a character that no text has';
-      const { error } = refuse('schema-invalid', `${pointer.slice(1)} ${detail}`, [{ pointer, detail }]);
+      const { error } = rejectWith('schema-invalid', `${pointer.slice(1)} ${detail}`, [{ pointer, detail }]);
       return { error: new InvalidInput(error, httpPart) };
     }
     const parsed = parseInput(schema, input ?? (httpPart === 'body' ? undefined : {}));

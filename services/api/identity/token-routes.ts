@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { addedTokenSchema, tokensSchema } from '../../../contracts/api/tokens.ts';
 import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { recoverySchema, triedChannelSchema } from '../../../contracts/api/notifications.ts';
+import { recoverySchema, channelTestSchema } from '../../../contracts/api/notifications.ts';
 import { inviteByMail, recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import type { Operations } from '../http/operation.ts';
@@ -15,7 +15,7 @@ export function addAccountMailRoutes(operations: Operations, stores: AccountStor
     needs: 'admin',
     scope: 'zone',
     params: z.object({ handle: z.string().max(64) }),
-    reply: triedChannelSchema,
+    reply: channelTestSchema,
     status: 202,
     handle: async ({ actor }, { params: { handle } }) => await inviteByMail(stores, actor, handle),
   });

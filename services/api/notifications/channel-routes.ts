@@ -6,10 +6,10 @@ import {
   channelsSchema,
   newChannelReplySchema,
   rotateSecretSchema,
-  triedChannelSchema,
+  channelTestSchema,
   type Channel,
 } from '../../../contracts/api/notifications.ts';
-import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { channelChangeSchema } from '../../../contracts/operations/channels.ts';
 import {
   addChannel,
@@ -124,7 +124,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     needs: 'admin',
     scope: 'zone',
     params: namedParams,
-    reply: triedChannelSchema,
+    reply: channelTestSchema,
     status: 202,
     handle: async ({ actor }, { params: { id } }) => await sendTestNotification(stores, actor, id),
   });

@@ -6,7 +6,7 @@ import {
   drillReportSchema,
   drillsSchema,
 } from '../../../contracts/api/drills.ts';
-import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { confirmDrillReceipt } from '../../../control/notifications/drills/confirm-receipt.ts';

@@ -9,7 +9,7 @@ import {
   type ListedRoute,
 } from '../../../contracts/api/notifications.ts';
 import { healthQuerySchema } from '../../../contracts/api/health.ts';
-import { pageQuerySchema } from '../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { newRouteSchema, routeSchema } from '../../../contracts/operations/routes.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { warnAboutRoute } from '../../../control/system/health/save-warnings.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { auditQuerySchema, auditSchema } from '../../../contracts/api/audit.ts';
 import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
 import { readAudit } from '../../../control/security/audit/read-audit.ts';
-import { pageOfRows, parsePlace } from '../../../control/cursor.ts';
+import { pageOfRows, decodePageCursor } from '../../../control/cursor.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
@@ -20,11 +20,11 @@ export function addAuditRoutes(operations: Operations, stores: DatabaseStore): v
     query: auditQuerySchema.extend({ action: z.enum(AUDIT_ACTIONS, 'is no action of the audit').optional() }),
     reply: auditSchema,
     handle: async ({ actor }, { query: { limit, after, ...choice } }) => {
-      const place = parsePlace(placeSchema, after);
+      const place = decodePageCursor(placeSchema, after);
       if (!place.ok) return place;
       const entries = await readAudit(stores, actor, { ...choice, before: place.value?.[0], limit: limit + 1 });
       if (!entries.ok) return entries;
-      return accept(pageOfRows(entries.value, limit, { map: (entry) => ({ ...entry }), place: ({ seq }) => [seq] }));
+      return accept(pageOfRows(entries.value, limit, { map: (entry) => ({ ...entry }), sortKey: ({ seq }) => [seq] }));
     },
   });
 }

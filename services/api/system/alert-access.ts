@@ -1,4 +1,4 @@
-import { Recent } from '../../../control/recent.ts';
+import { TtlCache } from '../../../control/ttl-cache.ts';
 import { askService } from '../../../platform/http/request-service.ts';
 import type { ServiceCertificate } from '../../../platform/http/service-certificate.ts';
 
@@ -9,7 +9,7 @@ const TIMEOUT_MS = 2000;
 export class AlertAccess {
   readonly #url: URL;
   readonly #certificate: ServiceCertificate | undefined;
-  readonly #recent = new Recent<boolean>(GOOD_FOR_MS);
+  readonly #recent = new TtlCache<boolean>(GOOD_FOR_MS);
   #last = true;
 
   /** @param broadcaster its address */
@@ -21,7 +21,7 @@ export class AlertAccess {
   /** As it was last seen, while the broadcaster does not answer. */
   async needsToken(): Promise<boolean> {
     try {
-      this.#last = await this.#recent.find('', async () => {
+      this.#last = await this.#recent.get('', async () => {
         const status = await askService(this.#url, { withinMs: TIMEOUT_MS }, this.#certificate);
         if (status === undefined) throw new Error('the broadcaster does not answer');
         return status === 401;

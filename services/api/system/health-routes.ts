@@ -1,6 +1,6 @@
 import { healthQuerySchema, healthSchema } from '../../../contracts/api/health.ts';
-import { troublesSchema } from '../../../contracts/api/platform.ts';
-import { proofSchema } from '../../../contracts/api/proof.ts';
+import { platformProblemsSchema } from '../../../contracts/api/platform.ts';
+import { probeStatusSchema } from '../../../contracts/api/probe.ts';
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealth, toProof, toTroubles } from '../../../control/system/health/present.ts';
 import { accept } from '../../../core/result.ts';
@@ -22,7 +22,7 @@ export function addHealthRoutes(operations: Operations, monitor: HealthMonitor):
     ...COMMON,
     path: '/v1/troubles',
     summary: 'List problems that need somebody, worst first',
-    reply: troublesSchema,
+    reply: platformProblemsSchema,
     handle: async ({ actor }) => accept({ items: toTroubles(await monitor.report(actor)) }),
   });
 
@@ -31,7 +31,7 @@ export function addHealthRoutes(operations: Operations, monitor: HealthMonitor):
     path: '/v1/proof',
     summary: 'Check whether an alert would reach people now, or what is broken',
     tag: 'Notifications',
-    reply: proofSchema,
+    reply: probeStatusSchema,
     handle: async ({ actor }) => accept(toProof(await monitor.report(actor))),
   });
 }

@@ -1,6 +1,6 @@
 import { hasAlertEnded, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { Recent } from '../../../control/recent.ts';
+import { TtlCache } from '../../../control/ttl-cache.ts';
 import { affectsZones } from '../../../core/alerts/alert-filter.ts';
 import { writeAtom } from '../../../core/alerts/atom.ts';
 import { summarise, writeAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
@@ -35,7 +35,7 @@ interface Snapshot {
 /** Renders alerts for aggregators: a CAP message per alert, and an Atom feed of the active ones. */
 export class AlertDocuments {
   readonly #options: DocumentOptions;
-  readonly #snapshot = new Recent<Snapshot>(SNAPSHOT_TTL_MS);
+  readonly #snapshot = new TtlCache<Snapshot>(SNAPSHOT_TTL_MS);
 
   constructor(options: DocumentOptions) {
     this.#options = options;
@@ -92,7 +92,7 @@ export class AlertDocuments {
 
   async #read(): Promise<Snapshot> {
     const { redis, lookup } = this.#options;
-    return await this.#snapshot.find('', async () => {
+    return await this.#snapshot.get('', async () => {
       const records = (await redis.hvals(redisKeys.alertRecords)).flatMap((json) => parseAlertRecord(json) ?? []);
       return { records, registry: await lookup.find(records.map(({ transition }) => transition)), feeds: new Map() };
     });

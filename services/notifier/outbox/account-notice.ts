@@ -1,6 +1,6 @@
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
-import { PLATFORM } from '../../../control/actor.ts';
+import { SYSTEM_ACTOR } from '../../../control/actor.ts';
 import { makeEmailCode } from '../../../control/identity/sessions/session-secrets.ts';
 import { ACCOUNT_TEXTS } from '../messages/account-texts.ts';
 import type { Notice } from '../messages/notice.ts';
@@ -26,7 +26,7 @@ export async function writeAccountNotice(
     action: { text: action, url: `${publicUrl}${path}` },
   });
   const createResetPath = async (goodForS: number): Promise<string> => {
-    const link = await createSignInLink(stores, PLATFORM, handle, { method: 'reset', goodForS });
+    const link = await createSignInLink(stores, SYSTEM_ACTOR, handle, { method: 'reset', goodForS });
     if (!link.ok) throw new Error(`cannot create a sign-in link: ${link.error.detail}`);
     return `/#welcome=${link.value.code}`;
   };

@@ -1,5 +1,5 @@
 import { DatabaseError, type Pool } from 'pg';
-import type { ProvedLink } from '../../../contracts/api/proof.ts';
+import type { PipelineStage } from '../../../contracts/api/probe.ts';
 import { parseProbeRecord, type ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { IS_CHANNEL_FAILING } from '../../../control/notifications/channels/channel-scope.ts';
@@ -12,7 +12,7 @@ const DATABASE_TIMEOUT_MS = 3000;
 const UNWRITABLE = new Set(['53100', '25006', '58030']);
 
 /** Each probed link, with its failure or null. */
-export type LinkResults = readonly (readonly [ProvedLink, string | null])[];
+export type LinkResults = readonly (readonly [PipelineStage, string | null])[];
 
 /** Publishes probe results to Redis for the health model, and to PostgreSQL for release 38b2dba and as a write test. */
 export class ProbeLog {

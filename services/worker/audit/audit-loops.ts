@@ -1,4 +1,4 @@
-import { PLATFORM } from '../../../control/actor.ts';
+import { SYSTEM_ACTOR } from '../../../control/actor.ts';
 import { keepNewestHash } from '../../../control/security/audit/newest-hash.ts';
 import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
@@ -15,7 +15,7 @@ export function createAuditLoops({ config, databases, redis, log }: WorkerContex
   const dropExpired = async (): Promise<void> => {
     if (retentionDays === 0) return;
     for (const partition of await listOldPartitions(stores, ['audit_entries'], Date.now() - retentionDays * DAY_MS)) {
-      await dropPartition(stores, PLATFORM, partition);
+      await dropPartition(stores, SYSTEM_ACTOR, partition);
       log.info({ partition: partition.name }, 'dropped an audit partition past its retention');
     }
   };

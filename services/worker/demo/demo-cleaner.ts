@@ -1,5 +1,5 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { PLATFORM } from '../../../control/actor.ts';
+import { SYSTEM_ACTOR } from '../../../control/actor.ts';
 import { changeRegistry } from '../../../control/change-registry.ts';
 import {
   listDemoRules,
@@ -67,7 +67,7 @@ export class DemoCleaner {
     const { database, redis } = this.#stores;
     for (const { rule, version, kept } of await listDemoRules(database)) {
       // The deletion is rejected if the rule has just been edited; the next pass retries.
-      if (kept === null && !(await deleteRule(this.#stores, PLATFORM, rule, version)).ok) return;
+      if (kept === null && !(await deleteRule(this.#stores, SYSTEM_ACTOR, rule, version)).ok) return;
     }
     if (!(await deleteDemoAlerts(this.#stores, new Date(nowMs), signal))) return;
     // Readings that are still in the log would be stored after the deletion.
@@ -85,7 +85,7 @@ export class DemoCleaner {
           ];
     await Promise.all(hashes.map((hash) => redis.hdel(hash, ...devices)));
     // Devices go last, so that their ids cannot be reused while their data is being deleted.
-    await changeRegistry(this.#stores, PLATFORM, { needs: 'admin', takesAway: true }, async (client) => {
+    await changeRegistry(this.#stores, SYSTEM_ACTOR, { needs: 'admin', revokesAccess: true }, async (client) => {
       for (const table of DEVICE_TABLES)
         await client.query(`DELETE FROM ${table} WHERE device_id IN (TABLE demo_devices)`);
       await client.query('DELETE FROM devices WHERE id IN (TABLE demo_devices)');

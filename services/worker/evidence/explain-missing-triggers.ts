@@ -1,4 +1,4 @@
-import type { Witness } from '../../../contracts/api/alerts.ts';
+import type { StationEvidence } from '../../../contracts/api/alerts.ts';
 import { findCostOfSilence, type CostOfSilence } from '../../../core/detection/quorum/cost-of-silence.ts';
 import { explainNoVote, type NoVote, type Voted } from '../../../core/detection/quorum/no-vote.ts';
 import type { FalseTriggers } from '../../../core/detection/quorum/quarantine.ts';
@@ -13,7 +13,7 @@ const MAX_TRIGGER_AGE_S = 60;
 
 export interface MissingTriggers {
   /** Why each station did not trigger, by device id. Triggered stations have no entry. */
-  readonly noVotes: ReadonlyMap<string, NonNullable<Witness['no_vote']>>;
+  readonly noVotes: ReadonlyMap<string, NonNullable<StationEvidence['no_vote']>>;
   readonly delay: CostOfSilence | undefined;
 }
 
@@ -89,7 +89,7 @@ function offlineDelayOf(
   return findCostOfSilence({ needed: rule.k, wave: rule.wave, origin: began, votes }, offline);
 }
 
-function describe({ reason, sinceUs, behindMs }: NoVote): NonNullable<Witness['no_vote']> {
+function describe({ reason, sinceUs, behindMs }: NoVote): NonNullable<StationEvidence['no_vote']> {
   return {
     reason,
     since: sinceUs === undefined ? null : new Date(sinceUs / 1000).toISOString(),

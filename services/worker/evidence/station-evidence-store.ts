@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Witness } from '../../../contracts/api/alerts.ts';
+import type { StationEvidence } from '../../../contracts/api/alerts.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { CostOfSilence } from '../../../core/detection/quorum/cost-of-silence.ts';
 import type { StoredWaveform } from './build-waveform.ts';
@@ -8,7 +8,7 @@ export interface StationEvidenceRow {
   readonly device: string;
   readonly position: Position | null;
   readonly distanceM: number | null;
-  readonly noVote: Witness['no_vote'];
+  readonly noVote: StationEvidence['no_vote'];
   readonly waveform: StoredWaveform | undefined;
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Platform, Trouble } from '../../../contracts/api/platform.ts';
+import type { Platform, PlatformProblem } from '../../../contracts/api/platform.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
@@ -10,10 +10,10 @@ import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
 
-async function troublesOf(api: AskedApi, zones: readonly string[] | null): Promise<readonly Trouble[]> {
+async function troublesOf(api: AskedApi, zones: readonly string[] | null): Promise<readonly PlatformProblem[]> {
   const { status, body } = await api.ask({ path: '/v1/troubles', token: await api.grant({ role: 'viewer', zones }) });
   assert.equal(status, 200, JSON.stringify(body));
-  return (body as { items: readonly Trouble[] }).items;
+  return (body as { items: readonly PlatformProblem[] }).items;
 }
 
 const pack = (device: string, agoMs: number) => {

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Security, VisitorBlock } from '../../../contracts/api/security.ts';
+import type { SecuritySummary, ClientBlock } from '../../../contracts/api/security.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { setOwnPassword } from '../../../control/identity/accounts/set-password.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
@@ -26,14 +26,14 @@ const OFFICE = '203.0.113.40';
 const ADMIN = '198.51.100.1';
 const PASSWORD = 'a long walk by the sea';
 
-async function securityOf(api: VisitedApi, token: string): Promise<Security> {
+async function securityOf(api: VisitedApi, token: string): Promise<SecuritySummary> {
   const { status, body } = await api.visit(ADMIN, '/v1/security', { token });
   assert.equal(status, 200, JSON.stringify(body));
-  return body as unknown as Security;
+  return body as unknown as SecuritySummary;
 }
 
-async function blocksOf(api: VisitedApi, token: string): Promise<readonly VisitorBlock[]> {
-  return (await api.visit(ADMIN, '/v1/blocks', { token })).body['items'] as readonly VisitorBlock[];
+async function blocksOf(api: VisitedApi, token: string): Promise<readonly ClientBlock[]> {
+  return (await api.visit(ADMIN, '/v1/blocks', { token })).body['items'] as readonly ClientBlock[];
 }
 
 const signIn = (email: string, password: string) => ({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
-import { mayDo } from '../../../control/actor.ts';
+import { hasRole } from '../../../control/actor.ts';
 import { loadCoverageStations } from '../../../control/fleet/coverage/load-stations.ts';
 import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
@@ -82,7 +82,7 @@ async function send({ token }: Caller, method: string, { path, body }: Generated
 function declaredRefusal({ 'x-role': needs, 'x-scope': scope }: Operation, { role }: Caller): number | undefined {
   if (needs === undefined) return undefined;
   if (role === undefined) return 401;
-  return scope === 'global' || !mayDo({ role }, needs) ? 403 : undefined;
+  return scope === 'global' || !hasRole({ role }, needs) ? 403 : undefined;
 }
 
 /** Calls an operation in every generated way as every caller, and returns the violations. */

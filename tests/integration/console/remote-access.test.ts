@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { LARGEST_IMPORT_BYTES } from '../../../contracts/api/device-files.ts';
+import { MAX_IMPORT_BODY_BYTES } from '../../../contracts/api/device-files.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { openConsoleBrowser, press, says, textOf, untilLoaded } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -97,7 +97,7 @@ test('behind nginx', async (t) => {
       const status = await page.evaluate(`fetch('/v1/devices/imports', {
       method: 'POST',
       headers: { 'content-type': 'application/json', authorization: 'Bearer ${await api.signInAs({ handle: 'ben', role: 'operator' })}' },
-      body: '{}'.padEnd(${LARGEST_IMPORT_BYTES}),
+      body: '{}'.padEnd(${MAX_IMPORT_BODY_BYTES}),
     }).then((response) => response.status)`);
       assert.equal(status, 422, 'the API has read and validated the body');
     },

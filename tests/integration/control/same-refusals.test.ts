@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { createProgram } from '../../../cli/program.ts';
 import { runAt } from '../../../cli/terminal.ts';
-import type { OperatorRefusalCode } from '../../../contracts/operations/operator-refusal.ts';
+import type { OperationErrorCode } from '../../../contracts/operations/error-codes.ts';
 import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { alertNoteSchema } from '../../../contracts/operations/alerts.ts';
@@ -59,7 +59,7 @@ async function codeOfCommand(args: readonly string[]): Promise<unknown> {
 const pem = (name: string) => ['--public-key', join(folder, name)];
 
 const MISTAKES: readonly (readonly [
-  code: OperatorRefusalCode,
+  code: OperationErrorCode,
   command: () => readonly string[],
   direct: () => Promise<Outcome<unknown>> | Outcome<unknown>,
 ])[] = [

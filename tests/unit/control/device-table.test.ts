@@ -37,7 +37,7 @@ test('a number may be absent in other words, and metres may have their unit', ()
 test('each mistake is named by its line and column, with what to write', () => {
   assert.deepEqual(mistakes('id,lattitude\na,1'), ['1 lattitude: is no column of devices: is latitude meant?']);
   assert.deepEqual(mistakes('id,lat,Latitude\na,1,1')[0], '1 Latitude: duplicates the column lat: keep one');
-  assert.deepEqual(mistakes('id,Class\na,flying'), ['2 Class: is fixed or mobile']);
+  assert.deepEqual(mistakes('id,Class\na,flying'), ['2 Class: must be fixed or mobile']);
   assert.deepEqual(mistakes('id,lat,lon\na,19.43N,1'), ['2 lat: 19.43N is not a number: write 19.43']);
   assert.deepEqual(mistakes('id,lat\n,1\nTotal,1'), [
     '2 id: is empty: every device needs an id',

@@ -11,15 +11,15 @@ test('each mistake of an input is named by its place, and told without the name 
   assert.deepEqual(parsed.error, {
     code: 'schema-invalid',
     detail:
-      'status Tset is none of Actual, Exercise, Test; tags 1 a b is no tag: letters, digits and _ . -, at most 64; lat 91 is not on the globe: degrees from -90 to 90',
+      'status Tset is none of Actual, Exercise, Test; tags 1 a b is no tag: letters, digits and _ . -, at most 64; lat 91 is out of range: use degrees from -90 to 90',
     errors: [
       { pointer: '/status', detail: 'Tset is none of Actual, Exercise, Test' },
       { pointer: '/tags/1', detail: 'a b is no tag: letters, digits and _ . -, at most 64' },
-      { pointer: '/lat', detail: '91 is not on the globe: degrees from -90 to 90' },
+      { pointer: '/lat', detail: '91 is out of range: use degrees from -90 to 90' },
     ],
   });
   const half = parseInput(newDeviceSchema, { device: 'dev-1', lat: 1 });
-  assert.equal(half.ok ? '' : half.error.detail, 'lat goes together with lon');
+  assert.equal(half.ok ? '' : half.error.detail, 'lat must be given together with lon');
 });
 
 test('of secrets and addresses the audit has the names alone', () => {

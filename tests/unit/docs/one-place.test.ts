@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { OPERATOR_REFUSALS } from '../../../contracts/operations/operator-refusal.ts';
+import { OPERATION_ERROR_STATUS } from '../../../contracts/operations/error-codes.ts';
 import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 import { describeSettings } from '../../../generate/docs/configuration-table.ts';
 import { describeMetrics } from '../../../generate/docs/metrics-page.ts';
@@ -46,7 +46,7 @@ test('every error code is explained on one page: for devices, and for programs t
   // Kinds of security events and reasons of dead letters may have the same name.
   // docs/devices.md says what operators do about the most common codes.
   assertOnlyOn('docs/protocol.md', PROBLEM_CODES, ['docs/api.md', 'docs/devices.md', 'docs/security.md']);
-  assertOnlyOn('docs/api.md', Object.keys(OPERATOR_REFUSALS), [
+  assertOnlyOn('docs/api.md', Object.keys(OPERATION_ERROR_STATUS), [
     'docs/devices.md',
     'docs/protocol.md',
     'docs/runbooks.md',

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import { accountSchema, accountsSchema, signInLinkSchema, type Account } from '../../../../contracts/api/sessions.ts';
-import { pageQuerySchema } from '../../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../../contracts/api/common.ts';
 import { accountChangeSchema, newAccountSchema } from '../../../../contracts/operations/account.ts';
 import { addAccount } from '../../../../control/identity/accounts/add-account.ts';
 import { changeAccount } from '../../../../control/identity/accounts/change-account.ts';

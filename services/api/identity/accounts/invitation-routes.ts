@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { pageQuerySchema } from '../../../../contracts/api/parts.ts';
+import { pageQuerySchema } from '../../../../contracts/api/common.ts';
 import { addedInvitationSchema, addInvitationSchema, invitationsSchema } from '../../../../contracts/api/sessions.ts';
 import { addInvitation, withdrawInvitation } from '../../../../control/identity/invitations/change-invitations.ts';
 import { listInvitations } from '../../../../control/identity/invitations/find-invitations.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { codeSchema, factorSecretSchema, recoveryCodesSchema } from '../../../../contracts/api/sessions.ts';
+import { twoFactorCodeSchema, totpSecretSchema, recoveryCodesSchema } from '../../../../contracts/api/sessions.ts';
 import type { AccountStores } from '../../../../control/identity/accounts/stored-account.ts';
 import type { Actor } from '../../../../control/actor.ts';
-import { refuse, type Outcome } from '../../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import {
   beginSecondFactor,
   disableSecondFactor,
@@ -23,7 +23,8 @@ export function addSecondFactorRoutes(
 ): void {
   /** Nobody finds a code out by trying, also not with somebody else's session. */
   const limited = async <T>(actor: Actor, change: () => Promise<Outcome<T>>): Promise<Outcome<T>> => {
-    if (!actor.name.startsWith('operator:')) return refuse('forbidden', 'this needs an account, not a machine token');
+    if (!actor.name.startsWith('operator:'))
+      return rejectWith('forbidden', 'this needs an account, not a machine token');
     return await attempts.guardSignedIn(`code of ${actor.name}`, change);
   };
   const codesOf = (made: Outcome<readonly string[]>): Outcome<z.input<typeof recoveryCodesSchema>> =>
@@ -34,7 +35,7 @@ export function addSecondFactorRoutes(
     method: 'POST',
     path: '/v1/me/second-factor',
     summary: 'Get a secret for your authenticator; PUT a code of it to switch it on',
-    reply: factorSecretSchema,
+    reply: totpSecretSchema,
     status: 201,
     handle: async ({ actor, session }, { reply }) => {
       void reply.header('cache-control', 'no-store');
@@ -47,7 +48,7 @@ export function addSecondFactorRoutes(
     method: 'PUT',
     path: '/v1/me/second-factor',
     summary: 'Switch your second factor on with a first code; returns the recovery codes',
-    body: codeSchema,
+    body: twoFactorCodeSchema,
     reply: recoveryCodesSchema,
     handle: async ({ actor, session }, { body: { code }, reply }) => {
       void reply.header('cache-control', 'no-store');
@@ -63,7 +64,7 @@ export function addSecondFactorRoutes(
     method: 'DELETE',
     path: '/v1/me/second-factor',
     summary: 'Remove your second factor',
-    body: codeSchema,
+    body: twoFactorCodeSchema,
     reply: z.null(),
     status: 204,
     handle: async ({ actor }, { body: { code } }) => {
@@ -77,7 +78,7 @@ export function addSecondFactorRoutes(
     method: 'POST',
     path: '/v1/me/recovery-codes',
     summary: 'Get ten new recovery codes; the old ones stop working',
-    body: codeSchema,
+    body: twoFactorCodeSchema,
     reply: recoveryCodesSchema,
     status: 201,
     handle: async ({ actor }, { body: { code }, reply }) => {

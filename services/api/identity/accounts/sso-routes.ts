@@ -4,7 +4,7 @@ import { joinWithSsoSchema, reauthenticationSchema, ssoRedirectSchema } from '..
 import { checkRegistration } from '../../../../control/identity/accounts/register-account.ts';
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
 import { findOwnAccount } from '../../../../control/identity/accounts/stored-account.ts';
-import { refuse } from '../../../../control/outcome.ts';
+import { rejectWith } from '../../../../control/outcome.ts';
 import { reauthenticate } from '../../../../control/identity/sessions/reauthentication.ts';
 import { unlinkOwnIdentity } from '../../../../control/identity/sso/link-identity.ts';
 import type { Attempts } from '../../access/attempts.ts';
@@ -29,7 +29,7 @@ const own = {
   body: reauthenticationSchema,
 } as const;
 const refuseUnconfigured = () =>
-  refuse('no-provider', 'single sign-on is not configured: set TELLTALE_API_OIDC_ISSUER');
+  rejectWith('no-provider', 'single sign-on is not configured: set TELLTALE_API_OIDC_ISSUER');
 
 export function addSsoRoutes(
   operations: Operations,
@@ -73,7 +73,7 @@ export function addSsoRoutes(
     handle: async ({ body: registration, request, reply }) => {
       if (flow === undefined) return refuseUnconfigured();
       if (registration.code === undefined && !maySignUp)
-        return refuse('forbidden', 'you need an invitation: ask an admin for one');
+        return rejectWith('forbidden', 'you need an invitation: ask an admin for one');
       const checked = await attempts.guard(`${addressOf(request) ?? ''} join with sso`, () =>
         checkRegistration(stores, registration),
       );

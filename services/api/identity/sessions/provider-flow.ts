@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { joinWithSsoSchema } from '../../../../contracts/api/sessions.ts';
-import { refuse, type Outcome } from '../../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import type { Identity } from '../../../../control/identity/sso/stored-identity.ts';
 import { accept } from '../../../../core/result.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
@@ -60,7 +60,7 @@ export class ProviderFlow {
         { reason: describeProviderError(error) },
         'OpenID Connect discovery failed: check TELLTALE_API_OIDC_ISSUER',
       );
-      return refuse('provider-unavailable', `${provider.name} cannot be reached: try again later`);
+      return rejectWith('provider-unavailable', `${provider.name} cannot be reached: try again later`);
     }
   }
 

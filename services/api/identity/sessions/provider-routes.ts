@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { AccountStores } from '../../../../control/identity/accounts/stored-account.ts';
-import type { Refusal } from '../../../../control/outcome.ts';
+import type { OperationError } from '../../../../control/outcome.ts';
 import { findSessionRights } from '../../../../control/identity/sessions/find-rights.ts';
 import { linkOwnIdentity } from '../../../../control/identity/sso/link-identity.ts';
 import { signInByIdentity } from '../../../../control/identity/sso/sign-in-by-identity.ts';
@@ -20,7 +20,7 @@ export interface ProviderRouteOptions {
 const SIGN_IN = '/sign-in';
 const PROFILE = '/settings/profile';
 /** Values of `?refused=` that differ from the refusal's code. */
-const REASONS: Partial<Record<Refusal['code'], string>> = {
+const REASONS: Partial<Record<OperationError['code'], string>> = {
   'not-found': 'unknown',
   unauthorized: 'invitation-invalid',
 };
@@ -55,7 +55,7 @@ async function handleIdentity(
   { linkToSession, registration }: Intent,
   address: string | null,
 ): Promise<string> {
-  const refused = (page: string, { code, detail }: Refusal): string => {
+  const refused = (page: string, { code, detail }: OperationError): string => {
     log.warn({ issuer: identity.issuer, reason: detail }, 'single sign-on refused');
     return `${page}?refused=${REASONS[code] ?? code}`;
   };

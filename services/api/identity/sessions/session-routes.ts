@@ -9,12 +9,12 @@ import {
   sessionSchema,
   sessionsSchema,
   signInSchema,
-  signInWaysSchema,
+  signInOptionsSchema,
   type Session,
 } from '../../../../contracts/api/sessions.ts';
 import { canSendAccountMail } from '../../../../control/identity/accounts/account-mail-channels.ts';
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
-import { refuse, type Outcome } from '../../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import { joinPlatform } from '../../../../control/identity/accounts/join.ts';
 import { previewInvitation } from '../../../../control/identity/accounts/register-account.ts';
 import { endSessions } from '../../../../control/identity/sessions/end-session.ts';
@@ -71,7 +71,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
         return await signInByPassword(stores, { name: body.email, password: body.password }, source);
       case 'code': {
         const half = readChallenge(stores.keyRing, body.challenge, Date.now());
-        if (half === undefined) return refuse('unauthorized', 'this took too long: begin again with your password');
+        if (half === undefined) return rejectWith('unauthorized', 'this took too long: begin again with your password');
         const opened = await signInByCode(stores, half, body.code, source, Date.now());
         return opened.ok ? { ok: true, value: { opened: opened.value } } : opened;
       }
@@ -109,7 +109,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       }
       if ('opened' in signedIn.value) return { ok: true, value: await answer(signedIn.value.opened, reply) };
       const challenge = makeChallenge(stores.keyRing, signedIn.value.half, Date.now());
-      const needed = refuse('second-factor-needed', 'send a code of your authenticator too, with this challenge');
+      const needed = rejectWith('second-factor-needed', 'send a code of your authenticator too, with this challenge');
       return { ok: false, error: { ...needed.error, challenge } };
     },
   });
@@ -123,7 +123,8 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     reply: sessionSchema,
     status: 201,
     handle: async ({ body: { client, code, ...person }, request, reply }) => {
-      if (code === undefined && !maySignUp) return refuse('forbidden', 'you need an invitation: ask an admin for one');
+      if (code === undefined && !maySignUp)
+        return rejectWith('forbidden', 'you need an invitation: ask an admin for one');
       const source = { client, address: addressOf(request) };
       // Hashing passwords takes time, which nobody gets for nothing.
       const joined = await attempts.guard(`${source.address ?? ''} join`, async () =>
@@ -150,7 +151,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     path: '/v1/sessions/ways',
     summary: 'List the ways to sign in',
     tag: TAG,
-    reply: signInWaysSchema,
+    reply: signInOptionsSchema,
     handle: async () => {
       // No email can be queued while the database is down; the other fields do not depend on it.
       const canReset = await canSendAccountMail(stores).catch(() => false);
@@ -182,7 +183,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     handle: async ({ actor }, { params: { id } }) => {
       const ended = await endSessions(stores, actor, { session: id });
       if (!ended.ok) return ended;
-      if (ended.value === 0) return refuse('not-found', `there is no session ${id}`);
+      if (ended.value === 0) return rejectWith('not-found', `there is no session ${id}`);
       rights.forget(id);
       return { ok: true, value: null };
     },
@@ -203,7 +204,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       );
       const isProved = !('secret' in body) || isBrowserSecret(stores.keyRing, claim?.session ?? '', body.secret);
       if (claim === undefined || !isProved) {
-        return refuse('unauthorized', 'there is no session to go on with: sign in');
+        return rejectWith('unauthorized', 'there is no session to go on with: sign in');
       }
       const refreshed = await refreshSession(stores, claim, { client, address: addressOf(request) }, Date.now());
       if (!refreshed.ok) return refreshed;
@@ -221,7 +222,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     reply: alertsTokenSchema,
     handle: async ({ actor, session }, { reply }) => {
       if (session === undefined)
-        return refuse('forbidden', 'programs connect to a broadcaster, with a token from "telltale token"');
+        return rejectWith('forbidden', 'programs connect to a broadcaster, with a token from "telltale token"');
       void reply.header('cache-control', 'no-store');
       const bearer = { session, zones: actor.zones };
       const { token, expiresInS } = await tokens.issueForAlerts(actor.name.replace(/^operator:/, ''), bearer);
@@ -243,7 +244,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       reply: nothingSchema,
       status: 204,
       handle: async ({ actor, session }, { reply }) => {
-        if (session === undefined) return refuse('forbidden', 'a token has no session: revoke it instead');
+        if (session === undefined) return rejectWith('forbidden', 'a token has no session: revoke it instead');
         const ended = await endSessions(stores, actor, which === 'all' ? 'all' : { session });
         if (!ended.ok) return ended;
         rights.forget(session);

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { publicPageSchema, type PublicPage } from '../../../../contracts/api/public.ts';
 import type { DeviceStores } from '../../../../control/fleet/devices/presence.ts';
-import { Recent } from '../../../../control/recent.ts';
+import { TtlCache } from '../../../../control/ttl-cache.ts';
 import { PublicHistory } from '../../../../control/notifications/subscribers/public-history.ts';
 import { PublicPages } from '../../../../control/notifications/subscribers/public-page.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
@@ -23,7 +23,7 @@ interface CachedPage {
 export class PageCache {
   readonly #pages: PublicPages;
   readonly #log: Logger;
-  readonly #recent = new Recent<CachedPage | undefined>(TTL_MS);
+  readonly #recent = new TtlCache<CachedPage | undefined>(TTL_MS);
   #timer: NodeJS.Timeout | undefined;
   #isFailing = false;
 
@@ -46,7 +46,7 @@ export class PageCache {
 
   /** Undefined while the current state is unknown. Failures are cached too. */
   async read(): Promise<CachedPage | undefined> {
-    return await this.#recent.find('', async () => await this.#load());
+    return await this.#recent.get('', async () => await this.#load());
   }
 
   async #load(): Promise<CachedPage | undefined> {

@@ -1,9 +1,13 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { confirmedSchema, publicPageSchema, subscriptionTokenSchema } from '../../../../contracts/api/public.ts';
+import {
+  confirmedSubscriptionSchema,
+  publicPageSchema,
+  subscriptionTokenSchema,
+} from '../../../../contracts/api/public.ts';
 import { newSubscriptionSchema } from '../../../../contracts/operations/subscriptions.ts';
 import type { ChannelStores } from '../../../../control/notifications/channels/stored-channel.ts';
-import { refuse } from '../../../../control/outcome.ts';
+import { rejectWith } from '../../../../control/outcome.ts';
 import { confirmSubscription, subscribe } from '../../../../control/notifications/subscribers/subscriptions.ts';
 import { accept } from '../../../../core/result.ts';
 import type { Operations } from '../../http/operation.ts';
@@ -27,7 +31,7 @@ export function addPublicRoutes(
     handle: async ({ request, reply }) => {
       const cached = await stores.cache.read();
       if (cached === undefined) {
-        const { error } = refuse('temporary-reduced-capacity', 'the current earthquake status is unavailable');
+        const { error } = rejectWith('temporary-reduced-capacity', 'the current earthquake status is unavailable');
         return { ok: false, error: { ...error, retryAfterS: 2 } };
       }
       const isGzip = ACCEPTS_GZIP.test(request.headers['accept-encoding'] ?? '');
@@ -58,7 +62,7 @@ export function addPublicRoutes(
     summary: 'Confirm a subscription with the code of the first mail',
     tag: TAG,
     body: subscriptionTokenSchema,
-    reply: confirmedSchema,
+    reply: confirmedSubscriptionSchema,
     handle: async ({ body, request }) => await confirmSubscription(stores, body.token, addressOf(request)),
   });
 }

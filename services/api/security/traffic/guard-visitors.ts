@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { VisitorBlock } from '../../../../contracts/api/security.ts';
+import type { ClientBlock } from '../../../../contracts/api/security.ts';
 import type { Actor } from '../../../../control/actor.ts';
-import { refuse, type Outcome } from '../../../../control/outcome.ts';
+import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import { formatRateLimitPolicy, formatRateLimit } from '../../../../core/limits/rate-limit-status.ts';
 import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
 import type { Denial } from '../../access/request-guard.ts';
@@ -111,7 +111,7 @@ export class VisitorGuard {
     const { isAllowed, status } = this.#options.limits.ask(role, key, request.routeOptions.url, Date.now());
     notesOf(request).rateLimit = status;
     if (isAllowed) return undefined;
-    const refusal = refuse('quota-exceeded', `too many requests: ask again in ${status.resetS} s`);
+    const refusal = rejectWith('quota-exceeded', `too many requests: ask again in ${status.resetS} s`);
     return { ok: false, error: { ...refusal.error, retryAfterS: status.resetS } };
   }
 
@@ -139,10 +139,14 @@ const isByPassword = (body: unknown): boolean =>
 /** Loopback, as it is counted. */
 const isHere = (source: string | null): boolean => source === '::/64' || source?.startsWith('127.') === true;
 
-function refuseBlocked({ expires_at: expiresAt }: Pick<VisitorBlock, 'expires_at'>): Refused {
-  if (expiresAt === null) return refuse('blocked', 'the operators of this platform refuse requests from where you are');
+function refuseBlocked({ expires_at: expiresAt }: Pick<ClientBlock, 'expires_at'>): Refused {
+  if (expiresAt === null)
+    return rejectWith('blocked', 'the operators of this platform refuse requests from where you are');
   const retryAfterS = Math.max(1, Math.ceil((Date.parse(expiresAt) - Date.now()) / 1000));
   const way = 'a link signs you in at once: have one mailed to you, or ask an admin';
-  const refusal = refuse('blocked', `too much was refused that came from where you are, until ${expiresAt}; ${way}`);
+  const refusal = rejectWith(
+    'blocked',
+    `too much was refused that came from where you are, until ${expiresAt}; ${way}`,
+  );
   return { ok: false, error: { ...refusal.error, retryAfterS } };
 }

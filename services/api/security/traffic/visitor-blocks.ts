@@ -1,14 +1,14 @@
 import ipaddr from 'ipaddr.js';
 import type { Pool } from 'pg';
-import type { VisitorBlock } from '../../../../contracts/api/security.ts';
+import type { ClientBlock } from '../../../../contracts/api/security.ts';
 import { loadVisitorBlocks } from '../../../../control/security/traffic/list-blocks.ts';
 
 /** Whom the API refuses, as it was a moment ago: nobody waits for the database to be refused. */
 export class VisitorBlocks {
   readonly #database: Pool;
   readonly #refusedCountries: ReadonlySet<string>;
-  #blocks: readonly VisitorBlock[] = [];
-  #byAddress: ReadonlyMap<string, readonly VisitorBlock[]> = new Map();
+  #blocks: readonly ClientBlock[] = [];
+  #byAddress: ReadonlyMap<string, readonly ClientBlock[]> = new Map();
 
   constructor(database: Pool, refusedCountries: readonly string[]) {
     this.#database = database;
@@ -21,7 +21,7 @@ export class VisitorBlocks {
 
   async refresh(): Promise<void> {
     this.#blocks = await loadVisitorBlocks(this.#database);
-    const byAddress = new Map<string, VisitorBlock[]>();
+    const byAddress = new Map<string, ClientBlock[]>();
     for (const block of this.#blocks) {
       if (block.made_by !== 'system' || block.address === null) continue;
       byAddress.set(block.address, [...(byAddress.get(block.address) ?? []), block]);
@@ -30,7 +30,7 @@ export class VisitorBlocks {
   }
 
   /** What operators refuse, to everybody there. @param source as an address is counted */
-  findForAll(source: string | null, country: string | null): Pick<VisitorBlock, 'expires_at'> | undefined {
+  findForAll(source: string | null, country: string | null): Pick<ClientBlock, 'expires_at'> | undefined {
     if (country !== null && this.#refusedCountries.has(country)) return { expires_at: null };
     const [text = ''] = (source ?? '').split('/');
     return this.#blocks.find(
@@ -42,23 +42,23 @@ export class VisitorBlocks {
   }
 
   /** Of whoever has not signed in, for what somebody at the address has tried. */
-  findForStrangers(source: string | null): VisitorBlock | undefined {
+  findForStrangers(source: string | null): ClientBlock | undefined {
     return this.#find(source, null);
   }
 
   /** Of one account or token at one address. */
-  findFor(source: string | null, who: string): VisitorBlock | undefined {
+  findFor(source: string | null, who: string): ClientBlock | undefined {
     return this.#find(source, who);
   }
 
-  #find(source: string | null, who: string | null): VisitorBlock | undefined {
+  #find(source: string | null, who: string | null): ClientBlock | undefined {
     // Nearly always there are none.
     if (this.#byAddress.size === 0) return undefined;
     return this.#byAddress.get(source ?? '')?.find((block) => block.who === who && isInForce(block));
   }
 }
 
-const isInForce = ({ expires_at: expiresAt }: VisitorBlock): boolean =>
+const isInForce = ({ expires_at: expiresAt }: ClientBlock): boolean =>
   expiresAt === null || Date.parse(expiresAt) > Date.now();
 
 function isIn(address: string, network: string): boolean {

@@ -4,14 +4,14 @@ import {
   endedSessionsSchema,
   listedEventsSchema,
   loggedRequestsSchema,
-  newVisitorBlockSchema,
+  newClientBlockSchema,
   openSessionsSchema,
   requestExportQuerySchema,
   requestQuerySchema,
   securityEventQuerySchema,
-  securitySchema,
-  visitorBlocksSchema,
-  visitorBlockSchema,
+  securitySummarySchema,
+  clientBlocksSchema,
+  clientBlockSchema,
 } from '../../../../contracts/api/security.ts';
 import { loadAuditProof } from '../../../../control/security/audit/audit-proof.ts';
 import type { Stores } from '../../../../control/stores.ts';
@@ -45,7 +45,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     tag: TAG,
     needs: 'admin',
     scope: 'global',
-    reply: securitySchema,
+    reply: securitySummarySchema,
     handle: async ({ actor }) => {
       const described = await describeSecurity(stores, actor);
       return described.ok
@@ -142,7 +142,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     tag: TAG,
     needs: 'admin',
     scope: 'global',
-    reply: visitorBlocksSchema,
+    reply: clientBlocksSchema,
     handle: async ({ actor }) => {
       const listed = await listVisitorBlocks(stores, actor);
       return listed.ok ? accept({ items: [...listed.value] }) : listed;
@@ -156,8 +156,8 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     tag: TAG,
     needs: 'admin',
     scope: 'global',
-    body: newVisitorBlockSchema,
-    reply: visitorBlockSchema,
+    body: newClientBlockSchema,
+    reply: clientBlockSchema,
     status: 201,
     handle: async ({ actor }, { body }) => await blockVisitor(stores, actor, body),
   });

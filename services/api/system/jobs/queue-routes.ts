@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { refuse } from '../../../../control/outcome.ts';
+import { rejectWith } from '../../../../control/outcome.ts';
 import { accept } from '../../../../core/result.ts';
 import type { AccessTokens } from '../../access/access-tokens.ts';
 import type { Access } from '../../http/access.ts';
@@ -20,7 +20,7 @@ export function addQueueRoutes(operations: Operations, tokens: AccessTokens, coo
     reply: z.null(),
     status: 204,
     handle: async ({ session }, { reply }) => {
-      if (session === undefined) return refuse('forbidden', 'these pages are for people: sign in to the console');
+      if (session === undefined) return rejectWith('forbidden', 'these pages are for people: sign in to the console');
       cookie.set(reply, await tokens.issueForQueues(session));
       return accept(null);
     },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { PRESETS } from '../../../../contracts/operations/channel-types/webhook.ts';
+import { WEBHOOK_PRESETS } from '../../../../contracts/operations/channel-types/webhook.ts';
 import { CHANNEL_TYPES } from '../../../../contracts/operations/channels.ts';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
@@ -89,7 +89,7 @@ const SUBJECTS = new Map<string, () => Promise<Subject>>([
 test('the contract covers every type and preset', () => {
   assert.deepEqual(
     new Set(SUBJECTS.keys()),
-    new Set([...CHANNEL_TYPES.filter((type) => type !== 'webhook'), ...PRESETS]),
+    new Set([...CHANNEL_TYPES.filter((type) => type !== 'webhook'), ...WEBHOOK_PRESETS]),
   );
 });
 

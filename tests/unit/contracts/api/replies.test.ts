@@ -8,21 +8,21 @@ import {
   waveformsSchema,
 } from '../../../../contracts/api/alerts.ts';
 import { auditSchema } from '../../../../contracts/api/audit.ts';
-import { blindSpotsSchema } from '../../../../contracts/api/blind-spots.ts';
+import { coverageReportSchema } from '../../../../contracts/api/coverage.ts';
 import {
   correctedUnitSchema,
   keySchema,
-  madeApiKeySchema,
-  madeEnrolmentTokenSchema,
+  issuedApiKeySchema,
+  issuedEnrolmentTokenSchema,
 } from '../../../../contracts/api/credentials.ts';
 import {
   activitySchema,
   addedDeviceSchema,
-  clockSchema,
+  deviceClockSchema,
   devicesSchema,
   mapDevicesSchema,
   readingsSchema,
-  refusalsSchema,
+  deviceRejectionsSchema,
 } from '../../../../contracts/api/devices.ts';
 import { answeredDrillSchema, drillReportSchema, drillsSchema } from '../../../../contracts/api/drills.ts';
 import { jobDetailsSchema, jobsSchema } from '../../../../contracts/api/jobs.ts';
@@ -33,40 +33,40 @@ import {
   ownPushSchema,
   routePreviewSchema,
   routesSchema,
-  triedChannelSchema,
+  channelTestSchema,
 } from '../../../../contracts/api/notifications.ts';
-import { sentPackSchema } from '../../../../contracts/api/packs.ts';
-import { demoQuakeSchema, platformSchema, troublesSchema } from '../../../../contracts/api/platform.ts';
+import { packResultSchema } from '../../../../contracts/api/packs.ts';
+import { demoQuakeSchema, platformSchema, platformProblemsSchema } from '../../../../contracts/api/platform.ts';
 import { apiProblemSchema } from '../../../../contracts/api/problems.ts';
-import { proofSchema } from '../../../../contracts/api/proof.ts';
-import { confirmedSchema, publicPageSchema } from '../../../../contracts/api/public.ts';
+import { probeStatusSchema } from '../../../../contracts/api/probe.ts';
+import { confirmedSubscriptionSchema, publicPageSchema } from '../../../../contracts/api/public.ts';
 import {
   endedSessionsSchema,
   listedEventsSchema,
   loggedRequestsSchema,
   openSessionsSchema,
-  securitySchema,
-  visitorBlocksSchema,
+  securitySummarySchema,
+  clientBlocksSchema,
 } from '../../../../contracts/api/security.ts';
 import {
   accountsSchema,
   addedInvitationSchema,
   alertsTokenSchema,
-  factorSecretSchema,
+  totpSecretSchema,
   invitationsSchema,
   meSchema,
   recoveryCodesSchema,
   sessionSchema,
   sessionsSchema,
   signInLinkSchema,
-  signInWaysSchema,
+  signInOptionsSchema,
 } from '../../../../contracts/api/sessions.ts';
 import { statisticsSchema } from '../../../../contracts/api/statistics.ts';
 import { addedTokenSchema, tokensSchema } from '../../../../contracts/api/tokens.ts';
 import {
   deletedRuleSchema,
   deletedZoneSchema,
-  drawnZoneSchema,
+  savedZoneSchema,
   importedZonesSchema,
   mutedRuleSchema,
   placesSchema,
@@ -241,7 +241,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ],
   [
     'blind spots',
-    blindSpotsSchema,
+    coverageReportSchema,
     {
       ...{ rule: { id: 'quake', headline: 'Quake', k: 3, within_m: 50_000 }, online: 9, soon_s: 10 },
       ...{ area_km2: { soon: 1, late: 2, never: 3 }, cell: [0.1, 0.1], cells: [{ lon: 19, lat: 47, s: 4 }] },
@@ -253,8 +253,8 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     },
   ],
   ['a key', keySchema, { device: 'gauge-1', key_id: '1' }],
-  ['an API key', madeApiKeySchema, { device: 'gauge-1', api_key_id: 'a', api_key: 'tt_a_b', others_end_in_s: 5 }],
-  ['an enrolment token', madeEnrolmentTokenSchema, { token: 'te_a', device: 'gauge-1', expires_at: AT }],
+  ['an API key', issuedApiKeySchema, { device: 'gauge-1', api_key_id: 'a', api_key: 'tt_a_b', others_end_in_s: 5 }],
+  ['an enrolment token', issuedEnrolmentTokenSchema, { token: 'te_a', device: 'gauge-1', expires_at: AT }],
   [
     'a corrected unit',
     correctedUnitSchema,
@@ -283,10 +283,14 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
       series: [{ metric: 'level', unit: 'm', at_ms: [1], min: [1], max: [2], mean: [1.5] }],
     },
   ],
-  ['a clock', clockSchema, { behind_ms: 5, samples: [{ behind_ms: 5, at: AT }], updated_at: AT, tolerance_ms: 500 }],
+  [
+    'a clock',
+    deviceClockSchema,
+    { behind_ms: 5, samples: [{ behind_ms: 5, at: AT }], updated_at: AT, tolerance_ms: 500 },
+  ],
   [
     'refusals',
-    refusalsSchema,
+    deviceRejectionsSchema,
     { items: [{ code: 'key-expired', detail: 'why', count: 2, first_at: AT, last_at: AT }], accepted: 7 },
   ],
   ['drills', drillsSchema, page(drill)],
@@ -309,7 +313,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['a back-test', jobDetailsSchema, { ...job, result: backtest }],
   ['an import', jobDetailsSchema, { ...job, kind: 'device-import', result: imported }],
   ['a new channel', newChannelReplySchema, { channel, secret: 'whsec_a' }, Object.keys(channel.settings)],
-  ['a test of a channel', triedChannelSchema, { delivery: UUID }],
+  ['a test of a channel', channelTestSchema, { delivery: UUID }],
   [
     'web push',
     ownPushSchema,
@@ -321,7 +325,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['deliveries', deliveriesSchema, page(delivery)],
   [
     'a pack that was refused',
-    sentPackSchema,
+    packResultSchema,
     { accepted: 0, refused: { status: 403, code: 'blocked', detail: 'why' } },
   ],
   [
@@ -339,7 +343,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     { kind: 'behind', part: 'storing', by_s: 5 },
     { kind: 'channel-fails', channel: harbour, failure: 'no answer' },
     { kind: 'way-broken', link: 'worker', failure: 'no answer' },
-  ].map((each) => [`trouble: ${each.kind}`, troublesSchema, { items: [{ ...each, ...trouble }] }] as const),
+  ].map((each) => [`trouble: ${each.kind}`, platformProblemsSchema, { items: [{ ...each, ...trouble }] }] as const),
   [
     'a problem',
     apiProblemSchema,
@@ -349,7 +353,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     },
     ['detail', 'errors', 'challenge', 'retry_after_s'],
   ],
-  ['the proof', proofSchema, { proved_at: AT, broken: { link: 'channels', failure: 'no answer' } }],
+  ['the proof', probeStatusSchema, { proved_at: AT, broken: { link: 'channels', failure: 'no answer' } }],
   [
     'the public page',
     publicPageSchema,
@@ -378,7 +382,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
       },
     },
   ],
-  ['a subscription', confirmedSchema, { place: 'Budapest', radius_km: 50 }],
+  ['a subscription', confirmedSubscriptionSchema, { place: 'Budapest', radius_km: 50 }],
   [
     'requests',
     loggedRequestsSchema,
@@ -387,7 +391,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
       ...{ status: 200, times: 3, tried: 'ana' },
     }),
   ],
-  ['blocks', visitorBlocksSchema, { items: [block] }],
+  ['blocks', clientBlocksSchema, { items: [block] }],
   [
     'security events',
     listedEventsSchema,
@@ -405,7 +409,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['sessions that were ended', endedSessionsSchema, { ended: 2 }],
   [
     'security at a glance',
-    securitySchema,
+    securitySummarySchema,
     {
       now: AT,
       anomalies: [
@@ -433,7 +437,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     meSchema,
     { ...account, has_password: true, reauthentication: 'password', is_resetting_password: false, language: 'es' },
   ],
-  ['the secret of an authenticator', factorSecretSchema, { secret: 's', uri: 'otpauth://x' }],
+  ['the secret of an authenticator', totpSecretSchema, { secret: 's', uri: 'otpauth://x' }],
   ['recovery codes', recoveryCodesSchema, { recovery_codes: ['a'] }],
   [
     'sessions',
@@ -442,7 +446,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ],
   ['invitations', invitationsSchema, page(invitation)],
   ['a new invitation', addedInvitationSchema, { invitation, code: 'c' }],
-  ['ways to sign in', signInWaysSchema, { sign_up: true, password_reset: true, provider: { name: 'School' } }],
+  ['ways to sign in', signInOptionsSchema, { sign_up: true, password_reset: true, provider: { name: 'School' } }],
   [
     'statistics',
     statisticsSchema,
@@ -467,7 +471,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['zones', zonesSchema, page({ ...harbour, devices: 9 })],
   [
     'a zone',
-    drawnZoneSchema,
+    savedZoneSchema,
     {
       ...{ ...harbour, devices: 9, version: 2, changes: ['cut in two'] },
       area: { type: 'MultiPolygon', coordinates: [[[[1, 2]]]] },

@@ -6,7 +6,7 @@ import {
   alertDaysQuerySchema,
   alertsQuerySchema,
   cancelAlertSchema,
-  explainAlertSchema,
+  alertCauseSchema,
 } from '../../../../contracts/api/alerts.ts';
 import { auditQuerySchema } from '../../../../contracts/api/audit.ts';
 import {
@@ -15,7 +15,7 @@ import {
   correctUnitSchema,
   renewApiKeySchema,
 } from '../../../../contracts/api/credentials.ts';
-import { exportQuerySchema, LARGEST_IMPORT_BYTES, startImportSchema } from '../../../../contracts/api/device-files.ts';
+import { exportQuerySchema, MAX_IMPORT_BODY_BYTES, startImportSchema } from '../../../../contracts/api/device-files.ts';
 import {
   activityQuerySchema,
   addDeviceSchema,
@@ -32,10 +32,10 @@ import {
   rotateSecretSchema,
 } from '../../../../contracts/api/notifications.ts';
 import { sendPackSchema } from '../../../../contracts/api/packs.ts';
-import { lineSchema, pageQuerySchema, pointSchema, severalOf } from '../../../../contracts/api/parts.ts';
+import { singleLineSchema, pageQuerySchema, pointSchema, repeatedParam } from '../../../../contracts/api/common.ts';
 import { subscriptionTokenSchema } from '../../../../contracts/api/public.ts';
 import {
-  newVisitorBlockSchema,
+  newClientBlockSchema,
   requestExportQuerySchema,
   requestQuerySchema,
   securityEventQuerySchema,
@@ -44,13 +44,13 @@ import {
   addInvitationSchema,
   changeMeSchema,
   changePasswordSchema,
-  codeSchema,
+  twoFactorCodeSchema,
   joinSchema,
   refreshSchema,
   signInSchema,
 } from '../../../../contracts/api/sessions.ts';
 import { statisticsQuerySchema } from '../../../../contracts/api/statistics.ts';
-import { drawZoneSchema, importZonesSchema, switchRuleSchema } from '../../../../contracts/api/zones-and-rules.ts';
+import { saveZoneSchema, importZonesSchema, ruleEnabledSchema } from '../../../../contracts/api/zones-and-rules.ts';
 import { capStatusSchema } from '../../../../core/alerts/alert.ts';
 import { testSchemas } from '../../../support/schema-cases.ts';
 
@@ -115,7 +115,7 @@ testSchemas({
     refused: [{}, { text: 'x'.repeat(2001) }, { text: 'x', by: 'ana' }],
   },
   'the cause of an alert': {
-    schema: explainAlertSchema,
+    schema: alertCauseSchema,
     taken: [[{ text: null }], [{ text: 'A lorry' }]],
     refused: [{}, { text: '' }, { text: null, by: 'ana' }],
   },
@@ -290,7 +290,7 @@ testSchemas({
     refused: [{ country: 'mx' }],
   },
   'a block': {
-    schema: newVisitorBlockSchema,
+    schema: newClientBlockSchema,
     taken: [
       [{ whom: 'MX' }, { whom: 'MX', reason: null, for_s: null }],
       [{ whom: '::/64', reason: 'r'.repeat(200), for_s: 0.5 }],
@@ -345,7 +345,11 @@ testSchemas({
     taken: [[{}], [{ name: 'Ana', language: null }]],
     refused: [{ name: '' }, { language: 'de' }, { role: 'admin' }],
   },
-  'a code': { schema: codeSchema, taken: [[{ code: '123456' }]], refused: [{}, { code: '' }, { code: '1', more: 1 }] },
+  'a code': {
+    schema: twoFactorCodeSchema,
+    taken: [[{ code: '123456' }]],
+    refused: [{}, { code: '' }, { code: '1', more: 1 }],
+  },
   'an invitation': {
     schema: addInvitationSchema,
     taken: [[{}, { role: 'viewer', zones: [] }], [{ role: 'admin', zones: null }]],
@@ -381,7 +385,7 @@ testSchemas({
     refused: [{ from: LATER, to: AT }, { from: AT, to: AT }, { from: AT }],
   },
   'a zone': {
-    schema: drawZoneSchema,
+    schema: saveZoneSchema,
     taken: [
       [{ name: 'A', area: { type: 'Polygon', coordinates: [[[1, 2]]] } }],
       [{ name: 'A', area: { type: 'MultiPolygon', coordinates: [[[[1, 2]]]] } }],
@@ -405,7 +409,7 @@ testSchemas({
     ],
   },
   'a switch of a rule': {
-    schema: switchRuleSchema,
+    schema: ruleEnabledSchema,
     taken: [[{ enabled: false }]],
     refused: [{}, { enabled: true, more: 1 }],
   },
@@ -419,10 +423,10 @@ testSchemas({
 });
 
 test('a line has neither breaks nor spaces around it, and a member may be given several times', () => {
-  const line = lineSchema(3);
+  const line = singleLineSchema(3);
   assert.equal(line.parse(' a b '), 'a b');
   for (const wrong of ['', '  ', 'abcd', 'a\tb', 'a\n\nb']) assert.equal(line.safeParse(wrong).success, false, wrong);
-  const several = severalOf(capStatusSchema, 2);
+  const several = repeatedParam(capStatusSchema, 2);
   assert.deepEqual([several.parse('Test'), several.parse(['Test', 'Actual'])], [['Test'], ['Test', 'Actual']]);
   assert.equal(several.safeParse(['Test', 'Test', 'Test']).success, false);
 });
@@ -442,5 +446,5 @@ test('requests are taken with values as long as real ones', () => {
 });
 
 test('an import has room for a file of 8 MiB in base64', () => {
-  assert.ok(LARGEST_IMPORT_BYTES > (8 * 2 ** 20 * 4) / 3);
+  assert.ok(MAX_IMPORT_BODY_BYTES > (8 * 2 ** 20 * 4) / 3);
 });

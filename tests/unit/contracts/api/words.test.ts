@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { z } from 'zod';
-import { alertStateSchema, noVoteSchema } from '../../../../contracts/api/alerts.ts';
+import { alertStateSchema, noVoteReasonSchema } from '../../../../contracts/api/alerts.ts';
 import { DEVICE_COLUMNS, exportQuerySchema } from '../../../../contracts/api/device-files.ts';
 import { deviceStateSchema, listedDeviceSchema, readingsSchema } from '../../../../contracts/api/devices.ts';
-import { drillSchema, participantSchema } from '../../../../contracts/api/drills.ts';
+import { drillSchema, drillParticipantSchema } from '../../../../contracts/api/drills.ts';
 import { backtestPeriodSchema, jobKindSchema, jobStateSchema } from '../../../../contracts/api/jobs.ts';
 import {
   channelKindSchema,
@@ -12,12 +12,12 @@ import {
   deliveryPurposeSchema,
   deliveryStateSchema,
 } from '../../../../contracts/api/notifications.ts';
-import { provedLinkSchema } from '../../../../contracts/api/proof.ts';
+import { pipelineStageSchema } from '../../../../contracts/api/probe.ts';
 import { anomalySchema, openSessionSchema, requestQuerySchema } from '../../../../contracts/api/security.ts';
 import { meSchema, roleSchema } from '../../../../contracts/api/sessions.ts';
 import { statisticsSchema } from '../../../../contracts/api/statistics.ts';
 import { accountChangeSchema } from '../../../../contracts/operations/account.ts';
-import { deviceClassSchema, statusSchema } from '../../../../contracts/operations/members.ts';
+import { deviceClassSchema, statusSchema } from '../../../../contracts/operations/fields.ts';
 import { audienceSchema, routeSchema } from '../../../../contracts/operations/routes.ts';
 import { TOKEN_SCOPES } from '../../../../contracts/operations/tokens.ts';
 import { capStatusSchema, severitySchema, transitionKindSchema } from '../../../../core/alerts/alert.ts';
@@ -32,7 +32,7 @@ const WORDS: readonly (readonly [string, z.ZodType, string])[] = [
   ['states of alerts', alertStateSchema, 'active cleared cancelled'],
   [
     'reasons for no vote',
-    noVoteSchema,
+    noVoteReasonSchema,
     'silent disabled late clock too-far not-felt quarantined same-site same-owner no-position',
   ],
   ['states of devices', deviceStateSchema, 'online late silent disabled'],
@@ -42,7 +42,7 @@ const WORDS: readonly (readonly [string, z.ZodType, string])[] = [
   ['resolutions', readingsSchema.shape.resolution, 'raw step minute hour'],
   ['formats of exports', exportQuerySchema.shape.format, 'csv ndjson'],
   ['states of drills', drillSchema.shape.state, 'planned running over'],
-  ['states of participants', participantSchema.shape.state, 'answered reached unreached waiting'],
+  ['states of participants', drillParticipantSchema.shape.state, 'answered reached unreached waiting'],
   ['kinds of jobs', jobKindSchema, 'rule-backtest device-import'],
   ['states of jobs', jobStateSchema, 'waiting running done failed stopped'],
   ['periods of back-tests', backtestPeriodSchema, 'day week month'],
@@ -56,7 +56,7 @@ const WORDS: readonly (readonly [string, z.ZodType, string])[] = [
     deliveryPurposeSchema,
     'alert escalation reminder summary test drill proof account subscription',
   ],
-  ['parts of the way to people', provedLinkSchema, 'ingest worker broadcaster notifier channels'],
+  ['parts of the way to people', pipelineStageSchema, 'ingest worker broadcaster notifier channels'],
   ['choices of requests', requestQuerySchema.shape.only, 'refused failed-sign-ins'],
   ['clients', openSessionSchema.shape.client, 'browser script'],
   [

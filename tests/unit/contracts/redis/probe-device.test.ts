@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deviceIdSchema } from '../../../../contracts/protocol/enrolment.ts';
-import { deviceSchema } from '../../../../contracts/operations/members.ts';
+import { deviceSchema } from '../../../../contracts/operations/fields.ts';
 import { PROBE_DEVICE_ID } from '../../../../contracts/redis/probe-device.ts';
 
 test('no device enrols under the name of the platform', () => {

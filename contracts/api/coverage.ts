@@ -1,20 +1,20 @@
 import { z } from 'zod';
 import { deviceStateSchema } from './devices.ts';
-import { pointSchema } from './parts.ts';
+import { pointSchema } from './common.ts';
 
-/** `GET /v1/blind-spots`: where something would go unnoticed that several devices have to agree on, or be noticed late. */
+/** `GET /v1/blind-spots`: detection coverage of the quorum rule. */
 
-/** What is noticed later than this is late, seconds. */
-export const SOON_S = 10;
+/** Detection time in seconds beyond which an area counts as covered late. */
+export const TIMELY_DETECTION_S = 10;
 
 const areaSchema = z.object({
-  /** Square kilometres in which it is noticed within `soon_s`. */
+  /** Square kilometres in which an event is detected within `soon_s`. */
   soon: z.number(),
   late: z.number(),
   never: z.number(),
 });
 
-/** What one would win. */
+/** Additional square kilometres covered within `soon_s`, and covered at all. */
 const gainSchema = z.object({ soon: z.number(), noticed: z.number() });
 
 const cellSizeSchema = z.tuple([z.number(), z.number()]);
@@ -31,36 +31,36 @@ const placeWarningSchema = z.object({
   id: z.string(),
   name: z.string(),
   position: pointSchema,
-  /** The least and the most warning for epicentres in `coverage`, by their distance from the place. */
+  /** Minimum and maximum warning time for epicentres in `coverage`, by their distance from the place. */
   warning: z.array(z.object({ from_km: z.number(), to_km: z.number(), min_s: z.number(), max_s: z.number() })),
 });
 
-export const blindSpotsSchema = z.object({
-  /** By which it is found out; null while no rule asks several devices. */
+export const coverageReportSchema = z.object({
+  /** The quorum rule that the coverage is computed for; null if there is none. */
   rule: z
     .object({
       id: z.string(),
       headline: z.string(),
-      /** So many devices have to agree, so far around at most. */
+      /** Number of stations that must trigger within `within_m` metres. */
       k: z.int(),
       within_m: z.number(),
     })
     .nullable(),
-  /** Devices with a vote that are heard. */
+  /** Number of eligible stations that are online. */
   online: z.int(),
   soon_s: z.number(),
   /** Whether `area_km2` and `cells` describe the caller's zones; otherwise, the surroundings of the devices. */
   in_zones: z.boolean(),
   area_km2: areaSchema,
-  /** Width and height of a cell, degrees. */
+  /** Cell width and height in degrees. */
   cell: cellSizeSchema,
-  /** Middle of each cell, and after how many seconds it is noticed there; null for never. */
+  /** Centre of each cell and its detection time in seconds; null if an event there is never detected. */
   cells: cellsSchema,
-  /** The same out to the edge of coverage. For a zone-limited caller, only the caller's zones. */
+  /** The grid extended to the edge of coverage. For a zone-limited caller, only the caller's zones. */
   coverage: coverageSchema,
   /** The caller's named places; null unless the rule detects earthquakes. */
   places: z.array(placeWarningSchema).nullable(),
-  /** Devices that are not heard, the one first that would help most; those that would change nothing are left out. */
+  /** Stations that are not online, ordered by the coverage that repairing them would add. Omits those that add none. */
   repairs: z.array(
     z.object({
       id: z.string(),
@@ -70,7 +70,7 @@ export const blindSpotsSchema = z.object({
       gain_km2: gainSchema,
     }),
   ),
-  /** Where one more device would help most. */
+  /** The location where one more station would add the most coverage. */
   new_device: z.object({ position: pointSchema, gain_km2: gainSchema }).nullable(),
 });
-export type BlindSpots = z.infer<typeof blindSpotsSchema>;
+export type CoverageReport = z.infer<typeof coverageReportSchema>;

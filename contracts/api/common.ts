@@ -1,0 +1,43 @@
+import { z } from 'zod';
+
+/** Schemas shared by all API resources. Field names are in snake case. */
+
+/** RFC 3339 timestamp with an offset. */
+export const timestampSchema = z.iso.datetime({ offset: true });
+
+/** GeoJSON point: longitude, then latitude. */
+export const pointSchema = z.object({
+  type: z.literal('Point'),
+  coordinates: z.tuple([z.number().min(-180).max(180), z.number().min(-90).max(90)]),
+});
+export type Point = z.infer<typeof pointSchema>;
+
+/** Reference to a resource by id and display name. */
+export const namedRefSchema = z.object({ id: z.string(), name: z.string() });
+export type NamedRef = z.infer<typeof namedRefSchema>;
+
+/** Pagination parameters of every list. `after` is the previous page's `next` cursor. */
+export const pageQuerySchema = z.object({
+  limit: z.coerce.number().int().min(1).max(2000).default(100),
+  after: z.string().max(500).optional(),
+});
+
+/** One page of a list; `next` is null on the last page. */
+export const pageOf = <T extends z.ZodType>(item: T) => z.object({ items: z.array(item), next: z.string().nullable() });
+export interface PageOf<T> {
+  readonly items: readonly T[];
+  readonly next: string | null;
+}
+
+/** A query parameter that may be repeated. */
+export const repeatedParam = <T extends z.ZodType>(item: T, maxItems: number) =>
+  z.union([z.array(item).max(maxItems), item.transform((one) => [one])]);
+
+/** A single line of user-entered text. */
+export const singleLineSchema = (maxLength: number) =>
+  z
+    .string()
+    .trim()
+    .min(1)
+    .max(maxLength)
+    .regex(/^\P{Cc}*$/u, 'one line, without control characters');
