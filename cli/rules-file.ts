@@ -1,4 +1,4 @@
-import { describeMistakes, parseNewRules, parseRules } from '../control/alerting/rules/parse-rules.ts';
+import { formatRuleErrors, parseNewRules, parseRules } from '../control/alerting/rules/parse-rules.ts';
 import type { Outcome } from '../control/outcome.ts';
 import type { Rule } from '../core/detection/rules/rule.ts';
 import { readJsonFile } from '../platform/files/read-json-file.ts';
@@ -18,7 +18,7 @@ export function readNewRules(file: string): readonly Rule[] {
 /** The same for rules that are tried, also stored ones: a rule that cannot work would look like one that finds nothing. */
 export function readTriedRules(file: string): readonly Rule[] {
   const rules = readRules(file);
-  for (const mistake of rules.flatMap(describeMistakes)) tellAside(`warning: ${mistake}`);
+  for (const mistake of rules.flatMap(formatRuleErrors)) tellAside(`warning: ${mistake}`);
   return rules;
 }
 

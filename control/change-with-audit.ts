@@ -3,13 +3,13 @@ import { accept } from '../core/result.ts';
 import { inTransaction } from '../platform/postgres/transaction.ts';
 import { checkRole, type Actor, type Role } from './actor.ts';
 import { appendAudit } from './security/audit/append-audit.ts';
-import type { AuditFact } from './security/audit/audit-entry.ts';
+import type { AuditEvent } from './security/audit/audit-entry.ts';
 import type { Outcome, OperationError } from './outcome.ts';
 
 export interface AuditedChange<T> {
   readonly result: T;
   /** Audit events for everything that changed; empty only if nothing did. */
-  readonly facts: readonly AuditFact[];
+  readonly facts: readonly AuditEvent[];
 }
 
 /**

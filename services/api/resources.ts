@@ -2,7 +2,7 @@ import { CoverageService } from '../../control/fleet/coverage/coverage-service.t
 import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import { healthOf } from '../../control/system/health/monitor.ts';
 import type { JobDesk } from '../../control/system/jobs/job-desk.ts';
-import { RulesInForce } from '../../control/alerting/rules/rules-in-force.ts';
+import { ActiveRuleCache } from '../../control/alerting/rules/active-rules.ts';
 import type { Stores } from '../../control/stores.ts';
 import { ZoneMembershipCache } from '../../control/fleet/zones/zone-membership.ts';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
@@ -37,7 +37,7 @@ export interface ResourceStores extends Stores {
 /** What is about devices and figures. */
 export function addResources(operations: Operations, given: ResourceStores, access: AlertAccess): void {
   const { database, redis, keyRing, jobs } = given;
-  const stores = { database, redis, contacts: new PresenceReader(redis), rules: new RulesInForce(database) };
+  const stores = { database, redis, contacts: new PresenceReader(redis), rules: new ActiveRuleCache(database) };
   addPlatformRoutes(operations, stores, access);
   addHealthRoutes(operations, healthOf(stores));
   addDemoRoutes(operations, stores);

@@ -6,7 +6,7 @@ import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import type { JobData } from '../../control/system/jobs/job-data.ts';
 import { JOB_OPTIONS, JobDesk } from '../../control/system/jobs/job-desk.ts';
 import { JobPapers } from '../../control/system/jobs/job-papers.ts';
-import { findSessionRights } from '../../control/identity/sessions/find-rights.ts';
+import { findSessionPermissions } from '../../control/identity/sessions/find-permissions.ts';
 import { PasswordHasher } from '../../platform/crypto/password-hashes.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { openSigningKeys } from '../../platform/crypto/signing-keys.ts';
@@ -190,7 +190,8 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
       keys &&
       ((forwardedFor) => signRequest(keys, 'api', 'broadcaster', { method: 'GET', path: ALERTS_PATH, forwardedFor })),
     explainDenial: (request) => explainDenial(request) ?? visitors.guard.explainRefusal(sourceOf({ raw: request })),
-    findRights: async ({ session }) => await rights.find(session, async () => await findSessionRights(stores, session)),
+    findRights: async ({ session }) =>
+      await rights.find(session, async () => await findSessionPermissions(stores, session)),
   });
   resources.defer('subscribers', () => relay.close());
   relay.listenTo(server.server);

@@ -7,7 +7,7 @@ import { jobDataSchema, type JobData } from '../../control/system/jobs/job-data.
 import type { JobPapers } from '../../control/system/jobs/job-papers.ts';
 import type { JobWork } from '../../control/system/jobs/job-work.ts';
 import type { Outcome } from '../../control/outcome.ts';
-import { findLaterRights } from '../../control/identity/sessions/find-rights.ts';
+import { findPermissionsByName } from '../../control/identity/sessions/find-permissions.ts';
 import type { Stores } from '../../control/stores.ts';
 import type { Job } from '../../platform/jobs/job-queues.ts';
 import type { Logger } from '../../platform/log/logger.ts';
@@ -74,7 +74,7 @@ export class JobWorker {
     const isDecided = (await papers.read('plan', id)) !== undefined;
     if (stopped && !isDecided) throw new UnrecoverableError('somebody has stopped it');
     if (input === undefined) throw new UnrecoverableError('it waited for over a day: ask for it again');
-    const actor = takeOutcome(await findLaterRights(stores, by));
+    const actor = takeOutcome(await findPermissionsByName(stores, by));
     const stop = new AbortController();
     const over = AbortSignal.timeout(timeLimitS * 1000);
     const signal = AbortSignal.any([stop.signal, over, this.#ending.signal]);

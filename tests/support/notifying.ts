@@ -8,7 +8,7 @@ import { newRouteSchema, routeSchema } from '../../contracts/operations/routes.t
 import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { addAccount } from '../../control/identity/accounts/add-account.ts';
-import type { KnownAccount } from '../../control/identity/accounts/stored-account.ts';
+import type { AccountRecord } from '../../control/identity/accounts/stored-account.ts';
 import { addChannel, type SavedChannel } from '../../control/notifications/channels/change-channels.ts';
 import { addRoute, changeRoute } from '../../control/notifications/routes/change-routes.ts';
 import { loadRoutes } from '../../control/notifications/routes/stored-route.ts';
@@ -99,7 +99,7 @@ export class Notifying implements AsyncDisposable {
     return `http://127.0.0.1:${port}`;
   }
 
-  async addPerson(handle: string, more: object = {}): Promise<KnownAccount> {
+  async addPerson(handle: string, more: object = {}): Promise<AccountRecord> {
     const account = newAccountSchema.parse({
       handle,
       email: `${handle}@example.org`,

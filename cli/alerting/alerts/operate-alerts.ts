@@ -3,7 +3,7 @@ import { alertNoteSchema } from '../../../contracts/operations/alerts.ts';
 import * as control from '../../../control/alerting/alerts/operate-alerts.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
-import { explainAlert as explain } from '../../../control/alerting/alerts/explain-alert.ts';
+import { setAlertCause as explain } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -33,7 +33,7 @@ export async function cancelAlert(alertId: string, options: ActionOptions): Prom
 }
 
 export async function releaseAlert(alertId: string, options: ActionOptions): Promise<void> {
-  const release: typeof control.cancelAlert = (stores, actor, id) => control.releaseAlert(stores, actor, id);
+  const release: typeof control.cancelAlert = (stores, actor, id) => control.unacknowledgeAlert(stores, actor, id);
   const alert = await act(release, alertId, options);
   tellDone(options, alert, `${options.by} removed the acknowledgement of ${alertId}`);
 }

@@ -2,7 +2,7 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
-import { describeNamedPlace, listNamedPlaces, noSuchPlace } from '../../../control/alerting/places/named-places.ts';
+import { describeNamedPlace, listNamedPlaces, placeNotFound } from '../../../control/alerting/places/named-places.ts';
 import { parsePosition, type PositionOptions } from '../../fleet/devices/position-option.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
@@ -25,7 +25,7 @@ export async function change(id: string, options: PlaceOptions): Promise<void> {
   const moved = parsePosition(options);
   const place = await applyChange(async (stores) => {
     const stored = (await listNamedPlaces(stores.database, localOperator())).find((each) => each.id === id);
-    if (stored === undefined) return noSuchPlace(id);
+    if (stored === undefined) return placeNotFound(id);
     const { lat = stored.position.lat, lon = stored.position.lon } = moved;
     const input = parseInput(placeInputSchema, { name: options.name ?? stored.name, lat, lon });
     return input.ok ? await changePlace(stores, localOperator(), id, input.value) : input;

@@ -1,4 +1,4 @@
-import { countRaised, deleteRule as remove } from '../../../control/alerting/rules/delete-rule.ts';
+import { countActiveAlertsOfRule, deleteRule as remove } from '../../../control/alerting/rules/delete-rule.ts';
 import { listRules } from '../../../control/alerting/rules/list-rules.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -20,7 +20,7 @@ export async function deleteRule(id: string, options: DeleteOptions): Promise<vo
     }
     if (redis === undefined)
       throw new CommandFailure('this needs Redis, where alerts are: set REDIS_URL beside DATABASE_URL');
-    const raised = await countRaised(redis, id);
+    const raised = await countActiveAlertsOfRule(redis, id);
     if (!options.yes) {
       const alerts = raised === 0 ? '' : ` (${counted(raised, 'alert')} active, and cancelled with it)`;
       await confirm(`delete the rule ${id}${alerts}?`, `${id} stays as it is`);

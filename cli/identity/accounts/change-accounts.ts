@@ -2,7 +2,7 @@ import { accountChangeSchema, newAccountSchema, type AccountChange } from '../..
 import { addAccount as add } from '../../../control/identity/accounts/add-account.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
-import { endSessionsOf } from '../../../control/security/traffic/end-sessions-of.ts';
+import { endAccountSessions } from '../../../control/security/traffic/end-sessions-of.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -65,7 +65,7 @@ export async function switchAccount(handle: string, disabled: boolean, options: 
 
 export async function signOut(handle: string, options: OutputOptions): Promise<void> {
   await withAccounts(async (stores) => {
-    const { length: ended } = takeOutcome(await endSessionsOf(stores, localOperator(), handle));
+    const { length: ended } = takeOutcome(await endAccountSessions(stores, localOperator(), handle));
     tellDone(options, { ended }, `${handle} is signed out: sessions ended: ${ended}`);
   });
 }

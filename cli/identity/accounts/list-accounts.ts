@@ -1,5 +1,5 @@
 import { listAccounts as list } from '../../../control/identity/accounts/find-accounts.ts';
-import type { KnownAccount } from '../../../control/identity/accounts/stored-account.ts';
+import type { AccountRecord } from '../../../control/identity/accounts/stored-account.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { tellResult, type OutputOptions } from '../../output/tell.ts';
@@ -10,7 +10,7 @@ const PAGE = 1000;
 
 export async function listAccounts(options: OutputOptions): Promise<void> {
   await withAccounts(async (stores) => {
-    const accounts: KnownAccount[] = [];
+    const accounts: AccountRecord[] = [];
     for (;;) {
       const after = accounts.at(-1)?.handle;
       const page = takeOutcome(await list(stores, localOperator(), { after, limit: PAGE }));

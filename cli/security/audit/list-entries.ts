@@ -1,5 +1,5 @@
-import { AUDIT_ACTIONS, type AuditedMembers } from '../../../control/security/audit/audit-entry.ts';
-import { listAudit, type ListedEntry } from '../../../control/security/audit/list-audit.ts';
+import { AUDIT_ACTIONS, type AuditedFields } from '../../../control/security/audit/audit-entry.ts';
+import { listAudit, type AuditLogEntry } from '../../../control/security/audit/list-audit.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
@@ -43,18 +43,18 @@ function parseCount(option: string, text: string, most: number): number {
   throw new UsageFailure(`${option} is from 1 to ${most}`);
 }
 
-function wayOf({ via, from }: ListedEntry): string {
+function wayOf({ via, from }: AuditLogEntry): string {
   return from === null ? via : `${via} ${from}`;
 }
 
-function describe({ before, after }: ListedEntry): string {
+function describe({ before, after }: AuditLogEntry): string {
   if (before === null || after === null) return textOf(after ?? before ?? {});
   return Object.keys(after)
     .map((name) => `${name}: ${JSON.stringify(before[name] ?? null)} → ${JSON.stringify(after[name])}`)
     .join(', ');
 }
 
-function textOf(members: AuditedMembers): string {
+function textOf(members: AuditedFields): string {
   const said = Object.entries(members).filter(([, value]) => value !== null);
   return said.map(([name, value]) => `${name}: ${JSON.stringify(value)}`).join(', ');
 }

@@ -1,5 +1,9 @@
 import * as control from '../../../control/security/blocks/block-network.ts';
-import { listBlocks, type ListedNetwork, type ListedSource } from '../../../control/security/blocks/list-blocks.ts';
+import {
+  listIngestBlocks,
+  type NetworkBlock,
+  type AutomaticBlock,
+} from '../../../control/security/blocks/list-blocks.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
@@ -40,11 +44,11 @@ export async function unblockNetwork(text: string, options: OutputOptions): Prom
 }
 
 export async function printBlocked(options: OutputOptions): Promise<void> {
-  const blocks = takeOutcome(await withKnownStores((stores) => listBlocks(stores, localOperator())));
+  const blocks = takeOutcome(await withKnownStores((stores) => listIngestBlocks(stores, localOperator())));
   tellResult(options, blocks, formatLines(blocks.networks, blocks.sources));
 }
 
-function formatLines(networks: readonly ListedNetwork[], sources: readonly ListedSource[]): readonly string[] {
+function formatLines(networks: readonly NetworkBlock[], sources: readonly AutomaticBlock[]): readonly string[] {
   const lines = [
     ...networks.map(({ network, reason, expires_at: expiresAt }) => {
       const until = expiresAt === null ? 'until it is unblocked' : `until ${expiresAt}`;

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import { mistakesOf } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
-import { lookAtRules } from '../../../control/alerting/rules/look-at-rules.ts';
+import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
 import { readTriggerSources } from '../../../control/alerting/rules/trigger-sources.ts';
-import { WHOLE_RULES } from '../../../control/alerting/rules/whole-rules.ts';
+import { RULES_WITH_EXTENSIONS } from '../../../control/alerting/rules/rule-extensions.ts';
 import { adviseOnEarthquakeRule } from '../../../core/detection/rules/earthquake-fields.ts';
 import { counted } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
@@ -13,7 +13,7 @@ import { ok, warning, type Finding } from './finding.ts';
 export async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly Finding[]> {
   const { rows } = await database.query<{ id: string; definition: object }>(
     `SELECT id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
-     FROM (SELECT DISTINCT ON (id) * FROM ${WHOLE_RULES} ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
+     FROM (SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS} ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
   );
   const rules: Rule[] = [];
   const findings: Finding[] = [];
@@ -26,8 +26,8 @@ export async function checkRules(database: Pool, redisUrl: string | undefined): 
     else rules.push(parsed.data);
   }
   const looks = await (redisUrl === undefined
-    ? lookAtRules(rules, { database }, null)
-    : withRedis(redisUrl, (redis) => lookAtRules(rules, { database, redis }, null)));
+    ? lintRules(rules, { database }, null)
+    : withRedis(redisUrl, (redis) => lintRules(rules, { database, redis }, null)));
   for (const rule of rules) {
     for (const { member, detail } of mistakesOf(rule)) doubt(rule.id, `${member}: ${detail}`);
     const { misfits = [], doubts = [] } = looks.get(rule.id) ?? {};

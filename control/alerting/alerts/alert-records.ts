@@ -3,7 +3,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 
-/** The alerts that are active or ended a short time ago, as far as the actor may see them, by `<rule>|<subject>`. */
+/** Loads the active and recently ended alerts that are visible to the actor, keyed by `<rule>|<subject>`. */
 export async function loadAlertRecords(
   redis: Redis,
   { zones }: Pick<Actor, 'zones'>,
@@ -17,6 +17,8 @@ export async function loadAlertRecords(
   return records;
 }
 
-export function activeAmong(records: ReadonlyMap<string, AlertRecord>): readonly (readonly [string, AlertRecord])[] {
+export function filterActiveRecords(
+  records: ReadonlyMap<string, AlertRecord>,
+): readonly (readonly [string, AlertRecord])[] {
   return [...records].filter(([, record]) => !hasAlertEnded(record));
 }

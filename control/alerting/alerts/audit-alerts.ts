@@ -10,12 +10,12 @@ interface StoredAction {
   readonly asked?: TransitionAuditContext;
 }
 
-/** Of an operator whose way nobody has told, as that of an earlier version. */
-const UNTOLD: TransitionAuditContext = { via: 'worker', from: null, role: 'operator' };
+/** Default for transitions written by earlier releases, which did not record the request's origin. */
+const UNKNOWN_ORIGIN: TransitionAuditContext = { via: 'worker', from: null, role: 'operator' };
 
-/** Writes down what operators did to alerts, as the last part of the transaction that stores it for the first time. */
+/** Audits operator actions on alerts. Call last in the transaction that first stores them. */
 export async function auditAlertActions(client: PoolClient, stored: readonly StoredAction[]): Promise<void> {
-  for (const { cursor, transition, asked = UNTOLD } of stored) {
+  for (const { cursor, transition, asked = UNKNOWN_ORIGIN } of stored) {
     const name = nameOf(transition.actor);
     if (name === undefined) continue;
     const { alert_id: id, version, decided_us: decidedUs, note = null, rule, subject } = transition;
@@ -33,7 +33,7 @@ function actionOf({ kind, acknowledged_by: by }: Transition): AuditAction {
   return by === undefined ? 'alert.release' : 'alert.acknowledge';
 }
 
-/** Undefined for detection. */
+/** Returns undefined if the transition came from detection. */
 function nameOf(actor: string): Actor['name'] | undefined {
   const [, token, handle] = /^operator:(?:(token:.+)|(.+))$/s.exec(actor) ?? [];
   if (token !== undefined) return `token:${token.slice('token:'.length)}`;

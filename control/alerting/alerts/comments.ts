@@ -6,41 +6,41 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { findStoredAlert, handleOf, msOf, noSuchAlert } from './stored-alert.ts';
-import { untilAlertsStored } from './until-stored.ts';
-import { toMoment } from './wire.ts';
+import { findStoredAlert, authorNameOf, unixMsSql, alertNotFound } from './stored-alert.ts';
+import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
+import { toTimestamp } from './wire.ts';
 
 interface StoredComment extends Omit<Comment, 'at'> {
   readonly at_ms: number;
 }
 
-const COMMENT = `id::text, author AS by, text, ${msOf('written_at')} AS at_ms`;
-const MOST_COMMENTS = 1000;
+const COMMENT = `id::text, author AS by, text, ${unixMsSql('written_at')} AS at_ms`;
+const MAX_COMMENTS = 1000;
 
-/** Oldest first. */
+/** Loads an alert's comments, oldest first. */
 export async function loadComments(database: Pool, alertId: string): Promise<Comment[]> {
   const { rows } = await database.query<StoredComment>(
     `SELECT * FROM (SELECT ${COMMENT}, id AS place FROM alert_comments WHERE alert_id = $1 ORDER BY id DESC LIMIT $2) newest
      ORDER BY place`,
-    [alertId, MOST_COMMENTS],
+    [alertId, MAX_COMMENTS],
   );
   return rows.map(describe);
 }
 
-/** What colleagues read of an alert, and subscribers do not. */
+/** Adds an internal comment, which subscribers do not receive. */
 export async function addComment(
   stores: Stores,
   actor: Actor,
   alertId: string,
   { text }: z.output<typeof addCommentSchema>,
 ): Promise<Outcome<Comment>> {
-  await untilAlertsStored(stores);
+  await waitForStoredAlerts(stores);
   const { database } = stores;
-  if ((await findStoredAlert(database, actor, alertId)) === undefined) return noSuchAlert(alertId);
+  if ((await findStoredAlert(database, actor, alertId)) === undefined) return alertNotFound(alertId);
   return await changeWithAudit(database, actor, 'operator', async (client) => {
     const { rows } = await client.query<StoredComment>(
       `INSERT INTO alert_comments (alert_id, author, text) VALUES ($1, $2, $3) RETURNING ${COMMENT}`,
-      [alertId, handleOf(actor), text],
+      [alertId, authorNameOf(actor), text],
     );
     const [added] = rows;
     if (added === undefined) throw new Error('a comment was not stored');
@@ -52,4 +52,4 @@ export async function addComment(
   });
 }
 
-const describe = ({ id, by, text, at_ms: atMs }: StoredComment): Comment => ({ id, by, at: toMoment(atMs), text });
+const describe = ({ id, by, text, at_ms: atMs }: StoredComment): Comment => ({ id, by, at: toTimestamp(atMs), text });

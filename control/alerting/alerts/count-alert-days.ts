@@ -5,35 +5,35 @@ import { openTimeZone } from '../../../core/time/local-steps.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { FITS, valuesOf, type AlertChoice } from './alert-choice.ts';
-import { untilAlertsStored } from './until-stored.ts';
+import { ALERT_FILTER_SQL, alertFilterParams, type AlertSearchFilter } from './alert-filter.ts';
+import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 
-/** More than anybody looks at in one picture. */
-const MOST_DAYS = 400;
+/** Enough for a chart of more than a year. */
+const MAX_DAYS = 400;
 
 interface DayRow {
   readonly day: string;
   readonly alerts: Partial<Record<Severity, number>>;
 }
 
-/** How many alerts there were on each day of a time zone, by severity. */
+/** Counts the matching alerts by severity and day in the given time zone. */
 export async function countAlertDays(
   stores: Stores,
   actor: Actor,
-  { time_zone: timeZone, ...choice }: AlertChoice & { readonly time_zone: string },
+  { time_zone: timeZone, ...filter }: AlertSearchFilter & { readonly time_zone: string },
 ): Promise<Outcome<AlertDays>> {
   if (openTimeZone(timeZone) === undefined) {
     const detail = 'is not the name of a time zone, such as Europe/Budapest';
     return rejectWith('schema-invalid', `time_zone ${detail}`, [{ pointer: '/time_zone', detail }]);
   }
-  await untilAlertsStored(stores);
+  await waitForStoredAlerts(stores);
   const { database } = stores;
   const { rows } = await database.query<DayRow>(
     `SELECT day, jsonb_object_agg(severity, alerts) AS alerts
      FROM (SELECT to_char(a.raised_at AT TIME ZONE $14, 'YYYY-MM-DD') AS day, a.severity, count(*) AS alerts
-           FROM alerts a WHERE ${FITS} GROUP BY 1, 2) counted
-     GROUP BY day ORDER BY day DESC LIMIT ${MOST_DAYS}`,
-    [...(await valuesOf(database, actor, choice)), timeZone],
+           FROM alerts a WHERE ${ALERT_FILTER_SQL} GROUP BY 1, 2) counted
+     GROUP BY day ORDER BY day DESC LIMIT ${MAX_DAYS}`,
+    [...(await alertFilterParams(database, actor, filter)), timeZone],
   );
   return accept({ items: rows });
 }

@@ -10,20 +10,20 @@ import type { Stores } from '../../stores.ts';
 import { loadComments } from './comments.ts';
 import { listNamedPlaces } from '../places/named-places.ts';
 import { describeAlert } from './describe-alert.ts';
-import { loadSeenDevices, type SeenDevices } from './seen-devices.ts';
-import { msOf, noSuchAlert, type StoredAlert } from './stored-alert.ts';
-import { untilAlertsStored } from './until-stored.ts';
+import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
+import { unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';
+import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
-import { toMoment } from './wire.ts';
-import { describeDelay, loadWitnesses } from './witnesses.ts';
+import { toTimestamp } from './wire.ts';
+import { describeDelay, loadStationEvidence } from './station-evidence.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
 
-/** All that is known of one alert. */
+/** Loads an alert with its transitions, station evidence and comments. */
 export async function findAlert(stores: Stores, actor: Actor, id: string): Promise<Outcome<AlertDetails>> {
-  await untilAlertsStored(stores);
+  await waitForStoredAlerts(stores);
   const { database } = stores;
   const alert = await findReadableAlert(database, actor, id);
-  if (alert === undefined) return noSuchAlert(id);
+  if (alert === undefined) return alertNotFound(id);
   const transitions = (await loadTransitions(database, alert)).map((each) => limitTransition(each, actor));
   if (alert.is_outside === true) {
     return accept({
@@ -33,11 +33,11 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
     });
   }
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
-  const seen = await loadSeenDevices(database, actor, [alert.subject, ...devices]);
+  const visible = await loadVisibleDevices(database, actor, [alert.subject, ...devices]);
   return accept({
-    ...describeAlert(alert, seen, await listNamedPlaces(database, actor)),
-    transitions: transitions.map((transition) => describeTransition(transition, seen)),
-    witnesses: await loadWitnesses(database, actor, alert),
+    ...describeAlert(alert, visible, await listNamedPlaces(database, actor)),
+    transitions: transitions.map((transition) => describeTransition(transition, visible)),
+    witnesses: await loadStationEvidence(database, actor, alert),
     comments: await loadComments(database, id),
     delay: await describeDelay(database, actor, alert),
     ...((await spansOtherZones(database, actor, alert)) && { spans_other_zones: true as const }),
@@ -51,31 +51,31 @@ interface StoredTransition extends Pick<AlertTransition, 'version' | 'kind' | 's
   readonly evidence: Evidence;
 }
 
-/** An alert that goes on for months is told again and again: its beginning, and the newest. */
-const MOST_TRANSITIONS = 500;
+/** A long-running alert has many updates; return only the first transition and the newest ones. */
+const MAX_TRANSITIONS = 500;
 
 async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<readonly StoredTransition[]> {
   const { rows } = await database.query<StoredTransition>(
     `SELECT t.version, t.kind, coalesce(t.severity, a.severity) AS severity, t.note, t.actor, t.evidence,
-       ${msOf('t.at')} AS at_ms, ${msOf('t.decided_at')} AS decided_ms,
+       ${unixMsSql('t.at')} AS at_ms, ${unixMsSql('t.decided_at')} AS decided_ms,
        t.kind = 'updated' AND t.actor LIKE 'operator:%' AND (t.severity IS NULL OR t.acknowledged_by IS NOT NULL) AS acknowledges
      FROM alert_transitions t JOIN alerts a ON a.id = t.alert_id
      WHERE t.alert_id = $1 AND (t.version = 1 OR t.version > a.version - $2) ORDER BY t.version`,
-    [id, MOST_TRANSITIONS],
+    [id, MAX_TRANSITIONS],
   );
   return rows;
 }
 
-function describeTransition(stored: StoredTransition, seen: SeenDevices): AlertTransition {
+function describeTransition(stored: StoredTransition, visible: VisibleDevices): AlertTransition {
   const { version, kind, severity, note, acknowledges, actor, evidence, at_ms: atMs, decided_ms: decidedMs } = stored;
   return {
     ...{ version, kind, severity, note, acknowledges },
-    at: toMoment(atMs),
-    decided_at: toMoment(decidedMs),
+    at: toTimestamp(atMs),
+    decided_at: toTimestamp(decidedMs),
     actor: actor.startsWith('operator:')
       ? { kind: 'operator', handle: actor.slice('operator:'.length) }
       : { kind: 'detection' },
-    evidence: { ...evidence, readings: evidence.readings.filter(({ device }) => seen.has(device)) },
+    evidence: { ...evidence, readings: evidence.readings.filter(({ device }) => visible.has(device)) },
   };
 }
 
@@ -83,7 +83,7 @@ function limitTransition(stored: StoredTransition, { zones }: Actor): StoredTran
   return zones === null ? stored : { ...stored, evidence: limitWarnedZones(stored.evidence, zones) };
 }
 
-/** Acknowledgements are left out, and a cancellation names nobody. */
+/** The public view omits acknowledgements and anonymises cancellations. */
 function describePublicTransition(stored: StoredTransition): readonly AlertTransition[] {
   const isByOperator = stored.actor.startsWith('operator:');
   if (isByOperator && stored.kind === 'updated') return [];

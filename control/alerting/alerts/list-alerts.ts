@@ -5,34 +5,34 @@ import type { Actor } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { FITS, valuesOf, type AlertChoice } from './alert-choice.ts';
+import { ALERT_FILTER_SQL, alertFilterParams, type AlertSearchFilter } from './alert-filter.ts';
 import { describeAlerts } from './describe-alert.ts';
 import { SELECT_ALERT, type StoredAlert } from './stored-alert.ts';
-import { untilAlertsStored } from './until-stored.ts';
-import { toReadable } from './warned-alert.ts';
+import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
+import { redactOutsideAlert } from './warned-alert.ts';
 
-/** When it began, Unix microseconds, and its id. */
-const placeSchema = z.tuple([z.string().regex(/^-?\d{1,18}$/), z.uuid()]);
+/** Pagination cursor: the alert's start time in Unix microseconds, and its id. */
+const cursorSchema = z.tuple([z.string().regex(/^-?\d{1,18}$/), z.uuid()]);
 
-/** The newest first. */
+/** Lists the matching alerts, newest first. */
 export async function listAlerts(
   stores: Stores,
   actor: Actor,
-  { limit, after, ...choice }: AlertChoice & PageQuery,
+  { limit, after, ...filter }: AlertSearchFilter & PageQuery,
 ): Promise<Outcome<{ items: Alert[]; next: string | null }>> {
-  const place = decodePageCursor(placeSchema, after);
-  if (!place.ok) return place;
-  await untilAlertsStored(stores);
+  const cursor = decodePageCursor(cursorSchema, after);
+  if (!cursor.ok) return cursor;
+  await waitForStoredAlerts(stores);
   const { database } = stores;
   const { rows } = await database.query<StoredAlert>(
     `${SELECT_ALERT}
-     WHERE ${FITS}
+     WHERE ${ALERT_FILTER_SQL}
        AND ($14::bigint IS NULL OR (a.raised_at, a.id) < (timestamptz 'epoch' + $14 * interval '1 microsecond', $15::uuid))
      ORDER BY a.raised_at DESC, a.id DESC LIMIT $16`,
-    [...(await valuesOf(database, actor, choice)), ...(place.value ?? [null, null]), limit + 1],
+    [...(await alertFilterParams(database, actor, filter)), ...(cursor.value ?? [null, null]), limit + 1],
   );
   const page = pageOfRows(rows, limit, {
-    map: toReadable,
+    map: redactOutsideAlert,
     sortKey: ({ began_us: beganUs, id }) => [beganUs, id],
   });
   return accept({ items: [...(await describeAlerts(database, actor, page.items))], next: page.next });

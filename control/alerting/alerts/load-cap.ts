@@ -7,8 +7,8 @@ import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { writeAlertCap, type CapSender } from './alert-cap.ts';
-import { noSuchAlert, type StoredAlert } from './stored-alert.ts';
-import { untilAlertsStored } from './until-stored.ts';
+import { alertNotFound, type StoredAlert } from './stored-alert.ts';
+import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
 
 interface StoredTransition {
@@ -21,19 +21,24 @@ interface StoredTransition {
   readonly evidence: Evidence;
 }
 
-/** A message refers to those before it: of a long life to the first and the last ones. */
-const MOST_EARLIER = 20;
+/** A CAP message references its predecessors: the first one and at most this many recent ones. */
+const MAX_REFERENCES = 20;
 
-/** The CAP message of what was last told of an alert, for as long as the alert is kept. */
-export async function loadCap(stores: Stores, actor: Actor, id: string, sender: CapSender): Promise<Outcome<string>> {
-  await untilAlertsStored(stores);
+/** Builds the CAP message for the latest transition of a stored alert. */
+export async function loadAlertCap(
+  stores: Stores,
+  actor: Actor,
+  id: string,
+  sender: CapSender,
+): Promise<Outcome<string>> {
+  await waitForStoredAlerts(stores);
   const { database } = stores;
   const alert = await findReadableAlert(database, actor, id);
-  if (alert === undefined) return noSuchAlert(id);
+  if (alert === undefined) return alertNotFound(id);
   if (alert.past === true) return rejectWith('not-found', `${id} is a past alert, which has no CAP message`);
   const transitions = await loadTransitions(database, alert);
   const last = transitions.at(-1);
-  if (last === undefined) return noSuchAlert(id);
+  if (last === undefined) return alertNotFound(id);
   const { rule_id: rule, rule_kind: kind, subject, status, headline, lat, lon, zones } = alert;
   const transition = {
     ...last,
@@ -43,7 +48,7 @@ export async function loadCap(stores: Stores, actor: Actor, id: string, sender: 
     position: lat === null || lon === null ? null : { lat, lon },
     zones: zones.map((zone) => zone.id),
   };
-  // Of an alert that another version of the platform has raised nobody may be able to read the rule.
+  // The rule may not parse if another release raised the alert.
   const known = ruleSchema.safeParse(alert.rule).data;
   return accept(writeAlertCap({ transition, earlier: transitions.slice(0, -1) }, known, sender));
 }
@@ -54,7 +59,7 @@ async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<rea
        extract(epoch FROM t.at)::float8 * 1000000 AS at_us, extract(epoch FROM t.decided_at)::float8 * 1000000 AS decided_us
      FROM alert_transitions t JOIN alerts a ON a.id = t.alert_id
      WHERE t.alert_id = $1 AND (t.version = 1 OR t.version > a.version - $2) ORDER BY t.version`,
-    [id, MOST_EARLIER],
+    [id, MAX_REFERENCES],
   );
   return rows;
 }

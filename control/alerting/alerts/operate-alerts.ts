@@ -6,69 +6,79 @@ import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log
 import { checkRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { activeAmong, loadAlertRecords } from './alert-records.ts';
-import { findStoredAlert, handleOf, noSuchAlert } from './stored-alert.ts';
-import { untilAlertsStored } from './until-stored.ts';
+import { filterActiveRecords, loadAlertRecords } from './alert-records.ts';
+import { findStoredAlert, authorNameOf, alertNotFound } from './stored-alert.ts';
+import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 import { coversZones } from '../../zone-scope.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
 
-/** With a database an actor may do something to each alert that it sees; without one, to those whose newest transition is in its zones. */
+/**
+ * With a database, an actor can act on any visible alert; without one, only on alerts whose latest transition is in the
+ * actor's zones.
+ */
 type AlertStores = Pick<Stores, 'redis'> & Partial<Stores>;
 
-/** The newest transition of each alert that is active, the newest first. */
+/** Returns the latest transition of each active alert, newest first. */
 export async function listActiveAlerts({ redis }: AlertStores, actor: Actor): Promise<readonly Transition[]> {
-  const active = activeAmong(await loadAlertRecords(redis, actor)).map(([, { transition }]) => transition);
+  const active = filterActiveRecords(await loadAlertRecords(redis, actor)).map(([, { transition }]) => transition);
   return active.sort((one, other) => other.decided_us - one.decided_us);
 }
 
 /**
- * Tells subscribers that the actor looks after an alert, to its end or until a time (RFC 3339). The worker writes it into the audit
- * when it stores it.
+ * Acknowledges an alert until it ends or until the given time (RFC 3339). The worker writes the audit entry when it
+ * stores the transition.
  */
 export async function acknowledgeAlert(
   stores: AlertStores,
   actor: Actor,
   alertId: string,
   { note, until }: AlertNote & { readonly until?: string | undefined },
-  seen?: number,
+  expectedVersion?: number,
 ): Promise<Outcome<Transition>> {
-  if (until === undefined) return await act(stores, actor, alertId, { kind: 'updated', note }, seen);
+  if (until === undefined)
+    return await applyOperatorAction(stores, actor, alertId, { kind: 'updated', note }, expectedVersion);
   const untilMs = Date.parse(until);
   if (untilMs <= Date.now()) {
-    const detail = 'lies in the past: choose a later time';
+    const detail = 'is in the past: choose a later time';
     return rejectWith('schema-invalid', `until ${detail}`, [{ pointer: '/until', detail }]);
   }
-  return await act(stores, actor, alertId, { kind: 'updated', note, until: untilMs * 1000 }, seen);
+  return await applyOperatorAction(
+    stores,
+    actor,
+    alertId,
+    { kind: 'updated', note, until: untilMs * 1000 },
+    expectedVersion,
+  );
 }
 
-/** Tells subscribers that the actor looks after an alert no more. */
-export async function releaseAlert(
+/** Withdraws the actor's acknowledgement of an alert. */
+export async function unacknowledgeAlert(
   stores: AlertStores,
   actor: Actor,
   alertId: string,
-  seen?: number,
+  expectedVersion?: number,
 ): Promise<Outcome<Transition>> {
-  return await act(stores, actor, alertId, { kind: 'updated', until: 'released' }, seen);
+  return await applyOperatorAction(stores, actor, alertId, { kind: 'updated', until: 'released' }, expectedVersion);
 }
 
-/** Takes an alert back; it is raised again once what it is about has ended and come back. */
+/** Cancels an alert. It is raised again only after its condition has cleared and recurred. */
 export async function cancelAlert(
   stores: AlertStores,
   actor: Actor,
   alertId: string,
   { note }: AlertNote,
-  seen?: number,
+  expectedVersion?: number,
 ): Promise<Outcome<Transition>> {
-  return await act(stores, actor, alertId, { kind: 'cancelled', note }, seen);
+  return await applyOperatorAction(stores, actor, alertId, { kind: 'cancelled', note }, expectedVersion);
 }
 
-/** @param seen the version of the alert that the actor has seen; undefined: whatever it is */
-async function act(
+/** @param expectedVersion the action is rejected if the alert's version differs; undefined skips the check */
+async function applyOperatorAction(
   stores: AlertStores,
   actor: Actor,
   alertId: string,
   action: Pick<OperatorAction, 'kind' | 'note' | 'until'>,
-  seen: number | undefined,
+  expectedVersion: number | undefined,
 ): Promise<Outcome<Transition>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
@@ -82,11 +92,14 @@ async function act(
     );
   }
   const { version } = record.transition;
-  if (seen !== undefined && seen !== version) {
-    return rejectWith('version-mismatch', `${alertId} has changed: version ${seen} was seen, and it is ${version}`);
+  if (expectedVersion !== undefined && expectedVersion !== version) {
+    return rejectWith(
+      'version-mismatch',
+      `${alertId} has changed: version ${expectedVersion} was seen, and it is ${version}`,
+    );
   }
   const { via, from, role } = actor;
-  const name = handleOf(actor);
+  const name = authorNameOf(actor);
   if (action.until === 'released' && !hasAlertEnded(record)) {
     const { acknowledged_by: by } = record.transition;
     if (by === undefined) return accept(record.transition);
@@ -94,7 +107,7 @@ async function act(
   }
   const asked = { via, from, role };
   const transition = await new AlertLog(stores.redis).appendByOperator({ ...action, field, alertId, name, asked });
-  return transition === undefined ? isOverAlready(alertId) : accept(transition);
+  return transition === undefined ? alertAlreadyEnded(alertId) : accept(transition);
 }
 
 /** A cancellation tells every recipient that the alarm was false. */
@@ -105,7 +118,7 @@ async function mayCancel({ database }: AlertStores, actor: Actor, transition: Tr
   return alert !== undefined && !(await spansOtherZones(database, actor, alert));
 }
 
-const isOverAlready = (alertId: string) => rejectWith('alert-over', `${alertId} has already ended`);
+const alertAlreadyEnded = (alertId: string) => rejectWith('alert-over', `${alertId} has already ended`);
 
 async function findRecord(
   { redis, database }: AlertStores,
@@ -113,12 +126,12 @@ async function findRecord(
   alertId: string,
 ): Promise<Outcome<readonly [field: string, record: AlertRecord]>> {
   if (database !== undefined) {
-    await untilAlertsStored({ redis, database });
+    await waitForStoredAlerts({ redis, database });
     const alert = await findStoredAlert(database, actor, alertId);
-    if (alert === undefined) return noSuchAlert(alertId);
-    if (alert.state !== 'active') return isOverAlready(alertId);
+    if (alert === undefined) return alertNotFound(alertId);
+    if (alert.state !== 'active') return alertAlreadyEnded(alertId);
   }
   const records = await loadAlertRecords(redis, database === undefined ? actor : { zones: null });
   const found = [...records].find(([, { transition }]) => transition.alert_id === alertId);
-  return found === undefined ? noSuchAlert(alertId) : accept(found);
+  return found === undefined ? alertNotFound(alertId) : accept(found);
 }

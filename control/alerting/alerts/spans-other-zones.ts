@@ -3,8 +3,8 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { StoredAlert } from './stored-alert.ts';
 
 /**
- * Whether a quorum alert has votes, or its origin, in a zone that the actor does not hold. Zones may overlap (a town in a region), so
- * positions decide, not zone ids.
+ * Whether a quorum alert has a triggered station or its epicentre outside the actor's zones. Zones may overlap (a town
+ * in a region), so positions decide, not zone ids.
  */
 export async function spansOtherZones(database: Pool, { zones }: Actor, alert: StoredAlert): Promise<boolean> {
   if (zones === null || alert.rule_kind !== 'quorum') return false;

@@ -4,14 +4,14 @@ import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type OperationError } from '../../outcome.ts';
-import { RULE_OF_ALERT } from '../rules/whole-rules.ts';
+import { RULE_OF_ALERT } from '../rules/rule-extensions.ts';
 
-/** Times are Unix milliseconds. */
+/** An alert row from PostgreSQL. Times are Unix milliseconds. */
 export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 'severity' | 'status' | 'headline'> {
   readonly past?: boolean | undefined;
   readonly rule_id: string;
   readonly rule_kind: string;
-  /** As it was when the alert was raised, perhaps by another version of the platform; null when nobody knows any more. */
+  /** The rule definition when the alert was raised, possibly from another release; null if it is no longer known. */
   readonly rule: unknown;
   readonly subject: string;
   readonly lat: number | null;
@@ -22,7 +22,7 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly is_outside?: boolean;
   readonly zones: readonly NamedRef[];
   readonly began_ms: number;
-  /** The same in microseconds, for the order of lists. */
+  /** Start time in microseconds, used as the pagination key. */
   readonly began_us: string;
   readonly raised_ms: number;
   readonly updated_ms: number;
@@ -33,33 +33,39 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly cause: string | null;
   readonly cause_by: string | null;
   readonly cause_ms: number | null;
-  /** Whether the readings around it are copied: not yet, those before it, or all; null for what was stored before anybody copied any. */
+  /**
+   * Progress of saving the waveforms: `due` (none yet), `begun` (pre-event part) or `kept` (complete). Null for alerts
+   * that predate this feature.
+   */
   readonly copied: 'due' | 'begun' | 'kept' | null;
   readonly delay: { readonly devices: readonly string[]; readonly s: number } | null;
-  /** Of the newest transition that has readings. */
+  /** Evidence of the latest transition that has readings. */
   readonly evidence: Evidence;
-  /** Of a resolved threshold alert: the evidence of its first transition with the worst severity. */
+  /** For a resolved threshold alert, the evidence of its first transition with the worst severity. */
   readonly peak_evidence?: Evidence | null;
 }
 
-/** SQL of a time as Unix milliseconds. */
-export const msOf = (column: string): string => `extract(epoch FROM ${column})::float8 * 1000`;
+/** SQL expression that converts a timestamp to Unix milliseconds. */
+export const unixMsSql = (column: string): string => `extract(epoch FROM ${column})::float8 * 1000`;
 
-/** SQL of the zones of an alert; those that were stored without are where they are. */
+/** SQL expression for an alert's zones, derived from its position if none were stored. */
 const ZONES = `coalesce(a.zones, ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, a.position::geometry)))`;
 
-/** SQL that holds for alerts that are in a zone. */
-export const isInZone = (parameter: string): string => `${parameter} = ANY(${ZONES})`;
+/** SQL condition: the alert `a` is in the given zone. */
+export const alertInZoneSql = (parameter: string): string => `${parameter} = ANY(${ZONES})`;
 
-/** SQL that holds for alerts that an actor may see. @param parameter with the actor's zones, such as `$1` */
-export const isAlertSeenBy = (parameter: string): string =>
+/**
+ * SQL condition: the alert `a` is visible to the actor.
+ * @param parameter placeholder of the actor's zones, such as `$1`
+ */
+export const alertVisibleSql = (parameter: string): string =>
   `(${parameter}::text[] IS NULL OR ${ZONES} && ${parameter}::text[])`;
 
-/** SQL that holds while somebody looks after an alert. */
+/** SQL condition: the alert `a` has an acknowledgement that has not expired. */
 export const IS_ACKNOWLEDGED = `(a.acknowledged_by IS NOT NULL
   AND (a.state <> 'active' OR a.acknowledged_until IS NULL OR a.acknowledged_until > now()))`;
 
-/** A quorum without an estimated origin has the position of its first voter. */
+/** A quorum alert without an estimated epicentre has the position of its first triggered station. */
 const IS_COARSE = `((a.rule_kind = 'quorum' AND first.evidence->'origin' IS NULL AND NOT ${deviceVisibleSql('$1', 'a')}) IS TRUE)`;
 
 const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
@@ -68,20 +74,20 @@ const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
 /** Earlier releases store a quorum's origin time as its end. */
 const ENDED_AT = `CASE WHEN a.ended_at IS NOT NULL AND coalesce(a.rule_kind, r.kind) = 'quorum' THEN a.updated_at ELSE a.ended_at END`;
 
-/** $1 are the zones of the actor, who hears of no others. */
+/** Selects `StoredAlert` rows. $1 is the actor's zones; other zones are omitted. */
 export const SELECT_ALERT = `
   SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject, a.past,
     coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, ${RULE_OF_ALERT} AS rule,
     ${coordinate('ST_Y')} AS lat, ${coordinate('ST_X')} AS lon, ${IS_COARSE} AS is_coarse,
-    NOT ${isAlertSeenBy('$1')} AS is_outside,
+    NOT ${alertVisibleSql('$1')} AS is_outside,
     (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name) ORDER BY z.id), '[]') FROM zones z
      WHERE z.id = ANY(${ZONES}) AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones,
-    ${msOf('a.raised_at')} AS began_ms, (extract(epoch FROM a.raised_at) * 1000000)::bigint::text AS began_us,
-    ${msOf('coalesce(first.decided_at, a.raised_at)')} AS raised_ms,
-    ${msOf('a.updated_at')} AS updated_ms, ${msOf(ENDED_AT)} AS ended_ms,
+    ${unixMsSql('a.raised_at')} AS began_ms, (extract(epoch FROM a.raised_at) * 1000000)::bigint::text AS began_us,
+    ${unixMsSql('coalesce(first.decided_at, a.raised_at)')} AS raised_ms,
+    ${unixMsSql('a.updated_at')} AS updated_ms, ${unixMsSql(ENDED_AT)} AS ended_ms,
     CASE WHEN ${IS_ACKNOWLEDGED} THEN a.acknowledged_by END AS acknowledged_by,
-    ${msOf('a.acknowledged_at')} AS acknowledged_ms, ${msOf('a.acknowledged_until')} AS until_ms,
-    a.cause, a.cause_by, ${msOf('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,
+    ${unixMsSql('a.acknowledged_at')} AS acknowledged_ms, ${unixMsSql('a.acknowledged_until')} AS until_ms,
+    a.cause, a.cause_by, ${unixMsSql('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,
     CASE WHEN a.state = 'cleared' AND coalesce(a.rule_kind, r.kind) = 'threshold' THEN (
       SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.kind IN ('raised', 'updated')
       ORDER BY array_position('{Extreme,Severe,Moderate,Minor,Unknown}'::text[], t.severity::text), t.version LIMIT 1)
@@ -95,20 +101,23 @@ export const SELECT_ALERT = `
 
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
-/** Undefined for what is none, or none that the actor may see. @param isVisible SQL; `$1` are the actor's zones */
+/**
+ * Returns undefined if the alert is missing or hidden from the actor.
+ * @param isVisible SQL condition; `$1` is the actor's zones
+ */
 export async function findStoredAlert(
   database: Pool,
   { zones }: Pick<Actor, 'zones'>,
   id: string,
-  isVisible = isAlertSeenBy('$1'),
+  isVisible = alertVisibleSql('$1'),
 ): Promise<StoredAlert | undefined> {
   if (!UUID.test(id)) return undefined;
   const { rows } = await database.query<StoredAlert>(`${SELECT_ALERT} WHERE a.id = $2 AND ${isVisible}`, [zones, id]);
   return rows[0];
 }
 
-export const noSuchAlert = (id: string): { readonly ok: false; readonly error: OperationError } =>
+export const alertNotFound = (id: string): { readonly ok: false; readonly error: OperationError } =>
   rejectWith('not-found', `no alert has the id ${id}`);
 
-/** As subscribers and colleagues know the actor. */
-export const handleOf = ({ name }: Pick<Actor, 'name'>): string => name.replace(/^operator:/, '');
+/** The actor's name as stored on alerts and comments: a username, or `token:<id>`. */
+export const authorNameOf = ({ name }: Pick<Actor, 'name'>): string => name.replace(/^operator:/, '');

@@ -2,23 +2,23 @@
 import type { Pool } from 'pg';
 import { toPublicEvidence, toPublicPosition } from '../../../core/alerts/public-view.ts';
 import type { Actor } from '../../actor.ts';
-import { findStoredAlert, isAlertSeenBy, type StoredAlert } from './stored-alert.ts';
+import { findStoredAlert, alertVisibleSql, type StoredAlert } from './stored-alert.ts';
 
-/** SQL that holds for alerts `a` that are not in the actor's zones, `$1`, but warn one of them. */
-export const IS_WARNED_ONLY = `(a.rule_kind = 'quorum' AND NOT ${isAlertSeenBy('$1')} AND EXISTS (
+/** SQL condition: the alert `a` is outside the actor's zones (`$1`) but warns one of them. */
+export const IS_WARNED_ONLY = `(a.rule_kind = 'quorum' AND NOT ${alertVisibleSql('$1')} AND EXISTS (
   SELECT FROM jsonb_array_elements((
     SELECT t.evidence->'shaking'->'warned_zones' FROM alert_transitions t
     WHERE t.alert_id = a.id AND t.evidence->'shaking'->'warned_zones' IS NOT NULL ORDER BY t.version DESC LIMIT 1)) warned
   WHERE warned->>'zone' = ANY($1)))`;
 
-/** An alert in the actor's zones, or else the public view of an earthquake that warns them. */
+/** Finds an alert in the actor's zones, or else the public view of an earthquake that warns those zones. */
 export async function findReadableAlert(database: Pool, actor: Actor, id: string): Promise<StoredAlert | undefined> {
-  const alert = await findStoredAlert(database, actor, id, `(${isAlertSeenBy('$1')} OR ${IS_WARNED_ONLY})`);
-  return alert && toReadable(alert);
+  const alert = await findStoredAlert(database, actor, id, `(${alertVisibleSql('$1')} OR ${IS_WARNED_ONLY})`);
+  return alert && redactOutsideAlert(alert);
 }
 
-/** Reduces an alert outside the actor's zones to an allow-list: never spread it. */
-export function toReadable(alert: StoredAlert): StoredAlert {
+/** Reduces an alert outside the actor's zones to an allow-list of fields. Never spread the original into the result. */
+export function redactOutsideAlert(alert: StoredAlert): StoredAlert {
   if (alert.is_outside !== true) return alert;
   const { id, version, state, severity, status, headline, rule_id, rule_kind, rule, lat, lon, evidence } = alert;
   const { began_ms, began_us, raised_ms, updated_ms, ended_ms } = alert;

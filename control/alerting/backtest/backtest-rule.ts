@@ -6,8 +6,8 @@ import { accept } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { JobWork } from '../../system/jobs/job-work.ts';
 import type { Outcome } from '../../outcome.ts';
-import { loadRulesInForce } from '../rules/rules-in-force.ts';
-import { findSeenRule } from '../rules/seen-rules.ts';
+import { loadActiveRules } from '../rules/active-rules.ts';
+import { findVisibleRule } from '../rules/visible-rules.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { loadCauses } from './load-causes.ts';
 import { loadPeaks } from './load-peaks.ts';
@@ -40,8 +40,8 @@ export async function backtestRule(
 ): Promise<Outcome<BacktestResult> | undefined> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const all = await loadRulesInForce(stores.database);
-  const isVisible = (await findSeenRule(stores, actor, rule.id)).ok;
+  const all = await loadActiveRules(stores.database);
+  const isVisible = (await findVisibleRule(stores, actor, rule.id)).ok;
   const activeRule = isVisible ? all.find(({ id }) => id === rule.id) : undefined;
   const changed = withRelatedRules(rule, all);
   const before = activeRule === undefined ? undefined : withRelatedRules(activeRule, all);

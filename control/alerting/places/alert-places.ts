@@ -7,10 +7,10 @@ import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { radiusOfClassM, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import { findNearestTown, findTownsAround } from './gazetteer.ts';
 
-/** Within this distance a named place titles an earthquake, even if a town is closer. */
+/** Within this distance an earthquake is titled after a named place, even if a town is closer. */
 const NAMED_TITLE_M = 30_000;
 
-/** `choosePlaces` with the towns of the gazetteer: the one nearest to the earthquake, then the largest. */
+/** Runs `choosePlaces` with the gazetteer's towns: the one nearest to the earthquake, then the largest. */
 export function findWarnedPlaces(
   evidence: ShakingEvidence,
   places: { readonly own?: Place | undefined; readonly named: readonly Place[] },

@@ -5,12 +5,12 @@ import { makeZoneId } from '../../../core/geo/zone-name.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
 import { accept, reject } from '../../../core/result.ts';
 import { checkGlobalAccess, type Actor } from '../../actor.ts';
-import { compareMembers } from '../../security/audit/audit-entry.ts';
+import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { describeNamedPlace, listNamedPlaces, noSuchPlace } from './named-places.ts';
+import { describeNamedPlace, listNamedPlaces, placeNotFound } from './named-places.ts';
 
 /** Leaves room for a numeric suffix within the 64 characters of an id. */
 const MAX_SLUG_LENGTH = 58;
@@ -37,7 +37,7 @@ export async function addPlace(
   });
 }
 
-/** Renames or moves a place. Its id and its rank stay. */
+/** Renames or moves a place, keeping its id and rank. */
 export async function changePlace(
   stores: DatabaseStore,
   actor: Actor,
@@ -46,13 +46,13 @@ export async function changePlace(
 ): Promise<Outcome<RegistryWrite<Place>>> {
   return await changePlaces(stores, actor, async (client, places, version) => {
     const place = places.find((each) => each.id === id);
-    if (place === undefined) return noSuchPlace(id);
+    if (place === undefined) return placeNotFound(id);
     if (places.some((other) => other !== place && isSameName(other.name, input.name))) return nameTaken(input.name);
     await client.query(
       'UPDATE places SET name = $2, position = ST_Point($3, $4, 4326), registry_version = $5 WHERE id = $1',
       [id, input.name, input.lon, input.lat, version],
     );
-    const changed = compareMembers(toInput(place), input);
+    const changed = diffFields(toInput(place), input);
     return accept({
       result: describeNamedPlace({ id, name: input.name, position: input }),
       facts: changed === undefined ? [] : [{ action: 'place.change', subject: `place:${id}`, ...changed }],
@@ -67,7 +67,7 @@ export async function deletePlace(
 ): Promise<Outcome<RegistryWrite<Place>>> {
   return await changePlaces(stores, actor, async (client, places) => {
     const place = places.find((each) => each.id === id);
-    if (place === undefined) return noSuchPlace(id);
+    if (place === undefined) return placeNotFound(id);
     await client.query('DELETE FROM places WHERE id = $1', [id]);
     return accept({
       result: describeNamedPlace(place),

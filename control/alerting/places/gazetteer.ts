@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { SpatialIndex } from '../../../core/geo/spatial-index.ts';
 
-/** A town of the gazetteer that ships: those of GeoNames (CC BY 4.0) with 15,000 people or a region to govern. */
+/** A town from the bundled GeoNames extract (CC BY 4.0): population of 15,000 or more, or a regional capital. */
 export interface Town {
   readonly id: string;
   readonly name: string;
@@ -10,15 +10,15 @@ export interface Town {
   readonly people: number;
 }
 
-/** At sea nobody knows a place by a town that is farther. */
-const NEAR_M = 200_000;
+/** A town farther away than this is no useful reference for an offshore position. */
+const MAX_DISTANCE_M = 200_000;
 const CELL_M = 50_000;
-/** Most wanted are those next to it: farther ones are looked for when there is none. */
-const RADII_M = [25_000, 75_000, NEAR_M];
+/** Search radii, widened only if the smaller one finds no town. */
+const RADII_M = [25_000, 75_000, MAX_DISTANCE_M];
 
 let index: SpatialIndex<Town> | undefined;
 
-/** Read when somebody first asks: 25,000 lines take 30 ms. */
+/** Loads the gazetteer on first use; its 25,000 lines take about 30 ms. */
 function openIndex(): SpatialIndex<Town> {
   if (index !== undefined) return index;
   const lines = readFileSync(new URL('gazetteer.tsv', import.meta.url), 'utf8')
@@ -33,7 +33,7 @@ function openIndex(): SpatialIndex<Town> {
   return index;
 }
 
-/** The town next to a position, such as that where an earthquake began; undefined at sea, far from all. */
+/** Returns the town nearest to a position, or undefined if there is none within 200 km. */
 export function findNearestTown(position: Position): Town | undefined {
   for (const radiusM of RADII_M) {
     let nearest: Town | undefined;
@@ -47,7 +47,7 @@ export function findNearestTown(position: Position): Town | undefined {
   return undefined;
 }
 
-/** Towns within a radius of any of the positions, those with the most people first. */
+/** Returns the towns within a radius of any of the positions, largest first. */
 export function findTownsAround(positions: Iterable<Position>, radiusM: number): readonly Town[] {
   const towns = new Set<Town>();
   for (const position of positions) for (const town of openIndex().within(position, radiusM)) towns.add(town);

@@ -12,28 +12,28 @@ import type { DatabaseStore } from '../../stores.ts';
 import { findTownsAround, type Town } from './gazetteer.ts';
 import { describeNamedPlace, listNamedPlaces } from './named-places.ts';
 
-/** So far away an earthquake that devices notice is still felt. */
-const AROUND_M = 150_000;
-/** Devices that stand closer are one for this. */
+/** Distance from the devices within which a detected earthquake can still be felt. */
+const SEARCH_RADIUS_M = 150_000;
+/** Device positions are snapped to a grid of this size before searching for towns. */
 const CELL_DEGREES = 0.25;
-const MOST_CELLS = 2000;
-const GOOD_FOR_MS = 60_000;
+const MAX_CELLS = 2000;
+const CACHE_TTL_MS = 60_000;
 
-/** The named places that the actor may see, then the towns around the actor's devices by population. */
-export class Places {
-  readonly #recent = new TtlCache<readonly Town[]>(GOOD_FOR_MS);
+/** Lists the named places visible to the actor, then the towns around the actor's devices by population. */
+export class PlaceDirectory {
+  readonly #cache = new TtlCache<readonly Town[]>(CACHE_TTL_MS);
 
   async list({ database }: DatabaseStore, actor: Actor, { limit, after }: PageQuery): Promise<Outcome<PageOf<Place>>> {
-    const place = decodePageCursor(z.tuple([z.string()]), after);
-    if (!place.ok) return place;
-    const towns = await this.#recent.get(JSON.stringify(actor.zones), async () => {
+    const cursor = decodePageCursor(z.tuple([z.string()]), after);
+    if (!cursor.ok) return cursor;
+    const towns = await this.#cache.get(JSON.stringify(actor.zones), async () => {
       const { rows } = await database.query<Position>(
         `SELECT DISTINCT round(ST_Y(d.position::geometry) / ${CELL_DEGREES}) * ${CELL_DEGREES} AS lat,
            round(ST_X(d.position::geometry) / ${CELL_DEGREES}) * ${CELL_DEGREES} AS lon
-         FROM devices d WHERE d.retired_at IS NULL AND d.position IS NOT NULL AND ${deviceVisibleSql('$1')} LIMIT ${MOST_CELLS}`,
+         FROM devices d WHERE d.retired_at IS NULL AND d.position IS NOT NULL AND ${deviceVisibleSql('$1')} LIMIT ${MAX_CELLS}`,
         [actor.zones],
       );
-      return findTownsAround(rows, AROUND_M);
+      return findTownsAround(rows, SEARCH_RADIUS_M);
     });
     const named = await listNamedPlaces(database, actor);
     const places = [
@@ -42,7 +42,7 @@ export class Places {
         .filter((town) => !named.some(({ name }) => name === town.name))
         .map(({ id, name, position }): Place => ({ id, name, position: toPoint(position) })),
     ];
-    const begin = place.value === undefined ? 0 : places.findIndex(({ id }) => id === place.value?.[0]) + 1;
+    const begin = cursor.value === undefined ? 0 : places.findIndex(({ id }) => id === cursor.value?.[0]) + 1;
     const items = places.slice(begin, begin + limit);
     const last = items.at(-1);
     return accept({

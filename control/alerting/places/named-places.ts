@@ -18,7 +18,7 @@ export async function listNamedPlaces(
   return visiblePlaces((await database.query<NamedPlace>(SELECT_NAMED_PLACES)).rows, zones);
 }
 
-export const noSuchPlace = (id: string) => rejectWith('not-found', `no named place has the id ${id}`);
+export const placeNotFound = (id: string) => rejectWith('not-found', `no named place has the id ${id}`);
 
 export function describeNamedPlace({ id, name, position }: Omit<NamedPlace, 'zones'>): Place {
   return { id, name, position: toPoint(position), named: true };

@@ -6,9 +6,9 @@ import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { warnAboutRules } from '../../system/health/save-warnings.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { checkScope } from './check-scope.ts';
-import { lookAtRules } from './look-at-rules.ts';
-import { writeRules, type SeenVersions } from './write-rules.ts';
+import { checkRuleScope } from './check-scope.ts';
+import { lintRules } from './lint-rules.ts';
+import { writeRules, type ExpectedRuleVersions } from './write-rules.ts';
 
 export interface AppliedRules {
   readonly applied: readonly string[];
@@ -17,20 +17,19 @@ export interface AppliedRules {
 }
 
 /**
- * Adds each rule as the next version of its id, unless its newest version says the same: all of them, or none.
- *
- * @param stores Redis knows in which units metrics are sent; without it nobody is warned of them
- * @param seen refused when somebody has changed one of the rules since
+ * Atomically stores each rule as its next version, skipping unchanged rules.
+ * @param stores without Redis there are no warnings about the units that devices send
+ * @param expectedVersions the change is rejected if a stored version differs
  */
 export async function applyRules(
   stores: DatabaseStore & { readonly redis?: Redis | undefined },
   actor: Actor,
   rules: readonly Rule[],
-  seen?: SeenVersions,
+  expectedVersions?: ExpectedRuleVersions,
 ): Promise<Outcome<RegistryWrite<AppliedRules>>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const found = [...(await lookAtRules(rules, stores, actor.zones))];
+  const found = [...(await lintRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.misfits.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
   if (misfits.length > 0) {
     return rejectWith(
@@ -45,10 +44,10 @@ export async function applyRules(
   );
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
     for (const rule of rules) {
-      const refusal = await checkScope(client, actor, rule);
-      if (refusal !== undefined) return { ok: false, error: refusal };
+      const error = await checkRuleScope(client, actor, rule);
+      if (error !== undefined) return { ok: false, error };
     }
-    const facts = await writeRules(client, actor, rules, version, seen);
+    const facts = await writeRules(client, actor, rules, version, expectedVersions);
     return facts.ok ? accept({ result: { applied: rules.map(({ id }) => id), warnings }, facts: facts.value }) : facts;
   });
 }

@@ -2,26 +2,26 @@ import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type OperationError } from '../../outcome.ts';
-import { refuseBeyondZones } from './stored-rule.ts';
+import { ruleOutsideZonesError } from './stored-rule.ts';
 
 export const DEVICES_POINTER = '/scope/devices';
 
 /**
- * Refuses a scope that names anything a zone-limited actor cannot see: such a rule could match nothing and be hidden from its
- * author. Unknown and foreign ids get the same error, so that it does not reveal which exist.
+ * Rejects a scope that names anything hidden from a zone-limited actor: such a rule could match nothing and be hidden
+ * from its author. Unknown and foreign ids get the same error, so that it does not reveal which exist.
  */
-export async function checkScope(
+export async function checkRuleScope(
   database: Pick<PoolClient, 'query'>,
-  { zones: held }: Actor,
+  { zones: actorZones }: Actor,
   rule: Rule,
 ): Promise<OperationError | undefined> {
-  if (held === null || rule.kind === 'quorum') return undefined;
+  if (actorZones === null || rule.kind === 'quorum') return undefined;
   const { devices = [], zones = [] } = rule.scope;
-  if (zones.some((zone) => !held.includes(zone))) return refuseBeyondZones(rule);
+  if (zones.some((zone) => !actorZones.includes(zone))) return ruleOutsideZonesError(rule);
   const { rows } = await database.query<{ id: string }>(
     `SELECT DISTINCT id FROM unnest($1::text[]) AS given (id)
      WHERE NOT EXISTS (SELECT FROM devices d WHERE d.id = given.id AND ${deviceVisibleSql('$2')}) ORDER BY id`,
-    [devices, held],
+    [devices, actorZones],
   );
   if (rows.length === 0) return undefined;
   const detail = `no such device in your zones: ${rows.map(({ id }) => id).join(', ')}`;

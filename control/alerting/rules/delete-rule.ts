@@ -3,45 +3,47 @@ import { accept } from '../../../core/result.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
-import { activeAmong, loadAlertRecords } from '../alerts/alert-records.ts';
+import { filterActiveRecords, loadAlertRecords } from '../alerts/alert-records.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import { waitForProjection } from '../../projection.ts';
 import type { Stores } from '../../stores.ts';
-import { findRule } from './stored-rule.ts';
-import { switchRule } from './switch-rule.ts';
+import { findRuleForUpdate } from './stored-rule.ts';
+import { setRuleEnabled } from './set-rule-enabled.ts';
 import { subjectOfRule } from './write-rules.ts';
 
 export interface DeletedRule {
   readonly rule: string;
-  /** How many alerts were cancelled with it. */
+  /** Number of active alerts that were cancelled by the deletion. */
   readonly cancelled: number;
 }
 
-/** Without a worker nobody waits any longer: nothing is raised then either. */
-const PROJECTED_WITHIN_MS = 5000;
-/** Workers cancel what a rule has raised that is switched off; of devices that are gone nobody does. */
-const CANCELLED_WITHIN_MS = 5000;
-const LOOK_EVERY_MS = 100;
+/** After this timeout no worker is assumed to be running, so no new alerts can be raised either. */
+const PROJECTION_TIMEOUT_MS = 5000;
+/**
+ * Time for workers to cancel a disabled rule's alerts. The remainder, such as those of deleted devices, is cancelled
+ * here.
+ */
+const CANCEL_TIMEOUT_MS = 5000;
+const POLL_INTERVAL_MS = 100;
 
 /**
- * Deletes all versions of a rule; alerts that it has raised stay in the history. First it is switched off and what it has raised is
- * cancelled, so that no alert is left behind that nothing can clear.
- *
- * @param seen the version that the actor has seen; undefined: whatever it is
+ * Deletes all versions of a rule; its alerts stay in the history. First disables the rule and cancels its active
+ * alerts, which nothing could resolve afterwards.
+ * @param expectedVersion undefined skips the version check
  */
 export async function deleteRule(
   stores: Stores,
   actor: Actor,
   id: string,
-  seen?: number,
+  expectedVersion?: number,
 ): Promise<Outcome<RegistryWrite<DeletedRule>>> {
-  const before = await countRaised(stores.redis, id);
-  const switchedOff = await switchRule(stores, actor, id, { enabled: false, seen });
-  if (!switchedOff.ok) return switchedOff;
-  await cancelRaised(stores.redis, id, switchedOff.value.registryVersion);
+  const before = await countActiveAlertsOfRule(stores.redis, id);
+  const disabled = await setRuleEnabled(stores, actor, id, { enabled: false, expectedVersion });
+  if (!disabled.ok) return disabled;
+  await cancelActiveAlerts(stores.redis, id, disabled.value.registryVersion);
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client) => {
-    const rule = await findRule(client, actor, id);
+    const rule = await findRuleForUpdate(client, actor, id);
     if (!rule.ok) return rule;
     await client.query('DELETE FROM rules WHERE id = $1', [id]);
     const { version, definition } = rule.value;
@@ -52,29 +54,29 @@ export async function deleteRule(
   });
 }
 
-/** How many alerts of a rule are active, wherever. */
-export async function countRaised(redis: Redis, id: string): Promise<number> {
-  return (await findRaised(redis, id)).length;
+/** Counts a rule's active alerts in all zones. */
+export async function countActiveAlertsOfRule(redis: Redis, id: string): Promise<number> {
+  return (await findActiveAlerts(redis, id)).length;
 }
 
-async function cancelRaised(redis: Redis, id: string, registryVersion: string): Promise<void> {
-  const hasWorker = await waitForProjection(redis, registryVersion, PROJECTED_WITHIN_MS);
-  const deadlineMs = Date.now() + (hasWorker ? CANCELLED_WITHIN_MS : 0);
-  let left = await findRaised(redis, id);
-  while (left.length > 0 && Date.now() < deadlineMs) {
-    await delay(LOOK_EVERY_MS);
-    left = await findRaised(redis, id);
+async function cancelActiveAlerts(redis: Redis, id: string, registryVersion: string): Promise<void> {
+  const hasWorker = await waitForProjection(redis, registryVersion, PROJECTION_TIMEOUT_MS);
+  const deadlineMs = Date.now() + (hasWorker ? CANCEL_TIMEOUT_MS : 0);
+  let remaining = await findActiveAlerts(redis, id);
+  while (remaining.length > 0 && Date.now() < deadlineMs) {
+    await delay(POLL_INTERVAL_MS);
+    remaining = await findActiveAlerts(redis, id);
   }
   const log = new AlertLog(redis);
   const cancelled = { kind: 'cancelled', name: 'telltale', note: 'Its rule was deleted.' } as const;
-  for (const { field, alertId } of left) await log.appendByOperator({ field, alertId, ...cancelled });
+  for (const { field, alertId } of remaining) await log.appendByOperator({ field, alertId, ...cancelled });
 }
 
-async function findRaised(
+async function findActiveAlerts(
   redis: Redis,
   id: string,
 ): Promise<readonly { readonly field: string; readonly alertId: string }[]> {
-  const raised = activeAmong(await loadAlertRecords(redis, { zones: null }));
+  const raised = filterActiveRecords(await loadAlertRecords(redis, { zones: null }));
   return raised
     .filter(([, { transition }]) => transition.rule === id)
     .map(([field, { transition }]) => ({ field, alertId: transition.alert_id }));

@@ -8,20 +8,20 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { findRule } from './stored-rule.ts';
+import { findRuleForUpdate } from './stored-rule.ts';
 import { writeRules } from './write-rules.ts';
 
 export interface MutedRule {
   readonly rule: string;
-  /** Null for all. */
+  /** The muted devices; null for all devices. */
   readonly devices: readonly string[] | null;
-  /** Null once nothing is muted. */
+  /** Null if the rule is not muted. */
   readonly muted_until: string | null;
-  /** Of the devices, those that nobody knows yet. */
+  /** Muted device ids that are not registered. */
   readonly unknown_devices: readonly string[];
 }
 
-/** Tells nobody of what a rule finds: a new version of it, with one mute more; those that are over go. */
+/** Adds a mute to a rule as a new version, and drops its expired mutes. */
 export async function muteRule(
   stores: DatabaseStore,
   actor: Actor,
@@ -44,7 +44,7 @@ export async function muteRule(
   });
 }
 
-/** Ends all its mutes. */
+/** Removes all mutes of a rule. */
 export async function unmuteRule(
   stores: DatabaseStore,
   actor: Actor,
@@ -54,7 +54,7 @@ export async function unmuteRule(
   return await changeMutes(stores, actor, id, () => Promise.resolve({ mutes: [], result }));
 }
 
-/** What the rule has of other members is not looked at. */
+/** Replaces a rule's mutes without linting its other fields. */
 async function changeMutes(
   stores: DatabaseStore,
   actor: Actor,
@@ -65,14 +65,14 @@ async function changeMutes(
   ) => Promise<{ readonly mutes: readonly Mute[]; readonly result: MutedRule }>,
 ): Promise<Outcome<RegistryWrite<MutedRule>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
-    const rule = await findRule(client, actor, id);
+    const rule = await findRuleForUpdate(client, actor, id);
     if (!rule.ok) return rule;
     const { definition, version, enabled } = rule.value;
     const before = z.array(muteSchema).safeParse(definition['mutes'] ?? []).data ?? [];
     const { mutes, result } = await change(client, before);
     const changed = ruleSchema.safeParse({ ...definition, version, enabled, mutes });
     if (!changed.success) {
-      return rejectWith('schema-invalid', `the rule ${id} cannot be changed so: ${z.prettifyError(changed.error)}`);
+      return rejectWith('schema-invalid', `the rule ${id} would become invalid: ${z.prettifyError(changed.error)}`);
     }
     const facts = await writeRules(client, actor, [changed.data], registryVersion);
     return facts.ok ? accept({ result, facts: facts.value }) : facts;

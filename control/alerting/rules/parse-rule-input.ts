@@ -4,7 +4,10 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
 
-/** One rule as a form or a program gives it, with each mistake at its member. @param at where it stands in the input */
+/**
+ * Validates one rule from the API, locating each error by JSON pointer.
+ * @param at JSON pointer of the rule within the request
+ */
 export function parseRuleInput(input: Readonly<Record<string, unknown>>, at = ''): Outcome<Rule> {
   const given = { ...input, version: 1 };
   const parsed = ruleSchema.safeParse(given);
@@ -18,5 +21,5 @@ export function parseRuleInput(input: Readonly<Record<string, unknown>>, at = ''
   return rejectWith('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
 }
 
-/** @param member such as `scope.devices` or `mutes[0].devices` */
+/** Converts a field path such as `mutes[0].devices` to a JSON pointer. */
 const pointerTo = (member: string): string => `/${member.replaceAll(/\[(\d+)\]/g, '.$1').replaceAll('.', '/')}`;

@@ -5,11 +5,14 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 
-/** What `listRules` answers of each. */
+/** One item of the output of `listRules`. */
 const listedSchema = z.looseObject({ definition: z.looseObject({}), enabled: z.boolean().optional() });
 const listSchema = z.strictObject({ rules: z.array(z.unknown()) });
 
-/** One rule, a list of them, or what `telltale rules list --json` prints. A version means nothing: the registry counts. */
+/**
+ * Parses one rule, a list of rules, or the output of `telltale rules list --json`. Versions are ignored; the registry
+ * assigns them.
+ */
 export function parseRules(input: unknown): Outcome<readonly Rule[]> {
   const listed = listSchema.safeParse(input).data?.rules ?? input;
   const given: readonly unknown[] = Array.isArray(listed) ? listed : [listed];
@@ -22,25 +25,27 @@ export function parseRules(input: unknown): Outcome<readonly Rule[]> {
       const name = nameOf(definition, index);
       problems.push(...parsed.error.issues.map((issue) => `${name}: ${explainRuleIssue(issue, definition)}`));
     } else if (rules.has(parsed.data.id)) {
-      problems.push(`rule ${parsed.data.id}: the file has this id twice; give each rule one of its own`);
+      problems.push(`rule ${parsed.data.id}: the file has this id twice; give each rule a unique id`);
     } else rules.set(parsed.data.id, parsed.data);
   }
-  return problems.length === 0 ? accept([...rules.values()]) : refuseRules(problems);
+  return problems.length === 0 ? accept([...rules.values()]) : rejectRules(problems);
 }
 
-/** The same for rules that are to be applied: names that nothing can have, and time zones that mean something else, are refused. */
+/**
+ * Like `parseRules`, but also rejects impossible names and misleading time zones. Use for rules that will be applied.
+ */
 export function parseNewRules(input: unknown): Outcome<readonly Rule[]> {
   const rules = parseRules(input);
   if (!rules.ok) return rules;
-  const mistakes = rules.value.flatMap(describeMistakes);
-  return mistakes.length === 0 ? rules : refuseRules(mistakes);
+  const errors = rules.value.flatMap(formatRuleErrors);
+  return errors.length === 0 ? rules : rejectRules(errors);
 }
 
-export function describeMistakes(rule: Rule): readonly string[] {
+export function formatRuleErrors(rule: Rule): readonly string[] {
   return mistakesOf(rule).map(({ member, detail }) => `rule ${rule.id}: ${member}: ${detail}`);
 }
 
-function refuseRules(problems: readonly string[]): Outcome<never> {
+function rejectRules(problems: readonly string[]): Outcome<never> {
   const errors = problems.map((detail) => ({ pointer: '', detail }));
   return rejectWith('schema-invalid', problems.join('; '), errors);
 }

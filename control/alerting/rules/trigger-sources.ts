@@ -2,8 +2,8 @@ import type { Pool } from 'pg';
 import type { TriggerSource } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { Zones } from '../../zone-scope.ts';
-import { readMetricsInScope } from './rule-surroundings.ts';
-import { WHOLE_RULES } from './whole-rules.ts';
+import { readMetricsInScope } from './rule-references.ts';
+import { RULES_WITH_EXTENSIONS } from './rule-extensions.ts';
 
 /**
  * The trigger rules of a quorum, with the metrics that their devices send. None for a zone-limited caller, who cannot
@@ -15,19 +15,19 @@ export async function readTriggerSources(
   database: Pool,
   { triggers }: QuorumRule,
   given: readonly Rule[],
-  held: Zones,
+  actorZones: Zones,
 ): Promise<readonly TriggerSource[]> {
-  if (held !== null) return [];
+  if (actorZones !== null) return [];
   const { rows } = await database.query<{ definition: unknown }>(
     `SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version) AS definition
-     FROM ${WHOLE_RULES} WHERE id = ANY($1) ORDER BY id, version DESC`,
+     FROM ${RULES_WITH_EXTENSIONS} WHERE id = ANY($1) ORDER BY id, version DESC`,
     [triggers],
   );
   const candidates = [...given, ...rows.flatMap(({ definition }) => ruleSchema.safeParse(definition).data ?? [])];
   const sources: TriggerSource[] = [];
   for (const id of new Set(triggers)) {
     const rule = candidates.find((candidate) => candidate.id === id);
-    if (rule !== undefined) sources.push({ rule, inScope: await readMetricsInScope(database, rule, held) });
+    if (rule !== undefined) sources.push({ rule, inScope: await readMetricsInScope(database, rule, actorZones) });
   }
   return sources;
 }

@@ -3,13 +3,13 @@ import { EXTENSION_FIELDS, splitRule } from '../../../contracts/redis/rule-exten
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { compareMembers, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { Outcome } from '../../outcome.ts';
-import { refuseForeign, refuseVersion, type RuleDefinition, type StoredRule } from './stored-rule.ts';
-import { WHOLE_RULES, withExtensions } from './whole-rules.ts';
+import { checkRuleWithinZones, checkRuleVersion, type RuleDefinition, type StoredRule } from './stored-rule.ts';
+import { RULES_WITH_EXTENSIONS, withExtensions } from './rule-extensions.ts';
 
-/** The version of each rule that somebody has seen, 0 for one that was not there. */
-export type SeenVersions = ReadonlyMap<string, number>;
+/** Expected version of each rule by id, for optimistic locking; 0 for a new rule. */
+export type ExpectedRuleVersions = ReadonlyMap<string, number>;
 
 interface WrittenRule {
   readonly id: string;
@@ -18,25 +18,25 @@ interface WrittenRule {
   readonly definition: RuleDefinition;
 }
 
-/** The only place where versions of rules come from: each rule becomes the next one of its id, unless the newest says the same. */
+/** Inserts each rule as its next version, unless it equals the latest one. */
 export async function writeRules(
   client: PoolClient,
   actor: Actor,
   rules: readonly Rule[],
   registryVersion: string,
-  seen?: SeenVersions,
-): Promise<Outcome<readonly AuditFact[]>> {
+  expectedVersions?: ExpectedRuleVersions,
+): Promise<Outcome<readonly AuditEvent[]>> {
   const before = await loadNewest(
     client,
     rules.map(({ id }) => id),
   );
   for (const rule of rules) {
     const known = before.get(rule.id);
-    const refusal =
-      refuseVersion(rule.id, known?.version ?? 0, seen?.get(rule.id)) ??
-      (known && (await refuseForeign(client, actor, rule.id, known.definition))) ??
-      (await refuseForeign(client, actor, rule.id, rule));
-    if (refusal !== undefined) return { ok: false, error: refusal };
+    const error =
+      checkRuleVersion(rule.id, known?.version ?? 0, expectedVersions?.get(rule.id)) ??
+      (known && (await checkRuleWithinZones(client, actor, rule.id, known.definition))) ??
+      (await checkRuleWithinZones(client, actor, rule.id, rule));
+    if (error !== undefined) return { ok: false, error };
   }
   const given = rules.map(({ version: _given, enabled, ...fields }) => {
     return { id: fields.id, kind: fields.kind, enabled, ...splitRule(fields) };
@@ -53,12 +53,12 @@ export async function writeRules(
      RETURNING id, version, enabled, ${withExtensions('definition', 'extensions')} AS definition`,
     [JSON.stringify(given), registryVersion, EXTENSION_FIELDS],
   );
-  return accept(written.map((rule) => factOf(before.get(rule.id), rule)));
+  return accept(written.map((rule) => ruleAuditEvent(before.get(rule.id), rule)));
 }
 
 async function loadNewest(client: PoolClient, ids: readonly string[]): Promise<ReadonlyMap<string, StoredRule>> {
   const { rows } = await client.query<StoredRule>(
-    `SELECT DISTINCT ON (id) id, version, kind, enabled, definition FROM ${WHOLE_RULES}
+    `SELECT DISTINCT ON (id) id, version, kind, enabled, definition FROM ${RULES_WITH_EXTENSIONS}
      WHERE id = ANY($1) ORDER BY id, version DESC`,
     [ids],
   );
@@ -67,10 +67,10 @@ async function loadNewest(client: PoolClient, ids: readonly string[]): Promise<R
 
 export const subjectOfRule = (id: string): string => `rule:${id}`;
 
-/** What changed from one version to the next. */
-export function factOf(before: StoredRule | undefined, { id, ...rule }: WrittenRule): AuditFact {
+/** Builds the audit event for a new rule version. */
+export function ruleAuditEvent(before: StoredRule | undefined, { id, ...rule }: WrittenRule): AuditEvent {
   const after = { version: rule.version, enabled: rule.enabled, ...rule.definition };
   if (before === undefined) return { action: 'rule.add', subject: subjectOfRule(id), before: null, after };
-  const compared = compareMembers({ version: before.version, enabled: before.enabled, ...before.definition }, after);
+  const compared = diffFields({ version: before.version, enabled: before.enabled, ...before.definition }, after);
   return { action: 'rule.change', subject: subjectOfRule(id), before: null, after: null, ...compared };
 }

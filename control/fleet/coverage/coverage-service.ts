@@ -10,12 +10,12 @@ import type { Actor } from '../../actor.ts';
 import type { DeviceStores } from '../devices/presence.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
 import { TtlCache } from '../../ttl-cache.ts';
-import type { RulesInForce } from '../../alerting/rules/rules-in-force.ts';
+import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 import { gridAroundStations, loadCoverageGrid, type CellGrid } from './load-cells.ts';
 import { loadCoverageStations, type KnownVoter } from './load-stations.ts';
 
 export interface CoverageStores extends DeviceStores {
-  readonly rules: RulesInForce;
+  readonly rules: ActiveRuleCache;
 }
 
 const CACHE_TTL_MS = 30_000;

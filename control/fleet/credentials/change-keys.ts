@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import type { KeyRotation, NewKey } from '../../../contracts/operations/keys.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import { findDeviceForUpdate } from '../devices/change-device.ts';
@@ -86,7 +86,7 @@ async function writeKey(
   device: string,
   key: DeviceKeyRegistration,
   registryVersion: string,
-  action: AuditFact['action'],
+  action: AuditEvent['action'],
   auditDetails: object = {},
 ): Promise<Outcome<AuditedChange<DeviceKeyRef>>> {
   const known = await findDeviceForUpdate(client, actor, device);

@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { ApiKeyRegistration } from './api-key-registration.ts';
 import { writeApiKeys } from './write-api-keys.ts';
-import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
 import type { DeviceKeyRegistration } from './key-registration.ts';
 import { findKeyStatuses, insertKeys, type KeyWithDevice, type KeyRegistrationStatus } from './write-keys.ts';
@@ -18,7 +18,7 @@ export async function registerKeys(
   client: PoolClient,
   devices: readonly DeviceWithKeys[],
   registryVersion: string,
-): Promise<Outcome<readonly AuditFact[]>> {
+): Promise<Outcome<readonly AuditEvent[]>> {
   const keys = devices.flatMap((device) => device.keys.map((key): KeyWithDevice => ({ device: device.id, key })));
   const statuses = await findKeyStatuses(client, keys);
   const refusal = keys.map((key, index) => checkKeyConflict(key, statuses[index])).find(Boolean);
@@ -32,11 +32,11 @@ export async function registerKeys(
   );
   if ('taken' in apiKeys) return rejectWith('key-exists', `the API key ${apiKeys.taken} already exists`);
   return accept([
-    ...added.map(({ device, key }): AuditFact => {
+    ...added.map(({ device, key }): AuditEvent => {
       const after = { key: key.id, thumbprint: key.thumbprint };
       return { action: 'key.add', subject: subjectOfDevice(device), before: null, after };
     }),
-    ...apiKeys.added.map(({ device, apiKey }): AuditFact => {
+    ...apiKeys.added.map(({ device, apiKey }): AuditEvent => {
       return { action: 'api-key.add', subject: subjectOfDevice(device), before: null, after: { id: apiKey.id } };
     }),
   ]);

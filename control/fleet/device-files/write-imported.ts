@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { NewDevice } from '../../../contracts/operations/device.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { writeDeviceRegistrations, type DeviceRegistration } from '../devices/register-devices.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -35,7 +35,7 @@ export async function writeImportBatch(
        ON CONFLICT (hash) DO NOTHING RETURNING device_id AS device`,
       [JSON.stringify(pending), expiresAt, registryVersion],
     );
-    const facts = rows.map(({ device }): AuditFact => {
+    const facts = rows.map(({ device }): AuditEvent => {
       const after = { device, expires_at: expiresAt };
       return { action: 'enrolment-token.add', subject: subjectOfDevice(device), before: null, after };
     });

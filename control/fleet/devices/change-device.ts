@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import type { DeviceChange } from '../../../contracts/operations/device.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { compareMembers, subjectOfDevice } from '../../security/audit/audit-entry.ts';
+import { diffFields, subjectOfDevice } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -43,7 +43,7 @@ export async function updateDevice(
     }
     const known = { ...pickDeviceAttributes(before.value), report_interval_s: before.value.report_interval_s };
     const after = { ...known, ...withoutUndefined(change) };
-    const compared = compareMembers(known, after);
+    const compared = diffFields(known, after);
     const result = { device: id, ...after, version: before.value.version + (compared === undefined ? 0 : 1) };
     if (compared === undefined) return accept({ result, facts: [] });
     await updateDevices(client, [{ device: id, ...after }], registryVersion);

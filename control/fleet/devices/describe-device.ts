@@ -3,7 +3,7 @@ import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluati
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
-import type { RulesInForce, WatchingRules } from '../../alerting/rules/rules-in-force.ts';
+import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';
 import type { DeviceStores } from './presence.ts';
 import { describeSensorHealth } from './describe-health.ts';
 import { findDeviceRecord } from './device-directory.ts';
@@ -11,7 +11,7 @@ import { toDeviceListItems, DEVICE_LIST_COLUMNS, type DeviceListRow } from './de
 import { readSensorState } from './sensor-health.ts';
 
 export interface DeviceDetailStores extends DeviceStores {
-  readonly rules: RulesInForce;
+  readonly rules: ActiveRuleCache;
 }
 
 export interface VersionedDevice {
@@ -69,7 +69,7 @@ export async function describeDevice(
     retired_at: retiredAt,
     version,
   } = known.value;
-  const applicable = await rules.watching({ device: id, zones: details.all_zones, tags: details.tags }, [
+  const applicable = await rules.applicableTo({ device: id, zones: details.all_zones, tags: details.tags }, [
     ...metrics.map(({ metric }) => metric),
     POSITION_METRIC,
   ]);
@@ -96,4 +96,4 @@ export async function describeDevice(
   });
 }
 
-const named = ({ rules }: WatchingRules): Device['rules'] => rules.map(({ id, headline }) => ({ id, headline }));
+const named = ({ rules }: ApplicableRules): Device['rules'] => rules.map(({ id, headline }) => ({ id, headline }));

@@ -30,7 +30,7 @@ export async function describeDeviceClock(
   const [clock] = rows;
   if (clock === undefined) return deviceNotFound(id);
   const { zones, tags, metrics, samples_ms: samples, updated_at: updatedAt } = clock;
-  const { quorums } = await rules.watching({ device: id, zones, tags }, metrics);
+  const { quorums } = await rules.applicableTo({ device: id, zones, tags }, metrics);
   const tolerances = quorums.map(({ clock_uncertainty_s: seconds }) => seconds * 1000);
   const at = updatedAt?.toISOString() ?? null;
   return accept({

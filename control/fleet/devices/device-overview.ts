@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { DeviceOverview, ListedDevice } from '../../../contracts/api/devices.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import type { Actor } from '../../actor.ts';
-import { isAlertSeenBy } from '../../alerting/alerts/stored-alert.ts';
+import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
 
 type LatestRow = Omit<NonNullable<DeviceOverview['latest']>, 'at'> & { readonly device: string; readonly time: Date };
 type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string };
@@ -18,7 +18,7 @@ const LATEST_READINGS = `
 
 const ACTIVE_ALERTS = `
   SELECT DISTINCT ON (a.subject) a.subject AS device, a.id, a.headline, a.severity, a.status FROM alerts a
-  WHERE a.state = 'active' AND a.subject = ANY($1) AND ${isAlertSeenBy('$2')}
+  WHERE a.state = 'active' AND a.subject = ANY($1) AND ${alertVisibleSql('$2')}
   ORDER BY a.subject, a.status <> 'Actual', array_position($3::text[], a.severity), a.raised_at DESC`;
 
 /** Adds the latest reading and the most severe active alert to devices that the actor is allowed to see. */

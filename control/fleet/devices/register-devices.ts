@@ -4,7 +4,7 @@ import type { Position } from '../../../core/geo/position.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { ApiKeyRegistration } from '../credentials/api-key-registration.ts';
-import { compareMembers, subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { diffFields, subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import type { DeviceKeyRegistration } from '../credentials/key-registration.ts';
@@ -91,7 +91,7 @@ export async function writeDeviceRegistrations(
   const added = described.filter(({ device }) => !known.has(device));
   const changes = described.flatMap((after) => {
     const before = known.get(after.device);
-    const compared = before && compareMembers(pickDeviceAttributes(before), pickDeviceAttributes(after));
+    const compared = before && diffFields(pickDeviceAttributes(before), pickDeviceAttributes(after));
     return compared === undefined ? [] : [{ after, compared }];
   });
   await insertDevices(client, added, registryVersion);
@@ -110,7 +110,7 @@ export async function writeDeviceRegistrations(
     device: after.device,
     members: Object.keys(compared.after),
   }));
-  const facts: readonly AuditFact[] = [
+  const facts: readonly AuditEvent[] = [
     ...added.map((device) => addedEvent(device)),
     ...changes.map(({ after, compared }) => changedEvent(after.device, compared)),
     ...keys.value,
@@ -121,11 +121,11 @@ export async function writeDeviceRegistrations(
   return accept({ result: { added: added.length, changed, placed: placed.map(({ id }) => id) }, facts });
 }
 
-function addedEvent({ device, ...facts }: DeviceWithAttributes): AuditFact {
+function addedEvent({ device, ...facts }: DeviceWithAttributes): AuditEvent {
   return { action: 'device.add', subject: subjectOfDevice(device), before: null, after: facts };
 }
 
-function changedEvent(device: string, compared: Pick<AuditFact, 'before' | 'after'>): AuditFact {
+function changedEvent(device: string, compared: Pick<AuditEvent, 'before' | 'after'>): AuditEvent {
   return { action: 'device.change', subject: subjectOfDevice(device), ...compared };
 }
 

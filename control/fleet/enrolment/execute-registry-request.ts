@@ -12,7 +12,7 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Actor } from '../../actor.ts';
 import { writeApiKeys } from '../credentials/write-api-keys.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
-import { subjectOfDevice, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { insertDevices, touchDevices } from '../devices/write-devices.ts';
 import { checkActiveKeyLimit } from '../credentials/active-keys.ts';
 import type { DeviceKeyRegistration } from '../credentials/key-registration.ts';
@@ -57,7 +57,7 @@ export async function executeRegistryRequest(
 
 interface Change {
   readonly version: string;
-  readonly fact: AuditFact;
+  readonly fact: AuditEvent;
 }
 
 /** Device attributes that an enrolment token assigns. */

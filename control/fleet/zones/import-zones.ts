@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import type { ParsedZone } from '../../../core/geo/zone-collection.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { compareMembers, type AuditFact } from '../../security/audit/audit-entry.ts';
+import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -161,11 +161,11 @@ function auditEventsOf(
   id: string,
   before: ZoneAuditSummary | undefined,
   after: ZoneAuditSummary,
-): readonly AuditFact[] {
+): readonly AuditEvent[] {
   const subject = `zone:${id}`;
   if (before === undefined) return [{ action: 'zone.add', subject, before: null, after: { ...after } }];
   // Ignore the version when comparing: every write increments it, even if nothing changed.
-  const compared = compareMembers({ ...before, version: after.version }, after);
+  const compared = diffFields({ ...before, version: after.version }, after);
   return compared === undefined ? [] : [{ action: 'zone.change', subject, ...compared }];
 }
 

@@ -2,9 +2,9 @@ import { IS_SHARED_MAIL_SERVER } from '../../notifications/channels/channel-scop
 import type { DatabaseStore } from '../../stores.ts';
 
 /** SQL condition for the channels that may carry sign-in and confirmation links. */
-export const SENDS_ACCOUNT_MAIL = `${IS_SHARED_MAIL_SERVER} AND NOT needs_review`;
+export const SENDS_ACCOUNT_EMAIL = `${IS_SHARED_MAIL_SERVER} AND NOT needs_review`;
 
-export async function canSendAccountMail({ database }: DatabaseStore): Promise<boolean> {
-  const { rowCount } = await database.query(`SELECT FROM channels WHERE ${SENDS_ACCOUNT_MAIL} LIMIT 1`);
+export async function canSendAccountEmail({ database }: DatabaseStore): Promise<boolean> {
+  const { rowCount } = await database.query(`SELECT FROM channels WHERE ${SENDS_ACCOUNT_EMAIL} LIMIT 1`);
   return rowCount !== 0;
 }

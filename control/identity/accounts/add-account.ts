@@ -4,20 +4,26 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { refuseUnknownZones } from './change-accounts.ts';
-import { refuseWider } from './refuse-wider.ts';
-import { findAccountBy, sealEmail, subjectOfAccount, type AccountStores, type KnownAccount } from './stored-account.ts';
+import { checkZonesExist } from './account-permissions.ts';
+import { checkZonesGrantable } from './refuse-wider.ts';
+import {
+  findAccountBy,
+  sealEmail,
+  subjectOfAccount,
+  type AccountStores,
+  type AccountRecord,
+} from './stored-account.ts';
 
-/** Somebody who can sign in by a link from then on: see create-sign-in-link.ts. */
+/** Creates an account without a password. Its first sign-in uses a link; see create-sign-in-link.ts. */
 export async function addAccount(
   { database, keyRing }: AccountStores,
   actor: Actor,
   { handle, name = handle, email, role, zones }: NewAccount,
-): Promise<Outcome<KnownAccount>> {
+): Promise<Outcome<AccountRecord>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const wider = refuseWider(actor, zones);
-    if (wider !== undefined) return { ok: false, error: wider };
-    const known = await refuseUnknownZones(client, zones);
+    const outOfScope = checkZonesGrantable(actor, zones);
+    if (outOfScope !== undefined) return { ok: false, error: outOfScope };
+    const known = await checkZonesExist(client, zones);
     if (!known.ok) return known;
     const id = randomUUID();
     const { sealed, hash } = sealEmail(keyRing, id, email);
@@ -27,9 +33,12 @@ export async function addAccount(
       [id, handle, name, sealed, hash, role, zones],
     );
     if (rowCount === 0)
-      return rejectWith('account-exists', `an account with the handle ${handle} or this e-mail address already exists`);
+      return rejectWith(
+        'account-exists',
+        `an account with the username ${handle} or this email address already exists`,
+      );
     const result = await findAccountBy(client, keyRing, 'id', id);
-    if (result === undefined) throw new Error('an account that was written is there');
+    if (result === undefined) throw new Error('the inserted account is missing');
     const after = { name, email, role, zones };
     return accept({
       result,

@@ -1,39 +1,38 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { reauthenticate, type Reauthentication } from '../sessions/reauthentication.ts';
 import { isEmailCode } from '../sessions/session-secrets.ts';
-import { planAccountMail } from './mail-sign-in-link.ts';
+import { queueAccountEmail } from './account-email.ts';
 import type { PasswordStores } from './password-stores.ts';
 import {
   findOwnAccount,
   lockAccount,
   subjectOfAccount,
   type AccountStores,
-  type KnownAccount,
+  type AccountRecord,
 } from './stored-account.ts';
 import { writeEmail, writePendingEmail } from './write-email.ts';
 
 /**
- * Requests a new address; the current one stays in force until the new one is confirmed.
- *
- * @param email null removes the address, the current one cancels a request, and the pending one resends its link
+ * Requests a new email address; the current one stays active until the new one is confirmed.
+ * @param email null removes the address, the current address cancels a request, and the pending one resends its link
  */
 export async function changeOwnEmail(
   stores: PasswordStores,
   actor: Actor,
   email: string | null,
-  proof: Reauthentication,
+  credentials: Reauthentication,
 ): Promise<Outcome<{ readonly confirmation_sent: boolean }>> {
   const { database, keyRing } = stores;
   const own = await findOwnAccount(stores, actor);
   if (!own.ok) return own;
-  const isResend = email !== null && email === own.value.pending_email && proof.current === undefined;
-  const proved = isResend ? own : await reauthenticate(stores, own.value, proof);
-  if (!proved.ok) return proved;
+  const isResend = email !== null && email === own.value.pending_email && credentials.current === undefined;
+  const verified = isResend ? own : await reauthenticate(stores, own.value, credentials);
+  if (!verified.ok) return verified;
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const account = await lockAccount(client, keyRing, own.value.id);
     if (account.version !== own.value.version)
@@ -50,7 +49,7 @@ export async function changeOwnEmail(
         'too many confirmation emails: try again in an hour, or ask an admin to set the address',
       );
     }
-    if (!isResend && account.email !== null) await planAccountMail(client, account.id, { mail: 'email-change' });
+    if (!isResend && account.email !== null) await queueAccountEmail(client, account.id, { mail: 'email-change' });
     return accept({
       result: { confirmation_sent: mail === 'queued' },
       facts: await recordChange(client, account, 'pending_email'),
@@ -85,9 +84,9 @@ export async function confirmOwnEmail(
 
 async function recordChange(
   client: PoolClient,
-  { id, handle }: KnownAccount,
+  { id, handle }: AccountRecord,
   field: 'email' | 'pending_email',
-): Promise<readonly AuditFact[]> {
+): Promise<readonly AuditEvent[]> {
   await client.query('UPDATE accounts SET version = version + 1 WHERE id = $1', [id]);
   // The audit log holds only the names of contact fields.
   const fields = { [field]: null };

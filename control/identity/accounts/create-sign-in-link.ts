@@ -5,12 +5,12 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { SignInMethod } from '../sessions/open-session.ts';
-import { findAccountInScope, noSuchAccount, subjectOfAccount, type AccountStores } from './stored-account.ts';
+import { findAccountInScope, accountNotFound, subjectOfAccount, type AccountStores } from './stored-account.ts';
 
 const HOUR_S = 3600;
 
 export interface SignInLink {
-  /** Stands behind the `#` of the console's address, which no log has. */
+  /** Goes into the fragment of the console URL, which is never sent to servers or logged. */
   readonly code: string;
   readonly handle: string;
   readonly expires_at: string;
@@ -18,23 +18,23 @@ export interface SignInLink {
 
 interface LinkOptions {
   readonly method: Exclude<SignInMethod, 'password'>;
-  readonly goodForS: number;
+  readonly ttlS: number;
 }
 
-export const hashOfCode = (code: string): Buffer => createHash('sha256').update(code).digest();
+export const hashLinkCode = (code: string): Buffer => createHash('sha256').update(code).digest();
 
-/** A code that signs in once, within an hour unless told. Those that were made before for the same account end. */
+/** Creates a one-time sign-in code, valid for an hour by default, and revokes the account's earlier codes. */
 export async function createSignInLink(
   { database, keyRing }: AccountStores,
   actor: Actor,
   handle: string,
-  { method = 'link', goodForS = HOUR_S }: Partial<LinkOptions> = {},
+  { method = 'link', ttlS = HOUR_S }: Partial<LinkOptions> = {},
 ): Promise<Outcome<SignInLink>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const account = await findAccountInScope(client, keyRing, actor, handle);
-    if (account === undefined) return noSuchAccount(handle);
+    if (account === undefined) return accountNotFound(handle);
     if (account.disabled) return rejectWith('account-disabled', `${handle} is disabled: enable the account first`);
-    const { code, expiresAt } = await makeLink(client, account.id, { method, goodForS });
+    const { code, expiresAt } = await insertSignInLink(client, account.id, { method, ttlS });
     const after = { expires_at: expiresAt };
     return accept({
       result: { code, handle, expires_at: expiresAt },
@@ -43,23 +43,23 @@ export async function createSignInLink(
   });
 }
 
-/** Part of a transaction. Those that were made before for the same account end. */
-export async function makeLink(
+/** Creates a sign-in code within the caller's transaction and revokes the account's earlier codes. */
+export async function insertSignInLink(
   client: PoolClient,
   account: string,
-  { method, goodForS }: LinkOptions,
+  { method, ttlS }: LinkOptions,
 ): Promise<{ readonly code: string; readonly expiresAt: string }> {
   const code = randomBytes(24).toString('base64url');
-  await revokeLinks(client, account);
+  await revokeSignInLinks(client, account);
   const { rows } = await client.query<{ expires_at: Date }>(
     `INSERT INTO sign_in_links (code_hash, account_id, expires_at, method) VALUES ($1, $2, now() + $3 * interval '1 second', $4)
      RETURNING expires_at`,
-    [hashOfCode(code), account, goodForS, method],
+    [hashLinkCode(code), account, ttlS, method],
   );
   return { code, expiresAt: rows[0]?.expires_at.toISOString() ?? '' };
 }
 
 /** Revokes the account's unused links, and deletes all expired ones. */
-export async function revokeLinks(client: PoolClient, account: string): Promise<void> {
+export async function revokeSignInLinks(client: PoolClient, account: string): Promise<void> {
   await client.query('DELETE FROM sign_in_links WHERE account_id = $1 OR expires_at < now()', [account]);
 }

@@ -5,17 +5,17 @@ import {
   findAccountBy,
   findAccountInScope,
   listAccountsAfter,
-  noSuchAccount,
+  accountNotFound,
   type AccountStores,
-  type KnownAccount,
+  type AccountRecord,
 } from './stored-account.ts';
 
-/** In the order of their handles. */
+/** Lists the accounts within the admin's zones, ordered by username. */
 export async function listAccounts(
   { database, keyRing }: AccountStores,
   actor: Actor,
   { after, limit }: { readonly after?: string | undefined; readonly limit: number },
-): Promise<Outcome<readonly KnownAccount[]>> {
+): Promise<Outcome<readonly AccountRecord[]>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   return accept(await listAccountsAfter(database, keyRing, { zones: actor.zones, after, limit }));
@@ -26,11 +26,11 @@ export async function findAccount(
   { database, keyRing }: AccountStores,
   actor: Actor,
   handle: string,
-): Promise<Outcome<KnownAccount>> {
+): Promise<Outcome<AccountRecord>> {
   const isOwn = actor.name === `operator:${handle}`;
-  if (!isOwn && !hasRole(actor, 'admin')) return noSuchAccount(handle);
+  if (!isOwn && !hasRole(actor, 'admin')) return accountNotFound(handle);
   const account = await (isOwn
     ? findAccountBy(database, keyRing, 'handle', handle)
     : findAccountInScope(database, keyRing, actor, handle));
-  return account === undefined ? noSuchAccount(handle) : accept(account);
+  return account === undefined ? accountNotFound(handle) : accept(account);
 }

@@ -7,7 +7,7 @@ import { registerAccount } from './register-account.ts';
 import type { PasswordStores } from './password-stores.ts';
 import { writePendingEmail } from './write-email.ts';
 
-export interface NewPerson {
+export interface SignUpInput {
   readonly handle: string;
   readonly name?: string | undefined;
   /** Unverified, so it is stored as pending. */
@@ -15,10 +15,13 @@ export interface NewPerson {
   readonly password: string;
 }
 
-/** Makes an account and signs in. @param code of an invitation, good once; undefined where everybody may sign up */
-export async function joinPlatform(
+/**
+ * Creates an account and signs in.
+ * @param code single-use invitation code; undefined for open sign-up
+ */
+export async function signUp(
   { database, keyRing, passwords }: PasswordStores,
-  { handle, name = handle, email, password }: NewPerson,
+  { handle, name = handle, email, password }: SignUpInput,
   code: string | undefined,
   source: SignInSource,
 ): Promise<Outcome<OpenedSession>> {

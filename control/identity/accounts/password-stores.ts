@@ -4,7 +4,7 @@ export interface PasswordStores extends AccountStores {
   readonly passwords: Passwords;
 }
 
-/** Deliberately slow: see platform/crypto/password-hashes.ts. */
+/** Password hashing, which is deliberately slow; see platform/crypto/password-hashes.ts. */
 export interface Passwords {
   hash(password: string): Promise<string>;
   /** Without a hash it returns false after the usual delay, so timing does not reveal which accounts have a password. */

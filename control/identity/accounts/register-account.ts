@@ -6,10 +6,10 @@ import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { hashOfCode } from './create-sign-in-link.ts';
-import { lockAccount, subjectOfAccount, type KnownAccount } from './stored-account.ts';
+import { hashLinkCode } from './create-sign-in-link.ts';
+import { lockAccount, subjectOfAccount, type AccountRecord } from './stored-account.ts';
 
-export interface Registration {
+export interface AccountRegistration {
   readonly handle: string;
   readonly name?: string | undefined;
   /** Invitation code; undefined for open sign-up. */
@@ -17,7 +17,7 @@ export interface Registration {
 }
 
 interface Grant {
-  readonly role: KnownAccount['role'];
+  readonly role: AccountRecord['role'];
   readonly zones: readonly string[] | null;
   readonly invitation: string | null;
 }
@@ -26,12 +26,12 @@ interface Grant {
 const SIGNED_UP: Grant = { role: 'viewer', zones: [], invitation: null };
 const VALID_INVITATION = 'FROM invitations WHERE code_hash = $1 AND expires_at > now()';
 
-const refuseInvitation = () =>
+const invalidInvitation = () =>
   rejectWith('unauthorized', 'this invitation was used or withdrawn, or has expired: ask for another one');
-const refuseHandle = (handle: string) =>
+const usernameTaken = (handle: string) =>
   rejectWith('account-exists', `the username ${handle} is taken: choose another`);
 
-/** What an invitation grants, without using it up. */
+/** Returns the role and zones that an invitation grants, without redeeming it. */
 export async function previewInvitation(
   { database }: DatabaseStore,
   code: string,
@@ -41,39 +41,39 @@ export async function previewInvitation(
        SELECT coalesce(jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id), '[]')
        FROM unnest(invitations.zones) own (id) LEFT JOIN zones z ON z.id = own.id) END AS zones
      ${VALID_INVITATION}`,
-    [hashOfCode(code)],
+    [hashLinkCode(code)],
   );
-  return rows[0] === undefined ? refuseInvitation() : accept(rows[0]);
+  return rows[0] === undefined ? invalidInvitation() : accept(rows[0]);
 }
 
-/** Reports what `registerAccount` would refuse, without using up the invitation. */
+/** Returns the error that `registerAccount` would, without redeeming the invitation. */
 export async function checkRegistration(
   { database }: DatabaseStore,
-  { handle, code }: Registration,
+  { handle, code }: AccountRegistration,
 ): Promise<Outcome<undefined>> {
   if (code !== undefined) {
-    const invitations = await database.query(`SELECT ${VALID_INVITATION}`, [hashOfCode(code)]);
-    if (invitations.rowCount === 0) return refuseInvitation();
+    const invitations = await database.query(`SELECT ${VALID_INVITATION}`, [hashLinkCode(code)]);
+    if (invitations.rowCount === 0) return invalidInvitation();
   }
   const { rowCount } = await database.query('SELECT FROM accounts WHERE handle = $1', [handle]);
-  return rowCount === 0 ? accept(undefined) : refuseHandle(handle);
+  return rowCount === 0 ? accept(undefined) : usernameTaken(handle);
 }
 
-/** Uses up the invitation and creates the account. The caller rolls back on a refusal. */
+/** Redeems the invitation and creates the account. The caller rolls back on an error. */
 export async function registerAccount(
   client: PoolClient,
   keyRing: KeyRing,
-  { handle, name = handle, code }: Registration,
+  { handle, name = handle, code }: AccountRegistration,
   passwordHash: string | null,
-): Promise<Outcome<AuditedChange<KnownAccount>>> {
+): Promise<Outcome<AuditedChange<AccountRecord>>> {
   const grant = code === undefined ? SIGNED_UP : await redeemInvitation(client, code);
-  if (grant === undefined) return refuseInvitation();
+  if (grant === undefined) return invalidInvitation();
   const id = randomUUID();
   const { rowCount } = await client.query(
     'INSERT INTO accounts (id, handle, name, role, zones, password_hash) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING',
     [id, handle, name, grant.role, grant.zones, passwordHash],
   );
-  if (rowCount === 0) return refuseHandle(handle);
+  if (rowCount === 0) return usernameTaken(handle);
   return accept({
     result: await lockAccount(client, keyRing, id),
     facts: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after: { name, ...grant } }],
@@ -82,7 +82,7 @@ export async function registerAccount(
 
 async function redeemInvitation(client: PoolClient, code: string): Promise<Grant | undefined> {
   const { rows } = await client.query<Grant>(`DELETE ${VALID_INVITATION} RETURNING role, zones, id AS invitation`, [
-    hashOfCode(code),
+    hashLinkCode(code),
   ]);
   return rows[0];
 }

@@ -4,7 +4,7 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { reauthenticate } from '../sessions/reauthentication.ts';
-import { revokeLinks } from './create-sign-in-link.ts';
+import { revokeSignInLinks } from './create-sign-in-link.ts';
 import type { PasswordStores } from './password-stores.ts';
 import { findOwnAccount, subjectOfAccount } from './stored-account.ts';
 
@@ -16,8 +16,7 @@ export interface NewPassword {
 
 /**
  * Sets the actor's own password. Revokes unused sign-in links, ends the other sessions and returns their ids.
- *
- * @param session that goes on
+ * @param session the current session, which stays signed in
  */
 export async function setOwnPassword(
   stores: PasswordStores,
@@ -35,15 +34,15 @@ export async function setOwnPassword(
   if (!before.ok) return before;
   const hash = await passwords.hash(password);
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
-    // Another change that came first wins: what was verified is no longer the password.
+    // Compare-and-swap: fail if the password changed after it was verified.
     const { rowCount } = await client.query(
       `UPDATE accounts SET password_hash = $2, version = version + 1
        WHERE id = $1 AND password_hash IS NOT DISTINCT FROM $3`,
       [account.id, hash, before.value],
     );
     if (rowCount === 0) return rejectWith('version-mismatch', 'the password was changed in the meantime');
-    await revokeLinks(client, account.id);
-    // A link replaces the current password only once.
+    await revokeSignInLinks(client, account.id);
+    // A link sign-in may bypass the current password only once.
     await client.query(`UPDATE sessions SET method = 'password' WHERE id = $1 AND method IN ('link', 'reset')`, [
       session ?? null,
     ]);
@@ -52,12 +51,10 @@ export async function setOwnPassword(
        WHERE account_id = $1 AND ended_at IS NULL AND id IS DISTINCT FROM $2 RETURNING id`,
       [account.id, session ?? null],
     );
-    const members = { password: null };
+    const fields = { password: null };
     return accept({
       result: ended.map(({ id }) => id),
-      facts: [
-        { action: 'account.password', subject: subjectOfAccount(account.handle), before: members, after: members },
-      ],
+      facts: [{ action: 'account.password', subject: subjectOfAccount(account.handle), before: fields, after: fields }],
     });
   });
 }

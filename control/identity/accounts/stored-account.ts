@@ -5,13 +5,13 @@ import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { coversZones, coversZonesSql, type Zones } from '../../zone-scope.ts';
 
-/** What accounts are kept with: their contact data is sealed. */
+/** Stores for account operations. The key ring encrypts contact data. */
 export interface AccountStores extends DatabaseStore {
   readonly keyRing: KeyRing;
 }
 
-/** An account as others may see it; in the words of the wire. */
-export interface KnownAccount {
+/** An account without its secrets. The field names are public. */
+export interface AccountRecord {
   readonly id: string;
   readonly handle: string;
   readonly name: string;
@@ -19,7 +19,7 @@ export interface KnownAccount {
   /** Entered by the user and not yet confirmed. */
   readonly pending_email: string | null;
   readonly role: Role;
-  /** Null for everywhere. */
+  /** Null grants all zones. */
   readonly zones: readonly { readonly id: string; readonly name: string }[] | null;
   readonly disabled: boolean;
   readonly version: number;
@@ -31,14 +31,14 @@ export interface KnownAccount {
   readonly last_seen_at: string | null;
 }
 
-type AccountRow = Omit<KnownAccount, 'email' | 'pending_email' | 'created_at' | 'last_seen_at'> & {
+type AccountRow = Omit<AccountRecord, 'email' | 'pending_email' | 'created_at' | 'last_seen_at'> & {
   readonly email_sealed: string | null;
   readonly pending_email_sealed: string | null;
   readonly created_at: Date;
   readonly last_seen_at: Date | null;
 };
 
-/** A zone that is gone stays in the list by its id: its rights must not grow into those of everywhere. */
+/** A deleted zone stays in the list by its id, so that the account's zones never collapse to null (all zones). */
 const ACCOUNT = `
   a.id, a.handle, a.name, a.email_sealed, a.role, a.disabled, a.version, a.password_hash IS NOT NULL AS has_password,
   a.totp_sealed IS NOT NULL AS has_second_factor, a.language, a.created_at, a.last_seen_at,
@@ -54,20 +54,20 @@ export async function findAccountBy(
   keyRing: KeyRing,
   condition: AccountCondition,
   value: string | Buffer,
-): Promise<KnownAccount | undefined> {
+): Promise<AccountRecord | undefined> {
   const { rows } = await database.query<AccountRow>(`SELECT ${ACCOUNT} FROM accounts a WHERE a.${condition} = $1`, [
     value,
   ]);
-  return rows.map((row) => openAccount(row, keyRing))[0];
+  return rows.map((row) => decryptAccount(row, keyRing))[0];
 }
 
-/** Undefined also for an account with a zone that the actor does not hold. */
+/** Also returns undefined for an account that has a zone outside the actor's. */
 export async function findAccountInScope(
   database: Pick<PoolClient, 'query'>,
   keyRing: KeyRing,
   actor: Actor,
   handle: string,
-): Promise<KnownAccount | undefined> {
+): Promise<AccountRecord | undefined> {
   const account = await findAccountBy(database, keyRing, 'handle', handle);
   return coversZones(actor.zones, account?.zones?.map(({ id }) => id) ?? null) ? account : undefined;
 }
@@ -75,15 +75,15 @@ export async function findAccountInScope(
 export async function findOwnAccount(
   { database, keyRing }: AccountStores,
   actor: Actor,
-): Promise<Outcome<KnownAccount>> {
-  if (!actor.name.startsWith('operator:')) return rejectWith('forbidden', 'this needs an account, not a machine token');
+): Promise<Outcome<AccountRecord>> {
+  if (!actor.name.startsWith('operator:')) return rejectWith('forbidden', 'this needs an account, not an API token');
   const handle = actor.name.slice('operator:'.length);
   const account = await findAccountBy(database, keyRing, 'handle', handle);
-  return account === undefined ? noSuchAccount(handle) : { ok: true, value: account };
+  return account === undefined ? accountNotFound(handle) : { ok: true, value: account };
 }
 
 /** Reads an account that is known to exist, and locks it until the transaction ends. */
-export async function lockAccount(client: PoolClient, keyRing: KeyRing, id: string): Promise<KnownAccount> {
+export async function lockAccount(client: PoolClient, keyRing: KeyRing, id: string): Promise<AccountRecord> {
   await client.query('SELECT FROM accounts WHERE id = $1 FOR UPDATE', [id]);
   const account = await findAccountBy(client, keyRing, 'id', id);
   if (account === undefined) throw new Error(`account ${id} does not exist`);
@@ -94,26 +94,26 @@ export async function loadAccounts(
   database: Pick<PoolClient, 'query'>,
   keyRing: KeyRing,
   ids: readonly string[],
-): Promise<readonly KnownAccount[]> {
+): Promise<readonly AccountRecord[]> {
   if (ids.length === 0) return [];
   const { rows } = await database.query<AccountRow>(`SELECT ${ACCOUNT} FROM accounts a WHERE a.id = ANY($1)`, [ids]);
-  return rows.map((row) => openAccount(row, keyRing));
+  return rows.map((row) => decryptAccount(row, keyRing));
 }
 
 export async function listAccountsAfter(
   database: Pick<PoolClient, 'query'>,
   keyRing: KeyRing,
   { zones, after, limit }: { readonly zones: Zones; readonly after: string | undefined; readonly limit: number },
-): Promise<readonly KnownAccount[]> {
+): Promise<readonly AccountRecord[]> {
   const { rows } = await database.query<AccountRow>(
     `SELECT ${ACCOUNT} FROM accounts a WHERE ($1::text IS NULL OR a.handle > $1) AND ${coversZonesSql('$3', 'a.zones')}
      ORDER BY a.handle LIMIT $2`,
     [after ?? null, limit, zones],
   );
-  return rows.map((row) => openAccount(row, keyRing));
+  return rows.map((row) => decryptAccount(row, keyRing));
 }
 
-function openAccount(row: AccountRow, keyRing: KeyRing): KnownAccount {
+function decryptAccount(row: AccountRow, keyRing: KeyRing): AccountRecord {
   const {
     email_sealed: sealed,
     pending_email_sealed: pending,
@@ -123,29 +123,29 @@ function openAccount(row: AccountRow, keyRing: KeyRing): KnownAccount {
   } = row;
   return {
     ...account,
-    email: sealed === null ? null : keyRing.open(sealed, placeOfEmail(row.id)),
-    pending_email: pending === null ? null : keyRing.open(pending, placeOfPendingEmail(row.id)),
+    email: sealed === null ? null : keyRing.open(sealed, emailSealContext(row.id)),
+    pending_email: pending === null ? null : keyRing.open(pending, pendingEmailSealContext(row.id)),
     created_at: createdAt.toISOString(),
     last_seen_at: seenAt?.toISOString() ?? null,
   };
 }
 
-export const placeOfPendingEmail = (id: string) => ({ table: 'accounts', column: 'pending_email_sealed', row: id });
-export const placeOfEmail = (id: string) => ({ table: 'accounts', column: 'email_sealed', row: id });
+export const pendingEmailSealContext = (id: string) => ({ table: 'accounts', column: 'pending_email_sealed', row: id });
+export const emailSealContext = (id: string) => ({ table: 'accounts', column: 'email_sealed', row: id });
 
-/** The two columns that an address is kept in: one to read it, one to find it. */
+/** Returns the two stored forms of an email address: encrypted for reading, and hashed for lookup. */
 export function sealEmail(
   keyRing: KeyRing,
   id: string,
   email: string | null,
 ): { readonly sealed: string | null; readonly hash: Buffer | null } {
   if (email === null) return { sealed: null, hash: null };
-  return { sealed: keyRing.seal(email, placeOfEmail(id)), hash: hashEmail(keyRing, email) };
+  return { sealed: keyRing.seal(email, emailSealContext(id)), hash: hashEmail(keyRing, email) };
 }
 
 export const hashEmail = (keyRing: KeyRing, email: string): Buffer => keyRing.hash('email', email);
 
 export const subjectOfAccount = (handle: string): string => `account:${handle}`;
 
-export const noSuchAccount = (handle: string): Outcome<never> =>
+export const accountNotFound = (handle: string): Outcome<never> =>
   rejectWith('not-found', `there is no account ${handle}`);

@@ -5,14 +5,14 @@ import { addAccount } from './add-account.ts';
 import { createSignInLink, type SignInLink } from './create-sign-in-link.ts';
 import type { AccountStores } from './stored-account.ts';
 
-const FIRST = { handle: 'admin', name: 'Admin', email: null, role: 'admin', zones: null } as const;
+const FIRST_ADMIN = { handle: 'admin', name: 'Admin', email: null, role: 'admin', zones: null } as const;
 
-/** A link for the first admin, who is made when nobody can sign in yet. */
+/** Creates a sign-in link for the oldest global admin, creating that account if there is none. */
 export async function createWelcomeLink(stores: AccountStores, actor: Actor): Promise<Outcome<SignInLink>> {
   const { rows } = await stores.database.query<{ handle: string }>(
     `SELECT handle FROM accounts WHERE role = 'admin' AND zones IS NULL AND NOT disabled ORDER BY created_at, handle LIMIT 1`,
   );
   const known = rows[0]?.handle;
-  const first = known === undefined ? await addAccount(stores, actor, FIRST) : accept({ handle: known });
+  const first = known === undefined ? await addAccount(stores, actor, FIRST_ADMIN) : accept({ handle: known });
   return first.ok ? await createSignInLink(stores, actor, first.value.handle) : first;
 }

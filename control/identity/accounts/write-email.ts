@@ -2,20 +2,20 @@ import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { revokeLinks } from './create-sign-in-link.ts';
-import { planAccountMail } from './mail-sign-in-link.ts';
-import { placeOfPendingEmail, sealEmail, type KnownAccount } from './stored-account.ts';
+import { revokeSignInLinks } from './create-sign-in-link.ts';
+import { queueAccountEmail } from './account-email.ts';
+import { pendingEmailSealContext, sealEmail, type AccountRecord } from './stored-account.ts';
 
 /** Users choose the recipient of a confirmation email, so these limits keep the platform from relaying spam. */
 const CONFIRMATIONS_PER_HOUR = 5;
-/** For all accounts without zones together, because open sign-up creates any number of them. */
+/** Shared by all accounts without zones, because open sign-up can create any number of them. */
 const UNAPPROVED_CONFIRMATIONS_PER_HOUR = 100;
 
 /** Stores a trusted address, and discards the pending one and any link sent to the previous one. */
 export async function writeEmail(
   client: PoolClient,
   keyRing: KeyRing,
-  account: KnownAccount,
+  account: AccountRecord,
   email: string | null,
 ): Promise<Outcome<undefined>> {
   const { sealed, hash } = sealEmail(keyRing, account.id, email);
@@ -23,13 +23,13 @@ export async function writeEmail(
     hash,
     account.id,
   ]);
-  if (rowCount !== 0) return rejectWith('account-exists', 'another account has this e-mail address');
+  if (rowCount !== 0) return rejectWith('account-exists', 'another account has this email address');
   await client.query(
     `UPDATE accounts SET email_sealed = $2, email_hash = $3, pending_email_sealed = NULL,
        email_changed_at = CASE WHEN email_hash IS DISTINCT FROM $3 THEN now() ELSE email_changed_at END WHERE id = $1`,
     [account.id, sealed, hash],
   );
-  if (account.email !== null && account.email !== email) await revokeLinks(client, account.id);
+  if (account.email !== null && account.email !== email) await revokeSignInLinks(client, account.id);
   return accept(undefined);
 }
 
@@ -37,12 +37,12 @@ export async function writeEmail(
 export async function writePendingEmail(
   client: PoolClient,
   keyRing: KeyRing,
-  { id, zones }: KnownAccount,
+  { id, zones }: AccountRecord,
   email: string,
 ): Promise<'queued' | 'no-channel' | 'rate-limited'> {
   await client.query('UPDATE accounts SET pending_email_sealed = $2 WHERE id = $1', [
     id,
-    keyRing.seal(email, placeOfPendingEmail(id)),
+    keyRing.seal(email, pendingEmailSealContext(id)),
   ]);
   const { rows } = await client.query<{ own: number; total: number }>(
     `SELECT count(*) FILTER (WHERE recipient = $1)::int AS own, count(*)::int AS total FROM deliveries
@@ -52,5 +52,5 @@ export async function writePendingEmail(
   const { own = 0, total = 0 } = rows[0] ?? {};
   if (own >= CONFIRMATIONS_PER_HOUR || (zones?.length === 0 && total >= UNAPPROVED_CONFIRMATIONS_PER_HOUR))
     return 'rate-limited';
-  return (await planAccountMail(client, id, { mail: 'confirm-email' })) === undefined ? 'no-channel' : 'queued';
+  return (await queueAccountEmail(client, id, { mail: 'confirm-email' })) === undefined ? 'no-channel' : 'queued';
 }

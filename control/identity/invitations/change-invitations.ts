@@ -2,26 +2,26 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { Invitation } from '../../../contracts/api/sessions.ts';
 import { accept } from '../../../core/result.ts';
-import { refuseUnknownZones } from '../accounts/change-accounts.ts';
-import { hashOfCode } from '../accounts/create-sign-in-link.ts';
-import { refuseWider } from '../accounts/refuse-wider.ts';
+import { checkZonesExist } from '../accounts/account-permissions.ts';
+import { hashLinkCode } from '../accounts/create-sign-in-link.ts';
+import { checkZonesGrantable } from '../accounts/refuse-wider.ts';
 import type { Actor, Role } from '../../actor.ts';
-import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { selectInvitations } from './find-invitations.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
 
-const GOOD_FOR_DAYS = 7;
+const TTL_DAYS = 7;
 
 export interface AddedInvitation {
   readonly invitation: Invitation;
-  /** Stands behind the `#` of the console's address, which no log has. */
+  /** Goes into the fragment of the console URL, which is never sent to servers or logged. */
   readonly code: string;
 }
 
-/** Lets whoever has the code make an account with these rights, once, within a week. */
+/** Creates a single-use invitation, valid for a week, that grants the given role and zones. */
 export async function addInvitation(
   { database }: DatabaseStore,
   actor: Actor,
@@ -29,19 +29,19 @@ export async function addInvitation(
 ): Promise<Outcome<AddedInvitation>> {
   const code = randomBytes(24).toString('base64url');
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const wider = refuseWider(actor, zones);
-    if (wider !== undefined) return { ok: false, error: wider };
-    const known = await refuseUnknownZones(client, zones);
+    const outOfScope = checkZonesGrantable(actor, zones);
+    if (outOfScope !== undefined) return { ok: false, error: outOfScope };
+    const known = await checkZonesExist(client, zones);
     if (!known.ok) return known;
     await client.query('DELETE FROM invitations WHERE expires_at < now()');
     const id = randomUUID();
     await client.query(
       `INSERT INTO invitations (id, code_hash, role, zones, created_by, expires_at)
        VALUES ($1, $2, $3, $4, $5, now() + $6 * interval '1 day')`,
-      [id, hashOfCode(code), role, zones, actor.name.replace(/^operator:/, ''), GOOD_FOR_DAYS],
+      [id, hashLinkCode(code), role, zones, actor.name.replace(/^operator:/, ''), TTL_DAYS],
     );
     const [invitation] = await selectInvitations(client, actor, { id, limit: 1 });
-    if (invitation === undefined) throw new Error('an invitation that was written is there');
+    if (invitation === undefined) throw new Error('the inserted invitation is missing');
     return accept({
       result: { invitation, code },
       facts: [{ action: 'invitation.add', subject: subjectOf(id), before: null, after: { role, zones } }],
@@ -49,7 +49,7 @@ export async function addInvitation(
   });
 }
 
-/** Nobody makes an account by it any more. */
+/** Revokes an unused invitation. */
 export async function withdrawInvitation(
   { database }: DatabaseStore,
   actor: Actor,
@@ -70,7 +70,7 @@ export async function withdrawInvitation(
 }
 
 /** Withdraws the invitations that an account could no longer create: a demoted admin could use one to regain the lost rights. */
-export async function withdrawExcessInvitations(client: PoolClient, accountId: string): Promise<readonly AuditFact[]> {
+export async function withdrawExcessInvitations(client: PoolClient, accountId: string): Promise<readonly AuditEvent[]> {
   const { rows } = await client.query<{ id: string; role: Role; zones: readonly string[] | null }>(
     `DELETE FROM invitations i USING accounts a
      WHERE a.id = $1 AND (a.disabled OR a.role <> 'admin' OR NOT ${coversZonesSql('a.zones', 'i.zones')})

@@ -34,7 +34,7 @@ export async function selectInvitations(
   }));
 }
 
-/** Those that nobody has used yet. */
+/** Lists the invitations that are unused and not expired. */
 export async function listInvitations(
   { database }: DatabaseStore,
   actor: Actor,
@@ -42,8 +42,8 @@ export async function listInvitations(
 ): Promise<Outcome<{ readonly items: Invitation[]; readonly next: string | null }>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = decodePageCursor(idCursorSchema, after);
-  if (!place.ok) return place;
-  const rows = await selectInvitations(database, actor, { after: place.value?.[0], limit: limit + 1 });
+  const cursor = decodePageCursor(idCursorSchema, after);
+  if (!cursor.ok) return cursor;
+  const rows = await selectInvitations(database, actor, { after: cursor.value?.[0], limit: limit + 1 });
   return accept(pageOfRows(rows, limit, { map: (row) => row, sortKey: ({ id }) => [id] }));
 }

@@ -5,44 +5,47 @@ import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import {
   findAccountBy,
-  noSuchAccount,
+  accountNotFound,
   subjectOfAccount,
   type AccountStores,
-  type KnownAccount,
+  type AccountRecord,
 } from '../accounts/stored-account.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
-import { findRecentSignIn, refuseOldSession } from '../sessions/reauthentication.ts';
-import { checkCode, hashOfRecoveryCode, placeOfSecret, refuseCode } from './check-code.ts';
+import { findRecentSignIn, rejectStaleSession } from '../sessions/reauthentication.ts';
+import { verifyTwoFactorCode, hashOfRecoveryCode, totpSealContext, rejectTwoFactorCode } from './check-code.ts';
 
 const SECRET_BYTES = 20;
-const CODES = 10;
+const RECOVERY_CODE_COUNT = 10;
 const ISSUER = 'Telltale';
 
-export interface FactorSecret {
-  /** To be typed, where nobody can scan the other. */
+export interface TotpSetup {
+  /** Base32 secret for manual entry, if the QR code of `uri` cannot be scanned. */
   readonly secret: string;
   readonly uri: string;
 }
 
-/** A secret for the actor's authenticator. It counts once a code has proved that somebody has it. */
+/** Generates a TOTP secret for the actor. It becomes active once `enableSecondFactor` verifies a code. */
 export async function beginSecondFactor(
   stores: AccountStores,
   actor: Actor,
   session?: string,
-): Promise<Outcome<FactorSecret>> {
+): Promise<Outcome<TotpSetup>> {
   const secret = randomBytes(SECRET_BYTES);
   return await changeOwn(stores, actor, 'begin', async (client, { id, handle, has_second_factor: isReplacing }) => {
-    // A recent sign-in has passed the authenticator that is being replaced.
-    if (isReplacing && (await findRecentSignIn(client, session)) === undefined) return refuseOldSession();
-    const sealed = stores.keyRing.seal(secret.toString('base64url'), placeOfSecret('totp_next_sealed', id));
+    // Replacing an authenticator requires a recent sign-in, which has verified the old one.
+    if (isReplacing && (await findRecentSignIn(client, session)) === undefined) return rejectStaleSession();
+    const sealed = stores.keyRing.seal(secret.toString('base64url'), totpSealContext('totp_next_sealed', id));
     await client.query('UPDATE accounts SET totp_next_sealed = $2 WHERE id = $1', [id, sealed]);
     return accept({ secret: toBase32(secret), uri: otpauthUri(secret, { issuer: ISSUER, account: handle }) });
   });
 }
 
-/** From now on signing in asks for a code. Answers the recovery codes, which are shown only here. */
+/**
+ * Verifies the first TOTP code and enables two-factor authentication. Returns the recovery codes, which are shown only
+ * once.
+ */
 export async function enableSecondFactor(
   stores: AccountStores,
   actor: Actor,
@@ -56,19 +59,19 @@ export async function enableSecondFactor(
       [id],
     );
     const sealed = rows[0]?.sealed ?? null;
-    if (sealed === null) return refuseCode(nowMs);
-    const text = keyRing.open(sealed, placeOfSecret('totp_next_sealed', id));
+    if (sealed === null) return rejectTwoFactorCode(nowMs);
+    const text = keyRing.open(sealed, totpSealContext('totp_next_sealed', id));
     const step = findTotpStep(Buffer.from(text, 'base64url'), code.replaceAll(/\s/g, ''), { nowMs, usedStep: null });
-    if (step === undefined) return refuseCode(nowMs);
+    if (step === undefined) return rejectTwoFactorCode(nowMs);
     await client.query(
       'UPDATE accounts SET totp_sealed = $2, totp_next_sealed = NULL, totp_step = $3, version = version + 1 WHERE id = $1',
-      [id, keyRing.seal(text, placeOfSecret('totp_sealed', id)), step],
+      [id, keyRing.seal(text, totpSealContext('totp_sealed', id)), step],
     );
     return accept(await replaceRecoveryCodes(client, keyRing, id));
   });
 }
 
-/** Ten new ones; the old ones count no more. */
+/** Replaces all recovery codes with new ones. */
 export async function renewRecoveryCodes(
   stores: AccountStores,
   actor: Actor,
@@ -77,12 +80,12 @@ export async function renewRecoveryCodes(
 ): Promise<Outcome<readonly string[]>> {
   const { keyRing } = stores;
   return await changeOwn(stores, actor, 'renew', async (client, { id }) => {
-    const checked = await checkCode(client, keyRing, id, code, nowMs);
+    const checked = await verifyTwoFactorCode(client, keyRing, id, code, nowMs);
     return checked.ok ? accept(await replaceRecoveryCodes(client, keyRing, id)) : checked;
   });
 }
 
-/** From now on a password is enough. */
+/** Disables two-factor authentication after verifying a code. */
 export async function disableSecondFactor(
   stores: AccountStores,
   actor: Actor,
@@ -90,7 +93,7 @@ export async function disableSecondFactor(
   nowMs: number,
 ): Promise<Outcome<undefined>> {
   return await changeOwn(stores, actor, 'disable', async (client, { id }) => {
-    const checked = await checkCode(client, stores.keyRing, id, code, nowMs);
+    const checked = await verifyTwoFactorCode(client, stores.keyRing, id, code, nowMs);
     if (!checked.ok) return checked;
     await removeSecondFactor(client, id);
     return accept(undefined);
@@ -111,12 +114,12 @@ async function changeOwn<T>(
   { database, keyRing }: AccountStores,
   actor: Actor,
   what: OwnChange,
-  change: (client: PoolClient, account: KnownAccount) => Promise<Outcome<T>>,
+  change: (client: PoolClient, account: AccountRecord) => Promise<Outcome<T>>,
 ): Promise<Outcome<T>> {
   const handle = actor.name.replace(/^operator:/, '');
   return await changeWithAudit(database, actor, 'viewer', async (client): Promise<Outcome<AuditedChange<T>>> => {
     const account = await findAccountBy(client, keyRing, 'handle', handle);
-    if (account === undefined) return noSuchAccount(handle);
+    if (account === undefined) return accountNotFound(handle);
     const changed = await change(client, account);
     if (!changed.ok) return changed;
     const subject = subjectOfAccount(handle);
@@ -126,7 +129,7 @@ async function changeOwn<T>(
 }
 
 async function replaceRecoveryCodes(client: PoolClient, keyRing: KeyRing, account: string): Promise<readonly string[]> {
-  const codes = Array.from({ length: CODES }, () => {
+  const codes = Array.from({ length: RECOVERY_CODE_COUNT }, () => {
     const text = toBase32(randomBytes(10)).toLowerCase().slice(0, 12);
     return `${text.slice(0, 4)}-${text.slice(4, 8)}-${text.slice(8)}`;
   });

@@ -3,17 +3,20 @@ import { findTotpStep } from '../../../core/access/totp.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 
-const ONE_TIME = /^\d{6}$/;
+const TOTP_CODE = /^\d{6}$/;
 
-/** Where the secret of somebody's one-time codes is kept. */
-export const placeOfSecret = (column: 'totp_sealed' | 'totp_next_sealed', account: string) =>
+/** Encryption context of an account's TOTP secret. */
+export const totpSealContext = (column: 'totp_sealed' | 'totp_next_sealed', account: string) =>
   ({ table: 'accounts', column, row: account }) as const;
 
 export const hashOfRecoveryCode = (keyRing: KeyRing, account: string, code: string): Buffer =>
   keyRing.hash('recovery-code', `${account} ${code.toLowerCase().replaceAll(/[^a-z0-9]/g, '')}`);
 
-/** Uses up a one-time code or a recovery code. Part of a transaction, which waits for others that use one of the same account. */
-export async function checkCode(
+/**
+ * Verifies and consumes a TOTP or recovery code in the caller's transaction. Locks the account, so that a code cannot
+ * be used twice.
+ */
+export async function verifyTwoFactorCode(
   client: PoolClient,
   keyRing: KeyRing,
   account: string,
@@ -25,24 +28,24 @@ export async function checkCode(
     [account],
   );
   const [factor] = rows;
-  if (factor === undefined || factor.sealed === null) return refuseCode(nowMs);
+  if (factor === undefined || factor.sealed === null) return rejectTwoFactorCode(nowMs);
   const typed = code.replaceAll(/\s/g, '');
-  if (!ONE_TIME.test(typed)) {
+  if (!TOTP_CODE.test(typed)) {
     const { rowCount } = await client.query('DELETE FROM recovery_codes WHERE account_id = $1 AND code_hash = $2', [
       account,
       hashOfRecoveryCode(keyRing, account, typed),
     ]);
-    return rowCount === 0 ? refuseCode(nowMs) : { ok: true, value: undefined };
+    return rowCount === 0 ? rejectTwoFactorCode(nowMs) : { ok: true, value: undefined };
   }
-  const secret = Buffer.from(keyRing.open(factor.sealed, placeOfSecret('totp_sealed', account)), 'base64url');
+  const secret = Buffer.from(keyRing.open(factor.sealed, totpSealContext('totp_sealed', account)), 'base64url');
   const step = findTotpStep(secret, typed, { nowMs, usedStep: factor.step === null ? null : Number(factor.step) });
-  if (step === undefined) return refuseCode(nowMs);
+  if (step === undefined) return rejectTwoFactorCode(nowMs);
   await client.query('UPDATE accounts SET totp_step = $2 WHERE id = $1', [account, step]);
   return { ok: true, value: undefined };
 }
 
-/** Whose clock is wrong sees it. */
-export const refuseCode = (nowMs: number): Outcome<never> =>
+/** The message includes the server time, so that users can spot a wrong clock on their phone. */
+export const rejectTwoFactorCode = (nowMs: number): Outcome<never> =>
   rejectWith(
     'code-wrong',
     `this code is wrong, or was used: wait for the next one. It is ${new Date(nowMs).toISOString()} here; is the clock of your phone right?`,

@@ -5,7 +5,10 @@ import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-/** Signs out, and answers of how many. Ending what has ended changes nothing. @param which one session, or `all` of the actor's account */
+/**
+ * Signs out and returns the number of sessions ended. Idempotent.
+ * @param which one session, or `all` of the actor's account
+ */
 export async function endSessions(
   { database }: DatabaseStore,
   actor: Actor,

@@ -7,14 +7,17 @@ import type { DatabaseStore } from '../../stores.ts';
 
 type Sessions = z.output<typeof sessionsSchema>;
 
-const MOST_SESSIONS = 200;
+const MAX_SESSIONS = 200;
 
 type SessionRow = Omit<Sessions['items'][number], 'created_at' | 'used_at' | 'is_current'> & {
   readonly created_at: Date;
   readonly used_at: Date;
 };
 
-/** Where the actor is signed in. @param current the session that asks */
+/**
+ * Lists the actor's active sessions.
+ * @param current the session that made the request
+ */
 export async function listSessions(
   { database }: DatabaseStore,
   actor: Actor,
@@ -23,7 +26,7 @@ export async function listSessions(
   const { rows } = await database.query<SessionRow>(
     `SELECT s.id, s.client, s.address, s.created_at, s.refreshed_at AS used_at
      FROM sessions s JOIN accounts a ON a.id = s.account_id
-     WHERE a.handle = $1 AND s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MOST_SESSIONS}`,
+     WHERE a.handle = $1 AND s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MAX_SESSIONS}`,
     [actor.name.replace(/^operator:/, '')],
   );
   return accept({

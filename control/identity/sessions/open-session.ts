@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { Actor } from '../../actor.ts';
-import type { AuditFact } from '../../security/audit/audit-entry.ts';
-import type { KnownAccount } from '../accounts/stored-account.ts';
+import type { AuditEvent } from '../../security/audit/audit-entry.ts';
+import type { AccountRecord } from '../accounts/stored-account.ts';
 import { subjectOfAccount } from '../accounts/stored-account.ts';
 
-/** Without a refresh for so long somebody signs in again. */
-export const SESSION_DAYS = 30;
+/** A session expires after this many days without a refresh. */
+export const SESSION_IDLE_DAYS = 30;
 
 export const DEFAULT_PROVIDER_SESSION_MAX_AGE_S = 12 * 3600;
 
@@ -15,15 +15,18 @@ export const SIGN_IN_METHODS = ['password', 'link', 'reset', 'provider'] as cons
 export type SignInMethod = (typeof SIGN_IN_METHODS)[number];
 
 /** Audit fields. `by` has only two values: every method but a password redeems a one-time link. */
-export const describeMethod = (method: SignInMethod) => ({ by: method === 'password' ? 'password' : 'link', method });
+export const signInAuditFields = (method: SignInMethod) => ({
+  by: method === 'password' ? 'password' : 'link',
+  method,
+});
 
 export type ClientKind = 'browser' | 'script';
 
-/** Where a sign-in comes from. */
+/** The client that is signing in. */
 export interface SignInSource {
   readonly client: ClientKind;
   readonly address: string | null;
-  /** Limits the session if the sign-in came through the identity provider. */
+  /** Maximum session age if the sign-in came through the identity provider. */
   readonly providerMaxAgeS?: number;
 }
 
@@ -31,12 +34,12 @@ export interface OpenedSession {
   readonly session: string;
   readonly generation: number;
   readonly client: ClientKind;
-  readonly account: Pick<KnownAccount, 'id' | 'handle'>;
+  readonly account: Pick<AccountRecord, 'id' | 'handle'>;
 }
 
-/** Whoever has proved to be this account. */
+/** Builds the actor for an authenticated account. */
 export const accountActor = (
-  account: Pick<KnownAccount, 'handle' | 'role' | 'zones'>,
+  account: Pick<AccountRecord, 'handle' | 'role' | 'zones'>,
   address: string | null,
 ): Actor => ({
   name: `operator:${account.handle}`,
@@ -46,24 +49,24 @@ export const accountActor = (
   zones: account.zones?.map(({ id }) => id) ?? null,
 });
 
-/** Part of a transaction that has checked who it is. */
+/** Creates a session in the caller's transaction. The caller has authenticated the account. */
 export async function openSession(
   client: PoolClient,
-  account: KnownAccount,
+  account: AccountRecord,
   source: SignInSource,
   method: SignInMethod,
-): Promise<{ readonly result: OpenedSession; readonly facts: readonly AuditFact[] }> {
+): Promise<{ readonly result: OpenedSession; readonly facts: readonly AuditEvent[] }> {
   const session = randomUUID();
   const maxAgeS = method === 'provider' ? (source.providerMaxAgeS ?? DEFAULT_PROVIDER_SESSION_MAX_AGE_S) : null;
-  // Those that ended long ago tell nobody anything.
+  // Clean up long-expired sessions.
   await client.query(`DELETE FROM sessions WHERE expires_at < now() - interval '30 days'`);
   await client.query(
     `INSERT INTO sessions (id, account_id, client, address, expires_at, max_expires_at, method)
      VALUES ($1, $2, $3, $4, now() + least($5 * interval '1 day', $6 * interval '1 second'), now() + $6 * interval '1 second', $7)`,
-    [session, account.id, source.client, source.address, SESSION_DAYS, maxAgeS, method],
+    [session, account.id, source.client, source.address, SESSION_IDLE_DAYS, maxAgeS, method],
   );
   await client.query('UPDATE accounts SET last_seen_at = now() WHERE id = $1', [account.id]);
-  const after = { session, client: source.client, ...describeMethod(method) };
+  const after = { session, client: source.client, ...signInAuditFields(method) };
   return {
     result: { session, generation: 0, client: source.client, account },
     facts: [{ action: 'session.open', subject: subjectOfAccount(account.handle), before: null, after }],

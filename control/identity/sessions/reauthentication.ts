@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import type { Me } from '../../../contracts/api/sessions.ts';
 import { accept } from '../../../core/result.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
-import type { KnownAccount } from '../accounts/stored-account.ts';
+import type { AccountRecord } from '../accounts/stored-account.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { SignInMethod } from './open-session.ts';
 
@@ -14,7 +14,7 @@ export interface Reauthentication {
   readonly current?: string | undefined;
 }
 
-/** The method that opened the session; undefined unless that was recent. */
+/** Returns the session's sign-in method, or undefined if the sign-in was not recent. */
 export async function findRecentSignIn(
   database: Pick<PoolClient, 'query'>,
   session: string | undefined,
@@ -28,7 +28,7 @@ export async function findRecentSignIn(
 
 /** What a session must present before it changes how the account signs in, so that stealing it is not enough. */
 export function decideReauthentication(
-  account: KnownAccount,
+  account: AccountRecord,
   recent: SignInMethod | undefined,
 ): Me['reauthentication'] {
   if (recent === 'link' || recent === 'reset') return 'none';
@@ -38,13 +38,13 @@ export function decideReauthentication(
   return recent === undefined && canSignInAgain ? 'sign-in' : 'none';
 }
 
-export const refuseOldSession = (): Outcome<never> =>
+export const rejectStaleSession = (): Outcome<never> =>
   rejectWith('reauthentication-needed', `sign in again, then repeat this change within ${RECENT_MINUTES} minutes`);
 
-/** Returns the password hash in force, so that the caller can detect a concurrent change. */
+/** Returns the current password hash, so that the caller can detect a concurrent change. */
 export async function reauthenticate(
   { database, passwords }: PasswordStores,
-  account: KnownAccount,
+  account: AccountRecord,
   { session, current }: Reauthentication,
 ): Promise<Outcome<string | null>> {
   const { rows } = await database.query<{ hash: string | null }>(
@@ -56,7 +56,7 @@ export async function reauthenticate(
     { ...account, has_password: hash !== null },
     await findRecentSignIn(database, session),
   );
-  if (needed === 'sign-in') return refuseOldSession();
+  if (needed === 'sign-in') return rejectStaleSession();
   if (hash === null || (current === undefined ? needed === 'none' : await passwords.verify(hash, current)))
     return accept(hash);
   const detail =

@@ -7,7 +7,13 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import { findAccountBy, subjectOfAccount, type AccountStores } from '../accounts/stored-account.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { accountActor, SESSION_DAYS, type ClientKind, type OpenedSession, type SignInSource } from './open-session.ts';
+import {
+  accountActor,
+  SESSION_IDLE_DAYS,
+  type ClientKind,
+  type OpenedSession,
+  type SignInSource,
+} from './open-session.ts';
 import type { RefreshClaim } from './session-secrets.ts';
 
 interface SessionRow {
@@ -17,23 +23,23 @@ interface SessionRow {
   readonly replaced_at_ms: readonly number[];
 }
 
-const refuseRefresh = () => rejectWith('unauthorized', 'this session has ended: sign in again');
+const sessionEnded = () => rejectWith('unauthorized', 'this session has ended: sign in again');
 
 /**
- * Replaces the newest refresh token of a session. A token that was replaced long ago is in the wrong hands: the session ends.
- *
- * @param source the same kind of client that has signed in: for another one the token is worth nothing
+ * Rotates a session's refresh token. Reuse of a token that was superseded long ago indicates theft and ends the
+ * session.
+ * @param source must be the same kind of client that signed in
  */
 export async function refreshSession(
   { database, keyRing }: AccountStores,
   { session, generation: used }: RefreshClaim,
-  { client: way, address }: SignInSource,
+  { client: clientKind, address }: SignInSource,
   nowMs: number,
 ): Promise<Outcome<OpenedSession>> {
   return await inTransaction(database, async (client) => {
     const row = await lockSession(client, session);
     const account = row === undefined ? undefined : await findAccountBy(client, keyRing, 'id', row.account_id);
-    if (row?.client !== way || account === undefined || account.disabled) return refuseRefresh();
+    if (row?.client !== clientKind || account === undefined || account.disabled) return sessionEnded();
     const { generation, replaced_at_ms: replacedAtMs, client: kind } = row;
     const decision = decideRefresh({ generation, replacedAtMs }, used, nowMs);
     if (decision.kind === 'stolen') {
@@ -52,7 +58,7 @@ export async function refreshSession(
         `UPDATE sessions SET generation = $2, replaced_at_ms = $3, refreshed_at = now(),
            expires_at = least(now() + $4 * interval '1 day', max_expires_at)
          WHERE id = $1`,
-        [session, decision.state.generation, decision.state.replacedAtMs, SESSION_DAYS],
+        [session, decision.state.generation, decision.state.replacedAtMs, SESSION_IDLE_DAYS],
       );
       await client.query('UPDATE accounts SET last_seen_at = now() WHERE id = $1', [account.id]);
     }

@@ -2,7 +2,7 @@ import { timingSafeEqual } from 'node:crypto';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { SIGN_IN_METHODS, type SignInMethod } from './open-session.ts';
 
-/** What a refresh token says once it is proved. */
+/** The claims of a verified refresh token. */
 export interface RefreshClaim {
   readonly session: string;
   readonly generation: number;
@@ -11,47 +11,54 @@ export interface RefreshClaim {
 const REFRESH_TOKEN = /^tr_([0-9a-f-]{36})_(\d{1,9})_([A-Za-z0-9_-]{43})$/;
 
 /**
- * Refresh tokens are made from the key ring and kept nowhere: a token names its session and its generation, and a keyed hash
- * proves both. The next one follows from the number, so that two tabs that refresh at once get the same.
+ * Derives a refresh token from the session id, its generation and a keyed hash, so that tokens are never stored.
+ * Derivation is deterministic: two tabs that refresh at once get the same token.
  */
 export function makeRefreshToken(keyRing: KeyRing, { session, generation }: RefreshClaim): string {
-  return `tr_${session}_${generation}_${prove(keyRing, 'refresh-token', `${session}.${generation}`)}`;
+  return `tr_${session}_${generation}_${sign(keyRing, 'refresh-token', `${session}.${generation}`)}`;
 }
 
 export function readRefreshToken(keyRing: KeyRing, token: string): RefreshClaim | undefined {
-  const [, session, generation, proof] = REFRESH_TOKEN.exec(token) ?? [];
-  if (session === undefined || generation === undefined || proof === undefined) return undefined;
-  return isSame(proof, prove(keyRing, 'refresh-token', `${session}.${generation}`))
+  const [, session, generation, signature] = REFRESH_TOKEN.exec(token) ?? [];
+  if (session === undefined || generation === undefined || signature === undefined) return undefined;
+  return constantTimeEqual(signature, sign(keyRing, 'refresh-token', `${session}.${generation}`))
     ? { session, generation: Number(generation) }
     : undefined;
 }
 
-/** What a page keeps beside the cookie: pages on other ports get the cookie too, and never this. */
+/**
+ * The secret that the console stores alongside the cookie. Pages on other ports receive the cookie, but not this
+ * secret.
+ */
 export const makeBrowserSecret = (keyRing: KeyRing, session: string): string =>
-  prove(keyRing, 'browser-secret', session);
+  sign(keyRing, 'browser-secret', session);
 
 export const isBrowserSecret = (keyRing: KeyRing, session: string, secret: string): boolean =>
-  isSame(secret, makeBrowserSecret(keyRing, session));
+  constantTimeEqual(secret, makeBrowserSecret(keyRing, session));
 
-/** Who has proved one factor, and how. */
-export interface HalfSession {
+/** A sign-in that has passed the first factor and awaits the two-factor code. */
+export interface PendingSignIn {
   readonly account: string;
   readonly by: SignInMethod;
 }
 
 const CHALLENGE = /^tc_([0-9a-f-]{36})_([a-z]+)_(\d{1,12})_([A-Za-z0-9_-]{43})$/;
-const CHALLENGE_GOOD_FOR_MS = 5 * 60_000;
+const CHALLENGE_TTL_MS = 5 * 60_000;
 
-/** What somebody holds between the password and the code: it opens nothing else. */
-export function makeChallenge(keyRing: KeyRing, { account, by }: HalfSession, nowMs: number): string {
-  const expiresS = Math.ceil((nowMs + CHALLENGE_GOOD_FOR_MS) / 1000);
-  return `tc_${account}_${by}_${expiresS}_${prove(keyRing, 'second-factor', `${account}.${by}.${expiresS}`)}`;
+/** Creates the signed token that links the first factor to the two-factor step. It grants no other access. */
+export function createTwoFactorChallenge(keyRing: KeyRing, { account, by }: PendingSignIn, nowMs: number): string {
+  const expiresS = Math.ceil((nowMs + CHALLENGE_TTL_MS) / 1000);
+  return `tc_${account}_${by}_${expiresS}_${sign(keyRing, 'second-factor', `${account}.${by}.${expiresS}`)}`;
 }
 
-export function readChallenge(keyRing: KeyRing, challenge: string, nowMs: number): HalfSession | undefined {
-  const [, account, by, expiresS, proof] = CHALLENGE.exec(challenge) ?? [];
-  if (account === undefined || proof === undefined || Number(expiresS) * 1000 < nowMs) return undefined;
-  if (!isSame(proof, prove(keyRing, 'second-factor', `${account}.${by}.${expiresS}`))) return undefined;
+export function verifyTwoFactorChallenge(
+  keyRing: KeyRing,
+  challenge: string,
+  nowMs: number,
+): PendingSignIn | undefined {
+  const [, account, by, expiresS, signature] = CHALLENGE.exec(challenge) ?? [];
+  if (account === undefined || signature === undefined || Number(expiresS) * 1000 < nowMs) return undefined;
+  if (!constantTimeEqual(signature, sign(keyRing, 'second-factor', `${account}.${by}.${expiresS}`))) return undefined;
   const method = SIGN_IN_METHODS.find((each) => each === by);
   return method && { account, by: method };
 }
@@ -65,16 +72,16 @@ export function makeEmailCode(keyRing: KeyRing, account: string, email: string, 
 
 export function isEmailCode(keyRing: KeyRing, account: string, email: string, code: string, nowMs: number): boolean {
   const expiresS = Number.parseInt(code, 10);
-  return expiresS * 1000 > nowMs && isSame(code, signEmail(keyRing, account, email, expiresS));
+  return expiresS * 1000 > nowMs && constantTimeEqual(code, signEmail(keyRing, account, email, expiresS));
 }
 
 const signEmail = (keyRing: KeyRing, account: string, email: string, expiresS: number): string =>
-  `${expiresS}_${prove(keyRing, 'confirm-email', `${account} ${expiresS} ${email}`)}`;
+  `${expiresS}_${sign(keyRing, 'confirm-email', `${account} ${expiresS} ${email}`)}`;
 
-const prove = (keyRing: KeyRing, purpose: string, text: string): string =>
+const sign = (keyRing: KeyRing, purpose: string, text: string): string =>
   keyRing.hash(purpose, text).toString('base64url');
 
-function isSame(given: string, expected: string): boolean {
+function constantTimeEqual(given: string, expected: string): boolean {
   const [a, b] = [Buffer.from(given), Buffer.from(expected)];
   return a.length === b.length && timingSafeEqual(a, b);
 }

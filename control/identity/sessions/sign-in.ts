@@ -1,43 +1,46 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
-import { hashOfCode } from '../accounts/create-sign-in-link.ts';
+import { hashLinkCode } from '../accounts/create-sign-in-link.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import {
   findAccountBy,
   hashEmail,
   subjectOfAccount,
   type AccountStores,
-  type KnownAccount,
+  type AccountRecord,
 } from '../accounts/stored-account.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { checkCode } from '../second-factor/check-code.ts';
+import { verifyTwoFactorCode } from '../second-factor/check-code.ts';
 import {
   accountActor,
-  describeMethod,
+  signInAuditFields,
   openSession,
   type OpenedSession,
   type SignInMethod,
   type SignInSource,
 } from './open-session.ts';
-import type { HalfSession } from './session-secrets.ts';
+import type { PendingSignIn } from './session-secrets.ts';
 
-/** A session, or what is proved so far where a code of the second factor has to follow. */
-export type SignedIn = { readonly opened: OpenedSession } | { readonly half: HalfSession };
+/** A new session, or a pending sign-in if a two-factor code is required. */
+export type SignInResult = { readonly opened: OpenedSession } | { readonly pending: PendingSignIn };
 
 interface FactorRow {
   readonly has_second_factor: boolean;
 }
 const HAS_SECOND_FACTOR = 'totp_sealed IS NOT NULL AS has_second_factor';
 
-/** One answer for an unknown account, a wrong password and an account without one: nobody learns who has an account. */
-const refuseSignIn = (account?: KnownAccount): Outcome<never> => {
+/**
+ * The same error for an unknown account, a wrong password and an account without a password, to prevent user
+ * enumeration.
+ */
+const invalidCredentials = (account?: AccountRecord): Outcome<never> => {
   const { error } = rejectWith('unauthorized', 'the name or the password is wrong');
   return { ok: false, error: { ...error, ...(account !== undefined && { about: account.handle }) } };
 };
 
 export interface Credentials {
-  /** An e-mail address, or a handle. */
+  /** Email address or username. */
   readonly name: string;
   readonly password: string;
 }
@@ -46,37 +49,39 @@ export async function signInByPassword(
   { database, keyRing, passwords }: PasswordStores,
   { name, password }: Credentials,
   source: SignInSource,
-): Promise<Outcome<SignedIn>> {
+): Promise<Outcome<SignInResult>> {
   const folded = name.trim().normalize('NFC').toLowerCase();
   const account = folded.includes('@')
     ? await findAccountBy(database, keyRing, 'email_hash', hashEmail(keyRing, folded))
     : await findAccountBy(database, keyRing, 'handle', folded);
   const hash = await loadPasswordHash(database, account);
-  const isRight = await passwords.verify(hash, password);
-  if (account === undefined || hash === undefined || !isRight) return refuseSignIn(account);
+  const isValid = await passwords.verify(hash, password);
+  if (account === undefined || hash === undefined || !isValid) return invalidCredentials(account);
   return await changeWithAudit(database, accountActor(account, source.address), 'viewer', async (client) => {
     const { rows } = await client.query<FactorRow>(
       `SELECT ${HAS_SECOND_FACTOR} FROM accounts WHERE id = $1 AND NOT disabled AND password_hash = $2 FOR UPDATE`,
       [account.id, hash],
     );
-    return rows[0] === undefined ? refuseSignIn() : accept(await proceed(client, account, source, 'password', rows[0]));
+    return rows[0] === undefined
+      ? invalidCredentials()
+      : accept(await proceed(client, account, source, 'password', rows[0]));
   });
 }
 
-/** @param code of create-sign-in-link.ts, good once */
+/** @param code one-time code from create-sign-in-link.ts */
 export async function signInByLink(
   { database, keyRing }: AccountStores,
   code: string,
   source: SignInSource,
-): Promise<Outcome<SignedIn>> {
-  const codeHash = hashOfCode(code);
+): Promise<Outcome<SignInResult>> {
+  const codeHash = hashLinkCode(code);
   const { rows } = await database.query<{ account_id: string }>(
     'SELECT account_id FROM sign_in_links WHERE code_hash = $1',
     [codeHash],
   );
   const id = rows[0]?.account_id;
   const account = id === undefined ? undefined : await findAccountBy(database, keyRing, 'id', id);
-  if (account === undefined) return refuseLink();
+  if (account === undefined) return invalidLink();
   return await changeWithAudit(database, accountActor(account, source.address), 'viewer', async (client) => {
     const { rows: enabled } = await client.query<FactorRow>(
       `SELECT ${HAS_SECOND_FACTOR} FROM accounts WHERE id = $1 AND NOT disabled FOR UPDATE`,
@@ -87,19 +92,19 @@ export async function signInByLink(
       'DELETE FROM sign_in_links WHERE code_hash = $1 AND expires_at > now() RETURNING method',
       [codeHash],
     );
-    if (used[0] === undefined || enabled[0] === undefined) return refuseLink();
+    if (used[0] === undefined || enabled[0] === undefined) return invalidLink();
     return accept(await proceed(client, account, source, used[0].method, enabled[0]));
   });
 }
 
-/** After the first factor: neither a password nor a link replaces the second one. */
+/** Continues after the first factor. Neither a password nor a link bypasses two-factor authentication. */
 async function proceed(
   client: PoolClient,
-  account: KnownAccount,
+  account: AccountRecord,
   source: SignInSource,
-  by: HalfSession['by'],
+  by: PendingSignIn['by'],
   { has_second_factor: hasSecondFactor }: FactorRow,
-): Promise<AuditedChange<SignedIn>> {
+): Promise<AuditedChange<SignInResult>> {
   if (!hasSecondFactor) {
     const { result, facts } = await openSession(client, account, source, by);
     return { result: { opened: result }, facts };
@@ -109,28 +114,28 @@ async function proceed(
     action: 'session.begin',
     subject,
     before: null,
-    after: { client: source.client, ...describeMethod(by) },
+    after: { client: source.client, ...signInAuditFields(by) },
   } as const;
-  return { result: { half: { account: account.id, by } }, facts: [fact] };
+  return { result: { pending: { account: account.id, by } }, facts: [fact] };
 }
 
-/** @param half what was proved before */
+/** Completes a pending sign-in with a TOTP or recovery code. */
 export async function signInByCode(
   { database, keyRing }: AccountStores,
-  half: HalfSession,
+  pending: PendingSignIn,
   code: string,
   source: SignInSource,
   nowMs: number,
 ): Promise<Outcome<OpenedSession>> {
-  const account = await findAccountBy(database, keyRing, 'id', half.account);
-  if (account === undefined) return refuseSignIn();
+  const account = await findAccountBy(database, keyRing, 'id', pending.account);
+  if (account === undefined) return invalidCredentials();
   return await changeWithAudit(database, accountActor(account, source.address), 'viewer', async (client) => {
-    const checked = await checkCode(client, keyRing, account.id, code, nowMs);
-    return checked.ok ? accept(await openSession(client, account, source, half.by)) : checked;
+    const checked = await verifyTwoFactorCode(client, keyRing, account.id, code, nowMs);
+    return checked.ok ? accept(await openSession(client, account, source, pending.by)) : checked;
   });
 }
 
-const refuseLink = () =>
+const invalidLink = () =>
   rejectWith(
     'unauthorized',
     'this link was used already or has expired; "Forgot password?" or "telltale accounts link <username>" makes another one',
@@ -138,7 +143,7 @@ const refuseLink = () =>
 
 async function loadPasswordHash(
   database: PasswordStores['database'],
-  account: KnownAccount | undefined,
+  account: AccountRecord | undefined,
 ): Promise<string | undefined> {
   const { rows } = await database.query<{ password_hash: string | null }>(
     'SELECT password_hash FROM accounts WHERE id = $1',

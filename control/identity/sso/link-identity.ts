@@ -20,18 +20,18 @@ export async function linkOwnIdentity(stores: AccountStores, actor: Actor, ident
 export async function unlinkOwnIdentity(
   stores: PasswordStores,
   actor: Actor,
-  proof: Reauthentication,
+  credentials: Reauthentication,
 ): Promise<Outcome<null>> {
   const own = await findOwnAccount(stores, actor);
   if (!own.ok) return own;
   const account = own.value;
-  const proved = await reauthenticate(stores, account, proof);
-  if (!proved.ok) return proved;
+  const verified = await reauthenticate(stores, account, credentials);
+  if (!verified.ok) return verified;
   if (!account.has_sso) return accept(null);
   if (!account.has_password)
     return rejectWith('last-sign-in-method', 'set a password before you unlink single sign-on');
   return await changeWithAudit(stores.database, actor, 'viewer', async (client) => {
-    await removeIdentities(client, account.id, proof.session);
+    await removeIdentities(client, account.id, credentials.session);
     const change = { before: { sso: true }, after: { sso: false } };
     return accept({
       result: null,

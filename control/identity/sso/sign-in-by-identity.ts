@@ -2,15 +2,15 @@ import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { makeLink } from '../accounts/create-sign-in-link.ts';
-import { registerAccount, type Registration } from '../accounts/register-account.ts';
+import { insertSignInLink } from '../accounts/create-sign-in-link.ts';
+import { registerAccount, type AccountRegistration } from '../accounts/register-account.ts';
 import {
   findAccountBy,
   hashEmail,
   lockAccount,
   subjectOfAccount,
   type AccountStores,
-  type KnownAccount,
+  type AccountRecord,
 } from '../accounts/stored-account.ts';
 import { writeEmail, writePendingEmail } from '../accounts/write-email.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
@@ -19,17 +19,17 @@ import { accountActor } from '../sessions/open-session.ts';
 import { addIdentity, findLinkedAccountId, type Identity } from './stored-identity.ts';
 
 /** Long enough for the browser to load the console after the callback. */
-const LINK_GOOD_FOR_S = 60;
+const LINK_TTL_S = 60;
 
 export interface IdentitySignIn {
   readonly address: string | null;
   /** Whether an unknown identity gets an account without zones. */
   readonly maySignUp: boolean;
   /** Creates this account for the identity instead of looking one up. */
-  readonly registration?: Registration | undefined;
+  readonly registration?: AccountRegistration | undefined;
 }
 
-type Resolved = Outcome<AuditedChange<KnownAccount>>;
+type Resolved = Outcome<AuditedChange<AccountRecord>>;
 
 /** Returns a one-time sign-in code for the identity's account. Redeeming it still asks for the second factor. */
 export async function signInByIdentity(
@@ -47,7 +47,7 @@ export async function signInByIdentity(
     if (account.disabled) return rejectWith('account-disabled', `${account.handle} is disabled`);
     const linked = await addIdentity(client, account, identity);
     if (!linked.ok) return linked;
-    const { code } = await makeLink(client, account.id, { method: 'provider', goodForS: LINK_GOOD_FOR_S });
+    const { code } = await insertSignInLink(client, account.id, { method: 'provider', ttlS: LINK_TTL_S });
     const fact = { subject: subjectOfAccount(account.handle), before: null, after: { issuer: identity.issuer } };
     return accept({ result: code, facts: [...facts, ...linked.value, { action: 'account.link', ...fact }] });
   });
@@ -91,7 +91,7 @@ async function register(
   client: PoolClient,
   keyRing: KeyRing,
   { name, email }: Identity,
-  registration: Registration,
+  registration: AccountRegistration,
 ): Promise<Resolved> {
   const added = await registerAccount(client, keyRing, { ...registration, name: registration.name ?? name }, null);
   if (!added.ok || email === undefined) return added;

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
-import { subjectOfAccount, type KnownAccount } from '../accounts/stored-account.ts';
-import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import { subjectOfAccount, type AccountRecord } from '../accounts/stored-account.ts';
+import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 
 /** A user of an OpenID Connect provider. Only issuer and subject identify them. */
@@ -27,9 +27,9 @@ export async function findLinkedAccountId(
 /** Links the identity, unless another account has it. Idempotent. */
 export async function addIdentity(
   client: PoolClient,
-  account: KnownAccount,
+  account: AccountRecord,
   identity: Identity,
-): Promise<Outcome<readonly AuditFact[]>> {
+): Promise<Outcome<readonly AuditEvent[]>> {
   const { issuer, subject } = identity;
   const { rowCount } = await client.query(
     'INSERT INTO account_identities (issuer, subject, account_id) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING',

@@ -4,18 +4,18 @@ import type { NewToken } from '../../../contracts/operations/tokens.ts';
 import { randomBase62 } from '../../../core/identity/random-base62.ts';
 import { accept } from '../../../core/result.ts';
 import { hasRole, checkRole, type Actor, type Role } from '../../actor.ts';
-import { noSuchAccount } from '../accounts/stored-account.ts';
+import { accountNotFound } from '../accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { roleOfScopes } from '../sessions/find-rights.ts';
+import { roleOfScopes } from '../sessions/find-permissions.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { tokensSeenBy } from './find-tokens.ts';
+import { visibleTokensFilter } from './find-tokens.ts';
 import { selectTokens } from './stored-token.ts';
 import { coversZones } from '../../zone-scope.ts';
 
 export interface AddedToken {
   readonly token: Token;
-  /** `ta_<id>_<secret>`, which is kept nowhere. */
+  /** The plaintext token, `ta_<id>_<secret>`; never stored. */
   readonly secret: string;
 }
 
@@ -27,16 +27,16 @@ interface AccountRow {
 
 const ID_LENGTH = 12;
 
-/** Lets a program in. It may never do more than its account, also when that loses rights later. */
+/** Creates an API token. It never has more permissions than its account, even if the account loses some later. */
 export async function addToken(
   { database }: DatabaseStore,
   actor: Actor,
   { name, scopes, zones: requested, expires_at: expiresAt, account = actor.name.replace(/^operator:/, '') }: NewToken,
 ): Promise<Outcome<AddedToken>> {
   if (!actor.name.startsWith('operator:'))
-    return rejectWith('forbidden', 'a machine token cannot make others: sign in');
+    return rejectWith('forbidden', 'an API token cannot create other tokens: sign in');
   if (expiresAt !== null && Date.parse(expiresAt) <= Date.now()) {
-    return refuseMember('expires_at', 'lies in the past: choose a later time');
+    return rejectField('expires_at', 'is in the past: choose a later time');
   }
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const isOwn = actor.name === `operator:${account}`;
@@ -45,8 +45,8 @@ export async function addToken(
       [account],
     );
     const [owner] = rows;
-    if (owner === undefined) return noSuchAccount(account);
-    if (!isOwn && !(hasRole(actor, 'admin') && coversZones(actor.zones, owner.zones))) return noSuchAccount(account);
+    if (owner === undefined) return accountNotFound(account);
+    if (!isOwn && !(hasRole(actor, 'admin') && coversZones(actor.zones, owner.zones))) return accountNotFound(account);
     // A zone admin knows the secret, so the token must not grow when its account gets more zones.
     const zones = requested ?? (isOwn || actor.zones === null ? null : owner.zones);
     const forbidden = checkRole(roleOfScopes(scopes), { ...actor, name: `operator:${account}`, role: owner.role });
@@ -57,7 +57,10 @@ export async function addToken(
       [requested ?? [], owner.zones],
     );
     if (unknown.rows.length > 0) {
-      return refuseMember('zones', `has no zone of ${account}: ${unknown.rows.map(({ id }) => id).join(', ')}`);
+      return rejectField(
+        'zones',
+        `includes zones that ${account} cannot access: ${unknown.rows.map(({ id }) => id).join(', ')}`,
+      );
     }
     const id = randomBase62(ID_LENGTH, randomBytes);
     const secret = randomBytes(32).toString('base64url');
@@ -67,7 +70,7 @@ export async function addToken(
       [id, name, createHash('sha256').update(secret).digest(), [...new Set(scopes)], zones, owner.id, expiresAt],
     );
     const [token] = await selectTokens(client, { id, account: null, zones: null, limit: 1 });
-    if (token === undefined) throw new Error('a token that was written is there');
+    if (token === undefined) throw new Error('the inserted token is missing');
     const after = { name, scopes, zones, account, expires_at: expiresAt };
     return accept({
       result: { token, secret: `ta_${id}_${secret}` },
@@ -76,10 +79,10 @@ export async function addToken(
   });
 }
 
-/** Lets the program in no more, within seconds. */
+/** Revokes an API token. Takes effect within seconds. */
 export async function revokeToken({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<undefined>> {
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
-    const [token] = await selectTokens(client, { id, ...tokensSeenBy(actor), limit: 1 });
+    const [token] = await selectTokens(client, { id, ...visibleTokensFilter(actor), limit: 1 });
     if (token === undefined) return rejectWith('not-found', `there is no token ${id}`);
     await client.query('UPDATE machine_tokens SET revoked_at = now() WHERE id = $1', [id]);
     const { name, account } = token;
@@ -92,6 +95,6 @@ export async function revokeToken({ database }: DatabaseStore, actor: Actor, id:
 
 const subjectOfToken = (id: string): string => `machine-token:${id}`;
 
-function refuseMember(member: string, detail: string): Outcome<never> {
-  return rejectWith('schema-invalid', `${member} ${detail}`, [{ pointer: `/${member}`, detail }]);
+function rejectField(field: string, detail: string): Outcome<never> {
+  return rejectWith('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
 }

@@ -5,24 +5,24 @@ import { hasRole, type Actor } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { selectTokens, type TokenChoice } from './stored-token.ts';
+import { selectTokens, type TokenFilter } from './stored-token.ts';
 
-const placeSchema = z.tuple([z.string(), z.string()]);
+const cursorSchema = z.tuple([z.string(), z.string()]);
 
-/** Ordered by name. */
+/** Lists the API tokens visible to the actor, ordered by name. */
 export async function listTokens(
   { database }: DatabaseStore,
   actor: Actor,
   { limit, after }: PageQuery,
 ): Promise<Outcome<{ readonly items: Token[]; readonly next: string | null }>> {
-  const place = decodePageCursor(placeSchema, after);
-  if (!place.ok) return place;
-  const rows = await selectTokens(database, { ...tokensSeenBy(actor), after: place.value, limit: limit + 1 });
+  const cursor = decodePageCursor(cursorSchema, after);
+  if (!cursor.ok) return cursor;
+  const rows = await selectTokens(database, { ...visibleTokensFilter(actor), after: cursor.value, limit: limit + 1 });
   return accept(pageOfRows(rows, limit, { map: (token) => token, sortKey: ({ name, id }) => [name, id] }));
 }
 
 /** Admins see the tokens of accounts within their zones; everybody else sees their own. */
-export const tokensSeenBy = (actor: Actor): Pick<TokenChoice, 'account' | 'zones'> =>
+export const visibleTokensFilter = (actor: Actor): Pick<TokenFilter, 'account' | 'zones'> =>
   hasRole(actor, 'admin')
     ? { account: null, zones: actor.zones }
     : { account: actor.name.replace(/^operator:/, ''), zones: null };

@@ -8,7 +8,7 @@ type TokenRow = Omit<Token, 'created_at' | 'expires_at' | 'used_at'> & {
   readonly used_at: Date | null;
 };
 
-/** Those that programs can use. $1 is their id and $2 the only account, both null for all; $3 and $4 say where to go on. */
+/** Selects valid API tokens. $1 (id) and $2 (username) are optional filters; $3 and $4 are the pagination cursor. */
 const SELECT = `
   SELECT t.id, t.name, t.scopes, a.handle AS account, t.created_at, t.expires_at, t.used_at,
     CASE WHEN t.zones IS NULL THEN NULL ELSE coalesce((
@@ -20,9 +20,9 @@ const SELECT = `
     AND ($3::text IS NULL OR (t.name, t.id) > ($3, $4::text)) AND ${coversZonesSql('$6', 'a.zones')}
   ORDER BY t.name, t.id LIMIT $5`;
 
-export interface TokenChoice {
+export interface TokenFilter {
   readonly id?: string;
-  /** Handle. */
+  /** Username of the owner; null for all accounts. */
   readonly account: string | null;
   /** Only tokens of accounts within these zones. */
   readonly zones: Zones;
@@ -32,7 +32,7 @@ export interface TokenChoice {
 
 export async function selectTokens(
   database: Pick<PoolClient, 'query'>,
-  { id, account, zones, after, limit }: TokenChoice,
+  { id, account, zones, after, limit }: TokenFilter,
 ): Promise<readonly Token[]> {
   const [name, afterId] = after ?? [null, null];
   const { rows } = await database.query<TokenRow>(SELECT, [id ?? null, account, name, afterId, limit, zones]);

@@ -4,7 +4,7 @@ import { newChannelSchema, type ChannelChange, type NewChannel } from '../../../
 import { accept } from '../../../core/result.ts';
 import { idFromName } from '../../../core/text/id-from-name.ts';
 import type { Actor } from '../../actor.ts';
-import { compareMembers, type AuditedMembers } from '../../security/audit/audit-entry.ts';
+import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
 import {
@@ -103,7 +103,7 @@ export async function changeChannel(
       { name: before.name, disabled: before.disabled, ...oldOwner, ...auditedFields(old) },
       { name, disabled: disabled ?? before.disabled, ...owner, ...auditedFields(next) },
     ];
-    const compared = compareMembers<AuditedMembers>(was, is);
+    const compared = diffFields<AuditedFields>(was, is);
     if (compared === undefined) return accept({ result: { id, secret: null }, facts: [] });
     const { settings, sealed } = sealConfiguration(keyRing, id, next);
     // Clear the failure state: it described the old settings.
@@ -235,7 +235,7 @@ function createVapidKeys(): { readonly public_key: string; readonly private_key:
 }
 
 /** The audit log redacts values by field name, so encrypted fields and addresses are renamed to match its patterns. */
-function auditedFields({ kind, ...fields }: ChannelConfiguration): AuditedMembers {
+function auditedFields({ kind, ...fields }: ChannelConfiguration): AuditedFields {
   const nameOf = (field: string): string =>
     AUDITED_AS[`${kind}.${field}`] ??
     (isSealedField(kind, field) && !ALREADY_REDACTED.has(field) ? `${field}_secret` : field);

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
-import { refuseUnknownZones } from '../../identity/accounts/change-accounts.ts';
-import { refuseWider } from '../../identity/accounts/refuse-wider.ts';
+import { checkZonesExist } from '../../identity/accounts/account-permissions.ts';
+import { checkZonesGrantable } from '../../identity/accounts/refuse-wider.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { channelsUsedBy, routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';
@@ -59,7 +59,7 @@ export async function authorizeChannelZones(
   actor: Actor,
   { id, kind, zones }: { readonly id?: string; readonly kind: string; readonly zones: Zones },
 ): Promise<Outcome<undefined>> {
-  const wider = refuseWider(actor, zones);
+  const wider = checkZonesGrantable(actor, zones);
   if (wider !== undefined) return { ok: false, error: wider };
   if (zones === null) return accept(undefined);
   if (zones.length === 0) return rejectWith('forbidden', `${actor.name} has no zone: ask a global admin for one`);
@@ -70,5 +70,5 @@ export async function authorizeChannelZones(
   if (route !== undefined) {
     return rejectWith('channel-used', `the route ${route.id} uses ${id} for other zones: change the route first`);
   }
-  return actor.zones === null ? await refuseUnknownZones(client, zones) : accept(undefined);
+  return actor.zones === null ? await checkZonesExist(client, zones) : accept(undefined);
 }

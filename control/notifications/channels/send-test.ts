@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { handleOf } from '../../alerting/alerts/stored-alert.ts';
+import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -17,7 +17,7 @@ export async function sendTestNotification(
   { database }: DatabaseStore,
   actor: Actor,
   id: string,
-  to = handleOf(actor),
+  to = authorNameOf(actor),
 ): Promise<Outcome<{ readonly delivery: string }>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const allowed = await authorizeChannel(client, actor, id);

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { deliveriesQuerySchema, Delivery } from '../../../contracts/api/notifications.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { isAlertSeenBy } from '../../alerting/alerts/stored-alert.ts';
+import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
 import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
 import { pageOfRows, decodePageCursor } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -58,7 +58,7 @@ export const noSuchDelivery = (id: string): Outcome<never> => rejectWith('not-fo
  */
 const IS_VISIBLE = `CASE WHEN $1::text[] IS NULL THEN true
   WHEN a.id IS NULL THEN 'operator:' || p.handle = $2 OR (d.purpose = 'test' AND c.zones <@ $1)
-  ELSE (${isAlertSeenBy('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${IS_WARNED_ONLY}))
+  ELSE (${alertVisibleSql('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${IS_WARNED_ONLY}))
     AND ${channelVisibleSql('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
     AND coalesce((SELECT ${routeVisibleSql('$1')} FROM routes r WHERE r.id = d.route_id), a.zones <@ $1) END`;
 

@@ -4,7 +4,7 @@ import type { NewDrill } from '../../../contracts/operations/drills.ts';
 import { accept } from '../../../core/result.ts';
 import { ROLES } from '../../../core/roles.ts';
 import { localTimeToUnixMs } from '../../../core/time/local-timestamp.ts';
-import { handleOf } from '../../alerting/alerts/stored-alert.ts';
+import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -45,7 +45,7 @@ export async function startDrill(
     const [starts, ends] = [startsMs, startsMs + lastsS * 1000].map((ms) => new Date(ms));
     await client.query(
       'INSERT INTO drills (id, name, created_by, time_zone, starts_at, ends_at) VALUES ($1, $2, $3, $4, $5, $6)',
-      [id, name, handleOf(actor), timeZone, starts, ends],
+      [id, name, authorNameOf(actor), timeZone, starts, ends],
     );
     const { rows } = await client.query<{ account_id: string }>(
       `INSERT INTO drill_people (drill_id, account_id)

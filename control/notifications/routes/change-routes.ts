@@ -3,7 +3,7 @@ import type { NewRoute, Route } from '../../../contracts/operations/routes.ts';
 import { accept } from '../../../core/result.ts';
 import { idFromName } from '../../../core/text/id-from-name.ts';
 import type { Actor } from '../../actor.ts';
-import { compareMembers, type AuditedMembers } from '../../security/audit/audit-entry.ts';
+import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -64,8 +64,8 @@ export async function changeRoute(
     const validated = change.route === undefined ? accept(undefined) : await validateReferences(client, actor, route);
     if (!validated.ok) return validated;
     const reach = change.route === undefined ? before.reach : actor.zones;
-    const was: AuditedMembers = { ...before.route, disabled: before.disabled };
-    const compared = compareMembers<AuditedMembers>(was, { ...withRemovedAsNull(was, route), disabled });
+    const was: AuditedFields = { ...before.route, disabled: before.disabled };
+    const compared = diffFields<AuditedFields>(was, { ...withRemovedAsNull(was, route), disabled });
     if (compared === undefined) return accept({ result: before, facts: [] });
     await client.query(
       'UPDATE routes SET definition = $2, reach = $3, disabled = $4, all_clear = $5, min_intensity = $6, version = version + 1 WHERE id = $1',
@@ -103,7 +103,7 @@ const rejectSharedRoute = (id: string): Outcome<never> =>
   rejectWith('forbidden', `the route ${id} also serves other zones: ask a global admin`);
 
 /** Sets removed fields to null, so that the audit log shows their removal. */
-function withRemovedAsNull(before: AuditedMembers, after: Route): AuditedMembers {
+function withRemovedAsNull(before: AuditedFields, after: Route): AuditedFields {
   return { ...Object.fromEntries(Object.keys(before).map((name) => [name, null])), ...after };
 }
 

@@ -5,7 +5,7 @@ import { isRouted, type RoutedAlert } from '../../../core/notifications/route-ma
 import { accept } from '../../../core/result.ts';
 import type { Shaking } from '../../../core/seismology/shaking.ts';
 import { checkRole, type Actor } from '../../actor.ts';
-import { msOf } from '../../alerting/alerts/stored-alert.ts';
+import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';
 import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -76,7 +76,7 @@ const countRouted = (route: Route, reach: readonly string[] | null, past: readon
 async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Actor): Promise<readonly PastAlert[]> {
   const { rows } = await database.query<Omit<PastAlert, 'shaking'> & { shaking: Shaking | null }>(
     `SELECT rule_id AS rule, coalesce(rule_kind, '') AS rule_kind, severity, status, coalesce(zones, '{}') AS zones,
-       ${msOf('raised_at')} AS at_ms, shaking
+       ${unixMsSql('raised_at')} AS at_ms, shaking
      FROM alerts a LEFT JOIN LATERAL (
        SELECT evidence -> 'shaking' AS shaking FROM alert_transitions
        WHERE a.rule_kind = 'quorum' AND alert_id = a.id AND evidence ? 'shaking' ORDER BY version DESC LIMIT 1) t ON true

@@ -3,8 +3,8 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { toPublicView } from '../../../core/alerts/public-view.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { radiusOfClassM } from '../../../core/seismology/shaking.ts';
-import { describeAgreement, describeWave } from '../../alerting/alerts/quorum-facts.ts';
-import { toMoment } from '../../alerting/alerts/wire.ts';
+import { describeQuorum, describeWave } from '../../alerting/alerts/quorum-summary.ts';
+import { toTimestamp } from '../../alerting/alerts/wire.ts';
 import { describeNear, describeShaking } from '../../alerting/places/alert-places.ts';
 
 const STRONG_INTENSITY = 6;
@@ -25,8 +25,8 @@ export function toPublicAlert(transition: Transition, rule: unknown, named: read
     severity: view.severity,
     status: view.status,
     headline: view.headline,
-    began_at: toMoment((view.evidence.origin?.time_us ?? view.at_us) / 1000),
-    ended_at: state === 'active' ? null : toMoment(view.decided_us / 1000),
+    began_at: toTimestamp((view.evidence.origin?.time_us ?? view.at_us) / 1000),
+    ended_at: state === 'active' ? null : toTimestamp(view.decided_us / 1000),
     near: view.position && describeNear(view.evidence, view.position, named),
     ...describeShaking(view.evidence, named),
     wave: describeWave(rule, view.evidence),
@@ -38,7 +38,7 @@ export function toPublicAlert(transition: Transition, rule: unknown, named: read
 
 /** Rounded to whole seconds: an exact travel time would reveal one device's distance from the epicentre. */
 function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert['agreement'] {
-  const agreement = describeAgreement(rule, evidence, () => false);
+  const agreement = describeQuorum(rule, evidence, () => false);
   if (agreement === null) return null;
   const { votes, needed, listening, within_m, took_s } = agreement;
   return { votes, needed, listening, within_m, took_s };

@@ -1,7 +1,7 @@
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
-import { Places } from '../../alerting/places/list-places.ts';
+import { PlaceDirectory } from '../../alerting/places/list-places.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listEarthquakes } from './stored-earthquakes.ts';
 
@@ -22,7 +22,7 @@ interface History extends Pick<PublicPage, 'places'> {
 export class PublicHistory {
   readonly #stores: DatabaseStore;
   readonly #onOutage: (error: unknown) => void;
-  #places = new Places();
+  #places = new PlaceDirectory();
   #history: History = { alerts: [], places: [], isComplete: false };
   /** Monotonic time of the next refresh; infinite while one is running. */
   #refreshAtMs = 0;
@@ -51,7 +51,7 @@ export class PublicHistory {
       const listed = await this.#places.list(this.#stores, SYSTEM_ACTOR, { limit: MAX_PUBLIC_PLACES });
       const places = listed.ok ? [...listed.value.items] : [];
       // Do not cache an empty list: the first devices of a new installation should show up at once.
-      if (places.every(({ named }) => named === true)) this.#places = new Places();
+      if (places.every(({ named }) => named === true)) this.#places = new PlaceDirectory();
       this.#history = { alerts, places, isComplete: true };
     } catch (error) {
       if (!this.#isFailing) this.#onOutage(error);

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../../core/alerts/earthquake.ts';
-import { RULE_OF_ALERT } from '../../alerting/rules/whole-rules.ts';
+import { RULE_OF_ALERT } from '../../alerting/rules/rule-extensions.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
 import { toPublicAlert } from './public-alert.ts';

@@ -1,8 +1,8 @@
 import type { PoolClient } from 'pg';
 import type { Actor } from '../../actor.ts';
-import { chainHash, formatEntry, type AuditFact } from './audit-entry.ts';
+import { chainHash, formatAuditEntry, type AuditEvent } from './audit-entry.ts';
 
-/** Where the chain ends, under a lock until the transaction does. */
+/** The end of the hash chain, locked until the transaction ends. */
 interface AuditHead {
   readonly seq: string;
   readonly hash: string;
@@ -11,7 +11,7 @@ interface AuditHead {
   readonly hasPartition: boolean;
 }
 
-/** Times of entries never go back, whatever the clock does: partitions are dropped by them. */
+/** Entry times never decrease, even if the clock does, because partitions are dropped by time. */
 const LOCK_HEAD = `
   WITH head AS (
     INSERT INTO audit_head (seq, at, hash) VALUES (0, date_trunc('milliseconds', clock_timestamp()), '')
@@ -22,19 +22,19 @@ const LOCK_HEAD = `
          to_regclass('audit_entries_p' || to_char(at, 'YYYYMM')) IS NOT NULL AS "hasPartition" FROM head`;
 
 /**
- * Writes down what a transaction has done, as the last thing that it does: whoever comes next waits until it ends. The lock on the
- * registry, where one is taken, is taken before.
+ * Appends audit events. Call last in a transaction, because it locks the chain head until the commit. Lock order:
+ * registry, then audit.
  */
-export async function appendAudit(client: PoolClient, actor: Actor, facts: readonly AuditFact[]): Promise<void> {
+export async function appendAudit(client: PoolClient, actor: Actor, facts: readonly AuditEvent[]): Promise<void> {
   if (facts.length === 0) return;
   const { rows } = await client.query<AuditHead>(LOCK_HEAD);
   const [head] = rows;
-  if (head === undefined) throw new Error('an INSERT that returns answers its row');
-  if (!head.hasPartition) await makePartition(client, head.month);
+  if (head === undefined) throw new Error('INSERT ... RETURNING returned no row');
+  if (!head.hasPartition) await createPartition(client, head.month);
   let [seq, hash] = [Number(head.seq), head.hash];
   const entries = facts.map((fact) => {
     seq += 1;
-    const entry = formatEntry(seq, head.at, actor, fact);
+    const entry = formatAuditEntry(seq, head.at, actor, fact);
     hash = chainHash(hash, entry);
     return { seq, hash, entry, fact };
   });
@@ -55,8 +55,11 @@ export async function appendAudit(client: PoolClient, actor: Actor, facts: reado
   await client.query('UPDATE audit_head SET seq = $1, hash = $2', [seq, hash]);
 }
 
-/** Attached, not created in its place, which would wait for everybody who reads the audit. @param month `2026-12` */
-async function makePartition(client: PoolClient, month: string): Promise<void> {
+/**
+ * Creates the table and then attaches it: `CREATE TABLE ... PARTITION OF` would wait for all readers of the audit log.
+ * @param month such as `2026-12`
+ */
+async function createPartition(client: PoolClient, month: string): Promise<void> {
   const name = `audit_entries_p${month.replace('-', '')}`;
   const from = new Date(`${month}-01T00:00:00Z`);
   const to = new Date(Date.UTC(from.getUTCFullYear(), from.getUTCMonth() + 1));

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Actor } from '../../actor.ts';
 
-/** All that is ever written down, noun first. */
+/** All audit actions, as `<resource>.<verb>`. */
 export const AUDIT_ACTIONS = [
   'device.add',
   'device.change',
@@ -74,53 +74,56 @@ export const AUDIT_ACTIONS = [
 ] as const;
 export type AuditAction = (typeof AUDIT_ACTIONS)[number];
 
-export type AuditedMembers = Readonly<Record<string, unknown>>;
+export type AuditedFields = Readonly<Record<string, unknown>>;
 
-/** What one change has done to one thing. */
-export interface AuditFact {
+/** One change to one resource, to be recorded in the audit log. */
+export interface AuditEvent {
   readonly action: AuditAction;
-  /** `<noun>:<id>`, such as `device:dev-1`. */
+  /** `<resource>:<id>`, such as `device:dev-1`. */
   readonly subject: string;
-  /** The members that have changed, as they were: null for what is new. */
-  readonly before: AuditedMembers | null;
-  /** As they are: null for what is gone. */
-  readonly after: AuditedMembers | null;
+  /** Previous values of the changed fields; null for a creation. */
+  readonly before: AuditedFields | null;
+  /** New values of the changed fields; null for a deletion. */
+  readonly after: AuditedFields | null;
 }
 
 export const subjectOfDevice = (device: string): string => `device:${device}`;
 
-/** What members say whose values nobody reads in the audit: secrets, and how somebody is reached. */
-const CONCEALED = /secret|password|token|hash|e_?mail|phone|^api_key$|^url$/;
+/** Names of fields whose values are redacted: secrets and contact data. */
+const SENSITIVE_FIELD = /secret|password|token|hash|e_?mail|phone|^api_key$|^url$/;
 
-/** The text of an entry: what is hashed is what is stored. */
-export function formatEntry(seq: number, at: string, { name, via, from, role }: Actor, fact: AuditFact): string {
+/** Serialises an entry. Exactly this text is both hashed and stored. */
+export function formatAuditEntry(seq: number, at: string, { name, via, from, role }: Actor, fact: AuditEvent): string {
   const { action, subject } = fact;
-  const members = { before: conceal(fact.before), after: conceal(fact.after) };
-  return JSON.stringify({ seq, at, actor: name, via, from, role, action, subject, ...members });
+  const fields = { before: redact(fact.before), after: redact(fact.after) };
+  return JSON.stringify({ seq, at, actor: name, via, from, role, action, subject, ...fields });
 }
 
-/** Hexadecimal. @param previous hash of the entry before, empty for the first one */
+/**
+ * Returns the entry's chain hash in hexadecimal.
+ * @param previous hash of the previous entry; empty for the first
+ */
 export function chainHash(previous: string, entry: string): string {
   return createHash('sha256').update(`${previous}\n${entry}`).digest('hex');
 }
 
-/** Their names stay, which tells that they were changed. */
-function conceal(members: AuditedMembers | null): object | null {
-  if (members === null) return null;
-  const concealed = Object.keys(members).filter((name) => CONCEALED.test(name));
-  if (concealed.length === 0) return members;
-  const open = Object.entries(members).filter(([name]) => !CONCEALED.test(name));
+/** Redacts sensitive values but keeps their field names, to show that they changed. */
+function redact(fields: AuditedFields | null): object | null {
+  if (fields === null) return null;
+  const concealed = Object.keys(fields).filter((name) => SENSITIVE_FIELD.test(name));
+  if (concealed.length === 0) return fields;
+  const open = Object.entries(fields).filter(([name]) => !SENSITIVE_FIELD.test(name));
   return { ...Object.fromEntries(open), concealed };
 }
 
-/** The members that differ, before and after; undefined when none does. */
-export function compareMembers<T extends object>(
+/** Returns the old and new values of the fields that differ, or undefined if none do. */
+export function diffFields<T extends object>(
   before: T,
   after: T,
-): { readonly before: AuditedMembers; readonly after: AuditedMembers } | undefined {
+): { readonly before: AuditedFields; readonly after: AuditedFields } | undefined {
   const names = Object.keys(after) as (keyof T & string)[];
   const changed = names.filter((name) => JSON.stringify(before[name]) !== JSON.stringify(after[name]));
   if (changed.length === 0) return undefined;
-  const pick = (from: T): AuditedMembers => Object.fromEntries(changed.map((name) => [name, from[name]]));
+  const pick = (from: T): AuditedFields => Object.fromEntries(changed.map((name) => [name, from[name]]));
   return { before: pick(before), after: pick(after) };
 }

@@ -2,10 +2,10 @@ import { accept } from '../../../core/result.ts';
 import { checkRole, type Actor, type Role } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import type { AuditAction, AuditedMembers } from './audit-entry.ts';
+import type { AuditAction, AuditedFields } from './audit-entry.ts';
 
-/** In the words of the wire. */
-export interface ListedEntry {
+/** An audit entry as the API and CLI return it. */
+export interface AuditLogEntry {
   readonly seq: number;
   readonly at: string;
   readonly actor: string;
@@ -14,26 +14,26 @@ export interface ListedEntry {
   readonly role: Role;
   readonly action: AuditAction;
   readonly subject: string;
-  readonly before: AuditedMembers | null;
-  readonly after: AuditedMembers | null;
+  readonly before: AuditedFields | null;
+  readonly after: AuditedFields | null;
 }
 
-export interface AuditChoice {
+export interface AuditFilter {
   readonly actor?: string | undefined;
   readonly action?: AuditAction | undefined;
-  /** `device:dev-1`, or a noun with its colon for all of them. */
+  /** A subject such as `device:dev-1`, or a type prefix such as `device:`. */
   readonly subject?: string | undefined;
-  /** Those that are older than this one. */
+  /** Only entries with a lower sequence number. */
   readonly before?: number | undefined;
   readonly limit: number;
 }
 
-/** The newest first. */
+/** Lists audit entries, newest first. */
 export async function listAudit(
   { database }: DatabaseStore,
   actor: Actor,
-  { actor: by, action, subject, before, limit }: AuditChoice,
-): Promise<Outcome<readonly ListedEntry[]>> {
+  { actor: by, action, subject, before, limit }: AuditFilter,
+): Promise<Outcome<readonly AuditLogEntry[]>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const { rows } = await database.query<{ entry: string }>(
@@ -44,5 +44,5 @@ export async function listAudit(
      ORDER BY seq DESC LIMIT $5`,
     [by ?? null, action ?? null, subject ?? null, before ?? null, limit],
   );
-  return accept(rows.map(({ entry }) => JSON.parse(entry) as ListedEntry));
+  return accept(rows.map(({ entry }) => JSON.parse(entry) as AuditLogEntry));
 }

@@ -3,20 +3,20 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { listAudit, type AuditChoice, type ListedEntry } from './list-audit.ts';
+import { listAudit, type AuditFilter, type AuditLogEntry } from './list-audit.ts';
 
-/** As `listAudit`, and writes down that somebody has read it. */
+/** Like `listAudit`, but also records the read in the audit log. */
 export async function readAudit(
   stores: DatabaseStore,
   actor: Actor,
-  choice: AuditChoice,
-): Promise<Outcome<readonly ListedEntry[]>> {
+  filter: AuditFilter,
+): Promise<Outcome<readonly AuditLogEntry[]>> {
   if (actor.zones !== null) return rejectWith('forbidden', 'the audit log covers all zones, and your account does not');
-  const found = await listAudit(stores, actor, choice);
+  const found = await listAudit(stores, actor, filter);
   if (!found.ok) return found;
-  const noted = await changeWithAudit(stores.database, actor, 'admin', () => {
-    const fact = { action: 'audit.read', subject: 'audit:entries', before: null, after: { ...choice } } as const;
+  const audited = await changeWithAudit(stores.database, actor, 'admin', () => {
+    const fact = { action: 'audit.read', subject: 'audit:entries', before: null, after: { ...filter } } as const;
     return Promise.resolve(accept({ result: undefined, facts: [fact] }));
   });
-  return noted.ok ? found : noted;
+  return audited.ok ? found : audited;
 }

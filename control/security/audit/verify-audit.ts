@@ -4,16 +4,16 @@ import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { chainHash } from './audit-entry.ts';
-import { loadNewestHash } from './newest-hash.ts';
+import { loadAuditCheckpoint } from './audit-checkpoint.ts';
 
-/** What is wrong at the first entry that does not follow from those before it. */
+/** The first entry that breaks the hash chain, and why. */
 export interface AuditBreak {
   readonly seq: number;
   readonly reason: string;
 }
 
 export interface AuditCheck {
-  /** How many were read, from `first` on: what is older was dropped. */
+  /** Number of entries verified, starting at `first`. Older entries were dropped by retention. */
   readonly entries: number;
   readonly first: number;
   readonly broken: AuditBreak | null;
@@ -36,12 +36,12 @@ interface AuditEnds {
   readonly anchorHash: string;
 }
 
-/** A page is read within some milliseconds: whoever else needs the embedded database comes in between. */
-const READ_AT_ONCE = 1000;
+/** Small pages let other queries run in between on the embedded database. */
+const PAGE_SIZE = 1000;
 
 /**
- * Reads the whole chain and finds the first break. Whoever can write the database can also write the whole chain anew: that shows in the
- * newest hash that Redis has.
+ * Verifies the entire hash chain and reports the first break. A chain that was rewritten from scratch is detected by
+ * the checkpoint in Redis.
  */
 export async function verifyAudit(
   { database, redis }: Pick<Stores, 'database'> & Partial<Stores>,
@@ -51,9 +51,9 @@ export async function verifyAudit(
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   for (;;) {
     const ends = await loadEnds(database);
-    const known = redis === undefined ? undefined : await loadNewestHash(redis);
-    const check = await followChain(database, ends, known);
-    // Somebody has dropped a partition while it was read.
+    const checkpoint = redis === undefined ? undefined : await loadAuditCheckpoint(redis);
+    const check = await followChain(database, ends, checkpoint);
+    // If a partition was dropped during the scan, a break may be spurious: retry.
     const isSame = (await loadEnds(database)).anchorSeq === ends.anchorSeq;
     if (check.broken === null || isSame) return accept(check);
   }
@@ -69,7 +69,7 @@ async function loadEnds(database: Pool): Promise<AuditEnds> {
 async function followChain(
   database: Pool,
   { seq: last, hash: lastHash, anchorSeq, anchorHash }: AuditEnds,
-  known: { readonly seq: number; readonly hash: string } | undefined,
+  checkpoint: { readonly seq: number; readonly hash: string } | undefined,
 ): Promise<AuditCheck> {
   let [seq, hash] = [anchorSeq, anchorHash];
   const stop = (at: number, reason: string): AuditCheck => {
@@ -78,38 +78,37 @@ async function followChain(
   for (let after = -1; ;) {
     const rows = await loadPage(database, after);
     for (const row of rows) {
-      if (row.seq !== seq + 1) return stop(seq + 1, `${seq + 1} should come, and it is ${row.seq}`);
-      const reason = findMistake(row, hash);
+      if (row.seq !== seq + 1) return stop(seq + 1, `expected entry ${seq + 1} but found ${row.seq}`);
+      const reason = checkEntry(row, hash);
       if (reason !== undefined) return stop(row.seq, reason);
-      if (row.seq === known?.seq && row.hash !== known.hash) {
-        return stop(row.seq, 'Redis knows another one: the entries up to it were written anew');
+      if (row.seq === checkpoint?.seq && row.hash !== checkpoint.hash) {
+        return stop(row.seq, 'the checkpoint in Redis differs: the entries up to this one were rewritten');
       }
       [seq, hash] = [row.seq, row.hash];
     }
     after = seq;
-    if (rows.length < READ_AT_ONCE) break;
+    if (rows.length < PAGE_SIZE) break;
   }
-  if (seq < last || (seq === last && hash !== lastHash))
-    return stop(seq + 1, `the newest entry is ${last}, and it is not there`);
-  if (known !== undefined && known.seq > seq)
-    return stop(seq + 1, `Redis knows entry ${known.seq}: the end is missing`);
+  if (seq < last || (seq === last && hash !== lastHash)) return stop(seq + 1, `the newest entry, ${last}, is missing`);
+  if (checkpoint !== undefined && checkpoint.seq > seq)
+    return stop(seq + 1, `the checkpoint in Redis is entry ${checkpoint.seq}: the end is missing`);
   return { entries: seq - anchorSeq, first: anchorSeq + 1, broken: null };
 }
 
-/** From the last one on, which is left out: another one with its number is not. */
+/** Starts at `after` and skips one row, so that a duplicate sequence number is still detected. */
 async function loadPage(database: Pool, after: number): Promise<readonly AuditRow[]> {
   const { rows } = await database.query<AuditRow>(
     `SELECT seq::float8 AS seq, to_char(at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') AS at, actor, action, subject, entry, hash
      FROM audit_entries WHERE seq >= $1 ORDER BY seq, at OFFSET $2 LIMIT $3`,
-    [after, after < 0 ? 0 : 1, READ_AT_ONCE],
+    [after, after < 0 ? 0 : 1, PAGE_SIZE],
   );
   return rows;
 }
 
-/** The text is what was hashed; the other columns have to say the same. */
-function findMistake({ entry, hash, ...columns }: AuditRow, previous: string): string | undefined {
+/** Checks the entry's hash, and that the indexed columns match the hashed text. */
+function checkEntry({ entry, hash, ...columns }: AuditRow, previous: string): string | undefined {
   if (chainHash(previous, entry) !== hash) return 'its text or its hash was altered, or an entry before it';
-  const said = JSON.parse(entry) as Readonly<Record<string, unknown>>;
-  const other = Object.entries(columns).find(([name, value]) => said[name] !== value);
+  const hashed = JSON.parse(entry) as Readonly<Record<string, unknown>>;
+  const other = Object.entries(columns).find(([name, value]) => hashed[name] !== value);
   return other === undefined ? undefined : `the column ${other[0]} was altered`;
 }

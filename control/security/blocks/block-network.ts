@@ -10,39 +10,39 @@ import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listBlockedNetworks } from './list-blocks.ts';
-import { contains, isWide, parseNetwork, type Network } from './network.ts';
-import { operatorEvent } from './operator-events.ts';
+import { networkContains, isWideNetwork, parseNetwork, type Network } from './network.ts';
+import { operatorBlockEvent } from './operator-events.ts';
 
 export interface BlockedNetwork {
   readonly network: string;
   readonly reason: string | null;
-  /** Null for no end. */
+  /** Null for an indefinite block. */
   readonly expires_at: string | null;
 }
 
 export interface UnblockedNetwork {
   readonly network: string;
-  /** Blocks for failures that were in it. */
+  /** Number of automatic blocks within the network that were lifted. */
   readonly ended: number;
 }
 
-/** One that may be blocked. */
+/** A validated request to block a network. */
 export interface ParsedBlock {
   readonly network: Network;
   readonly reason: string | null;
-  /** Seconds; null until it is unblocked. */
+  /** Duration in seconds; null blocks indefinitely. */
   readonly forS: number | null;
 }
 
-/** @param input by contracts/operations/blocks.ts */
+/** @param input see contracts/operations/blocks.ts */
 export function parseNewBlock(input: unknown): Outcome<ParsedBlock> {
   const parsed = parseInput(newBlockSchema, input);
   if (!parsed.ok) return parsed;
   const { network: text, reason, for_s: forS, even_wide: evenWide } = parsed.value;
   const network = parseBlockedNetwork(text);
   if (!network.ok) return network;
-  if (evenWide || !isWide(network.value)) return accept({ network: network.value, reason, forS });
-  return rejectWith('network-too-wide', `${network.value.text} is very wide and may shut out your own devices`);
+  if (evenWide || !isWideNetwork(network.value)) return accept({ network: network.value, reason, forS });
+  return rejectWith('network-too-wide', `${network.value.text} is very wide and may lock out your own devices`);
 }
 
 export function parseBlockedNetwork(text: string): Outcome<Network> {
@@ -53,7 +53,7 @@ export function parseBlockedNetwork(text: string): Outcome<Network> {
 
 const subjectOf = (network: string): string => `network:${network}`;
 
-/** Refuses all that devices send from a network, in place of an earlier block of the same one. */
+/** Makes ingest reject all device traffic from a network. Replaces an earlier block of the same network. */
 export async function blockNetwork(
   stores: DatabaseStore,
   actor: Actor,
@@ -70,7 +70,7 @@ export async function blockNetwork(
       [name, reason, forS, registryVersion],
     );
     const detail = forS === null ? {} : { seconds: forS };
-    await insertSecurityEvents(client, [operatorEvent('operator-blocked', name, null, detail)]);
+    await insertSecurityEvents(client, [operatorBlockEvent('operator-blocked', name, null, detail)]);
     const after = { reason, expires_at: rows[0]?.expires_at?.toISOString() ?? null };
     return accept({
       result: { network: name, ...after },
@@ -80,9 +80,8 @@ export async function blockNetwork(
 }
 
 /**
- * Ends the block of a network, and all that ingest has blocked for failures in it.
- *
- * @param stores without Redis, what ingest has blocked stays
+ * Lifts the block of a network and ingest's automatic blocks within it.
+ * @param stores without Redis, the automatic blocks remain
  */
 export async function unblockNetwork(
   stores: DatabaseStore & { readonly redis?: Redis | undefined },
@@ -98,12 +97,12 @@ export async function unblockNetwork(
       'UPDATE ip_blocks SET ended_at = now(), registry_version = $2 WHERE network = $1 AND ended_at IS NULL',
       [name, registryVersion],
     );
-    if (rowCount === 0 && ended.length === 0) return rejectWith('not-found', await explainNothing(client, network));
+    if (rowCount === 0 && ended.length === 0) return rejectWith('not-found', await explainNotBlocked(client, network));
     const events = ended.map(({ address, claimant }) =>
-      operatorEvent('operator-unblocked', address, deviceOf(claimant)),
+      operatorBlockEvent('operator-unblocked', address, deviceOf(claimant)),
     );
     await insertSecurityEvents(client, [
-      ...(rowCount === 0 ? [] : [operatorEvent('operator-unblocked', name)]),
+      ...(rowCount === 0 ? [] : [operatorBlockEvent('operator-unblocked', name)]),
       ...events,
     ]);
     const before = { sources: ended.map(({ address }) => address) };
@@ -115,22 +114,22 @@ export async function unblockNetwork(
 }
 
 async function endSourcesIn(redis: Redis, network: Network): Promise<readonly BlockChange[]> {
-  const blocks = (await new SourceBlocks(redis).load()).filter(({ address }) => contains(network, address));
+  const blocks = (await new SourceBlocks(redis).load()).filter(({ address }) => networkContains(network, address));
   await new SourceBlocks(redis).end(blocks.map(({ address, claimant }) => ({ address, claimant })));
   return blocks.filter(({ until_ms: untilMs }) => untilMs > Date.now());
 }
 
-/** An API key's id is no device. */
+/** A claimant that starts with `@` is an API key id, not a device. */
 function deviceOf(claimant: string | null): string | null {
   return claimant === null || claimant.startsWith('@') ? null : claimant;
 }
 
-async function explainNothing(client: PoolClient, { text }: Network): Promise<string> {
+async function explainNotBlocked(client: PoolClient, { text }: Network): Promise<string> {
   const [ip = ''] = text.split('/');
-  const around = (await listBlockedNetworks(client)).find((block) => {
+  const enclosing = (await listBlockedNetworks(client)).find((block) => {
     const network = parseNetwork(block.network);
-    return network.ok && contains(network.value, ip);
+    return network.ok && networkContains(network.value, ip);
   });
-  const hint = around === undefined ? '' : `; it lies in ${around.network}, which is blocked as a whole`;
+  const hint = enclosing === undefined ? '' : `; it lies in ${enclosing.network}, which is blocked as a whole`;
   return `${text} is not blocked${hint}`;
 }

@@ -6,30 +6,33 @@ import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-/** By an operator; times are ISO 8601, in the words of the wire. */
-export interface ListedNetwork {
+/** A network blocked by an operator. The field names are public; times are ISO 8601. */
+export interface NetworkBlock {
   readonly network: string;
   readonly reason: string | null;
   readonly created_at: string;
-  /** Null for one without an end. */
+  /** Null for an indefinite block. */
   readonly expires_at: string | null;
 }
 
-/** By ingest, for failures. */
-export interface ListedSource {
+/** A source that ingest blocked automatically after repeated failures. */
+export interface AutomaticBlock {
   readonly address: string;
-  /** Of a device at an address: its id, or that of its API key. */
+  /** The device id or API key id, if the block applies to only one device at the address. */
   readonly claimant: string | null;
-  /** Which time it is. */
+  /** How many times this source has been blocked. */
   readonly offence: number;
   readonly until: string;
 }
 
-/** What is refused now. @param stores without Redis, what ingest has blocked is not known */
-export async function listBlocks(
+/**
+ * Lists the active ingest blocks.
+ * @param stores without Redis, automatic blocks are omitted
+ */
+export async function listIngestBlocks(
   stores: DatabaseStore & { readonly redis?: Redis | undefined },
   actor: Actor,
-): Promise<Outcome<{ readonly networks: readonly ListedNetwork[]; readonly sources: readonly ListedSource[] }>> {
+): Promise<Outcome<{ readonly networks: readonly NetworkBlock[]; readonly sources: readonly AutomaticBlock[] }>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const sources = stores.redis === undefined ? [] : await new SourceBlocks(stores.redis).load();
@@ -43,8 +46,8 @@ export async function listBlocks(
   });
 }
 
-/** Also as a part of a transaction. */
-export async function listBlockedNetworks(database: Pick<PoolClient, 'query'>): Promise<readonly ListedNetwork[]> {
+/** Lists the networks blocked by operators. Accepts a pool or a transaction. */
+export async function listBlockedNetworks(database: Pick<PoolClient, 'query'>): Promise<readonly NetworkBlock[]> {
   const { rows } = await database.query<{
     network: string;
     reason: string | null;

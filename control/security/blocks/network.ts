@@ -1,19 +1,19 @@
 import ipaddr from 'ipaddr.js';
 import { accept, reject, type Result } from '../../../core/result.ts';
 
-/** Wider ones are asked for by mistake more often than on purpose. */
-const WIDEST_BITS = { ipv4: 8, ipv6: 16 } as const;
-/** What one IPv6 sender counts as. */
+/** Blocking a shorter prefix than this is usually a mistake and needs confirmation. */
+const MIN_PREFIX_BITS = { ipv4: 8, ipv6: 16 } as const;
+/** All addresses with the same IPv6 prefix of this length count as one sender. */
 const IPV6_SENDER_BITS = 64;
 
 export interface Network {
-  /** As PostgreSQL writes a cidr: `192.0.2.7/32`, `2001:db8::/64`. */
+  /** Canonical CIDR form, as in PostgreSQL: `192.0.2.7/32`, `2001:db8::/64`. */
   readonly text: string;
   readonly address: ipaddr.IPv4 | ipaddr.IPv6;
   readonly bits: number;
 }
 
-/** An address or a network, in the one way that it is written; or what is wrong with it. */
+/** Parses an IP address or CIDR network into canonical form. */
 export function parseNetwork(text: string): Result<Network, string> {
   const [addressText = '', bitsText, ...rest] = text.split('/');
   if (rest.length > 0 || addressText.includes('%')) return notANetwork(text);
@@ -39,12 +39,12 @@ export function parseNetwork(text: string): Result<Network, string> {
   return accept({ text: canonical, address: network, bits });
 }
 
-export function isWide({ address, bits }: Network): boolean {
-  return bits < WIDEST_BITS[address.kind()];
+export function isWideNetwork({ address, bits }: Network): boolean {
+  return bits < MIN_PREFIX_BITS[address.kind()];
 }
 
 /** @param source an IPv4 address, or the /64 of an IPv6 address */
-export function contains({ address, bits }: Network, source: string): boolean {
+export function networkContains({ address, bits }: Network, source: string): boolean {
   const [text = ''] = source.split('/');
   if (!ipaddr.isValid(text)) return false;
   const other = ipaddr.parse(text);
@@ -60,5 +60,5 @@ function networkOf(address: ipaddr.IPv4 | ipaddr.IPv6, bits: number): ipaddr.IPv
 }
 
 function notANetwork(text: string): Result<never, string> {
-  return reject(`${text} is no address or network, such as 192.0.2.7, 10.0.0.0/8 or 2001:db8::/64`);
+  return reject(`${text} is not an address or network, such as 192.0.2.7, 10.0.0.0/8 or 2001:db8::/64`);
 }

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 
-/** What operators do about blocks is told among the security events too, where they are looked for. */
-export function operatorEvent(
+/** Builds the security event for an operator's block or unblock, so that it appears next to the automatic ones. */
+export function operatorBlockEvent(
   kind: 'operator-blocked' | 'operator-unblocked',
   address: string,
   device: string | null = null,

@@ -7,7 +7,7 @@ import type { Outcome } from '../../outcome.ts';
 import type { AccountStores } from '../../identity/accounts/stored-account.ts';
 import type { JobDesk } from '../../system/jobs/job-desk.ts';
 
-/** A column that the key ring seals. Its name ends with `sealed`, and what is in it is bound to the `id` of its row. */
+/** An encrypted column. Its name ends in `sealed`, and each value is bound to the `id` of its row. */
 interface SealedColumn {
   readonly table: string;
   readonly column: string;
@@ -17,26 +17,25 @@ const SEALED_COLUMNS = `
   SELECT table_name AS table, column_name AS column FROM information_schema.columns
   WHERE table_schema = 'public' AND column_name ~ '(^|_)sealed$' ORDER BY 1, 2`;
 
-/** Few enough that nobody waits for them. */
-const ROWS_AT_ONCE = 100;
+/** Small batches keep row locks short. */
+const BATCH_SIZE = 100;
 
-export interface Resealed {
-  /** Name of the key that everything is sealed with now. */
+export interface ResealResult {
+  /** Name of the key that now encrypts all secrets. */
   readonly key: string;
   readonly secrets: number;
 }
 
 /**
- * Seals everything with the newest key of the ring, in small steps while everything runs. What somebody changes meanwhile is sealed
- * with it already, as long as the services have the same ring.
- *
- * @param jobs undefined where it is not known where they are
+ * Re-encrypts all secrets with the newest key, in batches and without downtime. Concurrent writes already use that key,
+ * provided that the services have the same key ring.
+ * @param jobs undefined if the job queue is not reachable
  */
 export async function resealSecrets(
   { database, keyRing }: AccountStores,
   actor: Actor,
   jobs?: Pick<JobDesk, 'reseal'>,
-): Promise<Outcome<Resealed>> {
+): Promise<Outcome<ResealResult>> {
   let secrets = (await jobs?.reseal()) ?? 0;
   const { rows: columns } = await database.query<SealedColumn>(SEALED_COLUMNS);
   for (const column of columns) secrets += await resealColumn(database, keyRing, column);
@@ -52,17 +51,17 @@ async function resealColumn(database: Pool, keyRing: KeyRing, { table, column }:
   for (let after = ''; ;) {
     const { rows } = await database.query<{ row: string; sealed: string }>(
       `SELECT id::text AS row, ${column} AS sealed FROM ${table}
-       WHERE ${column} IS NOT NULL AND NOT starts_with(${column}, $1) AND id::text > $2 ORDER BY id::text LIMIT ${ROWS_AT_ONCE}`,
+       WHERE ${column} IS NOT NULL AND NOT starts_with(${column}, $1) AND id::text > $2 ORDER BY id::text LIMIT ${BATCH_SIZE}`,
       [`${keyRing.newest}.`, after],
     );
     const last = rows.at(-1);
     if (last === undefined) return count;
     after = last.row;
     const resealed = rows.map(({ row, sealed }) => {
-      const place = { table, column, row };
-      return keyRing.seal(keyRing.open(sealed, place), place);
+      const context = { table, column, row };
+      return keyRing.seal(keyRing.open(sealed, context), context);
     });
-    // What has changed since it was read is new, and stays.
+    // Skip rows that changed since they were read: they already use the new key.
     count += await inTransaction(database, async (client) => {
       const { rowCount } = await client.query(
         `UPDATE ${table} SET ${column} = new.resealed FROM unnest($1::text[], $2::text[], $3::text[]) AS new (row, sealed, resealed)

@@ -4,15 +4,15 @@ import { accept } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadVisitorBlocks, WRITTEN_ADDRESS } from './list-blocks.ts';
+import { loadClientBlocks, formatAddressSql } from './list-blocks.ts';
 
 const HOURS = 24;
 const HOUR_MS = 3_600_000;
-const MOST_ANOMALIES = 50;
-const MOST_VISITORS = 20;
-const MOST_NAMES = 5;
+const MAX_ANOMALIES = 50;
+const MAX_CLIENTS = 20;
+const MAX_NAMES = 5;
 
-/** The last 24 hours: who came, who was refused, and what an admin may want to look at. */
+/** Summarises the last 24 hours of API traffic: clients, rejections and anomalies. */
 export async function describeSecurity(
   { database }: DatabaseStore,
   actor: Actor,
@@ -23,7 +23,7 @@ export async function describeSecurity(
   const firstHourMs = Math.floor(nowMs / HOUR_MS) * HOUR_MS - (HOURS - 1) * HOUR_MS;
   const since = new Date(firstHourMs);
   const hours = await loadHours({ database }, since);
-  const blocks = await loadVisitorBlocks(database);
+  const blocks = await loadClientBlocks(database);
   return accept({
     now: new Date(nowMs).toISOString(),
     anomalies: [...(await loadAnomalies({ database }, since))],
@@ -32,7 +32,7 @@ export async function describeSecurity(
       const { answered = 0, refused = 0 } = hours.get(fromMs) ?? {};
       return { from: new Date(fromMs).toISOString(), answered, refused };
     }),
-    visitors: [...(await loadVisitors({ database }, since, blocks))],
+    visitors: [...(await loadClients({ database }, since, blocks))],
   });
 }
 
@@ -50,22 +50,22 @@ async function loadHours({ database }: DatabaseStore, since: Date): Promise<Read
   return new Map(rows.map((row) => [row.at.getTime(), row]));
 }
 
-type VisitorRow = Omit<ClientTraffic, 'block'>;
+type ClientRow = Omit<ClientTraffic, 'block'>;
 
-async function loadVisitors(
+async function loadClients(
   { database }: DatabaseStore,
   since: Date,
   blocks: readonly ClientBlock[],
 ): Promise<readonly ClientTraffic[]> {
-  const { rows } = await database.query<VisitorRow>(
+  const { rows } = await database.query<ClientRow>(
     `WITH came AS (
        SELECT address, max(country) AS country, max(city) AS city, sum(answered + refused)::float8 AS requests, sum(refused)::float8 AS refused,
          array_agg(DISTINCT split_part(who, ':', 2)) FILTER (WHERE who LIKE 'operator:%' AND answered > 0) AS people
-       FROM api_visits WHERE time >= $1 GROUP BY address ORDER BY sum(refused) DESC, sum(answered) DESC, address LIMIT ${MOST_VISITORS})
-     SELECT ${WRITTEN_ADDRESS('came.address')} AS address, country, city, requests, refused,
-       coalesce(people[:${MOST_NAMES}], '{}') AS people, coalesce(cardinality(people), 0) AS people_count,
+       FROM api_visits WHERE time >= $1 GROUP BY address ORDER BY sum(refused) DESC, sum(answered) DESC, address LIMIT ${MAX_CLIENTS})
+     SELECT ${formatAddressSql('came.address')} AS address, country, city, requests, refused,
+       coalesce(people[:${MAX_NAMES}], '{}') AS people, coalesce(cardinality(people), 0) AS people_count,
        ARRAY(SELECT DISTINCT tried FROM api_requests r WHERE r.address = came.address AND r.time >= $1 AND r.tried IS NOT NULL AND r.tried <> ''
-             ORDER BY tried LIMIT ${MOST_NAMES}) AS tried
+             ORDER BY tried LIMIT ${MAX_NAMES}) AS tried
      FROM came ORDER BY refused DESC, requests DESC, came.address`,
     [since],
   );
@@ -76,7 +76,7 @@ interface AnomalyRow extends Omit<Anomaly, 'at'> {
   readonly at: Date;
 }
 
-/** What the platform has found by itself, sign-ins from new countries, and sessions that somebody has stolen. */
+/** Loads the detected anomalies, sign-ins from new countries, and stolen sessions. */
 async function loadAnomalies({ database }: DatabaseStore, since: Date): Promise<readonly Anomaly[]> {
   const { rows } = await database.query<AnomalyRow>(
     `WITH found AS (
@@ -89,13 +89,13 @@ async function loadAnomalies({ database }: DatabaseStore, since: Date): Promise<
        UNION ALL
        SELECT 'session-stolen', s.ended_at, NULL, 'operator:' || a.handle, NULL, true, NULL, '{}'
        FROM sessions s JOIN accounts a ON a.id = s.account_id WHERE s.ended_why = 'stolen' AND s.ended_at >= $1
-       ORDER BY at DESC LIMIT ${MOST_ANOMALIES})
-     SELECT kind, at, ${WRITTEN_ADDRESS('address')} AS address, who, count, stopped, country, before,
+       ORDER BY at DESC LIMIT ${MAX_ANOMALIES})
+     SELECT kind, at, ${formatAddressSql('address')} AS address, who, count, stopped, country, before,
        (SELECT name FROM machine_tokens t WHERE who = 'token:' || t.id) AS name,
        CASE WHEN kind IN ('wrong-passwords', 'many-accounts') THEN ARRAY(
-         SELECT DISTINCT tried FROM api_requests r WHERE r.address = found.address AND r.time >= $1 AND r.tried <> '' ORDER BY tried LIMIT ${MOST_NAMES})
+         SELECT DISTINCT tried FROM api_requests r WHERE r.address = found.address AND r.time >= $1 AND r.tried <> '' ORDER BY tried LIMIT ${MAX_NAMES})
        WHEN kind = 'weak-spots' THEN ARRAY(
-         SELECT DISTINCT probe FROM api_requests r WHERE r.address = found.address AND r.time >= $1 AND r.probe IS NOT NULL ORDER BY probe LIMIT ${MOST_NAMES})
+         SELECT DISTINCT probe FROM api_requests r WHERE r.address = found.address AND r.time >= $1 AND r.probe IS NOT NULL ORDER BY probe LIMIT ${MAX_NAMES})
        ELSE '{}' END AS tried
      FROM found ORDER BY at DESC`,
     [since, [...ANOMALIES]],

@@ -10,25 +10,25 @@ type Row = Omit<ClientBlock, 'created_at' | 'expires_at'> & {
   readonly expires_at: Date | null;
 };
 
-/** How an address or a network is written: without the length of one that is a single address. */
-export const WRITTEN_ADDRESS = (column: string): string =>
+/** SQL expression that formats an address or network, omitting the prefix length of a single address. */
+export const formatAddressSql = (column: string): string =>
   `CASE WHEN masklen(${column}) = CASE family(${column}) WHEN 4 THEN 32 ELSE 128 END THEN host(${column}) ELSE ${column}::text END`;
 
-/** Whom the API refuses now, the newest first. Ingest has a list of its own: control/blocks. */
-export async function listVisitorBlocks(stores: DatabaseStore, actor: Actor): Promise<Outcome<readonly ClientBlock[]>> {
+/** Lists the active API blocks, newest first. Ingest has a separate list; see control/security/blocks. */
+export async function listClientBlocks(stores: DatabaseStore, actor: Actor): Promise<Outcome<readonly ClientBlock[]>> {
   const forbidden = checkRole('admin', actor);
-  return forbidden === undefined ? accept(await loadVisitorBlocks(stores.database)) : { ok: false, error: forbidden };
+  return forbidden === undefined ? accept(await loadClientBlocks(stores.database)) : { ok: false, error: forbidden };
 }
 
-/** For whoever enforces them. */
-export async function loadVisitorBlocks(database: Pick<Pool, 'query'>): Promise<readonly ClientBlock[]> {
+/** Loads the active API blocks without a role check, for enforcement. */
+export async function loadClientBlocks(database: Pick<Pool, 'query'>): Promise<readonly ClientBlock[]> {
   const { rows } = await database.query<Row>(
-    `SELECT id, ${WRITTEN_ADDRESS('address')} AS address, country, who, reason, made_by, created_at, expires_at FROM api_blocks
+    `SELECT id, ${formatAddressSql('address')} AS address, country, who, reason, made_by, created_at, expires_at FROM api_blocks
      WHERE ended_at IS NULL AND (expires_at IS NULL OR expires_at > now()) ORDER BY created_at DESC, id`,
   );
-  return rows.map(toBlock);
+  return rows.map(toClientBlock);
 }
 
-export function toBlock({ created_at: createdAt, expires_at: expiresAt, ...block }: Row): ClientBlock {
+export function toClientBlock({ created_at: createdAt, expires_at: expiresAt, ...block }: Row): ClientBlock {
   return { ...block, created_at: createdAt.toISOString(), expires_at: expiresAt?.toISOString() ?? null };
 }

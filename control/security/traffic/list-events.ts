@@ -11,9 +11,9 @@ import type { DatabaseStore } from '../../stores.ts';
 type ListedEvent = z.output<typeof listedEventSchema>;
 type Row = Omit<ListedEvent, 'at'> & { readonly at_ms: number };
 
-const placeSchema = z.tuple([z.number(), z.uuid()]);
+const cursorSchema = z.tuple([z.number(), z.uuid()]);
 
-/** What has happened to the platform's safety, the newest first. */
+/** Lists security events, newest first. */
 export async function listSecurityEvents(
   { database }: DatabaseStore,
   actor: Actor,
@@ -21,8 +21,8 @@ export async function listSecurityEvents(
 ): Promise<Outcome<PageOf<ListedEvent>>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const place = decodePageCursor(placeSchema, after);
-  if (!place.ok) return place;
+  const cursor = decodePageCursor(cursorSchema, after);
+  if (!cursor.ok) return cursor;
   const network = address === undefined ? undefined : parseBlockedNetwork(address);
   if (network?.ok === false) return network;
   const { rows } = await database.query<Row>(
@@ -35,8 +35,8 @@ export async function listSecurityEvents(
       kind ?? null,
       network?.value.text ?? null,
       device ?? null,
-      place.value?.[0] ?? null,
-      place.value?.[1] ?? null,
+      cursor.value?.[0] ?? null,
+      cursor.value?.[1] ?? null,
       limit + 1,
     ],
   );

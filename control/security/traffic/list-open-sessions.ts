@@ -4,14 +4,14 @@ import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-const MOST_SESSIONS = 500;
+const MAX_SESSIONS = 500;
 
 type Row = Omit<OpenSession, 'created_at' | 'used_at' | 'country' | 'city'> & {
   readonly created_at: Date;
   readonly used_at: Date;
 };
 
-/** Everybody who is signed in, the one that was used last first. */
+/** Lists the active sessions of all accounts, most recently used first. */
 export async function listOpenSessions(
   { database }: DatabaseStore,
   actor: Actor,
@@ -21,7 +21,7 @@ export async function listOpenSessions(
   const { rows } = await database.query<Row>(
     `SELECT s.id, a.handle, s.client, s.address, s.created_at, s.refreshed_at AS used_at
      FROM sessions s JOIN accounts a ON a.id = s.account_id
-     WHERE s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MOST_SESSIONS}`,
+     WHERE s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MAX_SESSIONS}`,
   );
   return accept(
     rows.map(({ created_at: createdAt, used_at: usedAt, ...session }) => ({

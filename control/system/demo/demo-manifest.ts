@@ -1,6 +1,6 @@
 import type { Pool, PoolClient } from 'pg';
 import type { DemoState } from '../../../contracts/api/demo.ts';
-import { WHOLE_RULES } from '../../alerting/rules/whole-rules.ts';
+import { RULES_WITH_EXTENSIONS } from '../../alerting/rules/rule-extensions.ts';
 
 type Queryable = Pick<Pool, 'query'>;
 
@@ -40,7 +40,7 @@ export async function listDemoRules(database: Queryable): Promise<readonly DemoR
     `WITH newest AS (
        SELECT DISTINCT ON (id) r.*, m.rule_id IS NOT NULL AS is_listed,
               coalesce(r.definition - 'mutes' = m.definition - 'mutes', false) AS is_original
-       FROM (SELECT * FROM ${WHOLE_RULES}) r LEFT JOIN demo_rules m ON m.rule_id = r.id ORDER BY id, version DESC)
+       FROM (SELECT * FROM ${RULES_WITH_EXTENSIONS}) r LEFT JOIN demo_rules m ON m.rule_id = r.id ORDER BY id, version DESC)
      SELECT id AS rule, version, enabled, CASE
        WHEN NOT is_original THEN 'edited'
        WHEN EXISTS (SELECT FROM newest other WHERE NOT other.is_original AND other.definition->'triggers' ? r.id) THEN 'in-use'
@@ -50,7 +50,7 @@ export async function listDemoRules(database: Queryable): Promise<readonly DemoR
   return rows;
 }
 
-/** The devices behind `alerts a`: its subject, and every voter of any version. */
+/** SQL: the devices that contributed to `alerts a`, namely its subject and the triggered stations of every version. */
 const ALERT_SOURCES = `
   SELECT id AS device FROM devices WHERE id = a.subject
   UNION ALL SELECT reading->>'device'

@@ -17,7 +17,7 @@ import type { Stores } from '../../stores.ts';
 const STOP_TIMEOUT_MS = 8000;
 const POLL_MS = 50;
 
-/** The simulated devices beside the platform; undefined where there are none. */
+/** Reads the state of the running demo simulator; undefined if it is not running. */
 export async function findDemo({ redis }: Pick<Stores, 'redis'>): Promise<DemoStatus | undefined> {
   return parseDemoStatus(await redis.get(redisKeys.demo));
 }
@@ -29,11 +29,14 @@ export async function stopDemoFleet({ redis }: Pick<Stores, 'redis'>): Promise<v
   while ((await redis.exists(redisKeys.demo)) === 1 && performance.now() < deadlineMs) await delay(POLL_MS);
 }
 
-/** When the next simulated earthquake begins, as far as it was planned; Unix milliseconds. */
+/** Start time of the next scheduled demo earthquake, in Unix milliseconds. */
 export const nextDemoQuakeMs = nextQuakeMs;
 
-/** Lets a simulated earthquake begin now. Nothing that is stored changes. @returns when it begins, Unix milliseconds */
-export async function shakeDemo({ redis }: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
+/**
+ * Starts a simulated earthquake now, without changing stored data.
+ * @returns its start time in Unix milliseconds
+ */
+export async function startDemoQuake({ redis }: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const listeners = await redis.publish(channelIn(redis, redisChannels.demo), SHAKE_NOW);

@@ -2,11 +2,11 @@ import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { writeDeviceRegistrations, type DeviceRegistration } from '../../fleet/devices/register-devices.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { WHOLE_RULES, withExtensions } from '../../alerting/rules/whole-rules.ts';
+import { RULES_WITH_EXTENSIONS, withExtensions } from '../../alerting/rules/rule-extensions.ts';
 import { writeRules } from '../../alerting/rules/write-rules.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listDemoRules, loadDemoRecord, setDemoState } from './demo-manifest.ts';
@@ -14,7 +14,7 @@ import { RELEASED_DEMO_RULES } from './released-rules.ts';
 
 export interface DemoManifest {
   readonly devices: readonly DeviceRegistration[];
-  /** As shipped, without a device scope. */
+  /** The rules as shipped, without a device scope. */
   readonly rules: readonly Rule[];
 }
 
@@ -103,7 +103,7 @@ async function recordUnscopedRules(client: PoolClient, rules: readonly Rule[], i
        CROSS JOIN LATERAL (
          VALUES (given.definition), (${withExtensions('given.definition', 'recorded.definition')} || given.definition)
        ) shipped (definition)
-       JOIN (SELECT * FROM ${WHOLE_RULES}) r ON r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
+       JOIN (SELECT * FROM ${RULES_WITH_EXTENSIONS}) r ON r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
        WHERE $2 OR (recorded.rule_id IS NOT NULL AND r.version = (SELECT max(version) FROM rules WHERE id = r.id))
        ORDER BY given.id, r.version DESC
        ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition WHERE demo_rules.definition <> excluded.definition
@@ -119,7 +119,7 @@ async function writeScopedRules(
   actor: Actor,
   rules: readonly Rule[],
   registryVersion: string,
-): Promise<Outcome<readonly AuditFact[]>> {
+): Promise<Outcome<readonly AuditEvent[]>> {
   const devices = [...((await loadDemoRecord(client))?.devices ?? [])];
   const scoped = rules.map((rule) => (devices.length === 0 ? { ...rule, enabled: false } : scopeTo(rule, devices)));
   await client.query(

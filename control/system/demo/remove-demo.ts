@@ -13,7 +13,7 @@ import {
 } from './demo-manifest.ts';
 import { stopDemoFleet } from './demo.ts';
 
-/** What removing the demo would delete and keep. */
+/** Returns what removing the demo would delete and keep. */
 export async function previewDemoRemoval({ database }: DatabaseStore, actor: Actor): Promise<Outcome<DemoRemoval>> {
   if (actor.role !== 'admin' || actor.zones !== null)
     return rejectWith('forbidden', 'only a global admin can remove the demo');
@@ -44,7 +44,7 @@ export async function previewDemoRemoval({ database }: DatabaseStore, actor: Act
 export async function removeDemo(stores: Stores, actor: Actor): Promise<Outcome<DemoRemoval>> {
   const preview = await previewDemoRemoval(stores, actor);
   if (!preview.ok || preview.value.state !== 'installed') return preview;
-  // First, so that the simulator's last messages are not recorded as rejected.
+  // Stop the simulator first, so that its last messages are not recorded as rejected.
   await stopDemoFleet(stores);
   const requested = await changeRegistry(
     stores,

@@ -9,8 +9,8 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
 import { waitForProjection } from '../../projection.ts';
-import { loadRulesInForce } from '../../alerting/rules/rules-in-force.ts';
-import { isRuleSeenBy } from '../../alerting/rules/stored-rule.ts';
+import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
+import { ruleVisibleSql } from '../../alerting/rules/stored-rule.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { healthOf } from './monitor.ts';
 import { loadRoutingRows, toRouting } from './read-routing.ts';
@@ -38,7 +38,7 @@ export async function warnAboutRules(
   if (snapshot.pipeline === undefined) return new Map();
   const ids = new Set(saved.map(({ id }) => id));
   // From PostgreSQL: a trigger rule that was saved a moment ago may not be projected yet.
-  const others = (await loadRulesInForce(database)).filter(
+  const others = (await loadActiveRules(database)).filter(
     (rule) => !ids.has(rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
   );
   const model = new RuleModel({ ...snapshot.model.registry, rules: [...others, ...saved] });
@@ -69,7 +69,7 @@ export async function warnAboutRoute(
 ): Promise<string[]> {
   if (route.disabled) return [];
   const { rows } = await database.query<{ rules: string[]; zones: string[] }>(
-    `SELECT ARRAY(SELECT id FROM (SELECT DISTINCT ON (id) * FROM rules ORDER BY id, version DESC) r WHERE ${isRuleSeenBy('$1')}) AS rules,
+    `SELECT ARRAY(SELECT id FROM (SELECT DISTINCT ON (id) * FROM rules ORDER BY id, version DESC) r WHERE ${ruleVisibleSql('$1')}) AS rules,
        ARRAY(SELECT id FROM zones) AS zones`,
     [zones],
   );

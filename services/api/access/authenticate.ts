@@ -1,6 +1,10 @@
 import type { FastifyRequest } from 'fastify';
 import { rejectWith, type Outcome } from '../../../control/outcome.ts';
-import { findSessionRights, findTokenRights, type Rights } from '../../../control/identity/sessions/find-rights.ts';
+import {
+  findSessionPermissions,
+  findTokenPermissions,
+  type CallerPermissions,
+} from '../../../control/identity/sessions/find-permissions.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Authenticate, Caller } from '../http/operation.ts';
 import type { PrivateCookie } from '../http/private-cookie.ts';
@@ -28,7 +32,7 @@ export function createAuthentication(options: AuthenticationOptions): Authentica
       return rejectWith('unauthorized', 'sign in first, or send Authorization: Bearer with a token');
     const [, id, secret] = MACHINE_TOKEN.exec(token) ?? [];
     if (id !== undefined && secret !== undefined) {
-      const found = await rights.find(token, async () => await findTokenRights(stores, { id, secret }));
+      const found = await rights.find(token, async () => await findTokenPermissions(stores, { id, secret }));
       return found.ok ? callerOf(found.value, undefined, addressOf(request)) : found;
     }
     const session = await tokens.verify(token);
@@ -49,7 +53,7 @@ async function admitSession(
   request: FastifyRequest,
   session: string,
 ): Promise<Outcome<Caller>> {
-  const found = await rights.find(session, async () => await findSessionRights(stores, session));
+  const found = await rights.find(session, async () => await findSessionPermissions(stores, session));
   if (found.ok && found.value.role === 'admin' && !isAboutOneself(request)) {
     const { hasPassword, hasSecondFactor, name } = found.value;
     if (hasPassword === false && !isFromHere(request.raw)) return refusePasswordless(name);
@@ -64,13 +68,13 @@ async function admitSession(
 }
 
 const callerOf = (
-  { name, role, zones }: Rights,
+  { name, role, zones }: CallerPermissions,
   session: string | undefined,
   from: string | null,
 ): Outcome<Caller> => ({ ok: true, value: { actor: { name, role, zones, via: 'api', from }, session } });
 
 /** A link alone would be all that lies between an admin's rights and everybody who reaches the platform. */
-const refusePasswordless = (name: Rights['name']) =>
+const refusePasswordless = (name: CallerPermissions['name']) =>
   rejectWith(
     'password-missing',
     `admins who come from other machines need a password: set yours, by a new link of "telltale accounts link ${name.replace(/^operator:/, '')}" if need be`,

@@ -1,12 +1,12 @@
 import type { Outcome } from '../../../control/outcome.ts';
-import type { Rights } from '../../../control/identity/sessions/find-rights.ts';
+import type { CallerPermissions } from '../../../control/identity/sessions/find-permissions.ts';
 
 /** Whoever loses a right loses it within this time. */
 const GOOD_FOR_MS = 4000;
 const MOST_KEPT = 10_000;
 
 interface Known {
-  readonly rights: Promise<Outcome<Rights>>;
+  readonly rights: Promise<Outcome<CallerPermissions>>;
   readonly readAtMs: number;
 }
 
@@ -14,7 +14,7 @@ interface Known {
 export class RightsCache {
   readonly #known = new Map<string, Known>();
 
-  async find(key: string, read: () => Promise<Outcome<Rights>>): Promise<Outcome<Rights>> {
+  async find(key: string, read: () => Promise<Outcome<CallerPermissions>>): Promise<Outcome<CallerPermissions>> {
     const nowMs = performance.now();
     const known = this.#known.get(key);
     if (known !== undefined && nowMs - known.readAtMs < GOOD_FOR_MS) return await known.rights;

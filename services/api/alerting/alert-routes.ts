@@ -20,12 +20,12 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { CapSender } from '../../../control/alerting/alerts/alert-cap.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
 import { countAlertDays } from '../../../control/alerting/alerts/count-alert-days.ts';
-import { explainAlert } from '../../../control/alerting/alerts/explain-alert.ts';
+import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
-import { loadCap } from '../../../control/alerting/alerts/load-cap.ts';
-import { acknowledgeAlert, cancelAlert, releaseAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
-import { loadWaveforms } from '../../../control/alerting/alerts/witnesses.ts';
+import { loadAlertCap } from '../../../control/alerting/alerts/load-cap.ts';
+import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import type { Caller, Operations } from '../http/operation.ts';
@@ -94,7 +94,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     params,
     reply: z.string(),
     type: 'application/cap+xml',
-    handle: async ({ actor }, { params: { id } }) => await loadCap(stores, actor, id, sender),
+    handle: async ({ actor }, { params: { id } }) => await loadAlertCap(stores, actor, id, sender),
   });
 
   /** What was done to it is on the alert stream; the answer is the alert as it is then. */
@@ -130,7 +130,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     params,
     reply: alertSchema,
     handle: async (caller, { params: { id }, request, reply }) =>
-      await answer(caller, { reply, done: await releaseAlert(stores, caller.actor, id, readVersion(request)) }),
+      await answer(caller, { reply, done: await unacknowledgeAlert(stores, caller.actor, id, readVersion(request)) }),
   });
 
   operations.add({
@@ -158,7 +158,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     body: alertCauseSchema,
     reply: alertSchema,
     handle: async ({ actor }, { params: { id }, body: { text }, reply }) => {
-      const explained = await explainAlert(stores, actor, id, text);
+      const explained = await setAlertCause(stores, actor, id, text);
       return explained.ok ? tell(reply, await findAlert(stores, actor, id)) : explained;
     },
   });

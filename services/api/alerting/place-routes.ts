@@ -2,7 +2,7 @@ import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { placeSchema, placesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
-import { Places } from '../../../control/alerting/places/list-places.ts';
+import { PlaceDirectory } from '../../../control/alerting/places/list-places.ts';
 import { describeNamedPlace, listNamedPlaces } from '../../../control/alerting/places/named-places.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
@@ -10,7 +10,7 @@ import type { Operations } from '../http/operation.ts';
 import { namedParams } from '../fleet/zone-routes.ts';
 
 export function addPlaceRoutes(operations: Operations, stores: DatabaseStore): void {
-  const places = new Places();
+  const places = new PlaceDirectory();
   operations.add({
     method: 'GET',
     path: '/v1/places',

@@ -16,8 +16,8 @@ import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rule-input.ts';
 import { checkRule, saveRule } from '../../../control/alerting/rules/save-rule.ts';
-import { findSeenRule } from '../../../control/alerting/rules/seen-rules.ts';
-import { switchRule } from '../../../control/alerting/rules/switch-rule.ts';
+import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
+import { setRuleEnabled } from '../../../control/alerting/rules/set-rule-enabled.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
@@ -62,7 +62,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     body: ruleDefinitionSchema,
     reply: savedRuleSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
-      const known = await findSeenRule(stores, actor, id);
+      const known = await findVisibleRule(stores, actor, id);
       if (!known.ok) return known;
       if ((body['id'] ?? id) !== id) {
         const detail = `is ${id}: a rule keeps its id`;
@@ -85,9 +85,9 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     body: ruleEnabledSchema,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, body: { enabled }, request, reply }) => {
-      const switched = await switchRule(stores, actor, id, { enabled, seen: readVersion(request) });
+      const switched = await setRuleEnabled(stores, actor, id, { enabled, expectedVersion: readVersion(request) });
       if (!switched.ok) return switched;
-      const rule = await findSeenRule(stores, actor, id);
+      const rule = await findVisibleRule(stores, actor, id);
       if (rule.ok) tellVersion(reply, rule.value.version);
       return rule;
     },
@@ -167,6 +167,6 @@ async function save(
   if (!rule.ok) return rule;
   const warnings = await saveRule(stores, actor, rule.value, seen);
   if (!warnings.ok) return warnings;
-  const saved = await findSeenRule(stores, actor, rule.value.id);
+  const saved = await findVisibleRule(stores, actor, rule.value.id);
   return saved.ok ? accept({ ...saved.value, warnings: [...warnings.value] }) : saved;
 }

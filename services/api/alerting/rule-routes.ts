@@ -1,6 +1,6 @@
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { ruleResourceSchema, rulesSchema, ruleTemplatesSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { findSeenRule, listSeenRules, listSeenVersions } from '../../../control/alerting/rules/seen-rules.ts';
+import { findVisibleRule, listVisibleRules, listRuleVersions } from '../../../control/alerting/rules/visible-rules.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import type { Operations } from '../http/operation.ts';
@@ -20,7 +20,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     query: pageQuerySchema,
     reply: rulesSchema,
     handle: async ({ actor }, { query }) => {
-      const page = await listSeenRules(stores, actor, query);
+      const page = await listVisibleRules(stores, actor, query);
       return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
     },
   });
@@ -35,7 +35,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     params: namedParams,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
-      const rule = await findSeenRule(stores, actor, id);
+      const rule = await findVisibleRule(stores, actor, id);
       if (rule.ok) tellVersion(reply, rule.value.version);
       return rule;
     },
@@ -52,7 +52,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     query: pageQuerySchema,
     reply: rulesSchema,
     handle: async ({ actor }, { params: { id }, query }) => {
-      const page = await listSeenVersions(stores, actor, id, query);
+      const page = await listRuleVersions(stores, actor, id, query);
       return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
     },
   });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { recoverySchema, channelTestSchema } from '../../../contracts/api/notifications.ts';
-import { inviteByMail, recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
+import { sendInvitationEmail, sendPasswordResetEmail } from '../../../control/identity/accounts/account-email.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import type { Operations } from '../http/operation.ts';
 
@@ -17,7 +17,7 @@ export function addAccountMailRoutes(operations: Operations, stores: AccountStor
     params: z.object({ handle: z.string().max(64) }),
     reply: channelTestSchema,
     status: 202,
-    handle: async ({ actor }, { params: { handle } }) => await inviteByMail(stores, actor, handle),
+    handle: async ({ actor }, { params: { handle } }) => await sendInvitationEmail(stores, actor, handle),
   });
 
   operations.addOpen({
@@ -30,7 +30,7 @@ export function addAccountMailRoutes(operations: Operations, stores: AccountStor
     status: 204,
     handle: ({ body }) => {
       // Not waited for: how long it takes would tell whether there is an account.
-      void recoverByMail(stores, body.email).catch(() => undefined);
+      void sendPasswordResetEmail(stores, body.email).catch(() => undefined);
       return Promise.resolve({ ok: true, value: null });
     },
   });

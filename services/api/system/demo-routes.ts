@@ -1,6 +1,6 @@
 import { demoRemovalSchema } from '../../../contracts/api/demo.ts';
 import { demoQuakeSchema } from '../../../contracts/api/platform.ts';
-import { shakeDemo } from '../../../control/system/demo/demo.ts';
+import { startDemoQuake } from '../../../control/system/demo/demo.ts';
 import { previewDemoRemoval, removeDemo } from '../../../control/system/demo/remove-demo.ts';
 import type { Stores } from '../../../control/stores.ts';
 import type { Operations } from '../http/operation.ts';
@@ -39,7 +39,7 @@ export function addDemoRoutes(operations: Operations, stores: Stores): void {
     reply: demoQuakeSchema,
     status: 202,
     handle: async ({ actor }) => {
-      const shaken = await shakeDemo(stores, actor);
+      const shaken = await startDemoQuake(stores, actor);
       return shaken.ok ? { ok: true, value: { begins_at: new Date(shaken.value).toISOString() } } : shaken;
     },
   });

@@ -3,7 +3,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { TtlCache } from '../../../control/ttl-cache.ts';
 import { affectsZones } from '../../../core/alerts/alert-filter.ts';
 import { writeAtom } from '../../../core/alerts/atom.ts';
-import { summarise, writeAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
+import { summariseTransition, writeAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readRules } from '../../../platform/redis/read-projection.ts';
 import { audienceKey, type Audience } from '../views/audience.ts';
@@ -66,7 +66,7 @@ export class AlertDocuments {
       entries: newestFirst.map(({ transition, earlier }) => ({
         id: transition.alert_id,
         title: transition.headline,
-        summary: summarise(transition),
+        summary: summariseTransition(transition),
         publishedUs: earlier[0]?.decided_us ?? transition.decided_us,
         updatedUs: transition.decided_us,
         categories: [transition.severity, transition.status],

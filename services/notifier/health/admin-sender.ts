@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { placeOfEmail } from '../../../control/identity/accounts/stored-account.ts';
+import { emailSealContext } from '../../../control/identity/accounts/stored-account.ts';
 import { openPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Finding } from '../../../core/health/finding.ts';
@@ -71,7 +71,7 @@ async function send(
       routeName: null,
       contents: [],
     },
-    email: account?.email_sealed ? keyRing.open(account.email_sealed, placeOfEmail(account.id)) : null,
+    email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
     pushTargets: (account?.push ?? []).map((row) => openPushTarget(row, keyRing)),
     notice: writeHealthNotice(problems, language, publicUrl),
   });

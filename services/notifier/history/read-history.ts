@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { msOf } from '../../../control/alerting/alerts/stored-alert.ts';
+import { unixMsSql } from '../../../control/alerting/alerts/stored-alert.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import { isStateUpdate, isResend, type Delivery } from '../../../core/notifications/delivery.ts';
 import type { AlertProgress, RouteProgress } from '../../../core/notifications/notification-log.ts';
@@ -23,7 +23,7 @@ type DeliveryRow = Omit<Delivery, keyof DeliveryDetails | 'note' | 'route' | 'in
   };
 
 const usOf = (column: string): string => `round(extract(epoch FROM ${column}) * 1000000)`;
-const roundedMsOf = (column: string): string => `round(${msOf(column)})`;
+const roundedMsOf = (column: string): string => `round(${unixMsSql(column)})`;
 
 /**
  * Selects the transitions that matter for notifications: the first of each severity, operator actions and the last 20.

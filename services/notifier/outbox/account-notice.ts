@@ -26,7 +26,7 @@ export async function writeAccountNotice(
     action: { text: action, url: `${publicUrl}${path}` },
   });
   const createResetPath = async (goodForS: number): Promise<string> => {
-    const link = await createSignInLink(stores, SYSTEM_ACTOR, handle, { method: 'reset', goodForS });
+    const link = await createSignInLink(stores, SYSTEM_ACTOR, handle, { method: 'reset', ttlS: goodForS });
     if (!link.ok) throw new Error(`cannot create a sign-in link: ${link.error.detail}`);
     return `/#welcome=${link.value.code}`;
   };

@@ -1,5 +1,5 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
-import { loadAccounts, type KnownAccount } from '../../../control/identity/accounts/stored-account.ts';
+import { loadAccounts, type AccountRecord } from '../../../control/identity/accounts/stored-account.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
@@ -23,7 +23,7 @@ export interface OutboxMessage {
   readonly is_covered: boolean;
   readonly is_drill_over: boolean;
   /** Undefined for a channel with a fixed destination, and for a deleted account. */
-  readonly person: KnownAccount | undefined;
+  readonly person: AccountRecord | undefined;
   readonly subscriber: { readonly id: string; readonly email: string } | undefined;
 }
 

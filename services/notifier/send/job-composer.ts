@@ -1,4 +1,4 @@
-import { placeOfEmail as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
+import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
 import { openPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';

@@ -2,7 +2,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { describeAlert } from '../../../control/alerting/alerts/describe-alert.ts';
-import type { SeenDevices } from '../../../control/alerting/alerts/seen-devices.ts';
+import type { VisibleDevices } from '../../../control/alerting/alerts/visible-devices.ts';
 import { toPublicAlert } from '../../../control/notifications/subscribers/public-alert.ts';
 import type { Zones } from '../../../control/zone-scope.ts';
 import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
@@ -31,7 +31,7 @@ export const deviceIdsOfAlert = ({ subject, latest, recent, peak }: TrackedAlert
 export function toZoneView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext, zones: Zones): Alert {
   const { kind, evidence, acknowledged } = snapshot;
   const visible = [...around.devices.values()].filter((device) => overlapsZones(zones, device.zones));
-  const seen: SeenDevices = new Map(
+  const seen: VisibleDevices = new Map(
     visible.map(({ id, name = id, metrics }) => [id, { id, name, units: Object.fromEntries(metrics) }]),
   );
   const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';

@@ -1,5 +1,5 @@
 import { SYSTEM_ACTOR } from '../../../control/actor.ts';
-import { keepNewestHash } from '../../../control/security/audit/newest-hash.ts';
+import { saveAuditCheckpoint } from '../../../control/security/audit/audit-checkpoint.ts';
 import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 
@@ -23,7 +23,7 @@ export function createAuditLoops({ config, databases, redis, log }: WorkerContex
     {
       name: 'newest hash',
       pauseMs: SAVE_HASH_INTERVAL_MS,
-      pass: () => keepNewestHash({ database: databases.read, redis }),
+      pass: () => saveAuditCheckpoint({ database: databases.read, redis }),
     },
     { name: 'audit retention', pauseMs: RETENTION_INTERVAL_MS, pass: dropExpired },
   ];

@@ -1,5 +1,5 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { activeAmong, loadAlertRecords } from '../../../control/alerting/alerts/alert-records.ts';
+import { filterActiveRecords, loadAlertRecords } from '../../../control/alerting/alerts/alert-records.ts';
 import { IS_SIMULATED_ALERT } from '../../../control/system/demo/demo-manifest.ts';
 import { deleteAlertsWhere } from '../../../control/system/retention/delete-alerts.ts';
 import type { Stores } from '../../../control/stores.ts';
@@ -28,7 +28,7 @@ export async function deleteDemoAlerts(stores: Stores, now: Date, signal: AbortS
   );
   const records = await loadAlertRecords(redis, { zones: null });
   const log = new AlertLog(redis);
-  for (const [field, { transition }] of activeAmong(records)) {
+  for (const [field, { transition }] of filterActiveRecords(records)) {
     const alertId = transition.alert_id;
     if (!left.some(({ id }) => id === alertId)) continue;
     await log.appendByOperator({ field, alertId, kind: 'cancelled', name: 'telltale', note: 'The demo was removed.' });

@@ -1,4 +1,4 @@
-import { isAlertSeenBy, SELECT_ALERT, type StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
+import { alertVisibleSql, SELECT_ALERT, type StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import { quorumEventOf } from './quorum-event.ts';
 import { DEVICE_WINDOW_AFTER_MS, EvidenceCollector, type EvidenceStores } from './evidence-collector.ts';
 import { StorageWatermark } from '../persist/storage-watermark.ts';
@@ -28,7 +28,7 @@ export class EvidenceLoop {
 
   async pass(stop?: AbortSignal): Promise<void> {
     const { rows } = await this.#stores.read.query<StoredAlert>(
-      `${SELECT_ALERT} WHERE a.evidence IN ('due', 'begun') AND ${isAlertSeenBy('$1')} ORDER BY a.raised_at LIMIT ${BATCH_SIZE}`,
+      `${SELECT_ALERT} WHERE a.evidence IN ('due', 'begun') AND ${alertVisibleSql('$1')} ORDER BY a.raised_at LIMIT ${BATCH_SIZE}`,
       [null],
     );
     if (rows.length === 0) return;

@@ -54,7 +54,7 @@ test('one that was revoked or is over opens nothing', async () => {
   const past = await add(owner, { name: 'late', expires_at: '2001-01-01T00:00:00Z' });
   assert.deepEqual(
     [past.status, past.body['errors']],
-    [422, [{ pointer: '/expires_at', detail: 'lies in the past: choose a later time' }]],
+    [422, [{ pointer: '/expires_at', detail: 'is in the past: choose a later time' }]],
   );
 });
 

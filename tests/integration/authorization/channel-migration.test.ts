@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { checkChannels } from '../../../cli/system/doctor/channels-check.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
-import { inviteByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
+import { sendInvitationEmail } from '../../../control/identity/accounts/account-email.ts';
 import { addChannel, changeChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { actorWith, ADMIN, refusalOf, valueOf } from '../../support/control.ts';
@@ -36,7 +36,7 @@ test('the migration finds channels whose destination a zone admin set', async ()
   valueOf(await changeChannel(stores, zoneAdmin, 'repointed-mail', { port: 26 }));
   await notifying.addRoute({ id: 'north', zones: ['north'], channels: ['own-hook'] });
   await notifying.addRoute({ id: 'all', channels: ['widely-used-hook'] });
-  valueOf(await inviteByMail(stores, ADMIN, 'bo'));
+  valueOf(await sendInvitationEmail(stores, ADMIN, 'bo'));
   valueOf(await createSignInLink(stores, ADMIN, 'bo'));
 
   const [up, down] = readFileSync(join(migrationsDirectory(), '0043_channel_zones.sql'), 'utf8').split(
@@ -58,7 +58,7 @@ test('the migration finds channels whose destination a zone admin set', async ()
   ]);
   assert.equal((await database.query('SELECT FROM sign_in_links')).rowCount, 0);
   assert.equal((await checkChannels(database)).filter(({ level }) => level === 'warning').length, 4);
-  assert.equal(refusalOf(await inviteByMail(stores, ADMIN, 'bo')).code, 'no-mail');
+  assert.equal(refusalOf(await sendInvitationEmail(stores, ADMIN, 'bo')).code, 'no-mail');
   valueOf(await changeChannel(stores, ADMIN, 'repointed-mail', { port: 25, zones: null }));
-  valueOf(await inviteByMail(stores, ADMIN, 'bo'));
+  valueOf(await sendInvitationEmail(stores, ADMIN, 'bo'));
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
+import { sendPasswordResetEmail } from '../../../control/identity/accounts/account-email.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { openPlatform, type Platform } from './platform.ts';
 import { raiseQuake, seedTwoZones } from './two-zones.ts';
@@ -36,7 +36,7 @@ const downTo = (lat: number) => ({
 });
 
 test("sign-in links do not go through a zone admin's mail server", async () => {
-  await recoverByMail(platform.api.accounts, 'root@example.org');
+  await sendPasswordResetEmail(platform.api.accounts, 'root@example.org');
   await platform.deliver();
   assert.deepEqual(platform.northMail.mails, []);
   assert.deepEqual(

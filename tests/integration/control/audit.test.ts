@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { chainHash, formatEntry } from '../../../control/security/audit/audit-entry.ts';
+import { chainHash, formatAuditEntry } from '../../../control/security/audit/audit-entry.ts';
 import { listAudit } from '../../../control/security/audit/list-audit.ts';
-import { keepNewestHash } from '../../../control/security/audit/newest-hash.ts';
+import { saveAuditCheckpoint } from '../../../control/security/audit/audit-checkpoint.ts';
 import { verifyAudit, type AuditBreak } from '../../../control/security/audit/verify-audit.ts';
 import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -62,7 +62,7 @@ test('each entry says who changed what, from what to what', async () => {
 });
 
 test('whatever is altered, taken out, put in or cut off is found, and where it begins', async () => {
-  await keepNewestHash(stores);
+  await saveAuditCheckpoint(stores);
   const { entries, broken } = valueOf(await verifyAudit(stores, ADMIN));
   assert.equal(broken, null);
   const at = (seq: number) => (found: AuditBreak | null) => assert.equal(found?.seq, seq, found?.reason);
@@ -117,7 +117,7 @@ async function backdate(database: Pool): Promise<void> {
   await stores.redis.del(redisKeys.auditHead);
   const at = '2020-01-31T00:00:00.000Z';
   const fact = { action: 'device.retire', subject: 'device:dev-0', before: null, after: null } as const;
-  const entry = formatEntry(1, at, ADMIN, fact);
+  const entry = formatAuditEntry(1, at, ADMIN, fact);
   await database.query(
     `CREATE TABLE audit_entries_p202001 (LIKE audit_entries INCLUDING ALL);
      ALTER TABLE audit_entries ATTACH PARTITION audit_entries_p202001 FOR VALUES FROM ('2020-01-01') TO ('2020-02-01')`,

@@ -15,10 +15,10 @@ import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { addAccount } from '../../../control/identity/accounts/add-account.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
-import { inviteByMail, recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
+import { sendInvitationEmail, sendPasswordResetEmail } from '../../../control/identity/accounts/account-email.ts';
 import type { PasswordStores } from '../../../control/identity/accounts/password-stores.ts';
 import { setOwnPassword } from '../../../control/identity/accounts/set-password.ts';
-import { joinPlatform } from '../../../control/identity/accounts/join.ts';
+import { signUp } from '../../../control/identity/accounts/join.ts';
 import {
   addInvitation,
   withdrawInvitation,
@@ -39,8 +39,8 @@ import { signInByIdentity } from '../../../control/identity/sso/sign-in-by-ident
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
 import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
-import { explainAlert } from '../../../control/alerting/alerts/explain-alert.ts';
-import { acknowledgeAlert, cancelAlert, releaseAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
+import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import {
   addChannel,
   changeChannel,
@@ -77,11 +77,11 @@ import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput } from '../../../control/outcome.ts';
-import { blockVisitor, pardonVisitor, unblockVisitor } from '../../../control/security/traffic/block-visitor.ts';
-import { endSessionsOf } from '../../../control/security/traffic/end-sessions-of.ts';
+import { blockClient, liftAutomaticBlocks, unblockClient } from '../../../control/security/traffic/block-client.ts';
+import { endAccountSessions } from '../../../control/security/traffic/end-sessions-of.ts';
 import { exportRequests } from '../../../control/security/traffic/export-requests.ts';
-import { noteCountries } from '../../../control/security/traffic/note-countries.ts';
-import { watchVisitors } from '../../../control/security/traffic/watch-visitors.ts';
+import { recordSignInCountries } from '../../../control/security/traffic/record-countries.ts';
+import { blockAbusiveClients } from '../../../control/security/traffic/block-abusive-clients.ts';
 import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
 import { removeDemo } from '../../../control/system/demo/remove-demo.ts';
 import { dropPartition } from '../../../control/system/retention/drop-partition.ts';
@@ -89,7 +89,7 @@ import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
-import { switchRule } from '../../../control/alerting/rules/switch-rule.ts';
+import { setRuleEnabled } from '../../../control/alerting/rules/set-rule-enabled.ts';
 import { endSessions } from '../../../control/identity/sessions/end-session.ts';
 import { signInByCode, signInByLink, signInByPassword } from '../../../control/identity/sessions/sign-in.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
@@ -223,7 +223,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   deleteZone: async () => resultOf(await deleteZone(stores, ADMIN, 'harbour')),
   applyRules: async () => resultOf(await applyRules(stores, ADMIN, [thresholdRule()])),
   switchRule: async () => {
-    for (const enabled of [false, true]) resultOf(await switchRule(stores, ADMIN, 'strong-motion', { enabled }));
+    for (const enabled of [false, true]) resultOf(await setRuleEnabled(stores, ADMIN, 'strong-motion', { enabled }));
   },
   muteRule: async () => resultOf(await muteRule(stores, ADMIN, 'strong-motion', { for_s: 60 })),
   unmuteRule: async () => resultOf(await unmuteRule(stores, ADMIN, 'strong-motion')),
@@ -234,12 +234,12 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     await storeAlerts();
   },
   releaseAlert: async () => {
-    valueOf(await releaseAlert(stores, ADMIN, alertId));
+    valueOf(await unacknowledgeAlert(stores, ADMIN, alertId));
     await storeAlerts();
   },
   addComment: async () => valueOf(await addComment(stores, ADMIN, alertId, { text: 'The road is closed.' })),
   explainAlert: async () => {
-    valueOf(await explainAlert(stores, ADMIN, alertId, 'Lorry'));
+    valueOf(await setAlertCause(stores, ADMIN, alertId, 'Lorry'));
   },
   cancelAlert: async () => {
     valueOf(await cancelAlert(stores, ADMIN, alertId, {}));
@@ -298,7 +298,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   joinPlatform: async () => {
     const person = { handle: 'guest', password: PASSWORD };
-    valueOf(await joinPlatform(people, person, invitation?.code, SOURCE));
+    valueOf(await signUp(people, person, invitation?.code, SOURCE));
   },
   withdrawInvitation: async () => {
     const { id } = valueOf(await addInvitation(people, ADMIN, { role: 'viewer', zones: null })).invitation;
@@ -324,27 +324,27 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   exportRequests: async () => void valueOf(await exportRequests(stores, ADMIN, {})),
   blockVisitor: async () => {
-    visitorBlockId = valueOf(await blockVisitor(stores, ADMIN, { whom: '192.0.2.7', reason: null, for_s: 60 })).id;
+    visitorBlockId = valueOf(await blockClient(stores, ADMIN, { whom: '192.0.2.7', reason: null, for_s: 60 })).id;
   },
-  unblockVisitor: async () => valueOf(await unblockVisitor(stores, ADMIN, visitorBlockId)),
+  unblockVisitor: async () => valueOf(await unblockClient(stores, ADMIN, visitorBlockId)),
   watchVisitors: async () => {
     await keepRequests(stores, { address: VISITOR, status: 404, refused: true, times: 100 });
     const limits = { refused: 9, missing: 9, probes: 9, wrongPasswords: 9, accounts: 9 };
     const terms = { firstMs: 60_000, longestMs: 60_000, quietMs: 60_000 };
-    assert.equal(valueOf(await watchVisitors(stores, { limits, terms }, Date.now())), 1);
+    assert.equal(valueOf(await blockAbusiveClients(stores, { limits, terms }, Date.now())), 1);
   },
-  pardonVisitor: async () => valueOf(await pardonVisitor(stores, MARIA, VISITOR)),
+  pardonVisitor: async () => valueOf(await liftAutomaticBlocks(stores, MARIA, VISITOR)),
   noteCountries: async () => {
     const server = { kind: 'email', id: 'postbox', name: 'Mail', host: 'smtp.example.org', from: 'alerts@example.org' };
     valueOf(await addChannel(people, ADMIN, valueOf(parseInput(newChannelSchema, server))));
     for (const country of ['MX', 'GT']) {
       await keepRequests(stores, { who: 'operator:maria', country });
-      valueOf(await noteCountries(stores, Date.now()));
+      valueOf(await recordSignInCountries(stores, Date.now()));
       await stores.database.query('DELETE FROM api_visits');
     }
     await stores.database.query('DELETE FROM deliveries');
   },
-  endSessionsOf: async () => valueOf(await endSessionsOf(stores, ADMIN, 'guest')),
+  endSessionsOf: async () => valueOf(await endAccountSessions(stores, ADMIN, 'guest')),
   resealSecrets: async () => valueOf(await resealSecrets(people, ADMIN)),
   endSessions: async () => {
     valueOf(await endSessions(people, MARIA, 'all'));
@@ -366,11 +366,11 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const server = { kind: 'email', name: 'Mail', host: 'smtp.example.org', from: 'alerts@example.org' };
     valueOf(await addChannel(people, ADMIN, valueOf(parseInput(newChannelSchema, server))));
     valueOf(await changeAccount(people, ADMIN, 'maria', { email: 'maria@example.org' }));
-    valueOf(await inviteByMail(people, ADMIN, 'maria'));
+    valueOf(await sendInvitationEmail(people, ADMIN, 'maria'));
   },
   recoverByMail: async () => {
     await stores.database.query('DELETE FROM deliveries');
-    await recoverByMail(people, 'maria@example.org');
+    await sendPasswordResetEmail(people, 'maria@example.org');
   },
   startDrill: async () => {
     const drill = { name: 'Drill', to: { people: ['maria'] }, channels: ['mail'], time_zone: 'UTC', at_night: true };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { watchVisitors } from '../../../control/security/traffic/watch-visitors.ts';
+import { blockAbusiveClients } from '../../../control/security/traffic/block-abusive-clients.ts';
 import { valueOf } from '../../support/control.ts';
 import { keepRequests } from '../../support/kept-requests.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
@@ -11,7 +11,7 @@ const REFUSED = { status: 404, refused: true, times: 31 };
 const VISITOR = '203.0.113.7';
 
 const watch = async (stores: WorkerStores, nowMs: number): Promise<number> =>
-  valueOf(await watchVisitors(stores, { limits: LIMITS, terms: TERMS }, nowMs));
+  valueOf(await blockAbusiveClients(stores, { limits: LIMITS, terms: TERMS }, nowMs));
 
 async function lengthsOf({ database }: WorkerStores): Promise<readonly number[]> {
   const { rows } = await database.query<{ seconds: number }>(

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inviteByMail, planAccountMail, recoverByMail } from '../../../control/identity/accounts/mail-sign-in-link.ts';
+import {
+  sendInvitationEmail,
+  queueAccountEmail,
+  sendPasswordResetEmail,
+} from '../../../control/identity/accounts/account-email.ts';
 import { signInByLink } from '../../../control/identity/sessions/sign-in.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
@@ -29,18 +33,18 @@ test('whoever is invited, or has forgotten the password, signs in by a link that
   };
   const source = { client: 'script', address: null } as const;
 
-  valueOf(await inviteByMail(platform.accounts, ADMIN, 'marta'));
+  valueOf(await sendInvitationEmail(platform.accounts, ADMIN, 'marta'));
   valueOf(await signInByLink(people, await nextCode(), source));
 
-  await recoverByMail(platform.accounts, 'nobody@example.org');
-  await recoverByMail(platform.accounts, 'marta@example.org');
-  await recoverByMail(platform.accounts, 'marta@example.org');
+  await sendPasswordResetEmail(platform.accounts, 'nobody@example.org');
+  await sendPasswordResetEmail(platform.accounts, 'marta@example.org');
+  await sendPasswordResetEmail(platform.accounts, 'marta@example.org');
   valueOf(await signInByLink(people, await nextCode(), source));
   assert.equal(server.mails.length, 0, 'one mail for whoever asks twice');
 
   await inTransaction(platform.stores.database, async (client) => {
     const account = await client.query<{ id: string }>(`SELECT id FROM accounts WHERE handle = 'marta'`);
-    await planAccountMail(client, account.rows[0]?.id ?? '', { mail: 'new-country', country: 'GT' });
+    await queueAccountEmail(client, account.rows[0]?.id ?? '', { mail: 'new-country', country: 'GT' });
   });
   await eventually(() => {
     const [mail] = server.mails;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
-import { acknowledgeAlert, releaseAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { acknowledgeAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -89,7 +89,7 @@ test('a release restarts the escalation, and the end of the alert stops it', asy
   const id = await raise('release');
   valueOf(await acknowledgeAlert(platform.stores, ADMIN, id, {}));
   await untilEscalations(id, ['acknowledged by ana']);
-  valueOf(await releaseAlert(platform.stores, ADMIN, id));
+  valueOf(await unacknowledgeAlert(platform.stores, ADMIN, id));
   await untilEscalations(id, ['acknowledged by ana', 'waiting']);
   await platform.tell('cleared', { rule: 'release' });
   await untilEscalations(id, ['acknowledged by ana', 'the alert had ended']);

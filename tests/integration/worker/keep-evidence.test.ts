@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { AlertDetails, Waveforms } from '../../../contracts/api/alerts.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
-import { untilAlertsStored } from '../../../control/alerting/alerts/until-stored.ts';
-import { loadWaveforms } from '../../../control/alerting/alerts/witnesses.ts';
+import { waitForStoredAlerts } from '../../../control/alerting/alerts/wait-for-stored-alerts.ts';
+import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { EvidenceLoop } from '../../../services/worker/evidence/evidence-loop.ts';
@@ -105,7 +105,7 @@ async function shake(): Promise<Shaken> {
   const log = new AlertLog(stores.redis);
   const raised = await log.append(transitionRequest('raised', 1, quake(beganMs)), FENCE);
   assert.ok(raised);
-  await untilAlertsStored(stores);
+  await waitForStoredAlerts(stores);
   const dispose = async (): Promise<void> => {
     await storing[Symbol.asyncDispose]();
     await stores[Symbol.asyncDispose]();

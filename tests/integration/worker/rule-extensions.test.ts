@@ -4,9 +4,9 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
 import { listRules } from '../../../control/alerting/rules/list-rules.ts';
 import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
-import { loadRulesInForce } from '../../../control/alerting/rules/rules-in-force.ts';
-import { listSeenVersions } from '../../../control/alerting/rules/seen-rules.ts';
-import { switchRule } from '../../../control/alerting/rules/switch-rule.ts';
+import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
+import { listRuleVersions } from '../../../control/alerting/rules/visible-rules.ts';
+import { setRuleEnabled } from '../../../control/alerting/rules/set-rule-enabled.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
@@ -54,15 +54,15 @@ test('new fields are stored beside the definition, and survive muting, switching
   await registry.applyRules([EXTENDED]);
   await registry.applyRules([EXTENDED]);
   valueOf(await muteRule(stores, ADMIN, quorum.id, { for_s: 60 }));
-  for (const enabled of [false, true]) valueOf(await switchRule(stores, ADMIN, quorum.id, { enabled }));
+  for (const enabled of [false, true]) valueOf(await setRuleEnabled(stores, ADMIN, quorum.id, { enabled }));
   await editAsEarlierRelease(stores, `definition || '{"k": 5}'`);
 
-  const { items } = valueOf(await listSeenVersions(stores, ADMIN, quorum.id, { limit: 10 }));
+  const { items } = valueOf(await listRuleVersions(stores, ADMIN, quorum.id, { limit: 10 }));
   assert.deepEqual(
     items.map(({ definition }) => extensionsOf(definition)),
     [EXTENSIONS, EXTENSIONS, EXTENSIONS, EXTENSIONS, EXTENSIONS, {}],
   );
-  const inForce = (await loadRulesInForce(stores.database)).find(({ kind }) => kind === 'quorum');
+  const inForce = (await loadActiveRules(stores.database)).find(({ kind }) => kind === 'quorum');
   assert.deepEqual(extensionsOf(inForce), EXTENSIONS);
   const { rows } = await stores.database.query<{ definition: object }>('SELECT definition FROM rules');
   for (const { definition } of rows) assert.deepEqual(extensionsOf(definition), {});
@@ -82,7 +82,7 @@ test('an extension of a later release is ignored, and kept through an edit', asy
   await registry.applyRules([{ ...EXTENDED, k: 6 }]);
   await createProjector(stores).check();
   const expected = { ...EXTENDED, k: 6, version: 2 };
-  assert.deepEqual(await loadRulesInForce(stores.database), [expected]);
+  assert.deepEqual(await loadActiveRules(stores.database), [expected]);
   assert.deepEqual((await readRules(stores.redis, [quorum.id])).get(quorum.id), expected);
   const { rows } = await stores.database.query(`SELECT extensions->'later' AS later FROM rules WHERE version = 2`);
   assert.deepEqual(rows, [{ later: 1 }]);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
-import { formatEntry } from '../../../control/security/audit/audit-entry.ts';
+import { formatAuditEntry } from '../../../control/security/audit/audit-entry.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { ADMIN } from '../../support/control.ts';
 
@@ -25,7 +25,7 @@ test('each mistake of an input is named by its place, and told without the name 
 test('of secrets and addresses the audit has the names alone', () => {
   const after = { handle: 'bo', email: 'bo@example.org', password_hash: 'x', api_key: 'tt_1_2', api_key_id: '1' };
   const fact = { action: 'device.add', subject: 'device:dev-1', before: { email: 'b@example.org' }, after } as const;
-  const entry = JSON.parse(formatEntry(1, '2026-12-18T00:00:00.000Z', ADMIN, fact)) as Record<string, unknown>;
+  const entry = JSON.parse(formatAuditEntry(1, '2026-12-18T00:00:00.000Z', ADMIN, fact)) as Record<string, unknown>;
   assert.deepEqual(entry['before'], { concealed: ['email'] });
   assert.deepEqual(entry['after'], { handle: 'bo', api_key_id: '1', concealed: ['email', 'password_hash', 'api_key'] });
 });

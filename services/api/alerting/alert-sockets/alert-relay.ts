@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { handleOf } from '../../../../control/alerting/alerts/stored-alert.ts';
-import type { Rights } from '../../../../control/identity/sessions/find-rights.ts';
+import { authorNameOf } from '../../../../control/alerting/alerts/stored-alert.ts';
+import type { CallerPermissions } from '../../../../control/identity/sessions/find-permissions.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
 import { requestService } from '../../../../platform/http/request-service.ts';
 import type { ServiceCertificate } from '../../../../platform/http/service-certificate.ts';
@@ -17,11 +17,11 @@ export const ALERTS_PATH = '/ws/alerts';
 const ACCESS: Access = { needs: 'viewer', scope: 'zone' };
 
 /** With the rights that it was let in with. */
-type Admitted = AlertsBearer & Pick<Rights, 'role'>;
+type Admitted = AlertsBearer & Pick<CallerPermissions, 'role'>;
 
 interface Subscriber extends Admitted {
   /** The rights that the database last returned. */
-  readonly rights: Rights;
+  readonly rights: CallerPermissions;
   /** Monotonic time at which the relay renews its token, unless the database confirms its rights before. */
   renewAtMs: number;
 }
@@ -33,7 +33,7 @@ export interface AlertRelayOptions {
   readonly tokens: AccessTokens;
   readonly explainDenial: (request: IncomingMessage) => Denial | undefined;
   readonly addressOf: (request: IncomingMessage) => string | null;
-  readonly findRights: (bearer: AlertsBearer) => Promise<Outcome<Rights>>;
+  readonly findRights: (bearer: AlertsBearer) => Promise<Outcome<CallerPermissions>>;
   /** Field of a request to the broadcaster that proves who asks, and for whom; undefined where services have no keys. */
   readonly sign: ((forwardedFor: string) => string) | undefined;
   readonly log: Logger;
@@ -165,7 +165,10 @@ export class AlertRelay {
     for (const [socket, subscriber] of this.#sockets) {
       if (performance.now() < subscriber.renewAtMs) continue;
       const { session, rights } = subscriber;
-      const { token } = await this.#options.tokens.issueForAlerts(handleOf(rights), { session, zones: rights.zones });
+      const { token } = await this.#options.tokens.issueForAlerts(authorNameOf(rights), {
+        session,
+        zones: rights.zones,
+      });
       if (socket.sendUpstream(JSON.stringify({ type: 'authenticate', token }))) {
         subscriber.renewAtMs = performance.now() + RENEW_EVERY_MS;
       }

@@ -7,7 +7,7 @@ import { addAccount } from '../../../../control/identity/accounts/add-account.ts
 import { changeAccount } from '../../../../control/identity/accounts/change-account.ts';
 import { createSignInLink } from '../../../../control/identity/accounts/create-sign-in-link.ts';
 import { findAccount, listAccounts } from '../../../../control/identity/accounts/find-accounts.ts';
-import type { AccountStores, KnownAccount } from '../../../../control/identity/accounts/stored-account.ts';
+import type { AccountStores, AccountRecord } from '../../../../control/identity/accounts/stored-account.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
 import type { Operations } from '../../http/operation.ts';
 import { readVersion, tellVersion } from '../../http/versions.ts';
@@ -92,13 +92,13 @@ export function addAccountRoutes(operations: Operations, stores: AccountStores):
   });
 }
 
-function withVersion(reply: FastifyReply, found: Outcome<KnownAccount>): Outcome<Account> {
+function withVersion(reply: FastifyReply, found: Outcome<AccountRecord>): Outcome<Account> {
   if (!found.ok) return found;
   tellVersion(reply, found.value.version);
   return { ok: true, value: toAccount(found.value) };
 }
 
-function toAccount(account: KnownAccount): Account {
+function toAccount(account: AccountRecord): Account {
   const { version: _version, has_password: _hasPassword, language: _language, zones, ...rest } = account;
   return { ...rest, zones: zones === null ? null : [...zones] };
 }

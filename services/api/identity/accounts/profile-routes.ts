@@ -13,7 +13,7 @@ import { changeAccount } from '../../../../control/identity/accounts/change-acco
 import { changeOwnEmail, confirmOwnEmail } from '../../../../control/identity/accounts/change-own-email.ts';
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
 import { setOwnPassword } from '../../../../control/identity/accounts/set-password.ts';
-import { findOwnAccount, type KnownAccount } from '../../../../control/identity/accounts/stored-account.ts';
+import { findOwnAccount, type AccountRecord } from '../../../../control/identity/accounts/stored-account.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
 import { decideReauthentication, findRecentSignIn } from '../../../../control/identity/sessions/reauthentication.ts';
 import { accept } from '../../../../core/result.ts';
@@ -32,7 +32,7 @@ export function addProfileRoutes(
   { attempts, rights }: { readonly attempts: Attempts; readonly rights: RightsCache },
 ): void {
   const toMe = async (
-    found: Outcome<KnownAccount>,
+    found: Outcome<AccountRecord>,
     session: string | undefined,
     reply: FastifyReply,
   ): Promise<Outcome<Me>> => {

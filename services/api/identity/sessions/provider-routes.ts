@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { AccountStores } from '../../../../control/identity/accounts/stored-account.ts';
 import type { OperationError } from '../../../../control/outcome.ts';
-import { findSessionRights } from '../../../../control/identity/sessions/find-rights.ts';
+import { findSessionPermissions } from '../../../../control/identity/sessions/find-permissions.ts';
 import { linkOwnIdentity } from '../../../../control/identity/sso/link-identity.ts';
 import { signInByIdentity } from '../../../../control/identity/sso/sign-in-by-identity.ts';
 import type { Identity } from '../../../../control/identity/sso/stored-identity.ts';
@@ -63,7 +63,7 @@ async function handleIdentity(
     const code = await signInByIdentity(stores, identity, { address, maySignUp, registration });
     return code.ok ? `/#welcome=${code.value}` : refused(SIGN_IN, code.error);
   }
-  const rights = await findSessionRights(stores, linkToSession);
+  const rights = await findSessionPermissions(stores, linkToSession);
   if (!rights.ok) return `${PROFILE}?refused=not-begun`;
   const linked = await linkOwnIdentity(stores, { ...rights.value, via: 'api', from: address }, identity);
   return linked.ok ? PROFILE : refused(PROFILE, linked.error);

@@ -12,10 +12,10 @@ import {
   signInOptionsSchema,
   type Session,
 } from '../../../../contracts/api/sessions.ts';
-import { canSendAccountMail } from '../../../../control/identity/accounts/account-mail-channels.ts';
+import { canSendAccountEmail } from '../../../../control/identity/accounts/account-mail-channels.ts';
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
-import { joinPlatform } from '../../../../control/identity/accounts/join.ts';
+import { signUp } from '../../../../control/identity/accounts/join.ts';
 import { previewInvitation } from '../../../../control/identity/accounts/register-account.ts';
 import { endSessions } from '../../../../control/identity/sessions/end-session.ts';
 import { listSessions } from '../../../../control/identity/sessions/list-sessions.ts';
@@ -24,16 +24,16 @@ import { refreshSession } from '../../../../control/identity/sessions/refresh-se
 import {
   isBrowserSecret,
   makeBrowserSecret,
-  makeChallenge,
+  createTwoFactorChallenge,
   makeRefreshToken,
-  readChallenge,
+  verifyTwoFactorChallenge,
   readRefreshToken,
 } from '../../../../control/identity/sessions/session-secrets.ts';
 import {
   signInByCode,
   signInByLink,
   signInByPassword,
-  type SignedIn,
+  type SignInResult,
 } from '../../../../control/identity/sessions/sign-in.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { AccessTokens } from '../../access/access-tokens.ts';
@@ -63,14 +63,17 @@ const nothingSchema = z.null();
 export function addSessionRoutes(operations: Operations, options: SessionOptions): void {
   const { stores, tokens, rights, attempts, cookie, addressOf, maySignUp, provider, providerMaxAgeS } = options;
 
-  const openSession = async (body: z.output<typeof signInSchema>, source: SignInSource): Promise<Outcome<SignedIn>> => {
+  const openSession = async (
+    body: z.output<typeof signInSchema>,
+    source: SignInSource,
+  ): Promise<Outcome<SignInResult>> => {
     switch (body.method) {
       case 'link':
         return await signInByLink(stores, body.code, source);
       case 'password':
         return await signInByPassword(stores, { name: body.email, password: body.password }, source);
       case 'code': {
-        const half = readChallenge(stores.keyRing, body.challenge, Date.now());
+        const half = verifyTwoFactorChallenge(stores.keyRing, body.challenge, Date.now());
         if (half === undefined) return rejectWith('unauthorized', 'this took too long: begin again with your password');
         const opened = await signInByCode(stores, half, body.code, source, Date.now());
         return opened.ok ? { ok: true, value: { opened: opened.value } } : opened;
@@ -108,7 +111,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
         return signedIn;
       }
       if ('opened' in signedIn.value) return { ok: true, value: await answer(signedIn.value.opened, reply) };
-      const challenge = makeChallenge(stores.keyRing, signedIn.value.half, Date.now());
+      const challenge = createTwoFactorChallenge(stores.keyRing, signedIn.value.pending, Date.now());
       const needed = rejectWith('second-factor-needed', 'send a code of your authenticator too, with this challenge');
       return { ok: false, error: { ...needed.error, challenge } };
     },
@@ -128,7 +131,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       const source = { client, address: addressOf(request) };
       // Hashing passwords takes time, which nobody gets for nothing.
       const joined = await attempts.guard(`${source.address ?? ''} join`, async () =>
-        joinPlatform(stores, person, code, source),
+        signUp(stores, person, code, source),
       );
       return joined.ok ? { ok: true, value: await answer(joined.value, reply) } : joined;
     },
@@ -154,7 +157,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     reply: signInOptionsSchema,
     handle: async () => {
       // No email can be queued while the database is down; the other fields do not depend on it.
-      const canReset = await canSendAccountMail(stores).catch(() => false);
+      const canReset = await canSendAccountEmail(stores).catch(() => false);
       return { ok: true, value: { sign_up: maySignUp, password_reset: canReset, provider: provider ?? null } };
     },
   });
@@ -261,7 +264,7 @@ function nameOf(body: z.output<typeof signInSchema>, keyRing: KeyRing): string {
     case 'link':
       return 'link';
     case 'code':
-      return `code ${readChallenge(keyRing, body.challenge, Date.now())?.account ?? ''}`;
+      return `code ${verifyTwoFactorChallenge(keyRing, body.challenge, Date.now())?.account ?? ''}`;
     case 'password':
       return body.email.trim().normalize('NFC').toLowerCase();
   }

@@ -1,11 +1,11 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Registry } from 'prom-client';
 import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
-import { proveAudit } from '../../../../control/security/audit/audit-proof.ts';
+import { refreshAuditIntegrity } from '../../../../control/security/audit/audit-integrity.ts';
 import type { Stores } from '../../../../control/stores.ts';
-import { pardonVisitor } from '../../../../control/security/traffic/block-visitor.ts';
-import { noteCountries } from '../../../../control/security/traffic/note-countries.ts';
-import { watchVisitors } from '../../../../control/security/traffic/watch-visitors.ts';
+import { liftAutomaticBlocks } from '../../../../control/security/traffic/block-client.ts';
+import { recordSignInCountries } from '../../../../control/security/traffic/record-countries.ts';
+import { blockAbusiveClients } from '../../../../control/security/traffic/block-abusive-clients.ts';
 import { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
 import { LoopMetrics } from '../../../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop, type LoopOptions } from '../../../../platform/lifecycle/run-loop.ts';
@@ -67,7 +67,7 @@ export async function openVisitors(parts: VisitorParts): Promise<Visitors> {
   const guard = new VisitorGuard({
     ...{ blocks, places, limits, sourceOf },
     pardon: async (actor, source) => {
-      await pardonVisitor(stores, actor, source);
+      await liftAutomaticBlocks(stores, actor, source);
       await blocks.refresh();
     },
   });
@@ -117,8 +117,8 @@ async function watchInTurn({ config, stores, log }: VisitorParts, everyMs: numbe
     longestMs: config.TELLTALE_API_BLOCK_LONGEST_S * 1000,
     quietMs: QUIET_MS,
   };
-  const blocked = await watchVisitors(stores, { limits, terms }, Date.now());
+  const blocked = await blockAbusiveClients(stores, { limits, terms }, Date.now());
   if (blocked.ok && blocked.value > 0) log.warn({ blocked: blocked.value }, 'visitors are refused for a time');
-  await noteCountries(stores, Date.now());
-  await proveAudit(stores, Date.now());
+  await recordSignInCountries(stores, Date.now());
+  await refreshAuditIntegrity(stores, Date.now());
 }

@@ -1,7 +1,7 @@
 import ipaddr from 'ipaddr.js';
 import type { Pool } from 'pg';
 import type { ClientBlock } from '../../../../contracts/api/security.ts';
-import { loadVisitorBlocks } from '../../../../control/security/traffic/list-blocks.ts';
+import { loadClientBlocks } from '../../../../control/security/traffic/list-blocks.ts';
 
 /** Whom the API refuses, as it was a moment ago: nobody waits for the database to be refused. */
 export class VisitorBlocks {
@@ -20,7 +20,7 @@ export class VisitorBlocks {
   }
 
   async refresh(): Promise<void> {
-    this.#blocks = await loadVisitorBlocks(this.#database);
+    this.#blocks = await loadClientBlocks(this.#database);
     const byAddress = new Map<string, ClientBlock[]>();
     for (const block of this.#blocks) {
       if (block.made_by !== 'system' || block.address === null) continue;

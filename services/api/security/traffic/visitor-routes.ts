@@ -13,13 +13,13 @@ import {
   clientBlocksSchema,
   clientBlockSchema,
 } from '../../../../contracts/api/security.ts';
-import { loadAuditProof } from '../../../../control/security/audit/audit-proof.ts';
+import { loadAuditIntegrity } from '../../../../control/security/audit/audit-integrity.ts';
 import type { Stores } from '../../../../control/stores.ts';
-import { blockVisitor, unblockVisitor } from '../../../../control/security/traffic/block-visitor.ts';
+import { blockClient, unblockClient } from '../../../../control/security/traffic/block-client.ts';
 import { describeSecurity } from '../../../../control/security/traffic/describe-security.ts';
-import { endSessionsOf } from '../../../../control/security/traffic/end-sessions-of.ts';
+import { endAccountSessions } from '../../../../control/security/traffic/end-sessions-of.ts';
 import { exportRequests } from '../../../../control/security/traffic/export-requests.ts';
-import { listVisitorBlocks } from '../../../../control/security/traffic/list-blocks.ts';
+import { listClientBlocks } from '../../../../control/security/traffic/list-blocks.ts';
 import { listSecurityEvents } from '../../../../control/security/traffic/list-events.ts';
 import { listOpenSessions } from '../../../../control/security/traffic/list-open-sessions.ts';
 import { listRequests } from '../../../../control/security/traffic/list-requests.ts';
@@ -49,7 +49,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     handle: async ({ actor }) => {
       const described = await describeSecurity(stores, actor);
       return described.ok
-        ? accept({ ...described.value, knows_countries: places.isKnown, audit: await loadAuditProof(stores.redis) })
+        ? accept({ ...described.value, knows_countries: places.isKnown, audit: await loadAuditIntegrity(stores.redis) })
         : described;
     },
   });
@@ -128,7 +128,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     params: z.object({ handle: z.string().max(64) }),
     reply: endedSessionsSchema,
     handle: async ({ actor }, { params: { handle } }) => {
-      const ended = await endSessionsOf(stores, actor, handle);
+      const ended = await endAccountSessions(stores, actor, handle);
       if (!ended.ok) return ended;
       for (const session of ended.value) rights.forget(session);
       return accept({ ended: ended.value.length });
@@ -144,7 +144,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     scope: 'global',
     reply: clientBlocksSchema,
     handle: async ({ actor }) => {
-      const listed = await listVisitorBlocks(stores, actor);
+      const listed = await listClientBlocks(stores, actor);
       return listed.ok ? accept({ items: [...listed.value] }) : listed;
     },
   });
@@ -159,7 +159,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     body: newClientBlockSchema,
     reply: clientBlockSchema,
     status: 201,
-    handle: async ({ actor }, { body }) => await blockVisitor(stores, actor, body),
+    handle: async ({ actor }, { body }) => await blockClient(stores, actor, body),
   });
 
   operations.add({
@@ -172,6 +172,6 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     params: z.object({ id: z.uuid() }),
     reply: z.null(),
     status: 204,
-    handle: async ({ actor }, { params: { id } }) => await unblockVisitor(stores, actor, id),
+    handle: async ({ actor }, { params: { id } }) => await unblockClient(stores, actor, id),
   });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writeAlertCap, type ToldTransition } from '../../../../control/alerting/alerts/alert-cap.ts';
+import { writeAlertCap, type CapAlertTransition } from '../../../../control/alerting/alerts/alert-cap.ts';
 import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { destination } from '../../../../core/geo/position.ts';
 import { areaCovers } from '../../../../core/geo/zone-area.ts';
@@ -10,9 +10,9 @@ import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts'
 
 const EPICENTRE = { lat: 60, lon: -150 };
 
-function capOf(shaking: Shaking, changes: Partial<ToldTransition> = {}, cap?: object): string {
+function capOf(shaking: Shaking, changes: Partial<CapAlertTransition> = {}, cap?: object): string {
   const origin = shaking.source && { ...shaking.source, depth_m: 20_000, time_us: 1e15, error_m: 5000 };
-  const transition: ToldTransition = {
+  const transition: CapAlertTransition = {
     ...{ alert_id: 'a', version: 1, kind: 'raised', rule: 'earthquake', rule_kind: 'quorum', subject: '1-0' },
     ...{ severity: 'Severe', status: 'Actual', headline: 'Warning', at_us: 1e15, decided_us: 1e15 },
     ...{ position: EPICENTRE, zones: [], evidence: { rule_version: 1, origin, shaking, readings: [] }, ...changes },

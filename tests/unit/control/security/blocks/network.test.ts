@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { contains, isWide, parseNetwork, type Network } from '../../../../../control/security/blocks/network.ts';
+import {
+  networkContains,
+  isWideNetwork,
+  parseNetwork,
+  type Network,
+} from '../../../../../control/security/blocks/network.ts';
 
 function networkOf(text: string): Network {
   const network = parseNetwork(text);
@@ -43,11 +48,11 @@ test('what is no network, or another one than it seems, is refused with what to 
 test('wide networks are known as such, and a network knows what lies in it', () => {
   const wide = ['0.0.0.0/0', '0.0.0.0/7', '::/0', '2000::/3'];
   const narrow = ['10.0.0.0/8', '2001:db8::/32', '192.0.2.7'];
-  assert.ok(wide.every((text) => isWide(networkOf(text))));
-  assert.ok(narrow.every((text) => !isWide(networkOf(text))));
+  assert.ok(wide.every((text) => isWideNetwork(networkOf(text))));
+  assert.ok(narrow.every((text) => !isWideNetwork(networkOf(text))));
   const network = networkOf('2001:db8::/32');
   assert.deepEqual(
-    ['2001:db8:1::/64', '2001:db9::/64', '192.0.2.7', 'nobody'].map((source) => contains(network, source)),
+    ['2001:db8:1::/64', '2001:db9::/64', '192.0.2.7', 'nobody'].map((source) => networkContains(network, source)),
     [true, false, false, false],
   );
 });

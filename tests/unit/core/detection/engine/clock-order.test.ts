@@ -58,7 +58,7 @@ test('when a clock was set back nothing is old, and what holds began just then',
   assert.deepEqual([begun.raised, begun.toldUs], [true, 30]);
 });
 
-test('when a clock was set back what was told lies in the past, and nothing waits', () => {
+test('when a clock was set back what was told is in the past, and nothing waits', () => {
   const told = { toldUs: 20, untoldUs: 40, raises: [10, 50], levels: [{ raised: true, metrics }] };
   const waiting = { waiting: [{ metric: 'x', timeUs: 100, value: 1 }], watermarkUs: 90, arrivedUs: 1, reachedUs: 95 };
   const begun = resetOrdering({ ...STATE, ...told, ...waiting }, 30, 2000);

@@ -22,7 +22,7 @@ test('a block holds until its end, and is known for as long after it as everybod
   assert.equal(blocks.size, 0);
 });
 
-test('a change replaces the block, and one that lies in the past ends it', () => {
+test('a change replaces the block, and one that is in the past ends it', () => {
   const blocks = new ActiveBlocks(HEAR_MS);
   blocks.set(block('a', null, 5000), 0);
   blocks.set(block('a', null, 9000, 2), 0);

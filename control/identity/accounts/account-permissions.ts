@@ -1,22 +1,22 @@
 import type { PoolClient } from 'pg';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import type { KnownAccount } from './stored-account.ts';
+import type { AccountRecord } from './stored-account.ts';
 
-/** Columns that say what an account may do. */
-export interface Rights {
-  readonly role: KnownAccount['role'];
+/** The account columns that determine its permissions. */
+export interface AccountPermissions {
+  readonly role: AccountRecord['role'];
   readonly zones: readonly string[] | null;
   readonly disabled: boolean;
 }
 
-export const rightsOf = ({ role, zones, disabled }: KnownAccount): Rights => ({
+export const permissionsOf = ({ role, zones, disabled }: AccountRecord): AccountPermissions => ({
   role,
   zones: zones?.map(({ id }) => id) ?? null,
   disabled,
 });
 
-/** Who nobody could let in again is not locked out: somebody stays who may do everything. */
-export async function refuseWithoutAdmin(client: PoolClient): Promise<Outcome<undefined>> {
+/** Prevents a lockout: at least one enabled global admin must remain. */
+export async function checkAdminRemains(client: PoolClient): Promise<Outcome<undefined>> {
   const { rowCount } = await client.query(
     `SELECT FROM accounts WHERE role = 'admin' AND zones IS NULL AND NOT disabled LIMIT 1`,
   );
@@ -24,7 +24,7 @@ export async function refuseWithoutAdmin(client: PoolClient): Promise<Outcome<un
   return rejectWith('last-admin', 'at least one admin has to remain: make another account an admin first');
 }
 
-export async function refuseUnknownZones(
+export async function checkZonesExist(
   client: PoolClient,
   zones: readonly string[] | null | undefined,
 ): Promise<Outcome<undefined>> {

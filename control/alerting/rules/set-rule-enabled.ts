@@ -1,33 +1,33 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import type { AuditFact } from '../../security/audit/audit-entry.ts';
+import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { findRule } from './stored-rule.ts';
-import { factOf } from './write-rules.ts';
+import { findRuleForUpdate } from './stored-rule.ts';
+import { ruleAuditEvent } from './write-rules.ts';
 
-export interface RuleSwitch {
+export interface RuleEnabledChange {
   readonly enabled: boolean;
-  /** The version that the actor has seen; undefined: whatever it is. */
-  readonly seen?: number | undefined;
+  /** Version for optimistic locking; undefined skips the check. */
+  readonly expectedVersion?: number | undefined;
 }
 
-/** A new version that is evaluated or not, whatever else is in the rule. */
-export async function switchRule(
+/** Enables or disables a rule as a new version, without validating its definition. */
+export async function setRuleEnabled(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-  { enabled, seen }: RuleSwitch,
+  { enabled, expectedVersion }: RuleEnabledChange,
 ): Promise<Outcome<RegistryWrite<object>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
-    const rule = await findRule(client, actor, id, seen);
+    const rule = await findRuleForUpdate(client, actor, id, expectedVersion);
     if (!rule.ok) return rule;
     if (rule.value.enabled === enabled) return accept({ result: {}, facts: [] });
     const next = { ...rule.value, version: rule.value.version + 1, enabled };
     await writeNext(client, next, registryVersion);
-    const facts: readonly AuditFact[] = [factOf(rule.value, next)];
+    const facts: readonly AuditEvent[] = [ruleAuditEvent(rule.value, next)];
     return accept({ result: {}, facts });
   });
 }

@@ -4,12 +4,12 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { loadSeenDevices } from './seen-devices.ts';
-import { findStoredAlert, noSuchAlert, type StoredAlert } from './stored-alert.ts';
-import { untilAlertsStored } from './until-stored.ts';
-import { toMoment, toPoint } from './wire.ts';
+import { loadVisibleDevices } from './visible-devices.ts';
+import { findStoredAlert, alertNotFound, type StoredAlert } from './stored-alert.ts';
+import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
+import { toTimestamp, toPoint } from './wire.ts';
 
-interface StoredWitness {
+interface StationRow {
   readonly device: string;
   readonly lat: number | null;
   readonly lon: number | null;
@@ -18,16 +18,20 @@ interface StoredWitness {
 }
 
 /**
- * Devices around a quorum: its voters at once, and the others once the worker has stored them. Visible devices come first, nearest
- * first, and then the redacted ones.
+ * Loads the stations around a quorum alert: triggered ones immediately, the others once the worker has stored them.
+ * Visible stations come first, nearest first, then the redacted ones.
  */
-export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredAlert): Promise<StationEvidence[]> {
+export async function loadStationEvidence(
+  database: Pool,
+  actor: Actor,
+  alert: StoredAlert,
+): Promise<StationEvidence[]> {
   if (alert.rule_kind !== 'quorum') return [];
   const { readings, unit } = alert.evidence;
   const votes = new Map(
     [...readings].sort((a, b) => a.time_us - b.time_us).map((vote, index) => [vote.device, { vote, index }]),
   );
-  const { rows: witnesses } = await database.query<StoredWitness>(
+  const { rows: stations } = await database.query<StationRow>(
     `SELECT device, ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon, distance_m, no_vote
      FROM (
        SELECT device_id AS device, position, distance_m, no_vote FROM alert_witnesses WHERE alert_id = $1
@@ -38,13 +42,13 @@ export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredA
      ) there ORDER BY CASE WHEN NOT $3 THEN distance_m END, device`,
     [alert.id, [...votes.keys()], alert.is_coarse],
   );
-  const seen = await loadSeenDevices(
+  const visible = await loadVisibleDevices(
     database,
     actor,
-    witnesses.map(({ device }) => device),
+    stations.map(({ device }) => device),
   );
-  const described = witnesses.map(({ device: id, lat, lon, distance_m, no_vote }): StationEvidence => {
-    const device = seen.get(id);
+  const described = stations.map(({ device: id, lat, lon, distance_m, no_vote }): StationEvidence => {
+    const device = visible.get(id);
     const voted = votes.get(id);
     return {
       id: device?.id ?? null,
@@ -57,14 +61,14 @@ export async function loadWitnesses(database: Pool, actor: Actor, alert: StoredA
           ? null
           : {
               order: voted.index + 1,
-              at: toMoment(voted.vote.time_us / 1000),
+              at: toTimestamp(voted.vote.time_us / 1000),
               peak: voted.vote.value,
               unit: unit ?? device?.units[voted.vote.metric] ?? null,
             },
       no_vote: voted === undefined ? no_vote : null,
     };
   });
-  const foreign = described.filter(({ id }) => id === null).map((witness) => redact(witness, alert));
+  const foreign = described.filter(({ id }) => id === null).map((station) => redact(station, alert));
   return [...described.filter(({ id }) => id !== null), ...foreign.sort(byVoteThenReason)];
 }
 
@@ -78,7 +82,7 @@ function redact({ vote, no_vote: noVote }: StationEvidence, alert: StoredAlert):
     name: null,
     position: null,
     distance_m: null,
-    vote: vote && { order: vote.order, at: toMoment(alert.began_ms), peak: 0, unit: null },
+    vote: vote && { order: vote.order, at: toTimestamp(alert.began_ms), peak: 0, unit: null },
     no_vote: noVote && { reason: noVote.reason, since: null, behind_ms: null },
   };
 }
@@ -89,7 +93,10 @@ function byVoteThenReason(a: StationEvidence, b: StationEvidence): number {
   return rank(a) - rank(b) || (a.no_vote?.reason ?? '').localeCompare(b.no_vote?.reason ?? '');
 }
 
-/** Null unless the actor sees the offline devices and all voters: the delay is measured against the voters' trigger times. */
+/**
+ * Returns the delay caused by offline stations. Null unless the actor can see those and all triggered stations, whose
+ * trigger times it reveals.
+ */
 export async function describeDelay(
   database: Pool,
   actor: Actor,
@@ -97,30 +104,30 @@ export async function describeDelay(
 ): Promise<AlertDetails['delay']> {
   if (delay === null) return null;
   const voters = evidence.readings.map(({ device }) => device);
-  const seen = await loadSeenDevices(database, actor, [...delay.devices, ...voters]);
-  if (actor.zones !== null && !voters.every((id) => seen.has(id))) return null;
-  const devices = delay.devices.flatMap((id) => seen.get(id) ?? []).map(({ id, name }) => ({ id, name }));
+  const visible = await loadVisibleDevices(database, actor, [...delay.devices, ...voters]);
+  if (actor.zones !== null && !voters.every((id) => visible.has(id))) return null;
+  const devices = delay.devices.flatMap((id) => visible.get(id) ?? []).map(({ id, name }) => ({ id, name }));
   return devices.length === delay.devices.length ? { devices, s: delay.s } : null;
 }
 
-/** What the devices have measured that the actor may see. */
+/** Loads an alert's waveforms from the stations that are visible to the actor. */
 export async function loadWaveforms(stores: Stores, actor: Actor, id: string): Promise<Outcome<Waveforms>> {
-  await untilAlertsStored(stores);
+  await waitForStoredAlerts(stores);
   const { database } = stores;
   const alert = await findStoredAlert(database, actor, id);
-  if (alert === undefined) return noSuchAlert(id);
+  if (alert === undefined) return alertNotFound(id);
   const { rows } = await database.query<{ readonly device: string; readonly waveform: Omit<Waveform, 'device'> }>(
     `SELECT device_id AS device, waveform FROM alert_witnesses WHERE alert_id = $1 AND waveform IS NOT NULL
      ORDER BY CASE WHEN NOT $2 THEN distance_m END, device_id`,
     [id, alert.is_coarse],
   );
-  const seen = await loadSeenDevices(
+  const visible = await loadVisibleDevices(
     database,
     actor,
     rows.map(({ device }) => device),
   );
   return accept({
     complete: alert.copied === 'kept' || alert.copied === null,
-    items: rows.filter(({ device }) => seen.has(device)).map(({ device, waveform }) => ({ device, ...waveform })),
+    items: rows.filter(({ device }) => visible.has(device)).map(({ device, waveform }) => ({ device, ...waveform })),
   });
 }

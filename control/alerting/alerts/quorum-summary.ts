@@ -1,21 +1,20 @@
 import { z } from 'zod';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
-import { toMoment, toPoint } from './wire.ts';
+import { toTimestamp, toPoint } from './wire.ts';
 
-/** What alerts tell of a quorum rule, as it was stored. */
+/** The fields of a stored quorum rule that alerts expose. */
 const quorumSchema = z.looseObject({
   within_m: z.number(),
   wave: z.looseObject({ fast_m_s: z.number(), slow_m_s: z.number() }).optional(),
 });
 
 /**
- * Null for a single-device alert, and if the rule is no longer known.
- *
- * @param isVisible whether the reader may see a device. `took_s` is a voter's travel time, and so its distance from the epicentre: it
- * is rounded to whole seconds unless all voters are visible.
+ * Summarises a quorum. Returns null for a single-device alert, or if the rule is no longer known.
+ * @param isVisible whether the caller may see a device. `took_s` reveals a station's distance from the epicentre, so it
+ * is rounded to whole seconds unless all triggered stations are visible.
  */
-export function describeAgreement(
+export function describeQuorum(
   rule: unknown,
   evidence: Evidence,
   isVisible: (device: string) => boolean,
@@ -40,7 +39,7 @@ export function describeWave(rule: unknown, { origin }: Evidence): Alert['wave']
   if (wave === undefined || origin === undefined) return null;
   return {
     origin: toPoint(origin),
-    at: toMoment(origin.time_us / 1000),
+    at: toTimestamp(origin.time_us / 1000),
     depth_m: origin.depth_m,
     error_m: origin.error_m,
     fast_m_s: wave.fast_m_s,

@@ -3,19 +3,22 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { findStoredAlert, handleOf, noSuchAlert } from './stored-alert.ts';
-import { untilAlertsStored } from './until-stored.ts';
+import { findStoredAlert, authorNameOf, alertNotFound } from './stored-alert.ts';
+import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 
-/** Says what an alert was, also long after its end. @param cause null for what nobody knows any more */
-export async function explainAlert(
+/**
+ * Records an alert's cause, even after the alert has ended.
+ * @param cause null clears it
+ */
+export async function setAlertCause(
   stores: Stores,
   actor: Actor,
   alertId: string,
   cause: string | null,
 ): Promise<Outcome<undefined>> {
-  await untilAlertsStored(stores);
+  await waitForStoredAlerts(stores);
   const { database } = stores;
-  if ((await findStoredAlert(database, actor, alertId)) === undefined) return noSuchAlert(alertId);
+  if ((await findStoredAlert(database, actor, alertId)) === undefined) return alertNotFound(alertId);
   return await changeWithAudit(database, actor, 'operator', async (client) => {
     const { rows } = await client.query<{ cause: string | null }>('SELECT cause FROM alerts WHERE id = $1 FOR UPDATE', [
       alertId,
@@ -24,7 +27,7 @@ export async function explainAlert(
     if (before === cause) return accept({ result: undefined, facts: [] });
     await client.query(
       `UPDATE alerts SET cause = $2, cause_by = $3, cause_at = CASE WHEN $2::text IS NOT NULL THEN now() END WHERE id = $1`,
-      [alertId, cause, cause === null ? null : handleOf(actor)],
+      [alertId, cause, cause === null ? null : authorNameOf(actor)],
     );
     const fact = {
       action: 'alert.explain',

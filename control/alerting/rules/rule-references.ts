@@ -3,10 +3,10 @@ import type { KnownNames, MetricInScope } from '../../../core/detection/rules/ru
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { deviceVisibleSql } from '../../actor.ts';
 import type { Zones } from '../../zone-scope.ts';
-import { isRuleSeenBy } from './stored-rule.ts';
+import { ruleVisibleSql } from './stored-rule.ts';
 
-/** Names that a rule can refer to, within the held zones. */
-export async function readKnownNames(database: Pool, held: Zones): Promise<Omit<KnownNames, 'sentUnits'>> {
+/** Loads the devices, zones, tags, metrics and rules that a rule can refer to within the actor's zones. */
+export async function readKnownNames(database: Pool, actorZones: Zones): Promise<Omit<KnownNames, 'sentUnits'>> {
   const { rows } = await database.query<{ what: string; name: string; emits: boolean }>(
     `WITH seen AS (SELECT id, tags FROM devices d WHERE ${deviceVisibleSql('$1')})
      SELECT 'device' AS what, id AS name, false AS emits FROM seen
@@ -14,8 +14,8 @@ export async function readKnownNames(database: Pool, held: Zones): Promise<Omit<
      UNION ALL SELECT DISTINCT 'tag', unnest(tags), false FROM seen
      UNION ALL SELECT DISTINCT 'metric', name, false FROM metrics WHERE device_id IN (SELECT id FROM seen)
      UNION ALL SELECT 'rule', id, coalesce(definition->>'emits' = 'trigger', false)
-       FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) r WHERE ${isRuleSeenBy('$1')}`,
-    [held],
+       FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) r WHERE ${ruleVisibleSql('$1')}`,
+    [actorZones],
   );
   const named = (what: string): ReadonlySet<string> =>
     new Set(rows.flatMap((row) => (row.what === what ? [row.name] : [])));
@@ -28,8 +28,12 @@ export async function readKnownNames(database: Pool, held: Zones): Promise<Omit<
   };
 }
 
-/** The metrics of a rule as the devices have them that it is for. */
-export async function readMetricsInScope(database: Pool, rule: Rule, held: Zones): Promise<readonly MetricInScope[]> {
+/** Loads the rule's metrics with the units in which the devices in its scope send them. */
+export async function readMetricsInScope(
+  database: Pool,
+  rule: Rule,
+  actorZones: Zones,
+): Promise<readonly MetricInScope[]> {
   if (!('scope' in rule) || !('metrics' in rule.scope)) return [];
   const { metrics, devices, zones, tags } = rule.scope;
   const { rows } = await database.query<MetricInScope>(
@@ -39,7 +43,7 @@ export async function readMetricsInScope(database: Pool, rule: Rule, held: Zones
        AND ${deviceVisibleSql('$5')} AND ($4::text[] IS NULL
             OR EXISTS (SELECT 1 FROM zones z WHERE z.id = ANY($4) AND ST_Covers(z.area, d.position::geometry)))
      GROUP BY m.name, m.unit ORDER BY m.name, m.unit`,
-    [metrics, devices ?? null, tags ?? null, zones ?? null, held],
+    [metrics, devices ?? null, tags ?? null, zones ?? null, actorZones],
   );
   return rows;
 }

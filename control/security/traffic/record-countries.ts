@@ -1,13 +1,18 @@
 import { accept } from '../../../core/result.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
-import { planAccountMail } from '../../identity/accounts/mail-sign-in-link.ts';
+import { queueAccountEmail } from '../../identity/accounts/account-email.ts';
 import { subjectOfAccount } from '../../identity/accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-/** Remembers where accounts are used from, and mails whoever is used from a new country. Answers who that was. */
-export async function noteCountries({ database }: DatabaseStore, nowMs: number): Promise<Outcome<readonly string[]>> {
+/**
+ * Records the countries that accounts are used from and emails each user seen in a new one. Returns their usernames.
+ */
+export async function recordSignInCountries(
+  { database }: DatabaseStore,
+  nowMs: number,
+): Promise<Outcome<readonly string[]>> {
   return await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
     const { rows } = await client.query<{ id: string; handle: string; country: string; is_other: boolean }>(
       `WITH used AS (
@@ -24,9 +29,9 @@ export async function noteCountries({ database }: DatabaseStore, nowMs: number):
     );
     const facts = [];
     for (const { id, handle, country } of rows) {
-      // Where no channel sends mails, the console tells admins of it all the same.
+      // Without an email channel, admins still see the anomaly in the console.
       const mail = { mail: 'new-country', country } as const;
-      if ((await planAccountMail(client, id, mail)) === undefined) continue;
+      if ((await queueAccountEmail(client, id, mail)) === undefined) continue;
       facts.push({ action: 'account.mail', subject: subjectOfAccount(handle), before: null, after: mail } as const);
     }
     return accept({ result: rows.map(({ handle }) => handle), facts });

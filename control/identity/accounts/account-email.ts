@@ -8,76 +8,79 @@ import {
   findAccountBy,
   findAccountInScope,
   hashEmail,
-  noSuchAccount,
+  accountNotFound,
   subjectOfAccount,
   type AccountStores,
 } from './stored-account.ts';
-import { SENDS_ACCOUNT_MAIL } from './account-mail-channels.ts';
+import { SENDS_ACCOUNT_EMAIL } from './account-mail-channels.ts';
 
-type AccountMail = 'invitation' | 'recovery' | 'new-country' | 'confirm-email' | 'email-change';
+type AccountEmailKind = 'invitation' | 'recovery' | 'new-country' | 'confirm-email' | 'email-change';
 
-/** What a mail to an account is about. */
-interface AboutMail {
-  readonly mail: AccountMail;
-  /** That the account was used from, ISO 3166-1. */
+/** The purpose of an account email. Stored as JSON with the delivery. */
+interface AccountEmailPayload {
+  readonly mail: AccountEmailKind;
+  /** For `new-country`: the ISO 3166-1 code of the country that the account was used from. */
   readonly country?: string;
 }
 
-/** One mail is enough for whoever asks again and again. */
-const ONE_IN = '10 minutes';
+/** Repeated requests within this interval send only one email. */
+const DEDUP_INTERVAL = '10 minutes';
 
-/** Mails somebody a link that signs in once. The link is made when the mail is sent, and is kept nowhere. */
-export async function inviteByMail(
+/** Emails a one-time sign-in link to a user. The link is created at send time, and its code is never stored. */
+export async function sendInvitationEmail(
   { database, keyRing }: AccountStores,
   actor: Actor,
   handle: string,
 ): Promise<Outcome<{ readonly delivery: string }>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const account = await findAccountInScope(client, keyRing, actor, handle);
-    if (account === undefined) return noSuchAccount(handle);
+    if (account === undefined) return accountNotFound(handle);
     if (account.disabled) return rejectWith('account-disabled', `${handle} is disabled: enable the account first`);
-    if (account.email === null) return rejectWith('no-mail', `${handle} has no e-mail address`);
-    const delivery = await planAccountMail(client, account.id, { mail: 'invitation' });
+    if (account.email === null) return rejectWith('no-mail', `${handle} has no email address`);
+    const delivery = await queueAccountEmail(client, account.id, { mail: 'invitation' });
     if (delivery === undefined)
       return rejectWith(
         'no-mail',
         'there is no shared email channel for sign-in links: a global admin has to add or confirm one',
       );
-    return accept({ result: { delivery }, facts: [factOf(handle, 'invitation')] });
+    return accept({ result: { delivery }, facts: [auditEventOf(handle, 'invitation')] });
   });
 }
 
-/** The same for who has forgotten the password. Whether there is such an account is told to nobody. */
-export async function recoverByMail({ database, keyRing }: AccountStores, email: string): Promise<void> {
+/** Emails a password reset link. Does not reveal whether the account exists. */
+export async function sendPasswordResetEmail({ database, keyRing }: AccountStores, email: string): Promise<void> {
   await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
     const account = await findAccountBy(client, keyRing, 'email_hash', hashEmail(keyRing, email));
     const delivery =
       account === undefined || account.disabled
         ? undefined
-        : await planAccountMail(client, account.id, { mail: 'recovery' });
+        : await queueAccountEmail(client, account.id, { mail: 'recovery' });
     return accept({
       result: null,
-      facts: account === undefined || delivery === undefined ? [] : [factOf(account.handle, 'recovery')],
+      facts: account === undefined || delivery === undefined ? [] : [auditEventOf(account.handle, 'recovery')],
     });
   });
 }
 
-const factOf = (handle: string, mail: AccountMail) =>
+const auditEventOf = (handle: string, mail: AccountEmailKind) =>
   ({ action: 'account.mail', subject: subjectOfAccount(handle), before: null, after: { mail } }) as const;
 
-/** Part of a transaction. Undefined where nobody can send it, or one was asked for a moment ago. */
-export async function planAccountMail(
+/**
+ * Queues an account email in the caller's transaction. Returns undefined if no channel can send it, or if it is a
+ * recent duplicate.
+ */
+export async function queueAccountEmail(
   client: PoolClient,
   accountId: string,
-  about: AboutMail,
+  about: AccountEmailPayload,
 ): Promise<string | undefined> {
   const { rows } = await client.query<{ id: string }>(
     `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about)
      SELECT $1, 'account', ids[1], ids[2:], $2, $3 FROM (
        SELECT array_agg(id ORDER BY failing_since IS NOT NULL, id) AS ids FROM channels
-       WHERE ${SENDS_ACCOUNT_MAIL}) c
+       WHERE ${SENDS_ACCOUNT_EMAIL}) c
      WHERE ids IS NOT NULL AND ($4 IN ('invitation', 'confirm-email') OR NOT EXISTS (
-       SELECT FROM deliveries d WHERE d.purpose = 'account' AND d.recipient = $2 AND d.about->>'mail' = $4 AND d.created_at > now() - interval '${ONE_IN}'))
+       SELECT FROM deliveries d WHERE d.purpose = 'account' AND d.recipient = $2 AND d.about->>'mail' = $4 AND d.created_at > now() - interval '${DEDUP_INTERVAL}'))
      RETURNING id`,
     [randomUUID(), `account:${accountId}`, JSON.stringify(about), about.mail],
   );

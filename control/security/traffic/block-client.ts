@@ -4,23 +4,23 @@ import { accept } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { parseBlockedNetwork } from '../blocks/block-network.ts';
-import { contains, isWide, type Network } from '../blocks/network.ts';
-import { operatorEvent } from '../blocks/operator-events.ts';
+import { networkContains, isWideNetwork, type Network } from '../blocks/network.ts';
+import { operatorBlockEvent } from '../blocks/operator-events.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-type Whom = { readonly network: Network } | { readonly country: string };
+type BlockTarget = { readonly network: Network } | { readonly country: string };
 
-/** Refuses an address, a network or a country in the API and the console. Devices are heard as always. */
-export async function blockVisitor(
+/** Blocks an address, network or country from the API and console. Device ingest is not affected. */
+export async function blockClient(
   { database }: DatabaseStore,
   actor: Actor,
   { whom, reason, for_s: forS }: NewClientBlock,
 ): Promise<Outcome<ClientBlock>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const parsed = parseWhom(whom, actor);
+  const parsed = parseTarget(whom, actor);
   if (!parsed.ok) return parsed;
   const address = 'network' in parsed.value ? parsed.value.network.text.replace(/\/(32|128)$/, '') : null;
   const country = 'country' in parsed.value ? parsed.value.country : null;
@@ -35,11 +35,11 @@ export async function blockVisitor(
       [randomUUID(), address, country, reason, actor.name, forS],
     );
     const [row] = rows;
-    if (row === undefined) throw new Error('an INSERT that returns answers its row');
+    if (row === undefined) throw new Error('INSERT ... RETURNING returned no row');
     const { id, created, expires } = row;
     const detail = forS === null ? {} : { seconds: forS };
     if (address !== null)
-      await insertSecurityEvents(client, [operatorEvent('operator-blocked', address, null, detail)]);
+      await insertSecurityEvents(client, [operatorBlockEvent('operator-blocked', address, null, detail)]);
     const after = { reason, expires_at: expires?.toISOString() ?? null };
     return accept({
       result: { id, address, country, who: null, made_by: actor.name, created_at: created.toISOString(), ...after },
@@ -48,8 +48,8 @@ export async function blockVisitor(
   });
 }
 
-/** Lets somebody in again who was refused. */
-export async function unblockVisitor({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
+/** Lifts an API block. */
+export async function unblockClient({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const { rows } = await client.query<{ address: string | null; country: string | null; reason: string | null }>(
       `UPDATE api_blocks SET ended_at = now() WHERE id = $1 AND ended_at IS NULL AND (expires_at IS NULL OR expires_at > now())
@@ -59,14 +59,14 @@ export async function unblockVisitor({ database }: DatabaseStore, actor: Actor, 
     const [ended] = rows;
     if (ended === undefined) return rejectWith('not-found', `there is no block ${id}`);
     const { address, country, reason } = ended;
-    if (address !== null) await insertSecurityEvents(client, [operatorEvent('operator-unblocked', address)]);
+    if (address !== null) await insertSecurityEvents(client, [operatorBlockEvent('operator-unblocked', address)]);
     const subject = `visitor:${address ?? country ?? ''}`;
     return accept({ result: null, facts: [{ action: 'visitor.unblock', subject, before: { reason }, after: null }] });
   });
 }
 
-/** Ends what the platform has blocked by itself at an address, once somebody there has proved who it is. */
-export async function pardonVisitor(
+/** Lifts the automatic blocks of an address after a user has authenticated from it. */
+export async function liftAutomaticBlocks(
   { database }: DatabaseStore,
   actor: Actor,
   address: string,
@@ -85,13 +85,13 @@ export async function pardonVisitor(
   });
 }
 
-function parseWhom(whom: string, { from }: Actor): Outcome<Whom> {
-  const wrong = (detail: string) => rejectWith('schema-invalid', detail, [{ pointer: '/whom', detail }]);
+function parseTarget(whom: string, { from }: Actor): Outcome<BlockTarget> {
+  const invalid = (detail: string) => rejectWith('schema-invalid', detail, [{ pointer: '/whom', detail }]);
   if (/^[A-Za-z]{2}$/.test(whom)) return accept({ country: whom.toUpperCase() });
   const network = parseBlockedNetwork(whom);
-  if (!network.ok) return wrong(network.error.detail);
-  if (isWide(network.value))
-    return rejectWith('network-too-wide', `${whom} is very wide and may shut out your own people`);
-  if (from !== null && contains(network.value, from)) return wrong(`${whom} is where you are yourself`);
+  if (!network.ok) return invalid(network.error.detail);
+  if (isWideNetwork(network.value))
+    return rejectWith('network-too-wide', `${whom} is very wide and may lock out your own users`);
+  if (from !== null && networkContains(network.value, from)) return invalid(`${whom} includes your own address`);
   return accept({ network: network.value });
 }

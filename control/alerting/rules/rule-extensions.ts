@@ -1,12 +1,15 @@
 import { EXTENSION_FIELDS } from '../../../contracts/redis/rule-extensions.ts';
 
-/** SQL for a definition together with those of its extensions that this release knows. Both are SQL expressions. */
+/**
+ * SQL expression that merges a rule definition with the extension fields that this release knows. Both arguments are
+ * SQL.
+ */
 export const withExtensions = (definition: string, extensions: string): string => `(${definition} || (
   SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(${extensions})
   WHERE key = ANY('{${EXTENSION_FIELDS.join(',')}}')))`;
 
 /** SQL to select from instead of the table `rules`, whose `definition` lacks the extensions. */
-export const WHOLE_RULES = `(
+export const RULES_WITH_EXTENSIONS = `(
   SELECT id, version, kind, enabled, created_at, ${withExtensions('definition', 'extensions')} AS definition FROM rules) rules`;
 
 /** SQL for the rule that raised the alert `a`, given the version `r` of `rules` that its evidence names, which may be deleted. */

@@ -5,24 +5,24 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { Zones } from '../../zone-scope.ts';
-import { readKnownNames, readMetricsInScope } from './rule-surroundings.ts';
+import { readKnownNames, readMetricsInScope } from './rule-references.ts';
 import { readTriggerSources } from './trigger-sources.ts';
 
-/** What each rule looks for and does not find. Rules that are looked at together know each other. */
-export async function lookAtRules(
+/** Checks each rule's references against the registry. The given rules may refer to each other. */
+export async function lintRules(
   rules: readonly Rule[],
   { database, redis }: DatabaseStore & { readonly redis?: Redis | undefined },
-  held: Zones,
+  actorZones: Zones,
 ): Promise<ReadonlyMap<string, RuleDoubts>> {
-  const known = await readKnownNames(database, held);
+  const known = await readKnownNames(database, actorZones);
   const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);
   const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
   const found = new Map<string, RuleDoubts>();
   for (const rule of rules) {
-    const { misfits, doubts } = doubtsOf(rule, await readMetricsInScope(database, rule, held), names);
-    const ofTriggers =
-      rule.kind === 'quorum' ? triggerMisfits(rule, await readTriggerSources(database, rule, rules, held)) : [];
-    found.set(rule.id, { misfits: [...misfits, ...ofTriggers], doubts });
+    const { misfits, doubts } = doubtsOf(rule, await readMetricsInScope(database, rule, actorZones), names);
+    const triggerErrors =
+      rule.kind === 'quorum' ? triggerMisfits(rule, await readTriggerSources(database, rule, rules, actorZones)) : [];
+    found.set(rule.id, { misfits: [...misfits, ...triggerErrors], doubts });
   }
   return found;
 }

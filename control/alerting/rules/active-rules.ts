@@ -2,32 +2,32 @@ import type { Pool } from 'pg';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import { RuleIndex, type RuleTarget } from '../../../core/detection/engine/rule-index.ts';
 import { TtlCache } from '../../ttl-cache.ts';
-import { WHOLE_RULES } from './whole-rules.ts';
+import { RULES_WITH_EXTENSIONS } from './rule-extensions.ts';
 
-const GOOD_FOR_MS = 5000;
+const CACHE_TTL_MS = 5000;
 
-/** What looks at a device: rules by themselves, and quorums in which it votes. */
-export interface WatchingRules {
+/** The rules that apply to a device, including the quorum rules that it contributes to. */
+export interface ApplicableRules {
   readonly rules: readonly Rule[];
   readonly quorums: readonly QuorumRule[];
 }
 
-export interface VotedQuorum {
+export interface QuorumWithMetrics {
   readonly quorum: QuorumRule;
   readonly metrics: readonly string[];
 }
 
-/** The newest version of each rule that is enabled, a few seconds old at most. */
-export class RulesInForce {
+/** Caches the latest version of each enabled rule for a few seconds. */
+export class ActiveRuleCache {
   readonly #database: Pool;
-  readonly #recent = new TtlCache<RuleIndex>(GOOD_FOR_MS);
+  readonly #cache = new TtlCache<RuleIndex>(CACHE_TTL_MS);
 
   constructor(database: Pool) {
     this.#database = database;
   }
 
-  /** Each quorum, with the metrics by which devices vote. */
-  async quorums(): Promise<readonly VotedQuorum[]> {
+  /** Returns each quorum rule with the metrics of its trigger rules. */
+  async quorums(): Promise<readonly QuorumWithMetrics[]> {
     const index = await this.#read();
     return index.quorums.map((quorum) => {
       const metrics = quorum.triggers.flatMap((id) => {
@@ -38,7 +38,7 @@ export class RulesInForce {
     });
   }
 
-  async watching(target: RuleTarget, metrics: readonly string[]): Promise<WatchingRules> {
+  async applicableTo(target: RuleTarget, metrics: readonly string[]): Promise<ApplicableRules> {
     const index = await this.#read();
     const rules = [...new Set(metrics.flatMap((metric) => index.rulesFor(metric, target)))];
     const triggers = new Set(rules.flatMap(({ id, emits }) => (emits === 'trigger' ? [id] : [])));
@@ -47,16 +47,16 @@ export class RulesInForce {
   }
 
   async #read(): Promise<RuleIndex> {
-    return await this.#recent.get('', async () => new RuleIndex(await loadRulesInForce(this.#database)));
+    return await this.#cache.get('', async () => new RuleIndex(await loadActiveRules(this.#database)));
   }
 }
 
-/** One that this version cannot read keeps no other from being shown. */
-export async function loadRulesInForce(database: Pool): Promise<readonly Rule[]> {
+/** Loads the enabled rules, skipping any that this release cannot parse. */
+export async function loadActiveRules(database: Pool): Promise<readonly Rule[]> {
   const { rows } = await database.query<{ definition: unknown }>(
     `SELECT definition FROM (
        SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition, enabled
-       FROM ${WHOLE_RULES} ORDER BY id, version DESC) newest WHERE enabled`,
+       FROM ${RULES_WITH_EXTENSIONS} ORDER BY id, version DESC) newest WHERE enabled`,
   );
   return rows.flatMap(({ definition }) => {
     const parsed = ruleSchema.safeParse(definition);

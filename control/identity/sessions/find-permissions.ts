@@ -7,11 +7,11 @@ import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { intersectZones } from '../../zone-scope.ts';
 
-/** What somebody who has signed in may do now. */
-export interface Rights extends Pick<Actor, 'name' | 'role' | 'zones'> {
-  /** Of a session's account. */
+/** The current permissions of an authenticated session or API token. */
+export interface CallerPermissions extends Pick<Actor, 'name' | 'role' | 'zones'> {
+  /** Whether the account has two-factor authentication. Set only for sessions. */
   readonly hasSecondFactor?: boolean;
-  /** Of a session's account: a password, or a provider that asks for one. */
+  /** Whether the account has a password or single sign-on. Set only for sessions. */
   readonly hasPassword?: boolean;
 }
 
@@ -23,10 +23,13 @@ interface SessionRow {
   readonly has_password: boolean;
 }
 
-const refuseEnded = () => rejectWith('unauthorized', 'this session has ended: sign in again');
+const sessionEnded = () => rejectWith('unauthorized', 'this session has ended: sign in again');
 
-/** The rights of a session's account as they are now; none when either has ended. */
-export async function findSessionRights({ database }: DatabaseStore, session: string): Promise<Outcome<Rights>> {
+/** Loads the current permissions of a session's account. Fails if the session has ended or the account is disabled. */
+export async function findSessionPermissions(
+  { database }: DatabaseStore,
+  session: string,
+): Promise<Outcome<CallerPermissions>> {
   const { rows } = await database.query<SessionRow>(
     `SELECT a.handle, a.role, a.zones, a.totp_sealed IS NOT NULL AS has_factor,
             a.password_hash IS NOT NULL OR EXISTS (SELECT FROM account_identities i WHERE i.account_id = a.id) AS has_password
@@ -35,25 +38,28 @@ export async function findSessionRights({ database }: DatabaseStore, session: st
     [session],
   );
   const [found] = rows;
-  if (found === undefined) return refuseEnded();
+  if (found === undefined) return sessionEnded();
   const { handle, role, zones, has_factor: hasSecondFactor, has_password: hasPassword } = found;
   return { ok: true, value: { name: `operator:${handle}`, role, zones, hasSecondFactor, hasPassword } };
 }
 
-/** What somebody may do now who has asked for something earlier, by the name that the actor had. */
-export async function findLaterRights({ database }: DatabaseStore, name: Actor['name']): Promise<Outcome<Rights>> {
+/** Loads an actor's current permissions by name, for work that runs later, such as a queued job. */
+export async function findPermissionsByName(
+  { database }: DatabaseStore,
+  name: Actor['name'],
+): Promise<Outcome<CallerPermissions>> {
   const [kind, id = ''] = name.split(/:(.*)/s);
   const { rows } = await database.query<Omit<TokenRow, 'secret_hash'>>(
     kind === 'operator'
       ? `SELECT ARRAY['administer'] AS scopes, NULL::text[] AS zones, a.role, a.zones AS account_zones
          FROM accounts a WHERE a.handle = $1 AND NOT a.disabled`
-      : `SELECT t.scopes, t.zones, a.role, a.zones AS account_zones ${LIVING_TOKENS}`,
+      : `SELECT t.scopes, t.zones, a.role, a.zones AS account_zones ${VALID_TOKEN}`,
     [id],
   );
   const [row] = rows;
   return row === undefined
-    ? rejectWith('unauthorized', `${name} has no rights any more`)
-    : { ok: true, value: { name, ...rightsOf(row) } };
+    ? rejectWith('unauthorized', `${name} no longer has access`)
+    : { ok: true, value: { name, ...effectivePermissions(row) } };
 }
 
 interface TokenRow {
@@ -64,34 +70,34 @@ interface TokenRow {
   readonly account_zones: string[] | null;
 }
 
-/** $1 is the id. */
-const LIVING_TOKENS = `FROM machine_tokens t JOIN accounts a ON a.id = t.account_id
+/** The API token with id $1, unless it is revoked or expired or its account is disabled. */
+const VALID_TOKEN = `FROM machine_tokens t JOIN accounts a ON a.id = t.account_id
   WHERE t.id = $1 AND NOT a.disabled AND t.revoked_at IS NULL AND (t.expires_at IS NULL OR t.expires_at > now())`;
 
-/** What a machine token may do now: never more than the account that it belongs to. */
-export async function findTokenRights(
+/** Authenticates an API token and returns its current permissions. */
+export async function findTokenPermissions(
   { database }: DatabaseStore,
   { id, secret }: { readonly id: string; readonly secret: string },
-): Promise<Outcome<Rights>> {
+): Promise<Outcome<CallerPermissions>> {
   const { rows } = await database.query<TokenRow>(
-    `SELECT t.secret_hash, t.scopes, t.zones, a.role, a.zones AS account_zones ${LIVING_TOKENS}`,
+    `SELECT t.secret_hash, t.scopes, t.zones, a.role, a.zones AS account_zones ${VALID_TOKEN}`,
     [id],
   );
   const [row] = rows;
   if (row === undefined || !timingSafeEqual(row.secret_hash, createHash('sha256').update(secret).digest())) {
     return rejectWith('unauthorized', 'this token is unknown, has expired or was revoked');
   }
-  await noteUse(database, id);
-  return { ok: true, value: { name: `token:${id}`, ...rightsOf(row) } };
+  await recordTokenUse(database, id);
+  return { ok: true, value: { name: `token:${id}`, ...effectivePermissions(row) } };
 }
 
-/** Never more than the account has. */
-function rightsOf({ scopes, zones, role, account_zones: accountZones }: Omit<TokenRow, 'secret_hash'>) {
+/** Limits a token's role and zones to those of its account. */
+function effectivePermissions({ scopes, zones, role, account_zones: accountZones }: Omit<TokenRow, 'secret_hash'>) {
   return { role: lowerOf(role, roleOfScopes(scopes)), zones: intersectZones(zones, accountZones) };
 }
 
-/** When it was used last, to the minute. */
-async function noteUse(database: Pool, id: string): Promise<void> {
+/** Updates the token's last-used time, at most once a minute. */
+async function recordTokenUse(database: Pool, id: string): Promise<void> {
   await inTransaction(database, async (client) => {
     await client.query(
       `UPDATE machine_tokens SET used_at = now() WHERE id = $1 AND (used_at IS NULL OR used_at < now() - interval '1 minute')`,

@@ -12,41 +12,42 @@ import { accept } from '../../../core/result.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
-import type { AuditFact } from '../audit/audit-entry.ts';
+import type { AuditEvent } from '../audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-export interface WatchOptions {
+export interface AutoBlockOptions {
   readonly limits: AnomalyLimits;
   readonly terms: BlockPolicy;
 }
 
-/** Somebody who behaves unlike others. */
+/** A client with an unusual number of rejected requests. */
 interface Suspect extends ClientRejections {
   readonly address: string;
   readonly before: BlockTerm | undefined;
 }
 
 const HOUR_MS = 3_600_000;
-/** Who was answered there within this time would be shut out with a stranger at the same address. */
-const SHARED_FOR = '10 minutes';
+/** An address counts as shared if an authenticated user was served from it within this interval. */
+const SHARED_ADDRESS_WINDOW = '10 minutes';
 
 /**
- * Looks at who was refused within the last hour, and refuses those who are beyond the limits for a time, which doubles: an account or a
- * token at the address that it asks from, or strangers at an address, unless people are signed in there. Answers how many were blocked.
+ * Blocks clients that exceeded a rejection limit in the last hour; the duration doubles with each offence. A block
+ * covers an account or token at one address, or an entire address unless users are signed in there. Returns the number
+ * of blocks.
  */
-export async function watchVisitors(
+export async function blockAbusiveClients(
   { database }: DatabaseStore,
-  { limits, terms }: WatchOptions,
+  { limits, terms }: AutoBlockOptions,
   nowMs: number,
 ): Promise<Outcome<number>> {
   return await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
-    const facts: AuditFact[] = [];
+    const facts: AuditEvent[] = [];
     for (const suspect of await findSuspects(client, limits, nowMs)) {
       const anomaly = findAnomaly(suspect, limits);
       if (anomaly === undefined) continue;
-      // Whoever is blocked there would be shut out with a stranger.
+      // Only report the anomaly: blocking a shared address would lock out its legitimate users.
       if (suspect.isShared) await insertSecurityEvents(client, [eventOf(suspect, anomaly, undefined, nowMs)]);
       else facts.push(await block(client, suspect, anomaly, nextBlockTerm(suspect.before, terms, nowMs), nowMs));
     }
@@ -67,7 +68,9 @@ interface SuspectRow {
   readonly until: Date | null;
 }
 
-/** Whoever was refused more often than the lowest limit, since the last block of the same one ended; loopback is this machine itself. */
+/**
+ * Finds clients with more rejections than the lowest limit since their last block ended. Loopback addresses are exempt.
+ */
 async function findSuspects(client: PoolClient, limits: AnomalyLimits, nowMs: number): Promise<readonly Suspect[]> {
   const { rows } = await client.query<SuspectRow>(
     `WITH blocked AS (
@@ -85,7 +88,7 @@ async function findSuspects(client: PoolClient, limits: AnomalyLimits, nowMs: nu
      SELECT address::text AS address, who, refused, missing, probes, wrong_passwords, offence, CASE WHEN isfinite(until) THEN until END AS until,
        guessed.wrong_passwords, guessed.accounts,
        EXISTS (SELECT FROM api_requests a WHERE a.address = s.address AND a.who IS NOT NULL AND NOT a.refused
-         AND a.time > to_timestamp($1::float8 / 1000) - interval '${SHARED_FOR}') AS is_shared
+         AND a.time > to_timestamp($1::float8 / 1000) - interval '${SHARED_ADDRESS_WINDOW}') AS is_shared
      FROM suspects s CROSS JOIN LATERAL (
        SELECT coalesce(sum(times), 0)::float8 AS wrong_passwords, count(DISTINCT tried) FILTER (WHERE tried <> '')::int AS accounts
        FROM api_requests r WHERE r.address = s.address AND s.who IS NULL AND r.tried IS NOT NULL
@@ -106,7 +109,7 @@ async function block(
   anomaly: Anomaly,
   { offence, untilMs }: BlockTerm,
   nowMs: number,
-): Promise<AuditFact> {
+): Promise<AuditEvent> {
   const { address, who } = suspect;
   await client.query(
     `INSERT INTO api_blocks (id, address, who, reason, made_by, offence, expires_at) VALUES ($1, $2, $3, $4, 'system', $5, $6)`,
@@ -117,7 +120,7 @@ async function block(
   return { action: 'visitor.block', subject: `visitor:${address.replace(/\/(32|128)$/, '')}`, before: null, after };
 }
 
-/** One that is not blocked is told of once an hour. */
+/** An anomaly without a block gets a deterministic id, so that it is reported once per hour. */
 function eventOf(suspect: Suspect, anomaly: Anomaly, untilMs: number | undefined, nowMs: number): SecurityEvent {
   const { address, who, refused, missing, wrongPasswords, accounts } = suspect;
   const counts: Readonly<Record<Anomaly, number>> = {

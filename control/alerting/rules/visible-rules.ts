@@ -6,8 +6,8 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { isRuleWithin } from './stored-rule.ts';
-import { WHOLE_RULES } from './whole-rules.ts';
+import { ruleWithinZonesSql } from './stored-rule.ts';
+import { RULES_WITH_EXTENSIONS } from './rule-extensions.ts';
 
 interface RuleRow {
   readonly id: string;
@@ -19,22 +19,22 @@ interface RuleRow {
   readonly definition: Readonly<Record<string, unknown>>;
 }
 
-/** The mutes of the rule `r`, without devices that the actor ($1) may not see. */
-const SEEN_MUTES = `CASE WHEN jsonb_typeof(r.definition->'mutes') = 'array' THEN (
+/** SQL expression for the mutes of the rule `r`, without devices that are hidden from the actor ($1). */
+const VISIBLE_MUTES = `CASE WHEN jsonb_typeof(r.definition->'mutes') = 'array' THEN (
   SELECT coalesce(jsonb_agg(mute || jsonb_build_object('devices', muted.devices) ORDER BY place), '[]')
   FROM jsonb_array_elements(r.definition->'mutes') WITH ORDINALITY AS mutes (mute, place) CROSS JOIN LATERAL (
     SELECT jsonb_agg(device) AS devices FROM jsonb_array_elements_text(mute->'devices') device LEFT JOIN devices d ON d.id = device
-    WHERE ${deviceVisibleSql('$1')} OR (d.id IS NULL AND ${isRuleWithin('$1')})) muted
+    WHERE ${deviceVisibleSql('$1')} OR (d.id IS NULL AND ${ruleWithinZonesSql('$1')})) muted
   WHERE mute->'devices' IS NULL OR muted.devices IS NOT NULL) END`;
 
 /**
- * The newest version of each rule that an actor ($1) may see: those that name no zone and no device, and those that name one of
- * theirs. What else is named is taken out of the scope.
+ * Selects the rules visible to the actor ($1): unscoped rules, and rules that name one of the actor's zones or devices.
+ * Other zones and devices are removed from the scope.
  */
-const seenAmong = (rules: string): string => `
-  SELECT r.id, r.version, r.kind, r.enabled, r.created_at, ${isRuleWithin('$1')} AS is_within,
+const selectVisible = (rules: string): string => `
+  SELECT r.id, r.version, r.kind, r.enabled, r.created_at, ${ruleWithinZonesSql('$1')} AS is_within,
     CASE WHEN $1::text[] IS NULL THEN r.definition ELSE
-      r.definition || jsonb_strip_nulls(jsonb_build_object('mutes', ${SEEN_MUTES}, 'scope', r.definition->'scope'
+      r.definition || jsonb_strip_nulls(jsonb_build_object('mutes', ${VISIBLE_MUTES}, 'scope', r.definition->'scope'
         || jsonb_strip_nulls(jsonb_build_object('zones', named.zones, 'devices', named.devices)))) END AS definition
   FROM (${rules}) r CROSS JOIN LATERAL (
     SELECT
@@ -46,54 +46,59 @@ const seenAmong = (rules: string): string => `
       AND (r.definition->'scope'->'devices' IS NULL OR named.devices IS NOT NULL)
       AND (r.definition->>'zone' IS NULL OR r.definition->>'zone' = ANY($1)))`;
 
-const SEEN = seenAmong(`SELECT DISTINCT ON (id) * FROM ${WHOLE_RULES} ORDER BY id, version DESC`);
+const VISIBLE_RULES = selectVisible(
+  `SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS} ORDER BY id, version DESC`,
+);
 
-/** In the order of their ids. */
-export async function listSeenRules(
+/** Lists one page of the rules visible to the actor, ordered by id. */
+export async function listVisibleRules(
   { database }: DatabaseStore,
   actor: Actor,
   { limit, after }: PageQuery,
 ): Promise<Outcome<PageOf<RuleResource>>> {
-  const place = decodePageCursor(idCursorSchema, after);
-  if (!place.ok) return place;
+  const cursor = decodePageCursor(idCursorSchema, after);
+  if (!cursor.ok) return cursor;
   const { rows } = await database.query<RuleRow>(
-    `SELECT * FROM (${SEEN}) seen WHERE $2::text IS NULL OR id > $2 ORDER BY id LIMIT $3`,
-    [actor.zones, place.value?.[0] ?? null, limit + 1],
+    `SELECT * FROM (${VISIBLE_RULES}) seen WHERE $2::text IS NULL OR id > $2 ORDER BY id LIMIT $3`,
+    [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );
   return accept(pageOfRows(rows, limit, { map: toResource, sortKey: ({ id }) => [id] }));
 }
 
-export async function findSeenRule(
+export async function findVisibleRule(
   { database }: DatabaseStore,
   actor: Actor,
   id: string,
 ): Promise<Outcome<RuleResource>> {
-  const { rows } = await database.query<RuleRow>(`SELECT * FROM (${SEEN}) seen WHERE id = $2`, [actor.zones, id]);
+  const { rows } = await database.query<RuleRow>(`SELECT * FROM (${VISIBLE_RULES}) seen WHERE id = $2`, [
+    actor.zones,
+    id,
+  ]);
   const [rule] = rows;
   return rule === undefined ? rejectWith('not-found', `there is no rule ${id}`) : accept(toResource(rule));
 }
 
-/** The newest first. */
-export async function listSeenVersions(
+/** Lists one page of a rule's versions, newest first. */
+export async function listRuleVersions(
   { database }: DatabaseStore,
   actor: Actor,
   id: string,
   { limit, after }: PageQuery,
 ): Promise<Outcome<PageOf<RuleResource>>> {
-  const place = decodePageCursor(versionPlaceSchema, after);
-  if (!place.ok) return place;
+  const cursor = decodePageCursor(versionCursorSchema, after);
+  if (!cursor.ok) return cursor;
   const { rows } = await database.query<RuleRow>(
-    `SELECT * FROM (${seenAmong(`SELECT * FROM ${WHOLE_RULES} WHERE id = $2`)}) seen WHERE $3::int IS NULL OR version < $3
+    `SELECT * FROM (${selectVisible(`SELECT * FROM ${RULES_WITH_EXTENSIONS} WHERE id = $2`)}) seen WHERE $3::int IS NULL OR version < $3
      ORDER BY version DESC LIMIT $4`,
-    [actor.zones, id, place.value?.[0] ?? null, limit + 1],
+    [actor.zones, id, cursor.value?.[0] ?? null, limit + 1],
   );
   if (rows.length === 0 && after === undefined) return rejectWith('not-found', `there is no rule ${id}`);
   return accept(pageOfRows(rows, limit, { map: toResource, sortKey: ({ version }) => [version] }));
 }
 
-const versionPlaceSchema = z.tuple([z.int()]);
+const versionCursorSchema = z.tuple([z.int()]);
 
-/** Rules are stored as they were checked, with all that they leave out. */
+/** The cast is safe: rules are stored after validation, with their defaults filled in. */
 function toResource({
   id,
   version,
